@@ -15,11 +15,20 @@ internal sealed class Pacer(int datagramSize)
 
     private const int MinimumBurstDatagrams = 2;
 
+    /// <summary>The longest lateness that counts. Timers of Windows fire every 15.6 ms.</summary>
+    private const long MaximumLateness = 16 * MonotonicNanos.PerMillisecond;
+
+    /// <summary>The weight of a new lateness is 1/8.</summary>
+    private const int LatenessWeight = 8;
+
     private double _tokens = CongestionWindow.InitialDatagrams * datagramSize;
     private double _rate;
     private double _burst;
     private long _filledAt;
     private bool _isEmpty;
+
+    // How late the owner usually is after NextTime.
+    private double _lateness;
 
     /// <summary>The size of a full datagram.</summary>
     public int DatagramSize { get; set; } = datagramSize;
@@ -30,7 +39,12 @@ internal sealed class Pacer(int datagramSize)
     /// <summary>Whether a datagram may be sent now.</summary>
     public bool MaySend(long now, ICongestionController congestion, RttEstimator rtt)
     {
+        var lateness = _isEmpty ? now - NextTime : -1;
         Refill(now, congestion.PacingRate(rtt), rtt.Smoothed);
+
+        // Afterwards, because a single late wake-up may come from a pause, and not from coarse timers.
+        if (lateness >= 0)
+            _lateness += (Math.Min(lateness, MaximumLateness) - _lateness) / LatenessWeight;
         // Wait until a whole burst may go, even if something else woke the owner: small bursts cost more than they help.
         if (_tokens >= _burst - 1)
             _isEmpty = false;
@@ -49,8 +63,8 @@ internal sealed class Pacer(int datagramSize)
         // At high rates, wake-ups are expensive and the hosts' own delays exceed the burst duration.
         var speed = _rate / HighRate;
         _burst = Math.Max(MinimumBurstDatagrams * (double)DatagramSize, _rate * Quantum * Math.Clamp(speed, 1, 4));
-        // How much a late wake-up can catch up.
-        var lateness = 2 * Quantum * Math.Clamp(speed * speed, 1, 16);
+        // How much a late wake-up can catch up. With coarse timers, each is late, by up to twice the average.
+        var lateness = Math.Max(2 * Quantum * Math.Clamp(speed * speed, 1, 16), 2 * _lateness);
         var capacity = Math.Max(2 * _burst, _rate * lateness);
         // Forget control data sent ahead of the pace more than one round trip ago; it has left the network.
         _tokens = Math.Max(_tokens, -Math.Max(_burst, _rate * rtt));

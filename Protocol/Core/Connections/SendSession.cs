@@ -394,7 +394,10 @@ internal sealed class SendSession
         {
             Admission = Admission.Control;
         }
-        return isProbe || _blocked.ShouldSend || _pathToken is not null || now >= _closeAt ? Mode.Bare : Ping();
+
+        // While the window or pacing stops data, producers don't wake the owner. BLOCKED then travels with the next datagram.
+        var isBlocked = Admission == Admission.Anything && _blocked.ShouldSend;
+        return isProbe || isBlocked || _pathToken is not null || now >= _closeAt ? Mode.Bare : Ping();
     }
 
     private Mode Ping() => _isPingRequested ? Mode.Bare : Mode.Nothing;

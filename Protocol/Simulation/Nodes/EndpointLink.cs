@@ -93,7 +93,8 @@ internal abstract class EndpointLink(SimulatedNode node)
         var at = Math.Max(Node.Clock.ToWorld(_deadline), World.Clock.NowNanos + Node.Place.Plan.TimerResolution / 4);
         if (at >= _timerAt && _timerAt > World.Clock.NowNanos)
             return;
-        _timerAt = at + Node.Random.NextInt64(Node.Place.Plan.TimerResolution / 2);
+        var tick = Node.Place.Plan.TimerTick;
+        _timerAt = (at + Node.Random.NextInt64(Node.Place.Plan.TimerResolution / 2) + tick - 1) / tick * tick;
         World.Clock.At(_timerAt, Timer);
     }
 

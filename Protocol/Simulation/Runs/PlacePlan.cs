@@ -35,6 +35,9 @@ internal sealed record PlacePlan
     /// <summary>Timer resolution of the operating system in nanoseconds.</summary>
     public long TimerResolution { get; init; } = MonotonicNanos.PerMillisecond;
 
+    /// <summary>Timers only fire at multiples of this time, as on Windows.</summary>
+    public long TimerTick { get; init; } = 1;
+
     /// <summary>The largest datagram that the network interface accepts.</summary>
     public int DeviceMtu { get; init; } = int.MaxValue;
 

@@ -17,10 +17,14 @@ internal sealed class TwoNodes
     private readonly World _world;
 
     public TwoNodes(
-        LinkConditions? conditions = null, ProtocolSettings? settings = null, ProtocolSettings? settingsOfB = null, int seed = 1)
+        LinkConditions? conditions = null,
+        ProtocolSettings? settings = null,
+        ProtocolSettings? settingsOfB = null,
+        int seed = 1,
+        TimeSpan tick = default)
     {
         settings ??= ProtocolSettings.Default;
-        var places = new[] { Plan(settings, 1), Plan(settingsOfB ?? settings), Plan(settings, 1) };
+        PlacePlan[] places = [Plan(settings, tick, 1), Plan(settingsOfB ?? settings, tick), Plan(settings, tick, 1)];
         var scenario = new Scenario { Places = places, Weights = [], ConditionRanges = new ConditionRanges() };
         _world = new World(scenario, new Random(seed), trace: null);
         Conditions = conditions ?? LinkConditions.Perfect;
@@ -133,12 +137,13 @@ internal sealed class TwoNodes
     }
 
     // Exact timers and an unlimited inbox, so that only links delay or drop datagrams.
-    private static PlacePlan Plan(ProtocolSettings settings, params int[] peers) => new()
+    private static PlacePlan Plan(ProtocolSettings settings, TimeSpan tick, params int[] peers) => new()
     {
         Settings = settings,
         Peers = peers,
         TurnDelay = 1,
         TimerResolution = 1,
+        TimerTick = Math.Max(1, (long)tick.TotalNanoseconds),
         ReceiveQueue = int.MaxValue,
     };
 }
