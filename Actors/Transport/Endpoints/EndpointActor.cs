@@ -46,7 +46,7 @@ internal abstract class EndpointActor(EndpointLink link, EndpointKind kind) : Un
                 }
                 break;
         }
-        if (_resumesAt is null || _resumesAt <= Core.Clock.Now)
+        if ((_resumesAt is null || _resumesAt <= Core.Clock.Now) && EndpointThread.MayWork(link))
         {
             _resumesAt = null;
             Work();

@@ -58,6 +58,10 @@ internal sealed class EndpointThread : IDisposable
     [ThreadStatic]
     private static EndpointThread? _inlinesNextTurn;
 
+    // On a thread that runs an actor inline: whether the actor has worked, and its link if it has more to do.
+    [ThreadStatic]
+    private static (bool HasWorked, EndpointLink? Waiting) _inline;
+
     // Turns queued by other threads.
     private readonly ConcurrentQueue<IRunnable> _turns = new();
 
@@ -139,6 +143,18 @@ internal sealed class EndpointThread : IDisposable
         return true;
     }
 
+    /// <summary>
+    /// Whether an endpoint actor may work now. On an application's thread, it works only once, although its mailbox may get more
+    /// wake-ups meanwhile. It then continues on the transport's thread.
+    /// </summary>
+    /// <param name="link">The actor's link.</param>
+    public static bool MayWork(EndpointLink link)
+    {
+        if (IsInline)
+            _inline = (true, _inline.HasWorked ? link : null);
+        return _inline.Waiting is null;
+    }
+
     /// <summary>Registers this thread for an actor system.</summary>
     public void AttachTo(ActorSystem system) => _ofSystem.AddOrUpdate(system, this);
 
@@ -156,15 +172,7 @@ internal sealed class EndpointThread : IDisposable
         {
             // Only this turn runs inline. Turns that it causes are queued.
             _inlinesNextTurn = null;
-            IsInline = true;
-            try
-            {
-                turn.Run();
-            }
-            finally
-            {
-                IsInline = false;
-            }
+            RunInline(turn);
         }
         else if (_stopped)
         {
@@ -220,6 +228,22 @@ internal sealed class EndpointThread : IDisposable
         Wake();
         if (_current != this)
             _thread.Join();
+    }
+
+    private static void RunInline(IRunnable turn)
+    {
+        var outer = (IsInline, _inline);
+        (IsInline, _inline) = (true, default);
+        try
+        {
+            turn.Run();
+        }
+        finally
+        {
+            var waiting = _inline.Waiting;
+            (IsInline, _inline) = outer;
+            waiting?.Wake();
+        }
     }
 
     private void Wake()

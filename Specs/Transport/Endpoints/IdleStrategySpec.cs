@@ -67,6 +67,31 @@ public sealed class IdleStrategySpec
         Assert.True(sentHere);
     }
 
+    [Fact]
+    public async Task The_calling_thread_sends_only_the_first_datagrams_of_a_large_message()
+    {
+        var threads = new ConcurrentBag<int>();
+        await using var a = Node.Start("a", new FaultyNetwork { Socket = inner => new ObservedSocket(inner, threads) });
+        await using var b = Node.Start("b");
+        var inbox = b.Named("inbox");
+        await a.Udp.ConnectAsync(b.Address);
+        var channel = a.Udp.Open(b.Address, ChannelKind.Ordinary, "inbox");
+        var link = a.Udp.Core.FindPeer(b.Address)!;
+        var large = new byte[1 << 20];
+
+        for (var (i, sentHere) = (0, 0); sentHere < 20; i++)
+        {
+            Assert.True(i < 1_000, "The calling thread sends nothing.");
+            Assert.True(SpinWait.SpinUntil(() => a.Udp.Core.Clock.Now.Value - link.LastTurn > 200_000, TimeSpan.FromSeconds(20)));
+            threads.Clear();
+            channel.TrySend(large);
+            var datagrams = threads.Count(thread => thread == Environment.CurrentManagedThreadId);
+            Assert.InRange(datagrams, 0, 4);
+            sentHere += Math.Sign(datagrams);
+            await inbox.Next();
+        }
+    }
+
     private sealed class Echo : ReceiveActor
     {
         public Echo(ConcurrentQueue<string?> threads) => Receive<PeerMessage>(message =>
@@ -76,12 +101,13 @@ public sealed class IdleStrategySpec
         });
     }
 
-    /// <summary>Records the threads that send.</summary>
+    /// <summary>Records the thread that sends each datagram.</summary>
     private sealed class ObservedSocket(IDatagramSocket inner, ConcurrentBag<int> threads) : FaultySocket(inner)
     {
         public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
         {
-            threads.Add(Environment.CurrentManagedThreadId);
+            for (var left = train.Length; left > 0; left -= segment)
+                threads.Add(Environment.CurrentManagedThreadId);
             return base.SendTrain(train, segment, to, out sent);
         }
     }
