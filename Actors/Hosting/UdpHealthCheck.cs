@@ -29,7 +29,7 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
         if (!remoting.Core.Listener.IsOpen)
         {
             var port = remoting.Core.Listener.LocalEndPoint.Port;
-            var advice = $"UDP port {port} isn't open. Stop the process that uses it, and restart this node.";
+            var advice = $"UDP port {port} isn't open. Stop the process that uses it. This node tries again each second.";
             return remoting.HasTcp
                 ? (HealthStatus.Degraded, $"Messages use TCP. {advice}")
                 : (HealthStatus.Unhealthy, $"This node can't exchange messages. {advice}");

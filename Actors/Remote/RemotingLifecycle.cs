@@ -11,7 +11,10 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
 {
     private static readonly TimeSpan _pollInterval = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan _closeTime = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan _answerTimeout = TimeSpan.FromSeconds(3);
 
+    // The incarnations for which QuarantinedEvent was published.
+    private readonly BlockedIncarnations _announced = new();
     private IActorRef? _guardian;
     private bool _isRemotingShutDown;
 
@@ -37,6 +40,17 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
         {
             case QuarantinedEvent quarantined:
                 remoting.Block(quarantined.Address, quarantined.Uid);
+                IsNew(quarantined.Address, quarantined.Uid);
+                break;
+            case Quarantining { IsProcessed: false } request:
+                // Akka publishes no event while its own connection to the node is being opened. This answer follows the event.
+                var processed = request with { IsProcessed = true };
+                Context.ActorSelection("/system/endpointManager").ResolveOne(_answerTimeout)
+                    .PipeTo(Self, success: _ => processed, failure: _ => processed);
+                break;
+            case Quarantining request:
+                if (IsNew(request.Address, request.Uid))
+                    remoting.Publish(new QuarantinedEvent(request.Address, request.Uid));
                 break;
             case AssociationEvent ended and (DisassociatedEvent or AssociationErrorEvent):
                 remoting.FindPeer(ended.RemoteAddress)?.OnDisassociated(ended);
@@ -57,6 +71,8 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
                 break;
         }
     }
+
+    private bool IsNew(Address address, int uid) => AkkaAddresses.TryToPeer(address, out var peer) && _announced.Add(peer, uid);
 
     private void ShutDownIfReady()
     {
@@ -92,4 +108,8 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
             await Task.Delay(_pollInterval, core.Environment.Time).ConfigureAwait(false);
         return Done.Instance;
     }
+
+    /// <summary>Akka's own remoting was told to quarantine an incarnation.</summary>
+    public sealed record Quarantining(Address Address, int Uid, bool IsProcessed = false)
+        : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 }

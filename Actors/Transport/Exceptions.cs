@@ -37,4 +37,7 @@ public sealed class PeerUnavailableException : Exception
     /// The reason that the peer gave. Null unless <see cref="Reason"/> is <see cref="UnavailableReason.Rejected"/>.
     /// </summary>
     public RejectReason? Reject { get; }
+
+    /// <summary>Whether it is known that datagrams can't arrive, unlike with a peer that is silent.</summary>
+    internal bool IsRefusal => Reason is UnavailableReason.Refused or UnavailableReason.Unresolvable or UnavailableReason.NoRoute;
 }

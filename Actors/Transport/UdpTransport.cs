@@ -55,6 +55,7 @@ public sealed class UdpTransport : IExtension
         {
             remoting.OnBindFailed(e);
             _core.Listener.Disable();
+            _core.IsPortTaken = true;
         }
         catch (BindException e)
         {

@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
+using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
+using ActorUdp.Sockets;
 using ActorUdp.Timing;
 
 namespace ActorUdp.Remote;
@@ -51,7 +53,7 @@ internal sealed class PathMonitor : IDeadlineTarget
             var mustAsk = _remoting.Tls?.DialsTls != true
                 ? await ListensAsync(peer.Name).ConfigureAwait(false)
                 : !_remoting.AllowsUdp
-                    || (!await PathProbe.RespondsOverUdpAsync(_remoting.Core, peer.Name).ConfigureAwait(false)
+                    || (!await PathProbe.RespondsOverUdpAsync(_remoting.Core, peer.Name, addresses: 1).ConfigureAwait(false)
                         && await AcceptsCertificateAsync(peer).ConfigureAwait(false));
             if (mustAsk)
                 Ask(peer);
@@ -68,10 +70,14 @@ internal sealed class PathMonitor : IDeadlineTarget
         using var tcp = new TcpClient();
         try
         {
-            await tcp.ConnectAsync(peer.Host, peer.Port, timeout.Token).ConfigureAwait(false);
+            // .NET would look up the name on a thread of the pool.
+            var addresses = IPAddress.TryParse(peer.Host, out var literal)
+                ? [literal]
+                : await SystemNetwork.Instance.Resolve(peer.Host).WaitAsync(timeout.Token).ConfigureAwait(false);
+            await tcp.ConnectAsync(addresses, peer.Port, timeout.Token).ConfigureAwait(false);
             return true;
         }
-        catch (Exception e) when (e is SocketException or OperationCanceledException)
+        catch (Exception e) when (e is SocketException or OperationCanceledException or ArgumentException)
         {
             return false;
         }

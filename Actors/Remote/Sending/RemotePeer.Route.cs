@@ -142,6 +142,7 @@ internal sealed partial class RemotePeer
                 if (Now.Value - _dialedAt >= _dialInterval)
                     Link.Wake();
             }
+            _route.AllowsUdp = _remoting.AllowsUdp;
             work = _route.Poll(
                 new RouteFacts
                 {
@@ -149,7 +150,7 @@ internal sealed partial class RemotePeer
 
                         // Akka would log that it can't connect. Messages are given up before this time is over.
                         && !_remoting.Departed.HasLeft(Name, within: 2 * _remoting.Patience.Gate),
-                    IsRefused = _link?.Unavailable?.Reason is UnavailableReason.Refused or UnavailableReason.Unresolvable,
+                    IsRefused = _link?.Unavailable?.IsRefusal == true,
                     IsUnknown = _link?.Connection.RemoteUid is null or 0,
                     IsRemoved = IsRemovedMember,
                 },

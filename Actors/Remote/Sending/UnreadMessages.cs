@@ -59,7 +59,7 @@ internal sealed class UnreadMessages(UdpRemoting remoting, PeerLink link)
                     Count = 1,
                     Bytes = bytes.Length,
                 },
-                resolveProblem: "");
+                refusal: null);
             return default;
         }
     }

@@ -8,6 +8,11 @@ namespace ActorUdp.Endpoints;
 /// <summary>The address that this node advertises to its peers.</summary>
 internal static class AdvertisedAddress
 {
+    // How long the addresses of this machine are remembered, in milliseconds. A dialer that is refused meanwhile tries again.
+    private const long ListInterval = 5_000;
+
+    private static Interfaces? _interfaces;
+
     /// <param name="settings">The transport's settings.</param>
     /// <param name="bound">The local address of the listener's socket.</param>
     /// <param name="advertise">
@@ -41,7 +46,10 @@ internal static class AdvertisedAddress
             return false;
         var host = core.LocalAddress.Host;
         if (IPAddress.TryParse(address.Host, out var ip))
-            return !IPAddress.TryParse(host, out var own) || IsSame(ip, own) || IsSame(ip, bound.Address) || (IsAny(bound.Address) && IsLocal(ip));
+        {
+            return !IPAddress.TryParse(host, out var own) || IsSame(ip, own) || IsSame(ip, bound.Address)
+                || (IsAny(bound.Address) && (IPAddress.IsLoopback(ip) || IsLocal(ip)));
+        }
         return IPAddress.TryParse(host, out _) || IsSameName(address.Host, host) || IsSameName(host, address.Host);
     }
 
@@ -50,13 +58,22 @@ internal static class AdvertisedAddress
 
     public static bool IsAny(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
 
-    private static bool IsLocal(IPAddress address) => IPAddress.IsLoopback(address) || NetworkInterface.GetAllNetworkInterfaces()
-        .SelectMany(device => device.GetIPProperties().UnicastAddresses)
-        .Any(own => IsSame(own.Address, address));
+    private static bool IsLocal(IPAddress address)
+    {
+        // Anyone can dial, and listing the interfaces takes milliseconds.
+        if (_interfaces is not { } known || Environment.TickCount64 - known.ListedAt >= ListInterval)
+        {
+            var all = NetworkInterface.GetAllNetworkInterfaces().SelectMany(device => device.GetIPProperties().UnicastAddresses);
+            _interfaces = known = new([.. all.Select(own => own.Address)], Environment.TickCount64);
+        }
+        return known.Addresses.Any(own => IsSame(own, address));
+    }
 
     // The zone of a link-local address, as in fe80::1%2, is a number that each host chooses.
     private static bool IsSame(IPAddress a, IPAddress b) => a.GetAddressBytes().AsSpan().SequenceEqual(b.GetAddressBytes());
 
     private static bool IsSameName(string name, string full) =>
         full.StartsWith(name, StringComparison.OrdinalIgnoreCase) && (full.Length == name.Length || full[name.Length] == '.');
+
+    private sealed record Interfaces(IPAddress[] Addresses, long ListedAt);
 }

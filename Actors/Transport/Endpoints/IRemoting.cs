@@ -35,13 +35,16 @@ internal interface IRemoting
     /// </summary>
     Config Defaults { get; }
 
+    /// <summary>The configuration path of the settings with this node's address.</summary>
+    string Section { get; }
+
     /// <summary>This node's incarnation UID, made from a random number.</summary>
     ulong UidFrom(ulong random);
 
     /// <summary>The transport is about to start. Nothing else is called earlier.</summary>
     void Attach(TransportCore core);
 
-    /// <summary>The UDP port can't be bound. The transport continues without UDP.</summary>
+    /// <summary>The UDP port can't be bound. The transport continues without UDP, and tries again.</summary>
     void OnBindFailed(BindException cause);
 
     /// <summary>A message arrived. Its bytes are valid only during the call.</summary>

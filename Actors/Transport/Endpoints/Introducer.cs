@@ -1,4 +1,5 @@
 using ActorUdp.Protocol.Wire;
+using ActorUdp.Sockets;
 
 namespace ActorUdp.Endpoints;
 
@@ -14,9 +15,9 @@ internal sealed class Introducer(UInt128 host, PeerAddress dialer, TransportCore
 {
     private const int AmplificationFactor = 3;
 
-    // Each lookup of a host name occupies a thread until the name server answers.
+    // A lookup of a host name lasts until the name server answers. Half of them remain for the application's peers.
     private const int MaximumLookupsPerHost = 2;
-    private const int MaximumLookups = 32;
+    private const int MaximumLookups = NameLookups.Maximum / 2;
 
     // The handshake takes two Hellos, but a replayed one with a valid cookie is enough.
     private long _bytesReceived = Datagram.HelloMinimumSize;

@@ -17,11 +17,15 @@ internal sealed class Listener(TransportCore core) : UntypedActor, IWithTimers
     // A lost file of a unix socket is replaced after this time at the latest.
     private static readonly TimeSpan _fileCheckInterval = TimeSpan.FromSeconds(5);
 
+    // How often a port that was taken is tried again.
+    private static readonly TimeSpan _portInterval = TimeSpan.FromSeconds(1);
+
     private readonly ILoggingAdapter _log = core.Events.Wrap(Context.GetLogger());
     private readonly RestartBudget _bindAttempts = new(core.Settings);
     private readonly byte[] _buffer = new byte[Datagram.HelloMinimumSize];
     private ITimer? _sharedAddressTimer;
     private ITimer? _fileTimer;
+    private ITimer? _portTimer;
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -45,6 +49,7 @@ internal sealed class Listener(TransportCore core) : UntypedActor, IWithTimers
     {
         _sharedAddressTimer?.Dispose();
         _fileTimer?.Dispose();
+        _portTimer?.Dispose();
         core.Listener.Close();
     }
 
@@ -69,6 +74,9 @@ internal sealed class Listener(TransportCore core) : UntypedActor, IWithTimers
                     core.Listener.Close();
                     ListenAgain();
                 }
+                break;
+            case OpenPort:
+                OpenTakenPort();
                 break;
             case FindSharedAddresses:
                 ReportSharedAddresses();
@@ -96,6 +104,11 @@ internal sealed class Listener(TransportCore core) : UntypedActor, IWithTimers
         }
         var self = Self;
         core.Listener.Start(new DatagramRouter(core, core.Listener, owner: null, cause => self.Tell(new SocketStopped(cause), ActorRefs.NoSender)));
+        if (core.IsPortTaken)
+        {
+            _portTimer ??= core.Environment.Time.CreateTimer(
+                _ => self.Tell(new OpenPort(), ActorRefs.NoSender), null, _portInterval, _portInterval);
+        }
         if (core.Listener.LocalEndPoint is UnixEndPoint file)
         {
             _fileTimer ??= core.Environment.Time.CreateTimer(
@@ -115,6 +128,20 @@ internal sealed class Listener(TransportCore core) : UntypedActor, IWithTimers
         Listen();
         if (core.Listener.IsOpen)
             core.Publish(new ListenerRestarted(core.LocalAddress));
+    }
+
+    /// <summary>A port was taken when this node started, often by the process that it replaces.</summary>
+    private void OpenTakenPort()
+    {
+        var isUdp = core.Listener.IsDisabled;
+        if (core.IsShuttingDown || !core.TryOpenTakenPort())
+            return;
+        _portTimer?.Dispose();
+        _log.Info("{0} port {1} is open now.", isUdp ? "UDP" : "TCP", core.Listener.LocalEndPoint.Port);
+        if (isUdp)
+            Listen();
+        foreach (var link in core.Peers)
+            link.Wake();
     }
 
     /// <summary>Decides about dialers, and continues their TLS handshakes.</summary>
@@ -182,6 +209,7 @@ internal sealed class Listener(TransportCore core) : UntypedActor, IWithTimers
         _sharedAddressTimer?.Dispose();
         _sharedAddressTimer = null;
         var recently = core.Clock.Now.Value - (long)(_sharedAddressDelay / 2).TotalNanoseconds;
+        var section = core.Remoting?.Section ?? core.Section;
         var advertised = core.Inbound.Where(link => link.Connection.Peer.AdvertisedAddress.Length > 0);
         foreach (var links in advertised.GroupBy(link => link.Connection.Peer.AdvertisedAddress))
         {
@@ -205,13 +233,15 @@ internal sealed class Listener(TransportCore core) : UntypedActor, IWithTimers
                     links.Key,
                     nodes[0].Path,
                     nodes[1].Path,
-                    UnixEndPoint.IsUnix(links.Key) ? $"{core.Section}.hostname" : $"{core.Section}.public-hostname and {core.Section}.public-port");
+                    UnixEndPoint.IsUnix(links.Key) ? $"{section}.hostname" : $"{section}.public-hostname and {section}.public-port");
             }
         }
     }
 
     /// <summary>Checks the file of a unix socket now.</summary>
     public sealed record CheckFile : INoSerializationVerificationNeeded;
+
+    private sealed record OpenPort : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
     private sealed record FindSharedAddresses : INoSerializationVerificationNeeded;
 }

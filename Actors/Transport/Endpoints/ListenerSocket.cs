@@ -54,6 +54,7 @@ internal sealed class ListenerSocket(TransportCore core) : IDatagramSocket
             throw new BindException($"Can't listen on {NameOf(local)}: {why}. {remedy}", e);
         }
         _bound = _current.LocalEndPoint;
+        IsDisabled = false;
     }
 
     /// <summary>Binds another port that the system chooses.</summary>
@@ -65,7 +66,7 @@ internal sealed class ListenerSocket(TransportCore core) : IDatagramSocket
         Open();
     }
 
-    /// <summary>Works without a socket from now on.</summary>
+    /// <summary>Works without a socket until <see cref="Open"/> succeeds.</summary>
     /// <param name="known">The address that peers know; null: the configured one.</param>
     public void Disable(IPEndPoint? known = null)
     {

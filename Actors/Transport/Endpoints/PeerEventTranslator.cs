@@ -15,8 +15,8 @@ internal sealed class PeerEventTranslator(PeerLink link)
     private PeerAddress Peer => link.Peer;
 
     /// <param name="happened">The event.</param>
-    /// <param name="resolveProblem"><see cref="PeerPath.ResolveProblem"/> or <see cref="TcpRoute.Problem"/>.</param>
-    public void Publish(in ConnectionEvent happened, string resolveProblem)
+    /// <param name="refusal">Why datagrams can't be sent, if that is known.</param>
+    public void Publish(in ConnectionEvent happened, Refusal? refusal)
     {
         link.Core.Remoting?.OnEvent(link, happened);
         switch (happened.Kind)
@@ -35,7 +35,7 @@ internal sealed class PeerEventTranslator(PeerLink link)
                 Publish(new PeerRestarted(Peer, happened.OldUid, happened.PeerUid));
                 break;
             case ConnectionEventKind.Unreachable:
-                Unreachable(happened.Unreachable, resolveProblem);
+                Unreachable(happened.Unreachable, refusal);
                 break;
             case ConnectionEventKind.Rejected:
                 link.Core.Counters.Count(happened.Reject);
@@ -93,26 +93,21 @@ internal sealed class PeerEventTranslator(PeerLink link)
         }
     }
 
-    private void Unreachable(UnreachableReason because, string resolveProblem)
+    private void Unreachable(UnreachableReason because, Refusal? refusal)
     {
         var reason = because switch
         {
-            UnreachableReason.Refused when resolveProblem.Length > 0 && Peer is { UnixPath: null, NeedsConnection: false } => UnavailableReason.Unresolvable,
-            UnreachableReason.Refused => UnavailableReason.Refused,
+            UnreachableReason.Refused => refusal?.Reason ?? UnavailableReason.Refused,
             UnreachableReason.Timeout => UnavailableReason.Timeout,
             UnreachableReason.Silent => UnavailableReason.Silent,
             _ => UnavailableReason.Closed,
         };
         Publish(new PeerUnreachable(Peer, reason));
-        if (because == UnreachableReason.Refused && resolveProblem.Length > 0)
-        {
-            link.OnUnavailable(new PeerUnavailableException(Peer, reason, resolveProblem));
-        }
+        var limit = link.Core.Settings.HandshakeTimeout;
+        if (because == UnreachableReason.Refused)
+            link.OnRefused(refusal);
         else
-        {
-            link.OnUnavailable(
-                reason, reason == UnavailableReason.Timeout ? $" within {SettingUnits.Format(link.Core.Settings.HandshakeTimeout)}" : "");
-        }
+            link.OnUnavailable(reason, reason == UnavailableReason.Timeout ? $" within {SettingUnits.Format(limit)}" : "");
     }
 
     private void Publish(TransportEvent happened) => link.Core.Publish(happened);

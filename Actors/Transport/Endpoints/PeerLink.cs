@@ -72,6 +72,9 @@ internal sealed class PeerLink : EndpointLink, IPeerUse
     /// <summary>The peer's last known address. Owned by the sender actor.</summary>
     public IPEndPoint? EndPoint { get; set; }
 
+    /// <summary>Where the peer has answered a probe over UDP; null if it hasn't. Thread-safe.</summary>
+    public ProbedAddress? Probed { get; set; }
+
     /// <summary>Limits what is sent to a peer that is known only from received messages.</summary>
     public Introductions Introductions { get; }
 
@@ -268,6 +271,15 @@ internal sealed class PeerLink : EndpointLink, IPeerUse
     public void OnUnavailable(UnavailableReason reason, string detail) =>
         OnUnavailable(new PeerUnavailableException(Peer, reason, ReasonText.Of(reason, Peer.ToString()) + detail));
 
+    /// <param name="refusal">Why datagrams are refused; null: nobody listens.</param>
+    public void OnRefused(Refusal? refusal)
+    {
+        if (refusal is null)
+            OnUnavailable(UnavailableReason.Refused, "");
+        else
+            OnUnavailable(new PeerUnavailableException(Peer, refusal.Reason, refusal.Text));
+    }
+
     public void OnUnavailable(PeerUnavailableException why)
     {
         lock (_lock)
@@ -330,7 +342,7 @@ internal sealed class PeerLink : EndpointLink, IPeerUse
         }
         var events = new PeerEventTranslator(this);
         while (Connection.PollEvent(out var happened))
-            events.Publish(happened, resolveProblem: "");
+            events.Publish(happened, refusal: null);
     }
 
     public void OnRemoved(PeerUnavailableException why)

@@ -29,8 +29,8 @@ internal sealed class PeerPath(PeerLink link, IActorRef self) : IDisposable
     // The last socket that can't be used any more.
     private volatile IDatagramSocket? _broken;
 
-    /// <summary>Why the host name doesn't resolve, or the unix socket can't be used; empty otherwise.</summary>
-    public string ResolveProblem { get; private set; } = "";
+    /// <summary>Why datagrams can't be sent to the peer; null if no such reason is known.</summary>
+    public Refusal? Problem { get; private set; }
 
     private bool IsBroken => _own is not null && ReferenceEquals(_broken, _own);
 
@@ -79,6 +79,8 @@ internal sealed class PeerPath(PeerLink link, IActorRef self) : IDisposable
         var error = _socket!.SendTrain(train, parts, segment, _to, out sent);
         if (sent > 0)
             _core.Counters.Sent(sent, (sent + segment - 1) / segment);
+        if (Problem?.Reason == UnavailableReason.NoRoute)
+            Problem = null;
         switch (error)
         {
             case SocketError.Success:
@@ -99,8 +101,9 @@ internal sealed class PeerPath(PeerLink link, IActorRef self) : IDisposable
                 return SendOutcome.Unreachable;
             case SocketError.HostUnreachable or SocketError.NetworkUnreachable or SocketError.HostDown or SocketError.NetworkDown or SocketError.AccessDenied:
                 _core.Counters.SendError();
-                if (link.EndPoint is UnixEndPoint)
-                    ResolveProblem = $"this process may not write to {link.EndPoint}";
+                Problem = link.EndPoint is UnixEndPoint
+                    ? new(UnavailableReason.Refused, $"this process may not write to {link.EndPoint}")
+                    : Refusal.Of(link.Peer, error);
                 return SendOutcome.Unreachable;
             case SocketError.InvalidArgument or SocketError.AddressNotAvailable or SocketError.NotConnected or SocketError.DestinationAddressRequired:
                 // This machine has lost the local address of the socket.
@@ -118,7 +121,8 @@ internal sealed class PeerPath(PeerLink link, IActorRef self) : IDisposable
         if (resolved.Attempt != _attempt)
             return;
         _search.OnFound(link.Connection, _core.Clock.Now);
-        ResolveProblem = resolved.Problem;
+        if (resolved.Problem.Length > 0 || Problem?.Reason == UnavailableReason.Unresolvable)
+            Problem = resolved.Problem.Length > 0 ? new(UnavailableReason.Unresolvable, resolved.Problem) : null;
         if (_detour is null && resolved.EndPoint is { } endPoint)
             Use(endPoint);
         else if (_socket is null)
@@ -154,13 +158,16 @@ internal sealed class PeerPath(PeerLink link, IActorRef self) : IDisposable
             return;
         }
         var attempt = ++_attempt;
+
+        // Behind a NAT, or with several interfaces, a peer doesn't listen where it connects from.
+        var claimed = PeerLocation.ClaimedBy(_core, link.Peer);
         HostNames.Resolve(
             _core.Environment.Network,
             _core.Listener.NameFamily,
             link.Peer,
             link.EndPoint?.Address,
             avoidsCurrent,
-            PeerLocation.ClaimedBy(_core, link.Peer)).ContinueWith(
+            claimed?.Equals(link.Probed?.Silent) == true ? null : claimed).ContinueWith(
             t =>
             {
                 introducer?.EndLookup();
@@ -216,6 +223,7 @@ internal sealed class PeerPath(PeerLink link, IActorRef self) : IDisposable
     {
         if (!link.IsRequested && !PeerLocation.IsUnicast(endPoint.Address))
         {
+            Problem = new(UnavailableReason.Refused, $"{link.Peer} isn't the address of a single host");
             link.OnRefused();
             return;
         }
@@ -236,7 +244,7 @@ internal sealed class PeerPath(PeerLink link, IActorRef self) : IDisposable
             link.Connection.IsSameMachine = PeerLocation.IsSameMachine(endPoint, own.LocalEndPoint);
             if (endPoint is UnixEndPoint)
             {
-                ResolveProblem = "";
+                Problem = null;
                 link.Connection.OnPathChanged(_core.Clock.Now, own.DatagramSize);
             }
             own.Start(new DatagramRouter(_core, own, link, _ =>
@@ -248,8 +256,9 @@ internal sealed class PeerPath(PeerLink link, IActorRef self) : IDisposable
         catch (SocketException e)
         {
             // No route, unsupported address family, or connected to itself. The connection handles it like a refused dial.
-            if (endPoint is UnixEndPoint)
-                ResolveProblem = $"can't create a socket next to {endPoint}: {e.Message}";
+            Problem = endPoint is UnixEndPoint
+                ? new(UnavailableReason.Refused, $"can't create a socket next to {endPoint}: {e.Message}")
+                : Refusal.Of(link.Peer, e.SocketErrorCode);
             _core.Counters.SendError();
             link.OnRefused();
         }
@@ -271,7 +280,7 @@ internal sealed class PeerPath(PeerLink link, IActorRef self) : IDisposable
         else if (link.EndPoint is { } last)
         {
             link.EndPoint = null;
-            Use(last);
+            Use(link.Probed?.Answered ?? last);
         }
         connection.OnPathChanged(now, detour?.Socket.DatagramSize ?? 0);
     }

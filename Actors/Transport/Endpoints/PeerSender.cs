@@ -218,14 +218,19 @@ internal sealed class PeerSender : EndpointActor
 
     private void OnRefused(OutboundConnection connection, MonotonicNanos now)
     {
-        if (!_link.Tcp.HoldsRefusal(now))
-            connection.OnRefused(now);
+        if (_link.Tcp.HoldsRefusal(now))
+            return;
+        connection.OnRefused(now);
+
+        // The connection reports only the first refusal, but the reason may change.
+        if (_link.Unavailable is { IsRefusal: true } && !_link.Peer.NeedsConnection)
+            _link.OnRefused(_link.Tcp.Problem ?? _path.Problem);
     }
 
     private void PublishEvents(OutboundConnection connection)
     {
         while (connection.PollEvent(out var happened))
-            _events.Publish(happened, _link.Tcp.Problem.Length > 0 ? _link.Tcp.Problem : _path.ResolveProblem);
+            _events.Publish(happened, _link.Tcp.Problem ?? _path.Problem);
         Core.Route(_link);
     }
 

@@ -48,7 +48,8 @@ internal sealed class TcpAcceptor(TransportCore core, TcpListener listener) : ID
             }
             catch (BindException e)
             {
-                core.System.Log.Warning("{0} Until then, this node can only be reached over UDP.", e.Message);
+                core.System.Log.Warning("{0} Until then, this node can only be reached over UDP. It tries again each second.", e.Message);
+                core.IsPortTaken = true;
                 return null;
             }
         }
@@ -63,7 +64,8 @@ internal sealed class TcpAcceptor(TransportCore core, TcpListener listener) : ID
         listener.Dispose();
     }
 
-    private static TcpAcceptor Open(TransportCore core)
+    /// <exception cref="BindException">The port can't be bound.</exception>
+    public static TcpAcceptor Open(TransportCore core)
     {
         var local = core.Listener.LocalEndPoint;
         var listener = new TcpListener(local);

@@ -35,8 +35,8 @@ internal sealed class TcpRoute(PeerLink link) : IDisposable
     /// <summary>When <see cref="OnTurn"/> must be called again; null: at any time.</summary>
     public MonotonicNanos? NextTurn => IsAllowed && _route.NextTimeout is { } next ? new(Math.Max(next.Value, _pausedUntil)) : null;
 
-    /// <summary>Why the gateway can't be reached; empty for other peers, and after a successful attempt.</summary>
-    public string Problem { get; private set; } = "";
+    /// <summary>Why the last attempt has failed, if there is no other path; null after a successful one.</summary>
+    public Refusal? Problem { get; private set; }
 
     private bool IsGateway => link.Peer.NeedsConnection;
 
@@ -87,6 +87,7 @@ internal sealed class TcpRoute(PeerLink link) : IDisposable
     {
         if (IsGateway)
             OnGateway(attempt, now);
+        Problem = attempt.Problem;
         if (attempt.Found is not { } found)
         {
             if (_route.OnSecondPathMissing() || attempt.IsRefused)
@@ -115,16 +116,15 @@ internal sealed class TcpRoute(PeerLink link) : IDisposable
         // When a server returns, its clients must not all connect at the same time.
         _pausedUntil = now.Value + (long)(_pause * (0.5 + (Random.Shared.NextDouble() / 2)));
 
-        if (attempt.Found is not null && Problem.Length > 0)
+        if (attempt.Found is not null && Problem is not null)
         {
             _core.Log.Info("{0} can be reached again.", link.Peer);
         }
         else if (attempt.Problem != Problem && !link.IsAwaited)
         {
             // Whoever waits for the connection gets the reason as an exception.
-            _core.Log.Warning("{0} Further attempts follow.", attempt.Problem);
+            _core.Log.Warning("{0} Further attempts follow.", attempt.Problem?.Text);
         }
-        Problem = attempt.Problem;
     }
 
     private void UseTcp(TcpPath found)
@@ -153,7 +153,7 @@ internal sealed class TcpRoute(PeerLink link) : IDisposable
         {
             (var gateway, var problem) = await WebSocketDialer.ConnectAsync(_core, link.Peer).ConfigureAwait(false);
             gateway?.Start(new DatagramRouter(_core, gateway, link, _ => link.Wake()));
-            return new Attempt(gateway, IsRefused: gateway is null, problem);
+            return new Attempt(gateway, IsRefused: gateway is null, gateway is null ? new(UnavailableReason.Refused, problem) : null);
         }
         if (!link.Introductions.TryBeginLookup(out var introducer))
             return new Attempt(null);
@@ -176,9 +176,13 @@ internal sealed class TcpRoute(PeerLink link) : IDisposable
             _lastAddress = null;
             return new Attempt(found);
         }
+        catch (SocketException e) when (_core.Path == PathKind.Tcp)
+        {
+            return new Attempt(null, IsRefused: true, Refusal.Of(link.Peer, e.SocketErrorCode));
+        }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
         {
-            return new Attempt(null, IsRefused: _core.Path == PathKind.Tcp && e is SocketException);
+            return new Attempt(null);
         }
         finally
         {
@@ -221,5 +225,5 @@ internal sealed class TcpRoute(PeerLink link) : IDisposable
     }
 
     /// <summary>The result of an attempt to reach the peer over TCP, and for gateways why it has failed.</summary>
-    private sealed record Attempt(TcpPath? Found, bool IsRefused = false, string Problem = "");
+    private sealed record Attempt(TcpPath? Found, bool IsRefused = false, Refusal? Problem = null);
 }

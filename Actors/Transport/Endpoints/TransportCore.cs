@@ -118,6 +118,9 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
     /// <summary>Accepts datagrams over TCP. Null if this node doesn't.</summary>
     public TcpAcceptor? Tcp { get; private set; }
 
+    /// <summary>Whether this node works without its UDP or its TCP port, because that couldn't be opened.</summary>
+    public bool IsPortTaken { get; set; }
+
     /// <summary>The connections over TCP and WebSocket that other hosts have opened.</summary>
     public AcceptedPaths Accepted { get; }
 
@@ -263,6 +266,27 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
     /// <summary>Binds the UDP port, and the TCP port with the same number.</summary>
     /// <exception cref="BindException">A port can't be bound.</exception>
     public void OpenPorts() => Tcp = TcpAcceptor.OpenPorts(this);
+
+    /// <summary>Opens the port that <see cref="IsPortTaken"/> means.</summary>
+    /// <returns>False if it is still taken, or open already.</returns>
+    public bool TryOpenTakenPort()
+    {
+        if (!IsPortTaken)
+            return false;
+        try
+        {
+            if (Listener.IsDisabled)
+                Listener.Open();
+            else
+                (Tcp = TcpAcceptor.Open(this)).Start();
+        }
+        catch (BindException)
+        {
+            return false;
+        }
+        IsPortTaken = false;
+        return true;
+    }
 
     /// <summary>Starts the actors. Call it when the ports are bound.</summary>
     /// <param name="name">The supervisor's name.</param>

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using ActorUdp.Configuration;
 using ActorUdp.Protocol.Wire;
 
@@ -32,6 +33,7 @@ internal static class ReasonText
     public static string Of(UnavailableReason reason, string peer) => reason switch
     {
         UnavailableReason.Refused => $"nobody listens at {peer}",
+        UnavailableReason.NoRoute => $"this machine can't reach {peer}",
         UnavailableReason.Timeout => $"no answer from {peer}",
         UnavailableReason.Silent => $"{peer} has stopped answering",
         UnavailableReason.Unresolvable => $"the host name of {peer} does not resolve",
@@ -64,18 +66,39 @@ internal static class ReasonText
     /// <param name="hasSmallMtu">Whether the system refuses to send even the smallest Hello over UDP, because of its size.</param>
     public static string OfTcp(string peer, int? port, bool hasSmallMtu) => hasSmallMtu
         ? $"The MTU of the network to {peer} is too small for UDP. Messages to it use TCP. To use UDP, raise the MTU of this machine's interface, such as a VPN, to {_smallestMtu}."
-        : $"{peer} doesn't respond over UDP. Messages to it use TCP until it does. Check that UDP port {port} is open in both directions.";
+        : $"{peer} doesn't respond over UDP. Messages to it use TCP until it does. "
+            + $"Either the network drops the datagrams, or the node is overloaded. Check that UDP port {port} is open in both directions.";
 
     /// <summary>A connected node has become silent, and messages wait for it.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="limit">How long the messages wait.</param>
     public static string OfSilence(string peer, TimeSpan limit) =>
-        $"{Of(UnavailableReason.Silent, peer)}. Messages to it wait for {SettingUnits.Format(limit)} at most (actor-udp.give-up-timeout). Check that the node is running, and its network.";
+        $"{Of(UnavailableReason.Silent, peer)}. Messages to it wait for {SettingUnits.Format(limit)} at most (actor-udp.give-up-timeout). "
+        + "Akka gives them up earlier if it watches an actor there, or removes the node from the cluster. "
+        + "Check that the node is running, and its network.";
 
     /// <summary>Nodes don't answer although messages wait for them.</summary>
     public static string OfMissing(string peers) => $"No answer from {peers}. Check that these nodes are running, and the network.";
 
     /// <summary>Messages to nodes use TCP.</summary>
     public static string OfTcp(string peers) =>
-        $"Messages to {peers} use TCP, because UDP doesn't work. Open the UDP ports of these nodes and of this one, in both directions.";
+        $"Messages to {peers} use TCP, because UDP doesn't work or these nodes are overloaded. "
+        + "Open the UDP ports of these nodes and of this one, in both directions.";
+}
+
+/// <summary>Why nothing can be sent to a peer.</summary>
+internal sealed record Refusal(UnavailableReason Reason, string Text)
+{
+    /// <summary>The reason for an error of the system; null if it says that nobody listens.</summary>
+    public static Refusal? Of(PeerAddress peer, SocketError error)
+    {
+        var problem = new SocketException((int)error).Message;
+        return error switch
+        {
+            SocketError.ConnectionRefused or SocketError.ConnectionReset => null,
+            SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData =>
+                new(UnavailableReason.Unresolvable, ReasonText.OfName(peer.Host, problem)),
+            _ => new(UnavailableReason.NoRoute, $"{ReasonText.Of(UnavailableReason.NoRoute, peer.ToString())}: {problem}"),
+        };
+    }
 }

@@ -26,6 +26,9 @@ public enum UnavailableReason
 
     /// <summary>This node is shutting down, or its own listener could not be bound.</summary>
     ShuttingDown,
+
+    /// <summary>This machine can't send to the peer: it has no route to it, or its own firewall forbids it.</summary>
+    NoRoute,
 }
 
 /// <summary>Why an inbound message was dropped.</summary>

@@ -100,6 +100,9 @@ internal sealed class PeerRoute(Patience patience, bool allowsUdp, MonotonicNano
     private bool _wasRefusing;
     private bool _wasProving;
 
+    /// <summary>Whether this node can send over UDP.</summary>
+    public bool AllowsUdp { get; set; } = allowsUdp;
+
     /// <summary>The state. Any thread.</summary>
     public RouteState State => _state;
 
@@ -119,14 +122,14 @@ internal sealed class PeerRoute(Patience patience, bool allowsUdp, MonotonicNano
     public MonotonicNanos? NextTimeout => _state switch
     {
         RouteState.Udp or RouteState.Plain => null,
-        RouteState.SecondPath => allowsUdp ? new(_probedAt + ProbeInterval) : null,
+        RouteState.SecondPath => AllowsUdp ? new(_probedAt + ProbeInterval) : null,
         RouteState.AskedOnSecondPath or RouteState.SecondPathSilent => new(_silentSince + SecondPathPatience),
         _ => new(Math.Max(_silentSince + Grace, _triedAt + AttemptInterval)),
     };
 
     private long Grace => _state switch
     {
-        _ when !allowsUdp => 0,
+        _ when !AllowsUdp => 0,
         RouteState.Settling => 0,
         RouteState.Asked => DialGrace,
         _ => SilenceGrace,
@@ -189,7 +192,7 @@ internal sealed class PeerRoute(Patience patience, bool allowsUdp, MonotonicNano
         (_isTrying, _holdsRefusal) = (false, false);
         if (!isNeeded || RouteTable.Next(_state, SecondPathFound) is null)
             return SecondPathUse.None;
-        if (_wasMissing && allowsUdp)
+        if (_wasMissing && AllowsUdp)
         {
             _wasMissing = false;
             _silentSince = now.Value;
@@ -260,7 +263,7 @@ internal sealed class PeerRoute(Patience patience, bool allowsUdp, MonotonicNano
             case RouteState.Udp or RouteState.Plain:
                 return RouteWork.None;
             case RouteState.SecondPath:
-                if (!allowsUdp || now.Value - _probedAt < ProbeInterval)
+                if (!AllowsUdp || now.Value - _probedAt < ProbeInterval)
                     return RouteWork.None;
                 _probedAt = now.Value;
                 return RouteWork.ProbeUdp;

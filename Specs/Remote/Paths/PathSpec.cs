@@ -56,7 +56,7 @@ public sealed class PathSpec : NodesSpec
         var messages = NumberedMessages.BothWays(a, b);
         await Flow(messages);
         await HavePath(a, b, RemotePath.Tcp);
-        Assert.Contains($"UDP port {b.Address.Port}", (await warnings.ExpectMsgAsync<Warning>(_timeout)).ToString());
+        Assert.Contains($"or the node is overloaded. Check that UDP port {b.Address.Port}", (await warnings.ExpectMsgAsync<Warning>(_timeout)).ToString());
 
         firewallA.IsClosed = firewallB.IsClosed = false;
         await HavePath(a, b, RemotePath.Udp);
@@ -65,16 +65,54 @@ public sealed class PathSpec : NodesSpec
     }
 
     [Fact]
-    public async Task A_node_without_its_UDP_port_uses_TCP()
+    public async Task A_node_without_its_UDP_port_uses_TCP_until_the_port_is_free()
     {
         using var other = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         other.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         RemoteNode a = Start("a"), b = Start("b", port: ((IPEndPoint)other.LocalEndPoint!).Port);
 
         var messages = NumberedMessages.BothWays(a, b);
-
-        await Task.WhenAll(messages.Select(m => m.Stop()));
+        await Flow(messages);
         await HavePath(a, b, RemotePath.Tcp);
+
+        other.Close();
+
+        await HavePath(a, b, RemotePath.Udp);
+        await Task.WhenAll(messages.Select(m => m.Stop()));
+    }
+
+    [Fact]
+    public async Task A_node_that_connects_from_another_address_than_that_of_its_name_is_reached_over_UDP()
+    {
+        // The address that it connects from belongs to a NAT, which drops what arrives.
+        var nat = IPAddress.Parse("198.51.100.1");
+        var firewall = new Firewall { Nat = nat, Names = _ => Task.FromResult<IPAddress[]>([IPAddress.Loopback]) };
+        RemoteNode a = Start("a", firewall: firewall), b = Start("b", "akka.remote.dot-netty.tcp.public-hostname = localhost");
+        var probe = a.Probe("probe");
+        b.Provider.ResolveActorRef($"{a.Address}/system/probe").Tell("first");
+        await probe.ExpectMsgAsync("first", _timeout);
+
+        var messages = NumberedMessages.Start(a, b);
+
+        await a.HasPath(b.Address, RemotePath.Udp);
+        await messages.Stop();
+        Assert.Equal(IPAddress.Loopback, UdpTransport.Get(a.System).Core.Peers.Single().EndPoint!.Address);
+    }
+
+    [Fact]
+    public async Task The_warning_about_two_nodes_with_one_address_names_the_settings_of_Akka()
+    {
+        var a = Start("a");
+        var warnings = a.Subscribe(typeof(Warning));
+        var first = Start("b");
+        RemoteNode[] twins = [first, Start("b", $"akka.remote.dot-netty.tcp.public-port = {first.Address.Port}")];
+        foreach (var twin in twins)
+            twin.Provider.ResolveActorRef($"{a.Address}/user").Tell("hello");
+
+        var warning = await warnings.FishForMessageAsync<Warning>(
+            line => line.ToString().Contains("advertise the same address", StringComparison.Ordinal), _timeout);
+
+        Assert.Contains("Set akka.remote.dot-netty.tcp.public-hostname and", warning.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]

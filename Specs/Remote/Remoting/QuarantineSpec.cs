@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Nodes that refuse messages from an incarnation of another node.</summary>
@@ -22,6 +25,29 @@ public sealed class QuarantineSpec : NodesSpec
 
         await deadLetters.FishForMessageAsync(letter => letter is DeadLetter { Message: "blocked" }, _timeout);
         Assert.False(atB.HasMessages);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Each_quarantine_is_published_once_also_while_Akka_connects_to_the_node(bool isConnecting)
+    {
+        using var mute = new TcpListener(IPAddress.Loopback, 0);
+        mute.Start();
+        var a = Start("a", Remoting.Udp, "akka.remote.dot-netty.tcp.connection-timeout = 2 m");
+        var other = new Address("akka.tcp", "b", "127.0.0.1", ((IPEndPoint)mute.LocalEndpoint).Port);
+        var events = a.Subscribe(typeof(QuarantinedEvent));
+        if (isConnecting)
+            a.Provider.ResolveActorRef($"{other}/system/actor-udp").Tell(new Identify(0));
+        using var connection = isConnecting ? await mute.AcceptSocketAsync().WaitAsync(_timeout) : null;
+
+        for (var uid = 1; uid <= 3; uid++)
+        {
+            ((IRemoteActorRefProvider)a.Provider).Quarantine(other, uid);
+
+            var published = await events.ExpectMsgAsync<QuarantinedEvent>(_timeout);
+            Assert.Equal((other, uid), (published.Address, published.Uid));
+        }
     }
 
     [Fact]

@@ -23,6 +23,9 @@ internal sealed class Firewall
     /// <summary>Returns the addresses of a host name for datagrams; by default the system does.</summary>
     public Func<string, Task<IPAddress[]>> Names { get; init; } = SystemNetwork.Instance.Resolve;
 
+    /// <summary>The address from which other nodes seem to connect, and where nothing answers; null: their own.</summary>
+    public IPAddress? Nat { get; init; }
+
     /// <summary>The network of the node.</summary>
     public FaultyNetwork Network => new() { Socket = inner => new Socket(inner, this), Names = Names };
 
@@ -38,7 +41,8 @@ internal sealed class Firewall
         if (!_isAttached)
         {
             _isAttached = true;
-            TransportEnvironment.Attach(system, TransportEnvironment.System with { Network = Network, Time = _clock });
+            IDatagramNetwork network = Nat is null ? Network : new NatNetwork(Network, Nat);
+            TransportEnvironment.Attach(system, TransportEnvironment.System with { Network = network, Time = _clock });
         }
         return [];
     });
@@ -50,6 +54,45 @@ internal sealed class Firewall
             sent = train.Length;
             return firewall.IsClosed ? SocketError.Success : base.SendTrain(train, segment, to, out sent);
         }
+    }
+
+    /// <summary>No datagram leaves loopback.</summary>
+    private sealed class NatNetwork(IDatagramNetwork inner, IPAddress nat) : IDatagramNetwork
+    {
+        public IDatagramSocket Bind(IPEndPoint local, SocketBuffers buffers, int maximumDatagram) =>
+            new NatSocket(inner.Bind(local, buffers, maximumDatagram), nat);
+
+        public IDatagramSocket Connect(IPEndPoint remote, SocketBuffers buffers, int maximumDatagram) => new Socket(
+            inner.Connect(new IPEndPoint(IPAddress.Loopback, remote.Port), buffers, maximumDatagram),
+            new Firewall { IsClosed = remote.Address.Equals(nat) });
+
+        public Task<IPAddress[]> Resolve(string host) => inner.Resolve(host);
+    }
+
+    private sealed class NatSocket(IDatagramSocket inner, IPAddress nat) : FaultySocket(inner), IDatagramHandler
+    {
+        private IDatagramHandler _handler = null!;
+
+        public override void Start(IDatagramHandler handler)
+        {
+            _handler = handler;
+            base.Start(this);
+        }
+
+        public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent) =>
+            base.SendTrain(train, segment, With(IPAddress.Loopback, to), out sent);
+
+        public void OnDatagram(ReadOnlySpan<byte> datagram, SocketAddress source, ReceiveBuffer? memory) =>
+            _handler.OnDatagram(datagram, With(nat, source), memory);
+
+        public void OnBatchEnd() => _handler.OnBatchEnd();
+
+        public void OnNetworkError(SocketError error) => _handler.OnNetworkError(error);
+
+        public void OnStopped(Exception cause) => _handler.OnStopped(cause);
+
+        private static SocketAddress With(IPAddress host, SocketAddress address) =>
+            new IPEndPoint(host, ArrivalPath.EndPointOf(address).Port).Serialize();
     }
 
     private sealed class Clock : TimeProvider

@@ -183,6 +183,19 @@ public sealed class PathSpec
     }
 
     [Fact]
+    public async Task A_TCP_port_that_was_taken_is_opened_when_it_is_free()
+    {
+        using var other = Listen(IPAddress.Loopback, port: 0);
+        await using Node a = Node.Start("a", "path = tcp"), b = Node.Start("b", at: PeerAddress.Parse($"{other.LocalEndPoint}"));
+        b.Udp.RegisterEcho();
+
+        other.Close();
+
+        await Eventually.Holds(() => !b.Udp.Core.IsPortTaken, () => "The port isn't opened.");
+        Assert.Equal("question", await a.Udp.Ask(b.Address, "echo", "question"));
+    }
+
+    [Fact]
     public void Only_TCP_needs_a_free_TCP_port()
     {
         using var other = Listen(IPAddress.Loopback, port: 0);

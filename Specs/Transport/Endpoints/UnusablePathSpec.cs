@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using ActorUdp.Sockets;
 
 namespace ActorUdp.Specs.Transport.Endpoints;
@@ -39,6 +40,35 @@ public sealed class UnusablePathSpec
         Assert.Equal("question", await a.Udp.Ask(b.Address, "echo", "question"));
 
         Assert.Contains("raise the MTU of this machine's interface, such as a VPN, to 1228", (await log.Next()).Message.ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(SocketError.NetworkUnreachable)]
+    [InlineData(SocketError.HostUnreachable)]
+    [InlineData(SocketError.AccessDenied)]
+    public async Task An_error_of_this_machine_is_not_blamed_on_the_peer(SocketError error)
+    {
+        var failure = new StrongBox<SocketError>(error);
+        var network = new FaultyNetwork { Socket = socket => new FailingSocket(socket, failure) };
+        await using Node a = Node.Start("a", network, "path = udp"), b = Node.Start("b");
+
+        var why = await Assert.ThrowsAsync<PeerUnavailableException>(() => a.Udp.ConnectAsync(b.Address));
+
+        Assert.Equal(UnavailableReason.NoRoute, why.Reason);
+        Assert.Equal($"this machine can't reach {b.Address}: {new SocketException((int)error).Message}", why.Message);
+
+        failure.Value = SocketError.ConnectionRefused;
+        var link = a.Udp.Core.FindPeer(b.Address)!;
+        await Eventually.Holds(() => link.Unavailable?.Message == $"nobody listens at {b.Address}", () => $"{link.Unavailable}");
+    }
+
+    private sealed class FailingSocket(IDatagramSocket inner, StrongBox<SocketError> error) : FaultySocket(inner)
+    {
+        public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+        {
+            sent = 0;
+            return error.Value;
+        }
     }
 
     /// <summary>A socket on an interface with an MTU of 1,200.</summary>

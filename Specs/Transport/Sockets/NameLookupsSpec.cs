@@ -1,0 +1,41 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using ActorUdp.Sockets;
+
+namespace ActorUdp.Specs.Transport.Sockets;
+
+/// <summary>A name server that doesn't answer occupies a limited number of threads.</summary>
+public sealed class NameLookupsSpec
+{
+    [Fact]
+    public async Task Many_names_share_a_few_threads_and_each_is_looked_up_once()
+    {
+        using var answers = new ManualResetEventSlim();
+        var calls = new ConcurrentBag<(string Host, Thread Thread)>();
+        var lookups = new NameLookups(host =>
+        {
+            calls.Add((host, Thread.CurrentThread));
+            answers.Wait();
+            throw new SocketException((int)SocketError.TryAgain);
+        });
+
+        Task<IPAddress[]>[] results = [.. Enumerable.Range(0, 1_000).Select(i => lookups.Resolve($"node{i % 200}"))];
+        answers.Set();
+
+        foreach (var result in results)
+            await Assert.ThrowsAsync<SocketException>(() => result);
+        Assert.Equal(200, calls.Count);
+        Assert.InRange(calls.DistinctBy(call => call.Thread).Count(), 1, NameLookups.Maximum);
+    }
+
+    [Fact]
+    public async Task A_name_is_looked_up_again_after_each_result()
+    {
+        var calls = 0;
+        var lookups = new NameLookups(_ => [new IPAddress(++calls)]);
+
+        for (var i = 1; i <= 100; i++)
+            Assert.Equal([new IPAddress(i)], await lookups.Resolve("node"));
+    }
+}
