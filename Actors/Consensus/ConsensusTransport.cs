@@ -213,7 +213,7 @@ public sealed class ConsensusTransport : IAsyncDisposable
         }
         if (count == 0 || !records.IsEmpty || message.Channel == ChannelKind.Unreliable)
         {
-            _core.ReportDropped(new MessageDropped(message.Peer, MessageDropReason.BadEnvelope, $"{_options.Name}: {message.Payload.Length} bytes"));
+            _core.Reports.OnDropped(new MessageDropped(message.Peer, MessageDropReason.BadEnvelope, $"{_options.Name}: {message.Payload.Length} bytes"));
             return;
         }
         sender?.OnHeard();

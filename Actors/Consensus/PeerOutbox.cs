@@ -186,7 +186,7 @@ internal sealed class PeerOutbox
             _dialedAt = now;
             _unacknowledged = 0;
             _channels = [.. _kinds.Select(kind => new PeerChannel(_core, Peer, kind, _recipient, replyTo: null, _introducer))];
-            var link = _core.PeerOf(Peer, _introducer);
+            var link = _core.Peers.Dial(Peer, _introducer);
             lock (link)
                 link.BeforeTransmit += OnTurn;
 

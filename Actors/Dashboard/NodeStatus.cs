@@ -91,8 +91,8 @@ internal sealed class NodeStatus(ActorSystem system)
             yield return Of(link.Peer, dialed) with
             {
                 Name = link.NodeName.Length > 0 ? link.NodeName : dialed.FirstOrDefault()?.Connection.Peer.NodeName ?? "",
-                State = stats.State == OutboundState.Established ? "connected" : link.Unavailable is null ? "connecting" : "unreachable",
-                Problem = stats.State == OutboundState.Established ? "" : link.Unavailable is { } why ? why.Message : "",
+                State = stats.State == OutboundState.Established ? "connected" : link.Waits.Unavailable is null ? "connecting" : "unreachable",
+                Problem = stats.State == OutboundState.Established ? "" : link.Waits.Unavailable is { } why ? why.Message : "",
                 Path = link.Peer.IsUnadvertised && dialed.Length > 0 ? PathOf(dialed[0]) : PathTo(link),
                 RoundTrip = stats.Rtt,
                 PacketsSent = stats.PacketsSent,

@@ -20,7 +20,7 @@ internal sealed class WebSocketGateway(Func<ActorSystem> system, CancellationTok
         var host = HostCounts.HostOf(remote);
         if (FindObjection(context, core) is var (status, text))
             await Refuse(context, status, text).ConfigureAwait(false);
-        else if (!core.Accepted.TryReserve(host))
+        else if (!core.Ports.TryReserve(host))
             await Refuse(context, StatusCodes.Status429TooManyRequests, "This node has too many connections, from this host or in total.\n").ConfigureAwait(false);
         else
             await Receive(context, core, remote, host).ConfigureAwait(false);
@@ -66,17 +66,17 @@ internal sealed class WebSocketGateway(Func<ActorSystem> system, CancellationTok
         }
         catch
         {
-            core.Accepted.Release(host);
+            core.Ports.Release(host);
             throw;
         }
         await using var end = stopping.Register(() => _ = End(core, path));
-        await core.Accepted.ReceiveAsync(path, host).ConfigureAwait(false);
+        await core.Ports.ReceiveAsync(path, host).ConfigureAwait(false);
     }
 
     /// <summary>Sends the messages that wait for the program at the other end, and closes the connection.</summary>
     private static async Task End(TransportCore core, TcpPath path)
     {
-        await Task.WhenAll(core.Peers.Where(link => core.PathTo(link.Peer)?.Socket == path).Select(link => link.Close(CloseReason.Shutdown))).ConfigureAwait(false);
+        await Task.WhenAll(core.Peers.Where(link => core.Peers.PathTo(link.Peer)?.Socket == path).Select(link => link.Close(CloseReason.Shutdown))).ConfigureAwait(false);
         path.Dispose();
     }
 }

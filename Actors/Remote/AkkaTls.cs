@@ -57,16 +57,16 @@ internal static class AkkaTls
     {
         if (remoting.Tls?.Shared is { } shared)
         {
-            shared.HasConnected = (peer, thumbprint) => remoting.Core.Inbound.Any(link =>
-                link.Peer == peer && link.Certificate is { } known && (known.Length == 0 || thumbprint is null || known == thumbprint));
+            shared.HasConnected = (peer, thumbprint) => remoting.Core.Peers.DialersAt(peer).Any(link =>
+                link.Certificate is { } known && (known.Length == 0 || thumbprint is null || known == thumbprint));
             shared.OnAccepted = (peer, thumbprint) =>
             {
-                if (remoting.Core.FindPeer(peer) is { } link)
+                if (remoting.Core.Peers.Find(peer) is { } link)
                     link.Certificate = thumbprint;
             };
-            shared.HasAccepted = (peer, thumbprint) => (peer is null ? remoting.Core.Peers : remoting.Core.FindPeer(peer) is { } link ? [link] : []).Any(
+            shared.HasAccepted = (peer, thumbprint) => (peer is null ? remoting.Core.Peers.AsEnumerable() : remoting.Core.Peers.Find(peer) is { } link ? [link] : []).Any(
                 known => known.Certificate == thumbprint && known.Connection.State == OutboundState.Established);
-            shared.NameOf = peer => remoting.Peers.FirstOrDefault(known => known.Name == peer) is { } node
+            shared.NameOf = peer => remoting.FindNode(peer)?.Peers is [var node, ..]
                 ? node.Address.WithProtocol("ssl.tcp").ToString()
                 : peer.HostAndPort;
         }

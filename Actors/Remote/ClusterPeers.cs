@@ -26,18 +26,18 @@ internal sealed class ClusterPeers(UdpRemoting remoting) : UntypedActor, IWithTi
         switch (message)
         {
             case ClusterEvent.MemberRemoved removed:
-                remoting.FindPeer(removed.Member.Address)?.OnMemberRemoved(removed.Member.UniqueAddress.Uid);
+                remoting.FindPeer(removed.Member.Address)?.Node.OnMemberRemoved(removed.Member.UniqueAddress.Uid);
                 break;
             case ClusterEvent.IMemberEvent { Member: { Status: MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up } member }
                 when !member.Address.Equals(_cluster.SelfAddress):
-                remoting.PeerOf(member.Address).Connect();
+                remoting.PeerOf(member.Address).Node.OnMemberAdded();
                 break;
             case Tick:
                 foreach (var member in _cluster.State.Members)
                 {
-                    if (remoting.FindPeer(member.Address) is { IsConnected: true } peer)
+                    if (remoting.FindPeer(member.Address) is { Node: { IsConnected: true, Link: { } link } })
                     {
-                        var statistics = peer.Link.Connection.Stats;
+                        var statistics = link.Connection.Stats;
                         Context.System.EventStream.Publish(new ClusterPeerRoundTrip(member.UniqueAddress, statistics.Rtt, statistics.MinimumRtt));
                     }
                 }

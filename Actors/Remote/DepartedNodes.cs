@@ -23,6 +23,9 @@ internal sealed class DepartedNodes(TransportClock clock)
     /// <summary>A process at the address answers again.</summary>
     public void Remove(PeerAddress node) => _left.TryRemove(node, out _);
 
+    /// <summary>When the node has left, on the transport's clock; null if it hasn't.</summary>
+    public long? LeftAt(PeerAddress node) => _left.TryGetValue(node, out var left) ? left : null;
+
     /// <summary>Whether the node has left within a time in nanoseconds.</summary>
-    public bool HasLeft(PeerAddress node, long within) => _left.TryGetValue(node, out var left) && clock.Now.Value - left < within;
+    public bool HasLeft(PeerAddress node, long within) => clock.Now.Value - LeftAt(node) < within;
 }

@@ -25,6 +25,6 @@ public sealed record RemotePeerStatus(Address Address, RemotePath Path)
     /// <param name="system">The actor system.</param>
     public static IReadOnlyList<RemotePeerStatus> Of(ActorSystem system) =>
         UdpRemoting.Of(system) is { } remoting
-            ? [.. remoting.Peers.Select(peer => new RemotePeerStatus(peer.Address, peer.Path))]
+            ? [.. remoting.Peers.Select(peer => peer.Status)]
             : [];
 }

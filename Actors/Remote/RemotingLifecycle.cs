@@ -31,7 +31,7 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
 
         // Akka's own remoting shuts down before the transport, and with it the path over TCP.
         CoordinatedShutdown.Get(remoting.System).AddTask(
-            CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "actor-udp-flush-tcp", () => FlushAsync(link => link.Detour is not null));
+            CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "actor-udp-flush-tcp", () => FlushAsync(link => link.UsesTcp));
     }
 
     protected override void OnReceive(object message)
@@ -53,7 +53,9 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
                     remoting.Publish(new QuarantinedEvent(request.Address, request.Uid));
                 break;
             case AssociationEvent ended and (DisassociatedEvent or AssociationErrorEvent):
-                remoting.FindPeer(ended.RemoteAddress)?.OnDisassociated(ended);
+                // The event may also be about a connection of this transport.
+                if (remoting.FindPeer(ended.RemoteAddress) is { } peer && !peer.Report.HasPublished(ended))
+                    peer.Node.OnDisassociated(peer.Address);
                 break;
             case TerminationHook:
                 _guardian = Sender;
@@ -83,10 +85,10 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
     private async Task<Done> ShutDownAsync()
     {
         var core = remoting.Core;
-        await FlushAsync(link => link.Detour is null).ConfigureAwait(false);
+        await FlushAsync(link => !link.UsesTcp).ConfigureAwait(false);
         remoting.IsShutDown = true;
         core.IsShuttingDown = true;
-        foreach (var link in core.Peers.Where(link => link.Connection.State != OutboundState.Established || link.Detour is not null))
+        foreach (var link in core.Peers.Where(link => link.Connection.State != OutboundState.Established || link.UsesTcp))
             link.Drop(UndeliveredReason.Closed);
         try
         {
@@ -104,7 +106,7 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
     {
         var core = remoting.Core;
         var until = core.Clock.Now.Value + (long)remoting.Provider.RemoteSettings.FlushWait.TotalNanoseconds;
-        while (core.Clock.Now.Value < until && remoting.Peers.Any(peer => peer.IsSending(includes)))
+        while (core.Clock.Now.Value < until && remoting.Peers.Any(peer => peer.Node.IsSending(includes)))
             await Task.Delay(_pollInterval, core.Environment.Time).ConfigureAwait(false);
         return Done.Instance;
     }

@@ -13,10 +13,12 @@ namespace ActorUdp;
 /// </summary>
 public sealed class PeerChannel
 {
-    private readonly PeerHandle _peer;
+    private readonly TransportCore _core;
+    private readonly Introducer? _introducer;
     private readonly EnvelopePart _heading;
     private readonly int _channel;
     private readonly PayloadCompressor _compressor = new();
+    private volatile PeerLink? _link;
 
     /// <param name="core">The transport.</param>
     /// <param name="peer">The peer.</param>
@@ -28,7 +30,7 @@ public sealed class PeerChannel
         TransportCore core, PeerAddress peer, ChannelKind kind, string recipient, string? replyTo, Introducer? introducer = null)
     {
         var heading = Envelope.Heading(recipient, replyTo);
-        _peer = new PeerHandle(core, peer, introducer);
+        (_core, Peer, _introducer) = (core, peer, introducer);
         _heading = new EnvelopePart(heading, isLasting: true);
 
         // All messages to a recipient use the same lane, which keeps their order.
@@ -39,7 +41,7 @@ public sealed class PeerChannel
     }
 
     /// <summary>The peer.</summary>
-    public PeerAddress Peer => _peer.Peer;
+    public PeerAddress Peer { get; }
 
     /// <summary>The kind of channel.</summary>
     public ChannelKind Kind { get; }
@@ -123,10 +125,10 @@ public sealed class PeerChannel
     }
 
     /// <summary>Compresses a payload for <see cref="TrySendCompressed"/> if the peer allows it and it shrinks.</summary>
-    internal CompressedPayload Compress(ReadOnlySpan<byte> payload) => Compresses(_peer.Link, payload) ? _compressor.Compress(_peer.Link.Core.Compression, payload) : default;
+    internal CompressedPayload Compress(ReadOnlySpan<byte> payload) => Compresses(Dial(), payload) ? _compressor.Compress(_core.Compression, payload) : default;
 
     /// <summary>Like <see cref="TrySendOwned"/>, but the caller has already tried to compress the payload.</summary>
-    internal SendResult TrySendCompressed(ReadOnlyMemory<byte> payload, in CompressedPayload compressed) => Append(_peer.Link, payload.Span, payload, compressed);
+    internal SendResult TrySendCompressed(ReadOnlyMemory<byte> payload, in CompressedPayload compressed) => Append(Dial(), payload.Span, payload, compressed);
 
     private bool Compresses(PeerLink link, ReadOnlySpan<byte> payload) =>
         payload.Length >= PayloadCompressor.MinimumLength
@@ -138,7 +140,7 @@ public sealed class PeerChannel
     /// <param name="owned">The same payload if it never changes; otherwise empty.</param>
     private SendResult Append(ReadOnlySpan<byte> payload, ReadOnlyMemory<byte> owned)
     {
-        var link = _peer.Link;
+        var link = Dial();
         if (_compressor.IsPaused)
         {
             // Incompressible data should cost as little as without compression. A payload that is refused comes again.
@@ -202,11 +204,14 @@ public sealed class PeerChannel
                 return result;
 
             // Try again after registering, because space may have become available in between.
-            var space = _peer.Link.WhenSpace(_channel);
+            var space = Dial().Waits.WhenSpace(_channel);
             result = trySend();
             if (result != SendResult.BackPressured)
                 return result;
             await space.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Returns the link to the peer. After a disconnect, the peer is dialed again.</summary>
+    private PeerLink Dial() => _link is { IsRemoved: false } link ? link : _link = _core.Peers.Dial(Peer, _introducer);
 }

@@ -49,13 +49,7 @@ public sealed class UdpTransport : IExtension
         remoting?.Attach(_core);
         try
         {
-            _core.OpenPorts();
-        }
-        catch (BindException e) when (remoting is not null)
-        {
-            remoting.OnBindFailed(e);
-            _core.Listener.Disable();
-            _core.IsPortTaken = true;
+            _core.Ports.Open();
         }
         catch (BindException e)
         {
@@ -198,7 +192,7 @@ public sealed class UdpTransport : IExtension
     public PeerChannel Open(PeerAddress address, ChannelKind kind, string recipient, string? replyTo = null)
     {
         var channel = new PeerChannel(_core, address, kind, recipient, replyTo) { IsTraced = true };
-        _core.PeerOf(address);
+        _core.Peers.Dial(address);
         return channel;
     }
 
@@ -288,7 +282,7 @@ public sealed class UdpTransport : IExtension
     /// <param name="cancellationToken">Cancels the wait. The transport continues to connect.</param>
     /// <exception cref="PeerUnavailableException">The peer is unavailable. The transport continues to connect.</exception>
     public Task ConnectAsync(PeerAddress address, CancellationToken cancellationToken = default) =>
-        _core.PeerOf(address).WhenConnected().WaitAsync(cancellationToken);
+        _core.Peers.Dial(address).Waits.WhenConnected().WaitAsync(cancellationToken);
 
     /// <summary>Waits until a peer has acknowledged all accepted messages.</summary>
     /// <param name="address">The peer.</param>
@@ -296,11 +290,11 @@ public sealed class UdpTransport : IExtension
     /// <returns>False after the timeout, or if messages were given up.</returns>
     public async Task<bool> FlushAsync(PeerAddress address, TimeSpan timeout)
     {
-        if (_core.FindPeer(address) is not { } link)
+        if (_core.Peers.Find(address) is not { } link)
             return true;
         try
         {
-            return await link.WhenDrained().WaitAsync(timeout, _core.Environment.Time).ConfigureAwait(false);
+            return await link.Waits.WhenDrained().WaitAsync(timeout, _core.Environment.Time).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
@@ -311,7 +305,7 @@ public sealed class UdpTransport : IExtension
     /// <summary>Sends all accepted messages, closes the connection and removes the peer. A later send connects again.</summary>
     /// <param name="address">The peer.</param>
     /// <returns>A task that completes when the peer is removed, after <c>shutdown-flush-timeout</c> at the latest.</returns>
-    public Task DisconnectAsync(PeerAddress address) => _core.FindPeer(address)?.Close(CloseReason.Requested) ?? Task.CompletedTask;
+    public Task DisconnectAsync(PeerAddress address) => _core.Peers.Find(address)?.Close(CloseReason.Requested) ?? Task.CompletedTask;
 
     /// <summary>The peers that this node sends to.</summary>
     public IReadOnlyList<PeerStatus> Peers() =>

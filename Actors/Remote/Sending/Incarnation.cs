@@ -26,7 +26,7 @@ internal sealed class Incarnation(RemotePeer peer, ulong uid, bool acceptsFormat
     public void OnAnswered(object format, bool isYes)
     {
         AnswerOf(format).OnAnswered(isYes);
-        peer.Link.Wake();
+        peer.Node.Link?.Wake();
     }
 }
 

@@ -1,10 +1,11 @@
 using ActorUdp.Configuration;
+using ActorUdp.Diagnostics;
 using ActorUdp.Protocol;
 
 namespace ActorUdp.Remote;
 
 /// <summary>What the log and Akka's events say about a node. Nothing is repeated until it has changed. Thread-safe.</summary>
-internal sealed class NodeReport(UdpRemoting remoting, Address node)
+internal sealed class NodeReport(UdpRemoting remoting, AkkaNode node, Address address)
 {
     private readonly Lock _lock = new();
     private volatile bool _isSilent;
@@ -16,38 +17,61 @@ internal sealed class NodeReport(UdpRemoting remoting, Address node)
     /// <summary>Whether the node has stopped answering although messages wait for it.</summary>
     public bool IsSilent => _isSilent;
 
-    /// <summary>Whether the last TLS handshake failed. It remains the reason until a connection exists.</summary>
-    public bool HasTlsFailed => _hasTlsFailed;
+    /// <summary>Why waiting messages are given up.</summary>
+    public Rejection WhyGivenUp => true switch
+    {
+        _ when node.IsRemovedMember => new(UnsentReason.NoAnswer, ReasonText.NodeRemoved) { IsKnown = true },
+        _ when remoting.Departed.HasLeft(node.Name, within: remoting.Patience.Answer + remoting.Patience.Gate) =>
+            new(UnsentReason.NoAnswer, ReasonText.NodeShutDown) { IsKnown = true },
+        _ when _hasTlsFailed => new(UnsentReason.TlsFailed, ReasonText.NodeTlsFailed),
+        _ when node.Link?.Waits.Unavailable is { Reason: not UnavailableReason.Closed } cause => new(UnsentReason.NoAnswer, cause.Message),
+        _ => new(UnsentReason.NoAnswer, ReasonText.NodeSilent),
+    };
 
     /// <summary>Whether this object has published the event.</summary>
     public bool HasPublished(AssociationEvent happened) => ReferenceEquals(happened, _announced);
 
-    /// <summary>The node has a connection, and answers.</summary>
-    /// <param name="isNew">Whether the connection has just begun.</param>
-    public void OnAnswering(bool isNew)
+    /// <summary>Messages to the node no longer wait for its first answer.</summary>
+    public void OnConnected(bool usesUdp)
     {
-        _hasTlsFailed = false;
-        _isQuarantinedThere &= !isNew;
+        (_isSilent, _hasTlsFailed, _isQuarantinedThere) = (false, false, false);
         Announce(isAssociated: true);
-        if (_isSilent && !isNew)
-            remoting.Log.Info("{0} answers again.", node);
-        _isSilent = false;
+        if (usesUdp)
+            remoting.Log.Info("Messages to {0} use UDP.", address);
     }
 
-    /// <summary>The connection has ended, or the node doesn't answer any more.</summary>
-    /// <param name="isMissed">Whether messages wait for its answer.</param>
-    public void OnAbsent(bool isMissed)
+    /// <summary>An event of the node's connection.</summary>
+    public void OnEvent(in ConnectionEvent happened)
     {
-        if (isMissed && !_isSilent)
+        switch (happened.Kind)
         {
-            _isSilent = true;
-            remoting.Log.Warning(ReasonText.OfSilence(node.ToString(), remoting.Core.Settings.GiveUpTimeout));
+            case ConnectionEventKind.Reachable when node.IsConnected:
+                if (_isSilent)
+                    remoting.Log.Info("{0} answers again.", address);
+                OnConnected(usesUdp: false);
+                break;
+            case ConnectionEventKind.Unreachable when !_isSilent && node.IsConnected && node.IsAwaited:
+                _isSilent = true;
+                remoting.Log.Warning(ReasonText.OfSilence(address.ToString(), remoting.Core.Settings.GiveUpTimeout));
+                Announce(isAssociated: false);
+                break;
+            case ConnectionEventKind.Unreachable or ConnectionEventKind.Restarted or ConnectionEventKind.ClosedByPeer or ConnectionEventKind.Closed:
+                Announce(isAssociated: false);
+                break;
+            case ConnectionEventKind.TlsFailed:
+                // The transport has logged it. It remains the reason until a connection exists.
+                _hasTlsFailed = true;
+                break;
+            case ConnectionEventKind.Rejected
+                when happened.Reject == RejectReason.Refused && happened.Text != OutboundConnection.BlockedHere && !_isQuarantinedThere:
+                _isQuarantinedThere = true;
+                remoting.Publish(new ThisActorSystemQuarantinedEvent(remoting.DefaultAddress, address));
+                break;
+            case ConnectionEventKind.Undelivered:
+                OnUndelivered(happened);
+                break;
         }
-        Announce(isAssociated: false);
     }
-
-    /// <summary>A TLS handshake over UDP has failed. The transport has logged it.</summary>
-    public void OnTlsFailed() => _hasTlsFailed = true;
 
     /// <summary>The node doesn't respond over UDP, and has a wrong certificate over TCP.</summary>
     /// <param name="reason">What is wrong.</param>
@@ -56,7 +80,7 @@ internal sealed class NodeReport(UdpRemoting remoting, Address node)
         if (!_hasTlsFailed)
         {
             _hasTlsFailed = true;
-            remoting.Log.Warning("The TLS handshake over TCP with {0} failed: {1}", node, SettingKind.Quote(reason));
+            remoting.Log.Warning("The TLS handshake over TCP with {0} failed: {1}", address, SettingKind.Quote(reason));
         }
     }
 
@@ -67,40 +91,30 @@ internal sealed class NodeReport(UdpRemoting remoting, Address node)
     {
         if (responds)
         {
-            remoting.Log.Info(_isBlocked ? "{0} responds over UDP again." : "Messages to {0} use UDP.", node);
+            remoting.Log.Info(_isBlocked ? "{0} responds over UDP again." : "Messages to {0} use UDP.", address);
         }
         else if (!_isBlocked)
         {
             // Not at the first message over TCP: the node may have just started, or was busy.
-            remoting.Log.Warning(ReasonText.OfTcp(node.ToString(), node.Port, hasSmallMtu));
+            remoting.Log.Warning(ReasonText.OfTcp(address.ToString(), address.Port, hasSmallMtu));
         }
         _isBlocked = !responds;
     }
 
     /// <summary>The connection accepted messages that the node hasn't confirmed.</summary>
-    /// <param name="happened">The event of the connection.</param>
-    /// <param name="isQuarantined">Whether this node has quarantined the other one.</param>
-    /// <param name="isExpected">
-    /// Whether the node has just shut down in order, and has stopped the recipients before. Akka itself often has such messages.
-    /// </param>
-    public void OnUndelivered(in ConnectionEvent happened, bool isQuarantined, bool isExpected)
+    private void OnUndelivered(in ConnectionEvent happened)
     {
-        var problem = happened.Undelivered == UndeliveredReason.Rejected && isQuarantined
-            ? $"{node} is quarantined"
-            : ReasonText.Of(happened.Undelivered, node.ToString());
+        // When this node ends, no other line counts those that wait.
+        var count = happened.Count + (remoting.IsShutDown ? node.GiveUp(UdpRemoting.ShuttingDown, includesSystem: true) : 0);
+        var problem = happened.Undelivered == UndeliveredReason.Rejected && remoting.Core.Peers.Refuses(node.Name, (uint)node.Uid)
+            ? $"{address} is quarantined"
+            : ReasonText.Of(happened.Undelivered, address.ToString());
+
+        // A node that shuts down in order has stopped the recipients before. Akka itself often has such messages.
+        var isExpected = happened.Undelivered == UndeliveredReason.ClosedByPeer && remoting.Departed.HasLeft(node.Name, remoting.Patience.Gate);
         remoting.Log.Log(
             isExpected ? LogLevel.DebugLevel : LogLevel.WarningLevel,
-            $"{problem}. Messages that may be lost, because it hasn't confirmed them: {happened.Count}.");
-    }
-
-    /// <summary>The node refuses this one, because it has quarantined it.</summary>
-    public void OnQuarantinedThere()
-    {
-        if (!_isQuarantinedThere)
-        {
-            _isQuarantinedThere = true;
-            remoting.Publish(new ThisActorSystemQuarantinedEvent(remoting.DefaultAddress, node));
-        }
+            $"{problem}. Messages that may be lost, because it hasn't confirmed them: {count}.");
     }
 
     /// <summary>Publishes the event that Akka publishes when a connection begins or ends.</summary>
@@ -112,8 +126,8 @@ internal sealed class NodeReport(UdpRemoting remoting, Address node)
             {
                 var local = remoting.DefaultAddress;
                 _announced = isAssociated
-                    ? new AssociatedEvent(local, node, inbound: false)
-                    : new DisassociatedEvent(local, node, inbound: false);
+                    ? new AssociatedEvent(local, address, inbound: false)
+                    : new DisassociatedEvent(local, address, inbound: false);
                 remoting.Publish(_announced);
             }
         }

@@ -22,7 +22,7 @@ internal sealed class UnreadMessages(UdpRemoting remoting, PeerLink link)
             (var headings, var senders) = (numbers.Headings.ToParts(), numbers.Senders.ToParts());
             List<byte[]> messages = [];
             unread.RemoveAll(message => message.Channel == channel && TryTake(message.Message, messages));
-            peer.SendFirst(channel, () => messages.Select(message => Read(message, headings, senders)));
+            peer.LaneOf(channel).HoldFirst(() => messages.Select(message => Read(message, headings, senders)));
         }
     }
 

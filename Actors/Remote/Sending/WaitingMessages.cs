@@ -4,10 +4,10 @@ using ActorUdp.Diagnostics;
 namespace ActorUdp.Remote;
 
 /// <summary>Limits the messages that wait for a node outside the send queues. Thread-safe.</summary>
-internal sealed class WaitingMessages(UdpRemoting remoting)
+internal sealed class WaitingMessages(UdpRemoting remoting, AkkaNode node)
 {
     /// <summary>The maximum number of system messages. As many as in Akka.Remote.</summary>
-    public const int MaximumSystem = 20_000;
+    private const int MaximumSystem = 20_000;
 
     private long _bytes;
     private int _system;
@@ -25,6 +25,7 @@ internal sealed class WaitingMessages(UdpRemoting remoting)
             if (Interlocked.Increment(ref _system) <= MaximumSystem)
                 return null;
             Interlocked.Decrement(ref _system);
+            node.Quarantine($"more than {MaximumSystem} system messages wait for it");
             return new(UnsentReason.Quarantined, ReasonText.NodeQuarantined);
         }
         var limit = remoting.Core.Settings.OverflowQueue;

@@ -61,7 +61,7 @@ internal static class TransportMetrics
         Gauge("actorudp.queue.size", "By", "Messages that wait to be sent or confirmed.", "actorudp.queue.name", Queues);
         Gauge("actorudp.peer.connected", "{peer}", "Peers that this node can send to.", "network.transport", Connected);
         Gauge("actorudp.peer.disconnected", "{peer}", "Peers that don't answer.", node => node.Peers.Count(peer => !IsConnected(peer)));
-        Gauge("actorudp.connection.inbound", "{connection}", "Connections from peers.", node => node.InboundCount);
+        Gauge("actorudp.connection.inbound", "{connection}", "Connections from peers.", node => node.Connections.InboundCount);
         Counter(
             "actorudp.network.io", "By", "UDP payload.", Direction, node => [("transmit", node.Counters.BytesSent), ("receive", node.Counters.BytesReceived)]);
         Counter(

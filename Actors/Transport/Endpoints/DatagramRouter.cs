@@ -81,7 +81,7 @@ internal sealed class DatagramRouter(TransportCore core, IDatagramSocket socket,
                 core.Counters.Sent(result.ReplyLength);
         }
         if (result.Rejection is { } rejection)
-            core.ReportRejected(ArrivalPath.Copy(socket, source), rejection);
+            core.Reports.OnRejected(ArrivalPath.Copy(socket, source), rejection);
         else if (result.Dialer is { } dialer && core.Endpoint.TryAdd(dialer, HostCounts.HostOf(source), ArrivalPath.Copy(socket, source)))
             core.ListenerLink.Wake();
         return result.Verdict;

@@ -10,7 +10,7 @@ namespace ActorUdp.Endpoints;
 /// </summary>
 /// <param name="path">The path to the peer.</param>
 /// <param name="maximumDatagram">The size of the largest datagram in bytes.</param>
-internal sealed class DatagramTrain(PeerPath path, int maximumDatagram) : IDisposable
+internal sealed class DatagramTrain(PeerSocket path, int maximumDatagram) : IDisposable
 {
     private readonly DatagramParts _parts = new();
     private byte[]? _buffer;

@@ -39,12 +39,8 @@ internal abstract class EndpointActor(EndpointLink link, EndpointKind kind) : Un
                 End();
                 break;
             default:
-                if (!Handle(message))
-                {
-                    Core.Events.Publish(new UnhandledMessage(message, Sender, Self));
-                    return;
-                }
-                break;
+                Core.Events.Publish(new UnhandledMessage(message, Sender, Self));
+                return;
         }
         if ((_resumesAt is null || _resumesAt <= Core.Clock.Now) && EndpointThread.MayWork(link))
         {
@@ -115,10 +111,6 @@ internal abstract class EndpointActor(EndpointLink link, EndpointKind kind) : Un
 
     /// <summary>Starts to close the connection. <see cref="Work"/> is called next.</summary>
     protected virtual void Close(CloseLink close) => _closing = close;
-
-    /// <summary>Handles any other message. <see cref="Work"/> is called next.</summary>
-    /// <returns>False if the actor doesn't know the message.</returns>
-    protected virtual bool Handle(object message) => false;
 
     /// <summary>The state of the connection is inconsistent. Only this connection is lost.</summary>
     /// <returns>True if new state replaced it and the actor can continue.</returns>

@@ -44,14 +44,9 @@ internal sealed class EndpointSupervisor(TransportCore core) : UntypedActor, IWi
         // Links that are created during a restart wait for the next instance.
         core.IsShuttingDown |= !_isRestarting;
         foreach (var link in core.Peers)
-        {
-            if (core.IsShuttingDown)
-                core.Remove(link, UnavailableReason.ShuttingDown, ReasonText.Of(UnavailableReason.ShuttingDown, ""));
-            else
-                core.Remove(link, UnavailableReason.Closed, $"the connection to {link.Peer} is closed");
-        }
+            core.Peers.Remove(link);
         foreach (var link in core.Inbound)
-            core.Remove(link);
+            core.Peers.Remove(link);
     }
 
     protected override void OnReceive(object message)
@@ -63,10 +58,10 @@ internal sealed class EndpointSupervisor(TransportCore core) : UntypedActor, IWi
                     Start(link, PeerSender.Props(link), "sender-" + NameOf(link.Peer), _senders);
                 break;
             case StartReceiver { Link: var link }:
-                if (core.IsListed(link))
+                if (core.Connections.FindInbound(link.Connection.Peer) == link)
                     Start(link, PeerReceiver.Props(link), $"receiver-{link.Connection.LocalConnectionId:x16}", _receivers);
                 else
-                    core.Remove(link);
+                    core.Peers.Remove(link);
                 break;
             case ShutDown shutDown:
                 _shutdownRequester = Sender;

@@ -35,6 +35,9 @@ internal interface IRemoting
     /// </summary>
     Config Defaults { get; }
 
+    /// <summary>How long messages wait for a node that doesn't answer.</summary>
+    Patience Patience { get; }
+
     /// <summary>The configuration path of the settings with this node's address.</summary>
     string Section { get; }
 
@@ -50,17 +53,8 @@ internal interface IRemoting
     /// <summary>A message arrived. Its bytes are valid only during the call.</summary>
     void OnMessage(InboundLink link, in InboundMessage message);
 
-    /// <summary>An event of a connection that this node dialed.</summary>
-    void OnEvent(PeerLink link, in ConnectionEvent happened);
-
-    /// <summary>Sends messages again that no process has received, and takes them out of the list. See <see cref="OutboundConnection.TakesBack"/>.</summary>
-    void SendAgain(PeerLink link, List<(int Channel, byte[] Message)> unread);
-
-    /// <summary>The peer of a connection doesn't respond, or responds again.</summary>
-    void OnSearching(PeerLink link, bool isSearching);
-
-    /// <summary>Whether messages wait for a peer outside its send queues.</summary>
-    bool IsHolding(PeerLink link);
+    /// <summary>Creates the second path of a new link.</summary>
+    SecondPath NewSecondPath(PeerLink link);
 
     /// <summary>A connection that a peer dialed has ended, or the peer has closed it. May be called again.</summary>
     void OnEnded(InboundLink link);
@@ -68,6 +62,24 @@ internal interface IRemoting
     /// <summary>A message to the transport's supervisor, which other nodes know as <c>/system/actor-udp</c>.</summary>
     /// <returns>False if the message is unknown.</returns>
     bool OnSupervisorMessage(object message, IActorRef sender);
+}
+
+/// <summary>A node of Akka's remoting, whose messages wait outside the send queues of its link. The sender actor calls it.</summary>
+internal interface IRemoteNode
+{
+    /// <summary>Whether messages wait.</summary>
+    bool IsHolding { get; }
+
+    /// <summary>The route has decided, and datagrams are sent next. Waiting messages can be queued now.</summary>
+    void OnTurn(RouteWork work, MonotonicNanos now);
+
+    void OnEvent(in ConnectionEvent happened);
+
+    /// <summary>Sends messages again that no process has received, and takes them out of the list. See <see cref="OutboundConnection.TakesBack"/>.</summary>
+    void SendAgain(PeerLink link, List<(int Channel, byte[] Message)> unread);
+
+    /// <summary>The link is removed.</summary>
+    void OnRemoved();
 }
 
 /// <summary>An actor reference provider whose references use this transport.</summary>

@@ -73,7 +73,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
 
     public void Evict()
     {
-        Core.Unlist(this);
+        Core.Peers.Unlist(this);
         Actor?.Tell(EndLink.Instance, ActorRefs.NoSender);
     }
 

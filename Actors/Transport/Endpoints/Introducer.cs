@@ -35,20 +35,20 @@ internal sealed class Introducer(UInt128 host, PeerAddress dialer, TransportCore
     /// <summary>Counts a peer that messages name. Dialers are limited by their connections.</summary>
     /// <returns>False if messages of this host, or of all hosts, have named too many peers.</returns>
     public bool TryAdd(PeerAddress peer) => IsDialer(peer)
-        || core.NamedPeers.TryAdd(host, core.Settings.MaximumInboundConnectionsPerHost, core.Settings.MaximumInboundConnections);
+        || core.Peers.Named.TryAdd(host, core.Settings.MaximumInboundConnectionsPerHost, core.Settings.MaximumInboundConnections);
 
     /// <summary>The peer was removed, or the application requested it.</summary>
     public void Remove(PeerAddress peer)
     {
         if (!IsDialer(peer))
-            core.NamedPeers.Remove(host);
+            core.Peers.Named.Remove(host);
     }
 
     /// <summary>Begins to resolve a peer's host name.</summary>
     /// <returns>False if too many lookups haven't ended yet.</returns>
-    public bool TryBeginLookup() => core.Lookups.TryAdd(host, MaximumLookupsPerHost, MaximumLookups);
+    public bool TryBeginLookup() => core.Peers.Lookups.TryAdd(host, MaximumLookupsPerHost, MaximumLookups);
 
-    public void EndLookup() => core.Lookups.Remove(host);
+    public void EndLookup() => core.Peers.Lookups.Remove(host);
 
     /// <summary>Reserves bytes for a datagram to a peer that hasn't answered.</summary>
     public bool TryReserve(int bytes)

@@ -9,7 +9,7 @@ namespace ActorUdp.Endpoints;
 /// Owns the listening socket, and accepts the connections of dialers that have proved their address. After a failure it binds the
 /// same port again.
 /// </summary>
-internal sealed class Listener(TransportCore core) : UntypedActor, IWithTimers
+internal sealed class Listener(TransportCore core) : UntypedActor
 {
     // Twice this is the longest time until a warning. Half of it is longer than the default heartbeat interval of idle peers.
     private static readonly TimeSpan _sharedAddressDelay = TimeSpan.FromSeconds(10);
@@ -23,11 +23,7 @@ internal sealed class Listener(TransportCore core) : UntypedActor, IWithTimers
     private readonly ILoggingAdapter _log = core.Events.Wrap(Context.GetLogger());
     private readonly RestartBudget _bindAttempts = new(core.Settings);
     private readonly byte[] _buffer = new byte[Datagram.HelloMinimumSize];
-    private ITimer? _sharedAddressTimer;
-    private ITimer? _fileTimer;
-    private ITimer? _portTimer;
-
-    public ITimerScheduler Timers { get; set; } = null!;
+    private readonly Dictionary<Chore, ITimer> _timers = [];
 
     public static Props Props(TransportCore core) => OrdinaryDispatcher.For(AkkaProps.Create(() => new Listener(core)));
 
@@ -47,9 +43,8 @@ internal sealed class Listener(TransportCore core) : UntypedActor, IWithTimers
 
     protected override void PostStop()
     {
-        _sharedAddressTimer?.Dispose();
-        _fileTimer?.Dispose();
-        _portTimer?.Dispose();
+        foreach (var timer in _timers.Values)
+            timer.Dispose();
         core.Listener.Close();
     }
 
@@ -64,22 +59,10 @@ internal sealed class Listener(TransportCore core) : UntypedActor, IWithTimers
             case SocketStopped stopped:
                 throw new BindException(
                     $"The socket on {core.Listener.Name} stopped receiving: {stopped.Cause.Message}", stopped.Cause);
-            case Resume:
-                ListenAgain();
-                break;
-            case CheckFile:
-                if (core.Listener.Problem is { } problem)
-                {
-                    _log.Warning("The socket {0} is replaced, because {1}.", core.Listener.Name, problem);
-                    core.Listener.Close();
-                    ListenAgain();
-                }
-                break;
-            case OpenPort:
-                OpenTakenPort();
-                break;
-            case FindSharedAddresses:
-                ReportSharedAddresses();
+            case Chore chore:
+                if (_timers.Remove(chore, out var timer))
+                    timer.Dispose();
+                chore.Run(this);
                 break;
             default:
                 Unhandled(message);
@@ -99,28 +82,27 @@ internal sealed class Listener(TransportCore core) : UntypedActor, IWithTimers
         {
             var delay = _bindAttempts.Next(core.Clock.Now) ?? core.Settings.RestartMaximumBackoff;
             _log.Error("{0} Next attempt in {1} ms.", e.Message, (long)delay.TotalMilliseconds);
-            Timers.StartSingleTimer(nameof(Resume), new Resume(), delay);
+            Schedule(Chore.Bind, delay);
             return;
         }
         var self = Self;
         core.Listener.Start(new DatagramRouter(core, core.Listener, owner: null, cause => self.Tell(new SocketStopped(cause), ActorRefs.NoSender)));
-        if (core.IsPortTaken)
-        {
-            _portTimer ??= core.Environment.Time.CreateTimer(
-                _ => self.Tell(new OpenPort(), ActorRefs.NoSender), null, _portInterval, _portInterval);
-        }
-        if (core.Listener.LocalEndPoint is UnixEndPoint file)
-        {
-            _fileTimer ??= core.Environment.Time.CreateTimer(
-                _ =>
-                {
-                    UnixSocketFile.RemoveStalePeers(file);
-                    self.Tell(new CheckFile(), ActorRefs.NoSender);
-                },
-                null,
-                _fileCheckInterval,
-                _fileCheckInterval);
-        }
+        if (core.Ports.IsTaken)
+            Schedule(Chore.OpenPort, _portInterval);
+        if (core.Listener.LocalEndPoint is UnixEndPoint)
+            Schedule(Chore.CheckFile, _fileCheckInterval);
+    }
+
+    /// <summary>Replaces a unix socket whose file is lost.</summary>
+    private void CheckFile()
+    {
+        _ = Task.Run(() => UnixSocketFile.RemoveStalePeers((UnixEndPoint)core.Listener.LocalEndPoint));
+        Schedule(Chore.CheckFile, _fileCheckInterval);
+        if (core.Listener.Problem is not { } problem)
+            return;
+        _log.Warning("The socket {0} is replaced, because {1}.", core.Listener.Name, problem);
+        core.Listener.Close();
+        ListenAgain();
     }
 
     private void ListenAgain()
@@ -134,14 +116,14 @@ internal sealed class Listener(TransportCore core) : UntypedActor, IWithTimers
     private void OpenTakenPort()
     {
         var isUdp = core.Listener.IsDisabled;
-        if (core.IsShuttingDown || !core.TryOpenTakenPort())
+        if (core.IsShuttingDown || !core.Ports.TryOpenTaken())
+        {
+            Schedule(Chore.OpenPort, _portInterval);
             return;
-        _portTimer?.Dispose();
+        }
         _log.Info("{0} port {1} is open now.", isUdp ? "UDP" : "TCP", core.Listener.LocalEndPoint.Port);
         if (isUdp)
             Listen();
-        foreach (var link in core.Peers)
-            link.Wake();
     }
 
     /// <summary>Decides about dialers, and continues their TLS handshakes.</summary>
@@ -155,9 +137,9 @@ internal sealed class Listener(TransportCore core) : UntypedActor, IWithTimers
         while (endpoint.PollAccepted(now, out var exchange) is { } connection)
             OnAccepted(new InboundLink(core, connection) { Certificate = (exchange as TlsExchange)?.PeerThumbprint });
         while (endpoint.Handshakes.PollRejected(out var handshake))
-            core.ReportRejected((ArrivalPath)handshake.Path, handshake.Rejection!.Value);
+            core.Reports.OnRejected((ArrivalPath)handshake.Path, handshake.Rejection!.Value);
         while (endpoint.Handshakes.PollFailure(out var failure))
-            core.ReportFailedHandshake((ArrivalPath)failure.Path, failure.Failure);
+            core.Reports.OnFailedHandshake((ArrivalPath)failure.Path, failure.Failure);
         int length;
         while ((length = endpoint.PollTransmit(_buffer, now, out var path)) > 0)
         {
@@ -171,43 +153,28 @@ internal sealed class Listener(TransportCore core) : UntypedActor, IWithTimers
 
     private void OnAccepted(InboundLink link)
     {
-        core.Connections.Add(link);
-        OnAdvertisedAddress(link);
+        core.Peers.Add(link);
+        if (link.Connection.Peer.AdvertisedAddress.Length > 0)
+            Schedule(Chore.FindSharedAddresses, _sharedAddressDelay);
 
         // The receiver delivers messages at once. By then, replies must be accepted.
         core.Supervisor.Tell(new StartReceiver(link), ActorRefs.NoSender);
         core.Publish(new PeerAccepted(link.Peer, link.Connection.Peer.Uid, link.Connection.Peer.NodeName));
     }
 
-    /// <summary>
-    /// Checks whether a new connection advertises the address of a known peer with another UID. The peer may have restarted, or
-    /// the address may be false. Existing connections therefore stay; the peer is only asked sooner whether it is still the
-    /// same. If it was unreachable, it is dialed immediately, and replies are accepted.
-    /// </summary>
-    private void OnAdvertisedAddress(InboundLink link)
-    {
-        var hello = link.Connection.Peer;
-        if (core.FindPeer(link.Peer) is { } peer && peer.Connection.IsInDoubt(hello.Uid))
-        {
-            peer.Introductions.TryAdd(link.Introducer);
-            peer.OnPeerDialed(hello.Uid);
-        }
-        if (hello.AdvertisedAddress.Length > 0)
-            StartSharedAddressTimer();
-    }
-
-    private void StartSharedAddressTimer()
+    private void Schedule(Chore chore, TimeSpan delay)
     {
         // Akka's scheduler would tick every 10 ms from its first use on, which costs an idle node several percent of a core.
         var self = Self;
-        _sharedAddressTimer ??= core.Environment.Time.CreateTimer(
-            _ => self.Tell(new FindSharedAddresses(), ActorRefs.NoSender), null, _sharedAddressDelay, System.Threading.Timeout.InfiniteTimeSpan);
+        if (!_timers.ContainsKey(chore))
+        {
+            _timers[chore] = core.Environment.Time.CreateTimer(
+                _ => self.Tell(chore, ActorRefs.NoSender), null, delay, System.Threading.Timeout.InfiniteTimeSpan);
+        }
     }
 
     private void ReportSharedAddresses()
     {
-        _sharedAddressTimer?.Dispose();
-        _sharedAddressTimer = null;
         var recently = core.Clock.Now.Value - (long)(_sharedAddressDelay / 2).TotalNanoseconds;
         var section = core.Remoting?.Section ?? core.Section;
         var advertised = core.Inbound.Where(link => link.Connection.Peer.AdvertisedAddress.Length > 0);
@@ -222,7 +189,7 @@ internal sealed class Listener(TransportCore core) : UntypedActor, IWithTimers
                 continue;
             if (isTooEarly)
             {
-                StartSharedAddressTimer();
+                Schedule(Chore.FindSharedAddresses, _sharedAddressDelay);
             }
             else
             {
@@ -238,10 +205,15 @@ internal sealed class Listener(TransportCore core) : UntypedActor, IWithTimers
         }
     }
 
-    /// <summary>Checks the file of a unix socket now.</summary>
-    public sealed record CheckFile : INoSerializationVerificationNeeded;
+    /// <summary>Work that a timer causes.</summary>
+    public sealed record Chore(Action<Listener> Run) : INoSerializationVerificationNeeded, IDeadLetterSuppression
+    {
+        public static readonly Chore Bind = new(listener => listener.ListenAgain());
+        public static readonly Chore OpenPort = new(listener => listener.OpenTakenPort());
+        public static readonly Chore CheckFile = new(listener => listener.CheckFile());
+        public static readonly Chore FindSharedAddresses = new(listener => listener.ReportSharedAddresses());
+    }
 
-    private sealed record OpenPort : INoSerializationVerificationNeeded, IDeadLetterSuppression;
-
-    private sealed record FindSharedAddresses : INoSerializationVerificationNeeded;
+    /// <summary>Receiving has ended because of an error.</summary>
+    private sealed record SocketStopped(Exception Cause) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 }

@@ -23,13 +23,3 @@ internal sealed class EndLink : INoSerializationVerificationNeeded, IDeadLetterS
 
 /// <summary>To the supervisor: shut down all endpoints in order. It replies with <see cref="Done"/>.</summary>
 internal sealed record ShutDown(TimeSpan Flush) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
-
-/// <summary>To a sender: the result of resolving the peer's host name.</summary>
-internal sealed record Resolved(int Attempt, System.Net.IPEndPoint? EndPoint, string Problem)
-    : INoSerializationVerificationNeeded, IDeadLetterSuppression;
-
-/// <summary>To the listener: try to bind the port again.</summary>
-internal sealed record Resume : INoSerializationVerificationNeeded, IDeadLetterSuppression;
-
-/// <summary>To the listener: receiving ended because of an error.</summary>
-internal sealed record SocketStopped(Exception Cause) : INoSerializationVerificationNeeded, IDeadLetterSuppression;

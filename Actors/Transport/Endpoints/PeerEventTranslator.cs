@@ -18,18 +18,18 @@ internal sealed class PeerEventTranslator(PeerLink link)
     /// <param name="refusal">Why datagrams can't be sent, if that is known.</param>
     public void Publish(in ConnectionEvent happened, Refusal? refusal)
     {
-        link.Core.Remoting?.OnEvent(link, happened);
+        link.Node?.OnEvent(happened);
         switch (happened.Kind)
         {
             case ConnectionEventKind.Connected:
                 link.NodeName = happened.Text;
                 Publish(new PeerConnected(Peer, happened.PeerUid, happened.Text));
-                link.OnConnected();
+                link.Waits.SetUnavailable(null);
                 _lastFailure = null;
                 break;
             case ConnectionEventKind.Reachable:
                 Publish(new PeerReachable(Peer));
-                link.OnConnected();
+                link.Waits.SetUnavailable(null);
                 break;
             case ConnectionEventKind.Restarted:
                 Publish(new PeerRestarted(Peer, happened.OldUid, happened.PeerUid));
@@ -52,7 +52,7 @@ internal sealed class PeerEventTranslator(PeerLink link)
                     // Akka's remoting logs the reason with the first message that isn't delivered.
                     WarnOnce(happened.Text, "{0}.", rejection);
                 }
-                link.OnUnavailable(new PeerUnavailableException(Peer, UnavailableReason.Rejected, rejection, happened.Reject));
+                link.Waits.SetUnavailable(new PeerUnavailableException(Peer, UnavailableReason.Rejected, rejection, happened.Reject));
                 break;
             case ConnectionEventKind.TlsFailed:
                 OnTlsFailed(happened.TlsFailure!);
@@ -60,17 +60,24 @@ internal sealed class PeerEventTranslator(PeerLink link)
             case ConnectionEventKind.Undelivered:
                 link.Core.Counters.Count(happened.Undelivered, happened.Count);
                 Publish(new MessagesUndelivered(Peer, happened.Count, happened.Bytes, happened.Undelivered));
-                link.OnDrained(false);
+                link.Waits.OnDrained(false);
                 break;
             case ConnectionEventKind.Watermark:
                 Publish(new Watermark(Peer, ChannelKinds.Of(happened.Channel), happened.IsHighWatermark ? WatermarkLevel.High : WatermarkLevel.Low));
                 break;
             case ConnectionEventKind.ClosedByPeer:
                 Publish(new PeerClosed(Peer, happened.Close));
-                link.OnUnavailable(UnavailableReason.Closed, $" ({happened.Close})");
+                SetUnavailable(UnavailableReason.Closed, $" ({happened.Close})");
                 break;
         }
     }
+
+    /// <param name="refusal">Why datagrams are refused; null: nobody listens.</param>
+    public void SetRefused(Refusal? refusal) => link.Waits.SetUnavailable(
+        new(Peer, refusal?.Reason ?? UnavailableReason.Refused, refusal?.Text ?? ReasonText.Of(UnavailableReason.Refused, Peer.ToString())));
+
+    private void SetUnavailable(UnavailableReason reason, string detail) =>
+        link.Waits.SetUnavailable(new(Peer, reason, ReasonText.Of(reason, Peer.ToString()) + detail));
 
     private void OnTlsFailed(SecureExchangeFailure failure)
     {
@@ -80,13 +87,13 @@ internal sealed class PeerEventTranslator(PeerLink link)
 
         // The peer itself may still answer: anyone can begin a handshake in its place.
         if (link.Connection.State != OutboundState.Established)
-            link.OnUnavailable(UnavailableReason.TlsFailed, $": {failure.Text}");
+            SetUnavailable(UnavailableReason.TlsFailed, $": {failure.Text}");
     }
 
     private void WarnOnce(string problem, string format, params object[] arguments)
     {
         // Whoever waits for the connection gets the reason as an exception.
-        if (problem != _lastFailure && !link.IsAwaited)
+        if (problem != _lastFailure && !link.Waits.IsAwaited)
         {
             _lastFailure = problem;
             link.Core.System.Log.Warning(format, arguments);
@@ -105,9 +112,9 @@ internal sealed class PeerEventTranslator(PeerLink link)
         Publish(new PeerUnreachable(Peer, reason));
         var limit = link.Core.Settings.HandshakeTimeout;
         if (because == UnreachableReason.Refused)
-            link.OnRefused(refusal);
+            SetRefused(refusal);
         else
-            link.OnUnavailable(reason, reason == UnavailableReason.Timeout ? $" within {SettingUnits.Format(limit)}" : "");
+            SetUnavailable(reason, reason == UnavailableReason.Timeout ? $" within {SettingUnits.Format(limit)}" : "");
     }
 
     private void Publish(TransportEvent happened) => link.Core.Publish(happened);

@@ -11,23 +11,21 @@ internal static class PeerLocation
     /// Returns where datagrams to a peer must be sent. This differs from its address if that is 0.0.0.0 or ::, as for Akka nodes without a hostname.
     /// The application means this machine with it, and a received message means the machine of its sender.
     /// </summary>
-    /// <param name="core">The transport.</param>
-    /// <param name="peer">The peer.</param>
+    /// <param name="link">The link to the peer.</param>
     /// <param name="endPoint">Its address, or that of its host name.</param>
     /// <returns>Null if only received messages name the peer, and their connections have ended or use Akka's own remoting.</returns>
-    public static IPEndPoint? Find(TransportCore core, PeerAddress peer, IPEndPoint endPoint)
+    public static IPEndPoint? Find(PeerLink link, IPEndPoint endPoint)
     {
         if (endPoint is UnixEndPoint || !AdvertisedAddress.IsAny(endPoint.Address))
             return endPoint;
-        var link = core.FindPeer(peer);
-        if (link?.IsRequested != false)
+        if (link.IsRequested)
         {
             var loopback = endPoint.Address.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback : IPAddress.Loopback;
             return new IPEndPoint(loopback, endPoint.Port);
         }
 
         // Any host can claim to be this peer. It must not get the replies to one on this machine.
-        var host = HostsOf(core, dialer => dialer.Peer == peer || link.Introductions.Contains(dialer.Introducer))
+        var host = HostsOf(link.Core.Inbound.Where(dialer => dialer.Peer == link.Peer || link.Introductions.Contains(dialer.Introducer)))
             .OrderByDescending(IPAddress.IsLoopback)
             .FirstOrDefault();
         return host is null ? null : new IPEndPoint(host, endPoint.Port);
@@ -38,11 +36,10 @@ internal static class PeerLocation
     /// restarted node for a while, and with Akka's own remoting it gets its answers nevertheless. Whoever can connect to a node of Akka is trusted
     /// anyway. The users of channels aren't.
     /// </summary>
-    public static IPAddress? ClaimedBy(TransportCore core, PeerAddress peer) =>
-        core.Remoting is null ? null : HostsOf(core, dialer => dialer.Peer == peer).FirstOrDefault();
+    public static IPAddress? ClaimedBy(PeerLink link) =>
+        link.Core.Remoting is null ? null : HostsOf(link.Core.Peers.DialersAt(link.Peer)).FirstOrDefault();
 
-    private static IEnumerable<IPAddress> HostsOf(TransportCore core, Func<InboundLink, bool> includes) => core.Inbound
-        .Where(includes)
+    private static IEnumerable<IPAddress> HostsOf(IEnumerable<InboundLink> dialers) => dialers
         .Where(dialer => dialer.Path.Source is not NamedAddress)
         .OrderByDescending(dialer => dialer.AcceptedAt)
         .Select(dialer => ArrivalPath.EndPointOf(dialer.Path.Source).Address)

@@ -71,7 +71,7 @@ internal sealed class PeerReceiver(InboundLink link) : EndpointActor(link, Endpo
     protected override void OnEnded()
     {
         _link.OnReceiveCompleted();
-        Core.Remove(_link);
+        Core.Peers.Remove(_link);
     }
 
     /// <summary>Returns true if datagrams are left when the turn's time is over.</summary>

@@ -250,5 +250,5 @@ internal sealed class MessageDecoder(TransportCore core, InboundLink link)
     }
 
     private void Drop(MessageDropReason reason, string detail, string subject = "") =>
-        core.ReportDropped(new MessageDropped(link.Peer, reason, detail), subject);
+        core.Reports.OnDropped(new MessageDropped(link.Peer, reason, detail), subject);
 }

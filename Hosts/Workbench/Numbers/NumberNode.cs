@@ -225,7 +225,7 @@ internal sealed class NumberNode : IAsyncDisposable
         report["bytes"] = _ledger.Bytes;
         report["datagramsSent"] = _host.Transport.Counters.DatagramsSent;
         report["outbound"] = peers.Count;
-        report["inbound"] = _host.Transport.Core.InboundCount;
+        report["inbound"] = _host.Transport.Core.Connections.InboundCount;
         report["endpoints"] = ((ActorRefWithCell)guardian.GetSingleChild("actor-udp")).Children.Count();
         report["peers"] = new JsonArray([.. peers.Where(p => _peers.ContainsKey(p.Peer)).Select(p => new JsonObject
         {

@@ -261,15 +261,11 @@ internal sealed partial class OutboundConnection
 
     private long FindNextTimeout() => _state is OutboundState.Idle or OutboundState.Closed
         ? Deadline.Never
-        : Deadline.Earliest(
-            _flushDeadline,
-            _backOffUntil,
-            _dialer.NextHello,
-            _dialer.FailsAt,
-            _handshake?.NextTimeout ?? Deadline.Never,
-            IsPathValidated ? _session!.NextTimeout : Deadline.Never,
-            IsPathValidated ? _refusals.NextProbe : Deadline.Never,
-            VerifyAt,
-            SilentAt,
-            GiveUpAt);
+        : Deadline.Earliest(_flushDeadline, _backOffUntil, _dialer.FailsAt, VerifyAt, SilentAt, GiveUpAt, IsMuted ? Deadline.Never : TransmitAt);
+
+    private long TransmitAt => Deadline.Earliest(
+        _dialer.NextHello,
+        _handshake?.NextTimeout ?? Deadline.Never,
+        IsPathValidated ? _session!.NextTimeout : Deadline.Never,
+        IsPathValidated ? _refusals.NextProbe : Deadline.Never);
 }

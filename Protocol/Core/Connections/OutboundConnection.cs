@@ -90,6 +90,9 @@ internal sealed partial class OutboundConnection
     /// <summary>Whether the peer is on this machine. It applies to later connections. The owner sets it.</summary>
     public bool IsSameMachine { get; set; }
 
+    /// <summary>Whether the owner has no socket for datagrams. Those that are due then need no timeout. The owner sets it.</summary>
+    public bool IsMuted { get; set; }
+
     /// <summary>The state of the connection. Any thread.</summary>
     public OutboundState State => _state;
 

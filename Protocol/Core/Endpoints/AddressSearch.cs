@@ -9,6 +9,9 @@ internal sealed class AddressSearch(bool isName)
 {
     private const long LookupInterval = MonotonicNanos.PerSecond;
 
+    // Lookups of other peers must end first.
+    private const long PostponedFor = 20 * MonotonicNanos.PerMillisecond;
+
     // The machine may have lost the local address of a socket. Or a router still directs its port to a host that is gone.
     private const long SocketPatience = 3 * MonotonicNanos.PerSecond;
 
@@ -17,6 +20,7 @@ internal sealed class AddressSearch(bool isName)
 
     private ulong _dial;
     private long _lookedUpAt;
+    private long _triedAt;
     private long _oldAt;
     private int _lookups;
     private bool _isLookingUp;
@@ -41,7 +45,7 @@ internal sealed class AddressSearch(bool isName)
         // Each dial has a new connection ID. It waits until the address is looked up again.
         var isNewDial = connection.LocalConnectionId != _dial;
         var needsSocket = isBroken && IsDue(now)
-            || !hasSocket && connection.NeedsSocket;
+            || !hasSocket && connection.NeedsSocket && (isNewDial || now.Value - _triedAt >= LookupInterval);
         if (connection.IsSearching != _isSearching)
         {
             // A search asks the current address first.
@@ -64,7 +68,7 @@ internal sealed class AddressSearch(bool isName)
             _lookups = 0;
             _hasAnswered = false;
         }
-        _lookedUpAt = now.Value;
+        _lookedUpAt = _triedAt = now.Value;
         _isLookingUp = _awaitsName = isName;
         return avoidsCurrent;
     }
@@ -74,6 +78,11 @@ internal sealed class AddressSearch(bool isName)
     /// last known address has to do.
     /// </summary>
     public bool MustWait(MonotonicNanos now) => _awaitsName && !IsDue(now);
+
+    /// <summary>When to call <see cref="Poll"/> again while datagrams can't be sent.</summary>
+    public long NextTimeout(MonotonicNanos now) => _awaitsName && !_isLookingUp ? now.Value + PostponedFor
+        : IsDue(now) ? Deadline.Never
+        : _lookedUpAt + LookupInterval;
 
     /// <summary>A lookup has ended, with or without a result. However long it took, datagrams get time for an answer before the next one.</summary>
     public void OnFound(OutboundConnection connection, MonotonicNanos now)

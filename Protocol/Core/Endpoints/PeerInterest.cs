@@ -22,7 +22,7 @@ internal interface IPeerUse
     /// <summary>Whether the application has a channel to the peer, so that it should be connected as soon as it returns.</summary>
     bool IsKept { get; }
 
-    /// <summary>Whether messages wait for the peer outside the connection, or it has just connected to this node.</summary>
+    /// <summary>Whether messages wait for the peer outside the connection.</summary>
     bool IsExpected { get; }
 }
 

@@ -36,20 +36,28 @@ internal enum SecondPathUse
 }
 
 /// <summary>What the owner of a route knows about the peer.</summary>
-/// <param name="AllowsSecondPath">Whether the second path may be tried now.</param>
+/// <param name="AllowsSecondPath">Whether the second path may be tried.</param>
+/// <param name="PausedUntil">When it may be tried at the earliest; null: now.</param>
 /// <param name="IsRefused">Whether nobody listens at the peer's address, or there is no such host.</param>
 /// <param name="IsUnknown">Whether no process has ever answered at the address.</param>
 /// <param name="IsRemoved">Whether the cluster has removed the peer.</param>
-internal readonly record struct RouteFacts(bool AllowsSecondPath, bool IsRefused, bool IsUnknown, bool IsRemoved);
+/// <param name="IsRejecting">Whether the peer answers over UDP, but rejects the connection.</param>
+internal readonly record struct RouteFacts(
+    bool AllowsSecondPath, long? PausedUntil, bool IsRefused, bool IsUnknown, bool IsRemoved, bool IsRejecting);
+
+/// <summary>How long messages wait for a peer that doesn't answer, in nanoseconds.</summary>
+/// <param name="Answer">While the first answer of the peer is missing.</param>
+/// <param name="Gate">If nobody listens at its address. Also how long messages aren't accepted after others were given up.</param>
+/// <param name="System">For system messages.</param>
+internal sealed record Patience(long Answer, long Gate, long System);
 
 /// <summary>
 /// Decides how one peer is reached, and how long messages wait for it. A pure state machine (see <see cref="RouteTable"/>): what happens and the
 /// time are arguments. The second path carries the same datagrams over TCP. One thread at a time may call it; any thread may read its state.
 /// </summary>
-/// <param name="patience">How long messages wait.</param>
-/// <param name="allowsUdp">Whether this node can send over UDP.</param>
+/// <param name="patience">How long messages wait; null: the connection alone decides that.</param>
 /// <param name="now">The current time.</param>
-internal sealed class PeerRoute(Patience patience, bool allowsUdp, MonotonicNanos now)
+internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
 {
     /// <summary>
     /// How long a peer may take for its first answer over UDP until the second path is tried as well. Nodes on busy machines answer late, and many TCP
@@ -89,6 +97,7 @@ internal sealed class PeerRoute(Patience patience, bool allowsUdp, MonotonicNano
     private long _silentSince = now.Value;
     private long _waitingSince = now.Value;
     private long _triedAt = Never;
+    private long _polledAt = Never;
     private long _probedAt;
     private long _tlsFailedAt = Never;
     private long _expectedAt = Never;
@@ -101,7 +110,7 @@ internal sealed class PeerRoute(Patience patience, bool allowsUdp, MonotonicNano
     private bool _wasProving;
 
     /// <summary>Whether this node can send over UDP.</summary>
-    public bool AllowsUdp { get; set; } = allowsUdp;
+    public bool AllowsUdp { get; set; } = true;
 
     /// <summary>The state. Any thread.</summary>
     public RouteState State => _state;
@@ -109,7 +118,10 @@ internal sealed class PeerRoute(Patience patience, bool allowsUdp, MonotonicNano
     /// <summary>Whether there is a connection, although the peer may be silent. Any thread.</summary>
     public bool IsConnected => _state is RouteState.Udp or RouteState.UdpSilent or RouteState.SecondPath or RouteState.SecondPathSilent;
 
-    /// <summary>Whether Akka's own remoting carries the messages. Any thread.</summary>
+    /// <summary>Whether the peer answers. Any thread.</summary>
+    public bool Responds => _state is RouteState.Udp or RouteState.SecondPath;
+
+    /// <summary>Whether the peer doesn't have this transport. Any thread.</summary>
     public bool IsPlain => _state == RouteState.Plain;
 
     /// <summary>Whether it isn't known yet whether and how the peer answers. Messages wait. Any thread.</summary>
@@ -118,14 +130,30 @@ internal sealed class PeerRoute(Patience patience, bool allowsUdp, MonotonicNano
     /// <summary>Whether datagrams use the second path. Any thread.</summary>
     public bool UsesSecondPath => _state is RouteState.AskedOnSecondPath or RouteState.SecondPath or RouteState.SecondPathSilent;
 
-    /// <summary>When <see cref="Poll"/> must be called again; null: after the next input.</summary>
-    public MonotonicNanos? NextTimeout => _state switch
+    /// <summary>What is known about the peer. The owner sets it before it calls a method.</summary>
+    public RouteFacts Facts { get; set; }
+
+    /// <summary>When <see cref="Poll"/> must be called again; null: after the next input or change of the facts.</summary>
+    public MonotonicNanos? NextTimeout => Math.Min(PathAt, GiveUpAt) is var next and not Deadline.Never ? new(next) : null;
+
+    private long PathAt => _state switch
     {
-        RouteState.Udp or RouteState.Plain => null,
-        RouteState.SecondPath => AllowsUdp ? new(_probedAt + ProbeInterval) : null,
-        RouteState.AskedOnSecondPath or RouteState.SecondPathSilent => new(_silentSince + SecondPathPatience),
-        _ => new(Math.Max(_silentSince + Grace, _triedAt + AttemptInterval)),
+        RouteState.Udp or RouteState.Plain => Deadline.Never,
+        RouteState.SecondPath => AllowsUdp ? _probedAt + ProbeInterval : Deadline.Never,
+        RouteState.AskedOnSecondPath or RouteState.SecondPathSilent => _silentSince + SecondPathPatience,
+        _ => Math.Max(_holdsRefusal ? Never : _silentSince + Grace, AttemptAt),
     };
+
+    private long AttemptAt => Facts.AllowsSecondPath
+        ? Math.Max(Math.Max(_triedAt + AttemptInterval, _tlsFailedAt + TlsPause), Facts.PausedUntil ?? Never)
+        : Deadline.Never;
+
+    // The first of the times in GiveUp that the last poll hasn't reached.
+    private long GiveUpAt => patience is not null && IsUndecided
+        ? Deadline.Earliest(Later(_waitingSince + Longest), Later(_expectedAt + Longest), Later(_waitingSince + patience.System))
+        : Deadline.Never;
+
+    private long Longest => Facts.IsRefused ? Math.Min(patience!.Gate, patience.Answer) : patience!.Answer;
 
     private long Grace => _state switch
     {
@@ -147,7 +175,7 @@ internal sealed class PeerRoute(Patience patience, bool allowsUdp, MonotonicNano
             _silentSince = now.Value;
         if (!wasUndecided && IsUndecided)
             _waitingSince = now.Value;
-        if (next is RouteState.Udp or RouteState.SecondPath)
+        if (Responds)
             (_probedAt, _emptyAnswers, _wasMissing, _holdsRefusal) = (now.Value, 0, false, false);
         return true;
     }
@@ -157,9 +185,8 @@ internal sealed class PeerRoute(Patience patience, bool allowsUdp, MonotonicNano
 
     /// <summary>Takes note of the state of the connection. Call it in each turn of the owner.</summary>
     /// <param name="connection">The connection.</param>
-    /// <param name="isRefusing">Whether the peer answers, but refuses the connection.</param>
     /// <param name="now">The current time.</param>
-    public void Observe(OutboundConnection connection, bool isRefusing, MonotonicNanos now)
+    public void Observe(OutboundConnection connection, MonotonicNanos now)
     {
         if (connection.RemoteConnectionId == 0)
             Fire(Replaced, now);
@@ -167,6 +194,7 @@ internal sealed class PeerRoute(Patience patience, bool allowsUdp, MonotonicNano
 
         // A Retry or a rejection shows that the peer runs. From the next dial on, it must answer again.
         var isProving = connection.State == OutboundState.Proving;
+        var isRefusing = Facts.IsRejecting && connection.State == OutboundState.BackingOff;
         if (isRefusing || _wasRefusing || (isProving && !_wasProving))
             _silentSince = now.Value;
         (_wasRefusing, _wasProving) = (isRefusing, isProving);
@@ -181,8 +209,7 @@ internal sealed class PeerRoute(Patience patience, bool allowsUdp, MonotonicNano
         if (_state == RouteState.Udp || UsesSecondPath)
             return false;
         _silentSince = Math.Min(_silentSince, now.Value - DialGrace);
-        _holdsRefusal = _isTrying || IsAttemptDue(now.Value);
-        return _holdsRefusal;
+        return _holdsRefusal = Facts.AllowsSecondPath && (_isTrying || now.Value >= AttemptAt);
     }
 
     /// <summary>The peer can be reached on the second path.</summary>
@@ -223,80 +250,72 @@ internal sealed class PeerRoute(Patience patience, bool allowsUdp, MonotonicNano
     public void OnTransportAnswered(MonotonicNanos now)
     {
         _emptyAnswers = 0;
-        if (_state == RouteState.Settling)
-            Fire(PlainEnded, now);
+        Fire(PlainEnded, now);
     }
 
     /// <summary>The peer has connected to this node.</summary>
-    /// <returns>Whether the state has changed.</returns>
-    public bool OnPeerDialed(MonotonicNanos now)
+    /// <param name="wasPlain">Whether Akka's own remoting has carried the messages to it until now.</param>
+    /// <param name="now">The current time.</param>
+    public void OnPeerDialed(bool wasPlain, MonotonicNanos now)
     {
         // The answer to an open question may be from before its transport started.
         _emptyAnswers = -1;
+        if (wasPlain && Fire(TransportFound, now))
+            _triedAt = Never;
 
         // Replies wait for a path, although earlier messages were given up. Not for ever: another node may claim this address.
-        if (IsUndecided && now.Value - _expectedAt >= 2 * patience.Answer)
+        if (IsUndecided && now.Value - _expectedAt >= 2 * patience?.Answer)
             _expectedAt = now.Value;
-        if (!Fire(TransportFound, now))
-            return false;
-        _triedAt = Never;
-        return true;
     }
 
     /// <summary>A TLS handshake with the peer has failed.</summary>
     public void OnTlsFailed(MonotonicNanos now) => _tlsFailedAt = now.Value;
 
     /// <summary>A message waits for a peer that hasn't answered. After a pause, messages wait for an answer again.</summary>
-    public void OnMessageWaits(MonotonicNanos now)
+    /// <param name="since">When the last message began to wait.</param>
+    /// <returns>Whether the pause has ended with it.</returns>
+    public bool OnMessageWaits(MonotonicNanos since)
     {
-        if (_gaveUpAt != Never && now.Value - _gaveUpAt >= patience.Gate)
-            (_gaveUpAt, _waitingSince) = (Never, now.Value);
+        if (_gaveUpAt == Never || since.Value - _gaveUpAt < Math.Max(patience!.Gate, 1))
+            return false;
+        (_gaveUpAt, _waitingSince) = (Never, since.Value);
+        return true;
     }
 
     /// <summary>Decides what to do now. Call it when <see cref="NextTimeout"/> is over, or more often.</summary>
-    /// <param name="peer">What the owner knows about the peer.</param>
-    /// <param name="now">The current time.</param>
-    public RouteWork Poll(in RouteFacts peer, MonotonicNanos now)
+    public RouteWork Poll(MonotonicNanos now)
     {
-        switch (_state)
+        _polledAt = now.Value;
+        if (_state == RouteState.SecondPath && now.Value >= PathAt)
         {
-            case RouteState.Udp or RouteState.Plain:
-                return RouteWork.None;
-            case RouteState.SecondPath:
-                if (!AllowsUdp || now.Value - _probedAt < ProbeInterval)
-                    return RouteWork.None;
-                _probedAt = now.Value;
-                return RouteWork.ProbeUdp;
-            case RouteState.AskedOnSecondPath or RouteState.SecondPathSilent when now.Value - _silentSince >= SecondPathPatience:
-                Fire(SecondPathFailed, now);
-                break;
+            _probedAt = now.Value;
+            return RouteWork.ProbeUdp;
         }
+        if (UsesSecondPath && now.Value >= PathAt)
+            Fire(SecondPathFailed, now);
         var work = RouteWork.None;
-        if (peer.AllowsSecondPath && !UsesSecondPath && now.Value - _tlsFailedAt >= TlsPause && IsAttemptDue(now.Value)
-            && (_holdsRefusal || now.Value - _silentSince >= Grace))
+        if (now.Value >= PathAt)
         {
-            _triedAt = now.Value;
-            _isTrying = true;
+            (_triedAt, _isTrying) = (now.Value, true);
             work = RouteWork.TrySecondPath;
         }
-        return IsUndecided ? work | GiveUp(peer, now.Value) : work;
+        return IsUndecided && patience is not null ? work | GiveUp(now.Value) : work;
     }
 
-    private RouteWork GiveUp(in RouteFacts peer, long now)
+    private RouteWork GiveUp(long now)
     {
-        var longest = peer.IsRefused ? Math.Min(patience.Gate, patience.Answer) : patience.Answer;
         var waited = now - _waitingSince;
-        if (waited >= longest)
+        if (waited >= Longest)
             Fire(PlainEnded, new MonotonicNanos(now));
-        if (!peer.IsRemoved && (waited < longest || now - _expectedAt < longest))
+        if (!Facts.IsRemoved && (waited < Longest || now - _expectedAt < Longest))
             return RouteWork.None;
         if (_gaveUpAt == Never)
             _gaveUpAt = now;
         // A process that never answered can't miss them. As dead letters, they tell watchers that the actor doesn't exist.
-        return waited >= patience.System || peer.IsRemoved || (peer.IsRefused && peer.IsUnknown)
+        return waited >= patience!.System || Facts.IsRemoved || (Facts.IsRefused && Facts.IsUnknown)
             ? RouteWork.GiveUp | RouteWork.GiveUpSystem
             : RouteWork.GiveUp;
     }
 
-    private bool IsAttemptDue(long now) => now - _triedAt >= AttemptInterval;
+    private long Later(long time) => time > _polledAt ? time : Deadline.Never;
 }

@@ -29,7 +29,7 @@ internal enum RouteState : byte
     /// <summary>The peer has answered on the second path, but doesn't any more.</summary>
     SecondPathSilent,
 
-    /// <summary>The peer doesn't have this transport. Akka's own remoting carries its messages.</summary>
+    /// <summary>The peer doesn't have this transport. Akka's own remoting carries its messages, and the connection ends.</summary>
     Plain,
 }
 
@@ -57,7 +57,7 @@ internal enum RouteInput : byte
     /// <summary>The peer doesn't have this transport.</summary>
     TransportMissing,
 
-    /// <summary>The peer has connected to this node, so it has this transport.</summary>
+    /// <summary>The peer didn't have this transport, and has now connected to this node.</summary>
     TransportFound,
 
     /// <summary>No message travels through Akka's own remoting any more.</summary>
@@ -97,9 +97,7 @@ internal static class RouteTable
         (SecondPathSilent, UdpAnswered) => UdpSilent,
         (SecondPathSilent, TransportMissing) => Plain,
 
-        (Plain, TransportFound) => Settling,
-        (Plain, PlainEnded) => Asked,
-
+        (not Settling, TransportFound) => Settling,
         (Settling, PlainEnded) => Asked,
         (Settling, TransportMissing) => Plain,
 

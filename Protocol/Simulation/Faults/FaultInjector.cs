@@ -279,7 +279,7 @@ internal sealed class FaultInjector
                 break;
             default:
                 _world.Log($"{link} is closed");
-                link.Close(CloseReason.Requested);
+                link.Request(turn => turn.Close(CloseReason.Requested));
                 Reopen(node, link);
                 break;
         }

@@ -32,7 +32,7 @@ internal abstract class EndpointLink(SimulatedNode node)
     protected World World => Node.World;
 
     // The clock gets them often.
-    private Action Turn => field ??= WorkNow;
+    private Action Woken => field ??= WorkNow;
 
     private Action Timer => field ??= OnTimer;
 
@@ -57,7 +57,7 @@ internal abstract class EndpointLink(SimulatedNode node)
         if (_isWakePending)
             return;
         _isWakePending = true;
-        World.Clock.At(Math.Max(World.Clock.NowNanos + Node.Random.Next(Node.Place.Plan.TurnDelay), _downUntil), Turn);
+        World.Clock.At(Math.Max(World.Clock.NowNanos + Node.Random.Next(Node.Place.Plan.TurnDelay), _downUntil), Woken);
     }
 
     /// <summary>The actor fails and restarts after the downtime. The link keeps its state.</summary>
@@ -68,7 +68,7 @@ internal abstract class EndpointLink(SimulatedNode node)
     {
         _downUntil = 0;
         if (_isWakePending)
-            World.Clock.At(World.Clock.NowNanos, Turn);
+            World.Clock.At(World.Clock.NowNanos, Woken);
     }
 
     /// <summary>One turn of the actor.</summary>
@@ -122,7 +122,7 @@ internal abstract class EndpointLink(SimulatedNode node)
         var free = Math.Max(_downUntil, Node.StalledUntil);
         if (free > World.Clock.NowNanos)
         {
-            World.Clock.At(free, Turn);
+            World.Clock.At(free, Woken);
             return;
         }
         _isWakePending = false;

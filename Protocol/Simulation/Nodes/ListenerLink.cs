@@ -20,7 +20,9 @@ internal sealed class ListenerLink(SimulatedNode node) : EndpointLink(node)
                 throw new SimulationException($"{this} accepts {connection.Peer.NodeName}, although the node shuts down or refuses it");
             var link = new ReceiverLink(Node, connection);
             Node.Connections.Add(link);
-            Node.Senders.FirstOrDefault(sender => $"{sender.Name}" == connection.Peer.AdvertisedAddress)?.OnPeerDialed(connection.Peer.Uid);
+            var sender = Node.Senders.FirstOrDefault(sender => $"{sender.Name}" == connection.Peer.AdvertisedAddress);
+            if (sender?.Connection.IsInDoubt(connection.Peer.Uid) == true)
+                sender.Request(turn => turn.OnPeerDialed(sender.Connection, connection.Peer.Uid));
             link.Wake();
         }
         while (handshakes.PollFailure(out var failure))

@@ -5,21 +5,16 @@ using ActorUdp.Simulation.Worlds;
 
 namespace ActorUdp.Simulation.Nodes;
 
-/// <summary>An outbound connection and the account of its messages. It follows the <c>PeerSender</c> actor.</summary>
-internal sealed class SenderLink : EndpointLink, IPeerUse
+/// <summary>An outbound connection and the account of its messages. It runs the same turn as the <c>PeerSender</c> actor.</summary>
+internal sealed class SenderLink : EndpointLink, ISender
 {
     /// <summary>The most datagrams that one turn of the actor sends.</summary>
     private const int MaximumBurst = 256;
 
     private readonly SenderCheck _check;
-    private readonly SecondPath? _second;
+    private readonly SecondPath _second;
     private readonly AddressSearch _search;
-    private readonly PeerInterest _interest;
     private SimulatedSocket _socket;
-    private CloseReason? _requestedClose;
-    private bool _isRefused;
-    private bool _isDropped;
-    private ulong _dialedBy;
     private int _turns;
 
     /// <param name="node">The node.</param>
@@ -32,7 +27,6 @@ internal sealed class SenderLink : EndpointLink, IPeerUse
         TargetPlace = place;
         Target = HasHostName ? World.Places[place].Address : name;
         _search = new AddressSearch(HasHostName);
-        _interest = new PeerInterest(MonotonicNanos.ToNanos(node.Settings.IdleTimeout), Now);
         Connection = new OutboundConnection(node.Settings, node.Identity, node.NewId, (ulong)node.Random.Next(), node.Clock.Now, node.NewTls(name))
         {
             Refuses = node.Refuses,
@@ -41,15 +35,16 @@ internal sealed class SenderLink : EndpointLink, IPeerUse
         Account = World.Ledger.Open(this);
         _check = new SenderCheck(this);
         _socket = NewSocket();
-        _second = node.Place.Plan.HasSecondPath ? new SecondPath(this) : null;
+        _second = new SecondPath(this);
+        Turn = new PeerTurn(new PeerRouting(new PeerRoute(patience: null, Now), _second), node.Settings, Now);
     }
 
     /// <summary>Whether both nodes have a second path.</summary>
     public bool HasSecondPath =>
-        _second is not null && World.Places[TargetPlace] is { Plan.HasSecondPath: true } place && place.Address == Target;
+        Node.Place.Plan.HasSecondPath && World.Places[TargetPlace] is { Plan.HasSecondPath: true } place && place.Address == Target;
 
     /// <summary>Whether datagrams use the second path.</summary>
-    public bool UsesSecondPath => _second?.Socket is not null;
+    public bool UsesSecondPath => _second.Socket is not null;
 
     /// <summary>The configured address. Port 0 stands for the host name of a place.</summary>
     public Address Name { get; }
@@ -60,7 +55,7 @@ internal sealed class SenderLink : EndpointLink, IPeerUse
     /// <remarks>After it has forgotten a peer, a node begins with the first address again, where nobody may listen.</remarks>
     public bool IsKept => Node.Place.Plan.KeepsPeers || World.Places[TargetPlace].Plan.HasFalseAddress;
 
-    public bool IsExpected => _dialedBy != 0;
+    public bool IsExpected => false;
 
     /// <summary>Whether the peer has a host name instead of an address.</summary>
     public bool HasHostName => Name.Port == 0;
@@ -76,6 +71,8 @@ internal sealed class SenderLink : EndpointLink, IPeerUse
 
     public OutboundConnection Connection { get; }
 
+    public PeerTurn Turn { get; }
+
     public MessageAccount Account { get; }
 
     /// <summary>Called after each turn, so that more messages can be sent.</summary>
@@ -83,9 +80,6 @@ internal sealed class SenderLink : EndpointLink, IPeerUse
 
     /// <summary>Called for each event of the connection.</summary>
     public Action<ConnectionEvent>? OnEvent { get; set; }
-
-    /// <summary>Whether <see cref="Close"/> or <see cref="Drop"/> was called.</summary>
-    public bool IsClosing => _isDropped || _requestedClose is not null;
 
     private SimulatedSocket? OwnSocket => Node.Place.Plan.SharesSocket ? null : _socket;
 
@@ -108,39 +102,17 @@ internal sealed class SenderLink : EndpointLink, IPeerUse
             onAccepted();
         else if (result == SendResult.TooLarge && channel >= 0 && message.Length <= World.Places.Min(p => p.Plan.Settings.MaximumMessageSizeOf(channel)))
             throw new SimulationException($"{this} rejects {message.Length} bytes on channel {channel}, although all nodes accept that");
-        else if (result == SendResult.Closed && !IsClosing)
+        else if (result == SendResult.Closed && !Turn.IsEnding)
             throw new SimulationException($"{this} is closed without a call to Close");
         if (wake)
             Wake();
         return result;
     }
 
-    public void OnRefused()
+    /// <summary>Makes a request for the next turn, and wakes the sender.</summary>
+    public void Request(Action<PeerTurn> request)
     {
-        _isRefused = true;
-        Wake();
-    }
-
-    /// <summary>An incarnation has connected that advertises the peer's address.</summary>
-    public void OnPeerDialed(ulong uid)
-    {
-        if (!Connection.IsInDoubt(uid))
-            return;
-        _dialedBy = uid;
-        Connection.OnPeerDialed();
-        Wake();
-    }
-
-    public void Close(CloseReason reason)
-    {
-        _requestedClose ??= reason;
-        Wake();
-    }
-
-    /// <summary>Ends the connection at once, because the node refuses the peer's incarnation.</summary>
-    public void Drop()
-    {
-        _isDropped = true;
+        request(Turn);
         Wake();
     }
 
@@ -151,7 +123,7 @@ internal sealed class SenderLink : EndpointLink, IPeerUse
         ReplaceSocket();
     }
 
-    public void ReplaceSocket()
+    private void ReplaceSocket()
     {
         OwnSocket?.Close();
         _socket = NewSocket();
@@ -169,73 +141,76 @@ internal sealed class SenderLink : EndpointLink, IPeerUse
     public void DrainSocket()
     {
         _socket.Drain();
-        _second?.Socket?.Drain();
+        _second.Socket?.Drain();
     }
 
     public void Die()
     {
         IsOver = true;
-        _second?.Close();
+        _second.Socket?.Close();
         OwnSocket?.Close();
     }
 
     public override string ToString() => $"{Node} -> {Target}";
 
-    protected override void Work()
+    public bool Receive(MonotonicNanos now)
     {
-        if (Connection.State == OutboundState.Idle)
-            Connection.Open(Now);
         while (TryTake() is var (datagram, socket, source))
         {
-            var verdict = Connection.OnDatagram(new(datagram, Now, isFromPeer: _second?.Socket is { } second ? socket == second : socket == _socket && source == Target));
+            var isFromPeer = _second.Socket is { } second ? socket == second : socket == _socket && source == Target;
+            var verdict = Connection.OnDatagram(new(datagram, now, isFromPeer: isFromPeer));
             Node.CountVerdict(verdict, datagram, source);
             // A Retry or a Handshake shows that the listener runs, not that it has the connection.
             _check.Observe(verdict == Verdict.Ok && PacketHeader.TypeOf(datagram) is not (PacketType.Retry or PacketType.Handshake));
         }
-        if (_requestedClose is { } reason)
-        {
-            Connection.Close(reason, Now);
-            _check.Observe(false);
-        }
-        if (_isDropped)
-        {
-            Connection.Abort(UndeliveredReason.Rejected, Now);
-            _check.Observe(false);
-        }
-        if (_isRefused)
-        {
-            _isRefused = false;
-            MadeProgress = true;
-            if (_second?.HoldsRefusal() != true)
-                Connection.OnRefused(Now);
-            _check.Observe(false);
-        }
-        if (_dialedBy != 0)
-        {
-            if (Connection.RemoteConnectionId != 0 && Connection.RemoteUid != _dialedBy)
-                Account.Hold();
-            Connection.Verify(Now, _dialedBy);
-            _dialedBy = 0;
-            _check.Observe(false);
-        }
-        if (Connection.NextTimeout is { } due && due <= Now)
-        {
-            Connection.OnTimeout(Now);
-            _check.Observe(false);
-        }
+        return false;
+    }
+
+    public bool Transmit(RouteWork work, MonotonicNanos now)
+    {
         Resolve();
-        MadeProgress |= _second?.OnTurn() == true;
-        _check.Observe(false);
-        var more = Transmit();
-        TakeEvents();
+        for (var i = 0; i < MaximumBurst; i++)
+        {
+            var length = Connection.PollTransmit(Node.Buffer, now);
+            if (length == 0)
+                return false;
+            MadeProgress = true;
+            Node.Route(this, Connection);
+            if (_second.Socket is { } second)
+                second.Send(Node.Buffer.AsSpan(0, length), Target.OnSecondPath);
+            else if (length > Node.Place.Plan.DeviceMtu)
+                Connection.OnTooLarge(length, now);
+            else
+                _socket.Send(Node.Buffer.AsSpan(0, length), Target);
+        }
+        return true;
+    }
+
+    public void OnRefused() => MadeProgress = true;
+
+    public void OnStep() => _check.Observe(false);
+
+    public void OnVerify(ulong uid)
+    {
+        if (Connection.RemoteConnectionId != 0 && Connection.RemoteUid != uid)
+            Account.Hold();
+    }
+
+    void ISender.OnEvent(in ConnectionEvent happened)
+    {
+        MadeProgress = true;
+        World.Trace?.Event(this, happened);
+        _check.OnEvent(happened);
+        OnEvent?.Invoke(happened);
+    }
+
+    protected override void Work()
+    {
+        var more = Turn.Run(this, Connection, Now);
+        Node.Route(this, Connection);
         if (Connection.State == OutboundState.Closed)
         {
             End();
-            return;
-        }
-        if (_interest.Poll(Connection, this, Now) == Interest.Ended)
-        {
-            Forget();
             return;
         }
         if (_turns++ % MemoryBounds.CheckInterval == 0)
@@ -243,10 +218,10 @@ internal sealed class SenderLink : EndpointLink, IPeerUse
         if (more)
             Wake();
         OnTurn?.Invoke();
-        SetDeadline(_second?.NextTimeout is { } next && !(Connection.NextTimeout <= next) ? next : Connection.NextTimeout);
+        SetDeadline(Turn.NextTimeout(Connection));
     }
 
-    /// <summary>Looks up the address and replaces the socket, like <c>PeerPath</c> in the transport.</summary>
+    /// <summary>Looks up the address and replaces the socket, like <c>PeerSocket</c> in the transport.</summary>
     private void Resolve()
     {
         if (UsesSecondPath || _search.Poll(Connection, hasSocket: true, isBroken: false, Now) is not { } avoidsCurrent)
@@ -266,54 +241,17 @@ internal sealed class SenderLink : EndpointLink, IPeerUse
         ReplaceSocket();
     }
 
-    /// <summary>Returns true if the limit of one turn was reached.</summary>
-    private bool Transmit()
-    {
-        for (var i = 0; i < MaximumBurst; i++)
-        {
-            var length = Connection.PollTransmit(Node.Buffer, Now);
-            if (length == 0)
-                return false;
-            MadeProgress = true;
-            Node.Route(this, Connection);
-            if (_second?.Socket is { } second)
-                second.Send(Node.Buffer.AsSpan(0, length), Target.OnSecondPath);
-            else if (length > Node.Place.Plan.DeviceMtu)
-                Connection.OnTooLarge(length, Now);
-            else
-                _socket.Send(Node.Buffer.AsSpan(0, length), Target);
-        }
-        return true;
-    }
-
-    private void TakeEvents()
-    {
-        while (Connection.PollEvent(out var e))
-        {
-            MadeProgress = true;
-            World.Trace?.Event(this, e);
-            _check.OnEvent(e);
-            OnEvent?.Invoke(e);
-        }
-        Node.Route(this, Connection);
-    }
-
-    /// <summary>The node forgets the peer. The next message opens another connection.</summary>
-    private void Forget()
-    {
-        Connection.Abort(UndeliveredReason.GaveUp, Now);
-        _check.Observe(false);
-        TakeEvents();
-        End();
-        OnTurn?.Invoke();
-        Node.LinkTo(World.Places[TargetPlace].Address, TargetPlace)?.Send(ChannelIds.Control, 100);
-    }
-
     private void End()
     {
         Account.CheckTotals(Connection.Stats);
         Die();
         Node.Remove(this);
+        if (Turn.IsEnding)
+            return;
+
+        // The node has forgotten the peer. The next message opens another connection.
+        OnTurn?.Invoke();
+        Node.LinkTo(World.Places[TargetPlace].Address, TargetPlace)?.Send(ChannelIds.Control, 100);
     }
 
     private SimulatedSocket NewSocket()

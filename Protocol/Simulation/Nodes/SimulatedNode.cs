@@ -130,7 +130,7 @@ internal sealed class SimulatedNode
 
     /// <summary>The connection to the present address of a place.</summary>
     public SenderLink? FindSender(int place) =>
-        _peers.Values.FirstOrDefault(l => (l.HasHostName ? l.TargetPlace == place : l.Target == World.Places[place].Address) && !l.IsClosing);
+        _peers.Values.FirstOrDefault(l => (l.HasHostName ? l.TargetPlace == place : l.Target == World.Places[place].Address) && !l.Turn.IsEnding);
 
     public bool HasInbound(ulong connectionId) => Connections.Find(connectionId) is ReceiverLink;
 
@@ -167,7 +167,7 @@ internal sealed class SimulatedNode
             link.Close(CloseReason.Requested);
         var dropped = _peers.Values.Where(link => link.Connection.RemoteUid == uid).ToArray();
         foreach (var link in dropped)
-            link.Drop();
+            link.Request(turn => turn.Drop(UndeliveredReason.Rejected));
         return dropped;
     }
 
@@ -268,7 +268,7 @@ internal sealed class SimulatedNode
     {
         Connections.IsShuttingDown = true;
         foreach (var link in _peers.Values)
-            link.Close(CloseReason.Shutdown);
+            link.Request(turn => turn.Close(CloseReason.Shutdown));
     }
 
     /// <summary>The last step of a graceful shutdown: closes the inbound connections.</summary>

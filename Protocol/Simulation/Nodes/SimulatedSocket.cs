@@ -58,7 +58,7 @@ internal sealed class SimulatedSocket(SimulatedNode node, SenderLink? owner, Add
     public void OnRefused(Address source)
     {
         if (owner is not null && source == peer)
-            owner.OnRefused();
+            owner.Request(turn => turn.OnRefused());
     }
 
     /// <summary>Processes the datagrams in the receive buffer.</summary>

@@ -130,7 +130,7 @@ internal sealed class SimulationRun
 
     // If no node listens at the address any more, the sender can't connect.
     private bool IsSettled(SenderLink link) =>
-        !link.IsClosing && (link.Connection.IsDrained || _world.Streams.Open.Any()) && (IsConnected(link) || link.IsInVain);
+        !link.Turn.IsEnding && (link.Connection.IsDrained || _world.Streams.Open.Any()) && (IsConnected(link) || link.IsInVain);
 
     // The sender may not have noticed yet that the peer has lost the connection.
     private static bool IsConnected(SenderLink link) =>

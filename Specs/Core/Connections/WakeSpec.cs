@@ -91,6 +91,21 @@ public class WakeSpec
         Assert.True(Wakes(wired, Lane));
     }
 
+    [Fact]
+    public void An_owner_without_a_socket_is_not_woken_for_datagrams_that_it_cannot_send()
+    {
+        var wired = new Wired();
+        wired.Outbound.Open(wired.Now);
+        Assert.Equal(wired.Now, wired.Outbound.NextTimeout);
+
+        wired.Outbound.IsMuted = true;
+
+        Assert.Equal(wired.Now + ProtocolSettings.Default.HandshakeTimeout, wired.Outbound.NextTimeout);
+        wired.Pass(ProtocolSettings.Default.HandshakeTimeout);
+        wired.Outbound.OnTimeout(wired.Now);
+        Assert.Equal(OutboundState.BackingOff, wired.Outbound.State);
+    }
+
     /// <summary>
     /// Random messages, acknowledgements, losses and delays. If a producer doesn't wake the owner, the owner must have nothing to
     /// send, and no earlier timeout.

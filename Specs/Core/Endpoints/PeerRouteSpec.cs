@@ -7,28 +7,28 @@ public sealed class PeerRouteSpec
     private static readonly Patience _patience = new(Answer: Seconds(15), Gate: Seconds(5), System: Seconds(180));
     private static readonly RouteFacts _facts = new() { AllowsSecondPath = true };
 
-    private readonly PeerRoute _route = new(_patience, allowsUdp: true, At(0));
+    private readonly PeerRoute _route = new(_patience, At(0)) { Facts = _facts };
 
     [Fact]
     public void A_peer_that_answers_over_UDP_is_not_asked_on_the_second_path()
     {
-        Assert.Equal(RouteWork.None, _route.Poll(_facts, At(0.9)));
+        Assert.Equal(RouteWork.None, _route.Poll(At(0.9)));
 
         _route.Observe(responds: true, At(0.9));
 
         Assert.Equal(RouteState.Udp, _route.State);
         Assert.Null(_route.NextTimeout);
-        Assert.Equal(RouteWork.None, _route.Poll(_facts, At(100)));
+        Assert.Equal(RouteWork.None, _route.Poll(At(100)));
     }
 
     [Fact]
     public void The_second_path_is_tried_each_second_while_the_peer_is_silent()
     {
         Assert.Equal(At(1), _route.NextTimeout);
-        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(_facts, At(1)));
-        Assert.Equal(RouteWork.None, _route.Poll(_facts, At(1.5)));
+        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(At(1)));
+        Assert.Equal(RouteWork.None, _route.Poll(At(1.5)));
         Assert.Equal(At(2), _route.NextTimeout);
-        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(_facts, At(2)));
+        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(At(2)));
     }
 
     [Fact]
@@ -40,14 +40,14 @@ public sealed class PeerRouteSpec
         Assert.Equal(RouteState.UdpSilent, _route.State);
         Assert.True(_route.IsConnected);
         Assert.Equal(At(20.5), _route.NextTimeout);
-        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(_facts, At(20.5)));
+        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(At(20.5)));
     }
 
     [Fact]
     public void A_peer_on_the_second_path_returns_to_UDP_when_it_answers_there()
     {
         UseSecondPath();
-        Assert.Equal(RouteWork.ProbeUdp, _route.Poll(_facts, _route.NextTimeout!.Value));
+        Assert.Equal(RouteWork.ProbeUdp, _route.Poll(_route.NextTimeout!.Value));
 
         _route.Fire(RouteInput.UdpAnswered, At(8));
 
@@ -58,12 +58,12 @@ public sealed class PeerRouteSpec
     [Fact]
     public void Without_UDP_a_peer_on_the_second_path_needs_no_timer()
     {
-        var route = new PeerRoute(_patience, allowsUdp: false, At(0));
+        var route = new PeerRoute(_patience, At(0)) { AllowsUdp = false };
         Assert.Equal(SecondPathUse.Now, route.OnSecondPathFound(At(0.1)));
         route.Observe(responds: true, At(0.2));
 
         Assert.Null(route.NextTimeout);
-        Assert.Equal(RouteWork.None, route.Poll(_facts, At(100)));
+        Assert.Equal(RouteWork.None, route.Poll(At(100)));
     }
 
     [Fact]
@@ -71,10 +71,10 @@ public sealed class PeerRouteSpec
     {
         UseSecondPath();
         _route.Observe(responds: false, At(3));
-        Assert.Equal(RouteWork.None, _route.Poll(_facts, At(7.9)));
+        Assert.Equal(RouteWork.None, _route.Poll(At(7.9)));
         Assert.True(_route.UsesSecondPath);
 
-        _route.Poll(_facts, At(8));
+        _route.Poll(At(8));
 
         Assert.Equal(RouteState.UdpSilent, _route.State);
     }
@@ -82,7 +82,7 @@ public sealed class PeerRouteSpec
     [Fact]
     public void A_second_path_that_is_found_too_late_is_not_used()
     {
-        _route.Poll(_facts, At(1));
+        _route.Poll(At(1));
         _route.Observe(responds: true, At(1.1));
 
         Assert.Equal(SecondPathUse.None, _route.OnSecondPathFound(At(1.2)));
@@ -91,12 +91,12 @@ public sealed class PeerRouteSpec
     [Fact]
     public void A_peer_that_starts_is_asked_over_UDP_before_the_second_path_is_used()
     {
-        _route.Poll(_facts, At(1));
+        _route.Poll(At(1));
         _route.OnSecondPathMissing();
 
-        _route.Poll(_facts, At(2));
+        _route.Poll(At(2));
         Assert.Equal(SecondPathUse.AfterUdp, _route.OnSecondPathFound(At(2.1)));
-        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(_facts, At(3.1)));
+        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(At(3.1)));
         Assert.Equal(SecondPathUse.Now, _route.OnSecondPathFound(At(3.2)));
     }
 
@@ -104,7 +104,7 @@ public sealed class PeerRouteSpec
     public void A_refusal_over_UDP_counts_when_the_second_path_is_missing_too()
     {
         Assert.True(_route.OnRefused(At(0.1)));
-        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(_facts, At(0.1)));
+        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(At(0.1)));
         Assert.True(_route.OnSecondPathMissing());
 
         // The second path was tried a moment ago.
@@ -125,7 +125,7 @@ public sealed class PeerRouteSpec
         _route.OnTransportMissing(At(1));
         _route.OnTransportMissing(At(1.3));
 
-        Assert.True(_route.OnPeerDialed(At(5)));
+        _route.OnPeerDialed(wasPlain: true, At(5));
         _route.Observe(responds: true, At(5.1));
         Assert.True(_route.IsUndecided);
 
@@ -138,49 +138,70 @@ public sealed class PeerRouteSpec
     public void Messages_are_given_up_after_the_patience_and_system_messages_later()
     {
         RouteFacts silent = default;
-        Assert.Equal(RouteWork.None, _route.Poll(silent, At(14.9)));
-        Assert.Equal(RouteWork.GiveUp, _route.Poll(silent, At(15)));
-        Assert.Equal(RouteWork.GiveUp | RouteWork.GiveUpSystem, _route.Poll(silent, At(180)));
+        Assert.Equal(RouteWork.None, Poll(silent, At(14.9)));
+        Assert.Equal(RouteWork.GiveUp, Poll(silent, At(15)));
+        Assert.Equal(RouteWork.GiveUp | RouteWork.GiveUpSystem, Poll(silent, At(180)));
     }
 
     [Fact]
     public void Messages_to_an_address_where_nobody_listens_are_given_up_sooner()
     {
         var refused = new RouteFacts { IsRefused = true };
-        Assert.Equal(RouteWork.None, _route.Poll(refused, At(4.9)));
-        Assert.Equal(RouteWork.GiveUp, _route.Poll(refused, At(5)));
-        Assert.Equal(RouteWork.GiveUp | RouteWork.GiveUpSystem, _route.Poll(refused with { IsUnknown = true }, At(5)));
+        Assert.Equal(RouteWork.None, Poll(refused, At(4.9)));
+        Assert.Equal(RouteWork.GiveUp, Poll(refused, At(5)));
+        Assert.Equal(RouteWork.GiveUp | RouteWork.GiveUpSystem, Poll(refused with { IsUnknown = true }, At(5)));
+    }
+
+    [Theory]
+    [InlineData(false, new[] { 15.0, 180 })]
+    [InlineData(true, new[] { 5.0, 180 })]
+    public void Without_a_second_path_the_owner_is_only_called_when_messages_are_given_up(bool isRefused, double[] expected)
+    {
+        List<MonotonicNanos> calls = [];
+        for (Poll(new RouteFacts { IsRefused = isRefused }, At(0)); _route.NextTimeout is { } due; calls.Add(due))
+            Assert.NotEqual(RouteWork.None, _route.Poll(due));
+
+        Assert.Equal(expected.Select(At), calls);
+    }
+
+    [Fact]
+    public void A_refusal_counts_at_once_while_the_second_path_is_paused()
+    {
+        Poll(_facts with { PausedUntil = Seconds(10) }, At(0));
+
+        Assert.False(_route.OnRefused(At(0.1)));
+        Assert.Equal(At(10), _route.NextTimeout);
     }
 
     [Fact]
     public void Replies_to_a_peer_that_has_connected_wait_again()
     {
-        _route.Poll(default, At(15));
+        Poll(default, At(15));
 
-        _route.OnPeerDialed(At(20));
+        _route.OnPeerDialed(wasPlain: false, At(20));
 
-        Assert.Equal(RouteWork.None, _route.Poll(default, At(34)));
-        Assert.Equal(RouteWork.GiveUp, _route.Poll(default, At(35)));
+        Assert.Equal(RouteWork.None, Poll(default, At(34)));
+        Assert.Equal(RouteWork.GiveUp, Poll(default, At(35)));
     }
 
     [Fact]
     public void Messages_wait_again_when_the_gate_has_opened()
     {
-        _route.Poll(default, At(15));
+        Poll(default, At(15));
         _route.OnMessageWaits(At(19.9));
-        Assert.Equal(RouteWork.GiveUp, _route.Poll(default, At(19.9)));
+        Assert.Equal(RouteWork.GiveUp, Poll(default, At(19.9)));
 
         _route.OnMessageWaits(At(20));
 
-        Assert.Equal(RouteWork.None, _route.Poll(default, At(20)));
+        Assert.Equal(RouteWork.None, Poll(default, At(20)));
     }
 
     [Fact]
     public void A_failed_TLS_handshake_pauses_the_second_path()
     {
         _route.OnTlsFailed(At(1));
-        Assert.Equal(RouteWork.None, _route.Poll(_facts, At(10.9)));
-        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(_facts, At(11)));
+        Assert.Equal(RouteWork.None, _route.Poll(At(10.9)));
+        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(At(11)));
     }
 
     /// <summary>Random inputs. The owner must never be called in an endless loop, and a peer that answers always gets a connection.</summary>
@@ -190,7 +211,7 @@ public sealed class PeerRouteSpec
         var random = new Random(35);
         for (var life = 0; life < 5_000; life++)
         {
-            var route = new PeerRoute(_patience, allowsUdp: random.Next(8) > 0, At(0));
+            var route = new PeerRoute(_patience, At(0)) { AllowsUdp = random.Next(8) > 0, Facts = _facts };
             double now = 0;
             for (var i = 0; i < 30; i++)
             {
@@ -198,14 +219,13 @@ public sealed class PeerRouteSpec
                 Do(route, random, At(now));
                 if (route.NextTimeout is { } due && due.Value > At(now).Value)
                 {
-                    route.Poll(_facts, due);
+                    route.Poll(due);
                     Assert.True(route.NextTimeout is not { } next || next.Value > due.Value, $"life {life}: {route.State} is polled without end");
                     now = Math.Max(now, (double)due.Value / MonotonicNanos.PerSecond);
                 }
             }
+            route.OnPeerDialed(route.IsPlain, At(now));
             route.OnTransportAnswered(At(now));
-            if (route.IsPlain)
-                route.Fire(RouteInput.PlainEnded, At(now));
             route.Observe(responds: true, At(now));
             Assert.True(route.IsConnected, $"life {life}: {route.State}");
         }
@@ -225,7 +245,7 @@ public sealed class PeerRouteSpec
                 route.OnSecondPathMissing();
                 break;
             case 3:
-                route.OnPeerDialed(now);
+                route.OnPeerDialed(wasPlain: random.Next(2) == 0, now);
                 break;
             case 4:
                 route.OnTransportMissing(now);
@@ -243,9 +263,15 @@ public sealed class PeerRouteSpec
 
     private static long Seconds(int seconds) => seconds * MonotonicNanos.PerSecond;
 
+    private RouteWork Poll(RouteFacts facts, MonotonicNanos now)
+    {
+        _route.Facts = facts;
+        return _route.Poll(now);
+    }
+
     private void UseSecondPath()
     {
-        _route.Poll(_facts, At(1));
+        _route.Poll(At(1));
         Assert.Equal(SecondPathUse.Now, _route.OnSecondPathFound(At(1.1)));
         _route.Observe(responds: true, At(1.2));
         Assert.Equal(RouteState.SecondPath, _route.State);

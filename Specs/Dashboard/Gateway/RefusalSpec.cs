@@ -127,7 +127,7 @@ public sealed class RefusalSpec
 
         first.Abort();
         var host = HostCounts.HostOf(new IPEndPoint(IPAddress.Loopback, 0).Serialize());
-        await Eventually.Holds(() => node.Udp.Core.Accepted.TryReserve(host), () => "The connection still counts.");
+        await Eventually.Holds(() => node.Udp.Core.Ports.TryReserve(host), () => "The connection still counts.");
     }
 
     [Fact]

@@ -311,8 +311,8 @@ public sealed class PathSpec : NodesSpec
         // Nodes that no message waits for are forgotten.
         a.Provider.ResolveActorRef($"{b.Address}/user").Tell("waits");
 
-        await Eventually.Holds(() => peer.IsMissing, () => $"{peer.Path}");
-        Assert.Equal(RemotePath.None, peer.Path);
+        await Eventually.Holds(() => peer.IsMissing, () => $"{peer.Status}");
+        Assert.Equal(RemotePath.None, peer.Status.Path);
     }
 
     private static Task HavePath(RemoteNode a, RemoteNode b, RemotePath path) =>

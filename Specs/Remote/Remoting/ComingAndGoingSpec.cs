@@ -102,7 +102,7 @@ public sealed class ComingAndGoingSpec
 
         var remoting = UdpRemoting.Of(asker.System)!;
         await Eventually.Holds(
-            () => remoting.PeerOf(next.Address).Link is var link && link.BeforeTransmit?.GetInvocationList().Length == remoting.Peers.Count(peer => peer.Uses(link)),
+            () => remoting.FindPeer(next.Address)?.Node.Peers.Length == 1 && remoting.FindPeer(old.Address) is null,
             () => "It still serves the old one.");
     }
 
@@ -174,12 +174,11 @@ public sealed class ComingAndGoingSpec
         // The first dial takes some time, because only TCP works.
         firewall.IsClosed = true;
         var peer = UdpRemoting.Of(node.System)!.PeerOf(next.Address);
-        _ = peer.Link;
-        peer.OnMemberRemoved(RemovedUid);
+        peer.Node.OnMemberAdded();
+        peer.Node.OnMemberRemoved(RemovedUid);
         if (isMember)
-            peer.Connect();
+            peer.Node.OnMemberAdded();
         node.Provider.ResolveActorRef($"{next.Address}{there.Ref.Path.ToStringWithoutAddress()}").Tell("waits");
-        peer.Check();
         await there.ExpectMsgAsync("waits", _timeout);
     }
 
@@ -199,7 +198,11 @@ public sealed class ComingAndGoingSpec
 
         firewall.Skip(TimeSpan.FromSeconds(10));
         for (var i = 0; i < 3; i++)
-            Assert.True(peer.Check());
+        {
+            var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            peer.Node.Link!.Post(_ => turn.SetResult());
+            await turn.Task.WaitAsync(_timeout);
+        }
         Assert.True(peer.IsHolding);
         firewall.Skip(TimeSpan.FromSeconds(6));
         await deadLetters.FishForMessageAsync(message => message is DeadLetter { Message: "waits" }, _timeout);

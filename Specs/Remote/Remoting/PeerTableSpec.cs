@@ -33,9 +33,8 @@ public sealed class PeerTableSpec : IAsyncLifetime
         var echo = _node.Echo("echo");
         for (var port = 1; port <= Named; port++)
             peer.SendRecord(Records.Message(PathOf(echo), $"akka.tcp://x@127.0.0.1:{port}/user/x", [1]));
-        await Eventually.Holds(() => Remoting.Peers.Count == Named, () => $"{Remoting.Peers.Count} nodes are known.");
-        _firewall.Skip(TimeSpan.FromSeconds(10));
 
+        // Those beyond the limit at once, and the others when it is known that nobody listens.
         for (var i = 0; i < Named; i++)
             await deadLetters.FishForMessageAsync(message => message is DeadLetter { Message: byte[] }, _timeout);
         await Eventually.Holds(() => Remoting.Peers.Count == 0, () => $"{Remoting.Peers.Count} nodes are still known.");
@@ -53,7 +52,7 @@ public sealed class PeerTableSpec : IAsyncLifetime
 
         await _node.Resolve(other, "echo");
 
-        Assert.True(Remoting.FindPeer(other.Address)!.Link.IsRequested);
+        Assert.True(Remoting.FindPeer(other.Address)!.Node.Link!.IsRequested);
     }
 
     [Fact]
@@ -67,9 +66,9 @@ public sealed class PeerTableSpec : IAsyncLifetime
 
         for (long question = 2; question < 12 && !deadLetters.HasMessages; question = question < 10 ? question + 2 : 2)
         {
-            Answer(peer, new ActorIdentity(question, null));
-            Answer(peer, new ActorIdentity(question + 1, deadLetters));
-            Assert.False(other.IsPlain);
+            Answer(peer, new ActorIdentity($"{question} {missing}/system/actor-udp", null));
+            Answer(peer, new ActorIdentity($"{question} {missing}/system", deadLetters));
+            Assert.False(other.Node.IsPlain);
         }
     }
 
@@ -81,7 +80,7 @@ public sealed class PeerTableSpec : IAsyncLifetime
         var echo = await _node.Resolve(other, "echo");
         for (var i = 0; i < 10; i++)
         {
-            var link = Remoting.PeerOf(other.Address).Link;
+            var link = Remoting.PeerOf(other.Address).Node.Link!;
             var closed = link.Close(CloseReason.Requested);
             await Eventually.Holds(
                 () => link.Connection.State != OutboundState.Established || closed.IsCompleted,
@@ -120,7 +119,7 @@ public sealed class PeerTableSpec : IAsyncLifetime
             for (var j = 0; j < 100; j++)
                 target.Tell(++sent);
             await AllConfirmed(other);
-            var link = Remoting.PeerOf(other.Address).Link;
+            var link = Remoting.PeerOf(other.Address).Node.Link!;
             if (isClosed)
             {
                 await link.Close(CloseReason.Requested);
@@ -139,7 +138,7 @@ public sealed class PeerTableSpec : IAsyncLifetime
     }
 
     private Task AllConfirmed(RemoteNode other) => Eventually.Holds(
-        () => Remoting.PeerOf(other.Address) is { IsConnected: true, IsHolding: false, Link.Connection: { Epoch: not 0, IsDrained: true } },
+        () => Remoting.PeerOf(other.Address).Node is { IsConnected: true, IsHolding: false, Link.Connection: { Epoch: not 0, IsDrained: true } },
         () => "Messages are not confirmed.");
 
     private sealed record SlowlyRead(int Number)

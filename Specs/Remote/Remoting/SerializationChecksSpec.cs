@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using ActorUdp.Remote;
 
 namespace ActorUdp.Specs.Remote;
@@ -21,13 +23,27 @@ public sealed class SerializationChecksSpec : NodesSpec
     [Fact]
     public async Task A_node_that_is_gone_does_not_count_as_reachable_over_TCP()
     {
-        var remoting = UdpRemoting.Of(Start("a", Remoting.Udp, "akka.actor.serialize-messages = on").System)!;
-        var question = new Question(Number: 2);
-        remoting.PeerOf(Address.Parse("akka.tcp://b@127.0.0.1:1")).Question = question;
+        using var mute = new TcpListener(IPAddress.Loopback, 0);
+        mute.Start();
+        const string Settings = "akka.actor.serialize-messages = on, akka.remote.dot-netty.tcp.connection-timeout = 2 m";
+        var node = Start("a", Remoting.Udp, Settings);
+        var remoting = UdpRemoting.Of(node.System)!;
+        var other = Address.Parse($"akka.tcp://b@{mute.LocalEndpoint}");
+        var guardian = node.Provider.ResolveActorRef($"{other}/system");
+        guardian.Tell("waits");
 
-        // What the dead letters answer, because Akka's remoting doesn't reach the node.
-        remoting.Core.Supervisor.Tell(new ActorIdentity(question.Number, ActorRefs.Nobody), ActorRefs.NoSender);
-
-        await Eventually.Holds(() => question.IsEmpty, () => "The answer counts as one of the node.");
+        // The first answer is that of the dead letters. If it counts as "no supervisor", the second one decides.
+        await Eventually.Holds(
+            () =>
+            {
+                foreach (var question in remoting.Questions.Keys)
+                {
+                    remoting.Core.Supervisor.Tell(new ActorIdentity($"{question} {other}/system/actor-udp", ActorRefs.Nobody));
+                    remoting.Core.Supervisor.Tell(new ActorIdentity($"{question} {other}/system", guardian));
+                }
+                Assert.NotEqual(true, remoting.FindPeer(other)?.Node.Link?.UsesTcp);
+                return node.PathTo(other) == RemotePath.AkkaRemote;
+            },
+            () => "The answer counts as one of the node.");
     }
 }

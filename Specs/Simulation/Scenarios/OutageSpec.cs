@@ -341,7 +341,7 @@ public class OutageSpec
 
     private static void Close(TwoNodes nodes)
     {
-        nodes.Link.Close(CloseReason.Shutdown);
+        nodes.Link.Request(turn => turn.Close(CloseReason.Shutdown));
         nodes.Run(Zero);
     }
 

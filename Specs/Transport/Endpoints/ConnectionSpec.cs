@@ -263,11 +263,11 @@ public sealed class ConnectionSpec
         await using var a = Node.Start("a", isUnix);
         await using var b = Node.Start("b", isUnix);
         await a.Udp.ConnectAsync(b.Address);
-        var link = a.Udp.Core.FindPeer(b.Address)!;
+        var link = a.Udp.Core.Peers.Find(b.Address)!;
 
         await a.Udp.DisconnectAsync(b.Address);
 
-        Assert.True(await link.WhenDrained().WaitAsync(TimeSpan.FromSeconds(20)));
+        Assert.True(await link.Waits.WhenDrained().WaitAsync(TimeSpan.FromSeconds(20)));
     }
 
     private static PeerAddress FreeAddress(bool isUnix)

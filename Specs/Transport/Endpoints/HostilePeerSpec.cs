@@ -188,7 +188,7 @@ public sealed class HostilePeerSpec
         {
             using var flood = new HostilePeer(node.EndPoint, local: i % 2 == 0 ? "127.0.0.1" : "127.0.0.2");
             Assert.True(flood.Connect());
-            Assert.InRange(node.Udp.Core.InboundCount, 1, 10);
+            Assert.InRange(node.Udp.Core.Connections.InboundCount, 1, 10);
         }
         await using var late = Node.Start("late", isUnix);
         late.Open(node, "inbox").TrySend("late");
@@ -208,7 +208,7 @@ public sealed class HostilePeerSpec
             await using var client = Node.Start("client", isUnix);
             Assert.Equal("hi", await client.Udp.Ask(node.Address, "echo", "hi"));
         }
-        await Task.Run(() => SpinWait.SpinUntil(() => node.Udp.Core.Peers.Count == 0 && node.Udp.Core.InboundCount == 0, TimeSpan.FromSeconds(20)));
+        await Task.Run(() => SpinWait.SpinUntil(() => node.Udp.Core.Peers.Count == 0 && node.Udp.Core.Connections.InboundCount == 0, TimeSpan.FromSeconds(20)));
         Assert.Empty(node.Udp.Core.Peers);
         Assert.Empty(node.Udp.Core.Inbound);
     }

@@ -52,7 +52,7 @@ public sealed class IdleStrategySpec
         var inbox = b.Named("inbox");
         await a.Udp.ConnectAsync(b.Address);
         var channel = a.Udp.Open(b.Address, ChannelKind.Ordinary, "inbox");
-        var link = a.Udp.Core.FindPeer(b.Address)!;
+        var link = a.Udp.Core.Peers.Find(b.Address)!;
         var sentHere = false;
 
         // Repeat, because sometimes a heartbeat or acknowledgement wakes the sender first, or this thread loses its core.
@@ -76,7 +76,7 @@ public sealed class IdleStrategySpec
         var inbox = b.Named("inbox");
         await a.Udp.ConnectAsync(b.Address);
         var channel = a.Udp.Open(b.Address, ChannelKind.Ordinary, "inbox");
-        var link = a.Udp.Core.FindPeer(b.Address)!;
+        var link = a.Udp.Core.Peers.Find(b.Address)!;
         var large = new byte[1 << 20];
 
         for (var (i, sentHere) = (0, 0); sentHere < 20; i++)

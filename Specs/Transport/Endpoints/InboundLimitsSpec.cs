@@ -90,6 +90,6 @@ public sealed class InboundLimitsSpec
             Assert.True(watch.Elapsed < TimeSpan.FromSeconds(20), "The connection is still there.");
             attacker.Socket.SendTo(captured, node.EndPoint);
         }
-        while (!SpinWait.SpinUntil(() => node.Udp.Core.InboundCount == 0, TimeSpan.FromMilliseconds(50)));
+        while (!SpinWait.SpinUntil(() => node.Udp.Core.Connections.InboundCount == 0, TimeSpan.FromMilliseconds(50)));
     }
 }

@@ -191,7 +191,7 @@ public sealed class PathSpec
 
         other.Close();
 
-        await Eventually.Holds(() => !b.Udp.Core.IsPortTaken, () => "The port isn't opened.");
+        await Eventually.Holds(() => !b.Udp.Core.Ports.IsTaken, () => "The port isn't opened.");
         Assert.Equal("question", await a.Udp.Ask(b.Address, "echo", "question"));
     }
 

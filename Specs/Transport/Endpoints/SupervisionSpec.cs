@@ -98,7 +98,7 @@ public abstract class SupervisionSpec(bool isUnix) : IAsyncLifetime
         await _a.Udp.ConnectAsync(_b.Address);
         await _a.Udp.ConnectAsync(c.Address);
 
-        _a.Udp.Core.FindPeer(_b.Address)!.Actor!.Tell(Kill.Instance);
+        _a.Udp.Core.Peers.Find(_b.Address)!.Actor!.Tell(Kill.Instance);
         await restarted.Next();
         var inbox = c.Named("inbox");
         _a.Open(c, "inbox").TrySend("hello");

@@ -58,8 +58,8 @@ public sealed class UnusablePathSpec
         Assert.Equal($"this machine can't reach {b.Address}: {new SocketException((int)error).Message}", why.Message);
 
         failure.Value = SocketError.ConnectionRefused;
-        var link = a.Udp.Core.FindPeer(b.Address)!;
-        await Eventually.Holds(() => link.Unavailable?.Message == $"nobody listens at {b.Address}", () => $"{link.Unavailable}");
+        var link = a.Udp.Core.Peers.Find(b.Address)!;
+        await Eventually.Holds(() => link.Waits.Unavailable?.Message == $"nobody listens at {b.Address}", () => $"{link.Waits.Unavailable}");
     }
 
     private sealed class FailingSocket(IDatagramSocket inner, StrongBox<SocketError> error) : FaultySocket(inner)

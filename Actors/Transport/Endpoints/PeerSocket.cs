@@ -8,10 +8,10 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Endpoints;
 
 /// <summary>
-/// The path of a sender's datagrams: its own connected socket, the listener's socket, or for peers without an advertised address
-/// the path of their own datagrams. Resolves the host name again while the peer doesn't answer. Owned by the sender actor.
+/// The socket and the address for a sender's datagrams: its own connected socket, the listener's, that of the second path, or the
+/// one on which a peer without an advertised address has connected. Resolves the host name again while the peer doesn't answer. Owned by the sender actor.
 /// </summary>
-internal sealed class PeerPath(PeerLink link, IActorRef self) : IDisposable
+internal sealed class PeerSocket(PeerLink link) : IDisposable
 {
     private readonly TransportCore _core = link.Core;
     private readonly AddressSearch _search = new(isName: link.Peer.UnixPath is null && !IPAddress.TryParse(link.Peer.Host, out _));
@@ -23,14 +23,16 @@ internal sealed class PeerPath(PeerLink link, IActorRef self) : IDisposable
 
     // The address for the next turn, which may open a socket.
     private IPEndPoint? _next;
-    private int _attempt;
-    private bool _isSearching;
+    private bool _isDisposed;
 
     // The last socket that can't be used any more.
     private volatile IDatagramSocket? _broken;
 
     /// <summary>Why datagrams can't be sent to the peer; null if no such reason is known.</summary>
     public Refusal? Problem { get; private set; }
+
+    /// <summary>When <see cref="IsReady"/> must be called again after it has returned false.</summary>
+    public long RetryAt { get; private set; }
 
     private bool IsBroken => _own is not null && ReferenceEquals(_broken, _own);
 
@@ -39,6 +41,7 @@ internal sealed class PeerPath(PeerLink link, IActorRef self) : IDisposable
     /// <summary>Whether datagrams can be sent now. Starts to resolve the host name and open the socket if necessary.</summary>
     public bool IsReady(OutboundConnection connection, MonotonicNanos now)
     {
+        RetryAt = Deadline.Never;
         if (_next is { } next)
         {
             _next = null;
@@ -48,17 +51,14 @@ internal sealed class PeerPath(PeerLink link, IActorRef self) : IDisposable
         }
         if (link.Peer.IsUnadvertised)
             return TakeArrivalPath(connection, now);
-        if (connection.IsSearching != _isSearching)
-        {
-            _isSearching = connection.IsSearching;
-            _core.Remoting?.OnSearching(link, _isSearching);
-        }
         TakeDetour(connection, now);
-        if (_detour is not null || _core.Listener.IsDisabled || link.Peer.NeedsConnection)
+        if (_detour is not null || !link.SecondPath.AllowsUdp)
             return _detour is not null;
         if (_search.Poll(connection, _socket is not null, IsBroken, now) is { } avoidsCurrent)
             Resolve(avoidsCurrent);
-        return _socket is not null && !_search.MustWait(now);
+        var isReady = _socket is not null && !_search.MustWait(now);
+        RetryAt = isReady ? Deadline.Never : _search.NextTimeout(now);
+        return isReady;
     }
 
     /// <summary>
@@ -91,7 +91,7 @@ internal sealed class PeerPath(PeerLink link, IActorRef self) : IDisposable
             case SocketError.MessageSize:
                 // Larger than the MTU of the local interface, which limits the whole path.
                 _core.Counters.SendError();
-                link.HasSmallMtu |= segment <= Datagram.HelloMinimumSize;
+                link.SecondPath.HasSmallMtu |= segment <= Datagram.HelloMinimumSize;
                 link.Connection.OnTooLarge(segment, _core.Clock.Now);
                 return SendOutcome.TooLarge;
             case SocketError.ConnectionRefused or SocketError.ConnectionReset:
@@ -116,24 +116,10 @@ internal sealed class PeerPath(PeerLink link, IActorRef self) : IDisposable
         }
     }
 
-    public void OnResolved(Resolved resolved)
-    {
-        if (resolved.Attempt != _attempt)
-            return;
-        _search.OnFound(link.Connection, _core.Clock.Now);
-        if (resolved.Problem.Length > 0 || Problem?.Reason == UnavailableReason.Unresolvable)
-            Problem = resolved.Problem.Length > 0 ? new(UnavailableReason.Unresolvable, resolved.Problem) : null;
-        if (_detour is null && resolved.EndPoint is { } endPoint)
-            Use(endPoint);
-        else if (_socket is null)
-            link.OnRefused();
-    }
-
     public void Dispose()
     {
         _own?.Dispose();
-        _own = null;
-        _socket = null;
+        _isDisposed = true;
     }
 
     private void Resolve(bool avoidsCurrent)
@@ -157,29 +143,31 @@ internal sealed class PeerPath(PeerLink link, IActorRef self) : IDisposable
             _search.OnPostponed();
             return;
         }
-        var attempt = ++_attempt;
 
         // Behind a NAT, or with several interfaces, a peer doesn't listen where it connects from.
-        var claimed = PeerLocation.ClaimedBy(_core, link.Peer);
-        HostNames.Resolve(
-            _core.Environment.Network,
-            _core.Listener.NameFamily,
-            link.Peer,
-            link.EndPoint?.Address,
-            avoidsCurrent,
-            claimed?.Equals(link.Probed?.Silent) == true ? null : claimed).ContinueWith(
-            t =>
-            {
-                introducer?.EndLookup();
-                self.Tell(
-                    t.IsCompletedSuccessfully
-                        ? new Resolved(attempt, t.Result, "")
-                        : new Resolved(attempt, null, ReasonText.OfName(link.Peer.Host, t.Exception!.InnerException!.Message)),
-                    ActorRefs.NoSender);
-            },
-            CancellationToken.None,
-            TaskContinuationOptions.ExecuteSynchronously,
-            TaskScheduler.Default);
+        var claimed = PeerLocation.ClaimedBy(link) is { } source && !source.Equals(link.SecondPath.FalseSource) ? source : null;
+        HostNames.Resolve(_core.Environment.Network, _core.Listener.NameFamily, link.Peer, link.EndPoint?.Address, avoidsCurrent, claimed)
+            .ContinueWith(
+                lookup =>
+                {
+                    introducer?.EndLookup();
+                    link.Post(now => OnResolved(lookup, now));
+                },
+                TaskContinuationOptions.ExecuteSynchronously);
+    }
+
+    private void OnResolved(Task<IPEndPoint> lookup, MonotonicNanos now)
+    {
+        var error = lookup.Exception?.InnerException;
+        if (_isDisposed)
+            return;
+        _search.OnFound(link.Connection, now);
+        if (error is not null || Problem?.Reason == UnavailableReason.Unresolvable)
+            Problem = error is null ? null : new(UnavailableReason.Unresolvable, ReasonText.OfName(link.Peer.Host, error.Message));
+        if (_detour is null && error is null)
+            Use(lookup.Result);
+        else if (_socket is null)
+            link.OnRefused();
     }
 
     private void Use(IPEndPoint resolved)
@@ -192,7 +180,7 @@ internal sealed class PeerPath(PeerLink link, IActorRef self) : IDisposable
         }
 
         // Without the connection that has named it, the peer may still be where it was.
-        if ((PeerLocation.Find(_core, link.Peer, resolved) ?? link.EndPoint) is not { } endPoint)
+        if ((PeerLocation.Find(link, resolved) ?? link.EndPoint) is not { } endPoint)
         {
             link.OnRefused();
             return;
@@ -267,27 +255,27 @@ internal sealed class PeerPath(PeerLink link, IActorRef self) : IDisposable
     /// <summary>Uses the detour of the link, or returns to UDP if it has none any more.</summary>
     private void TakeDetour(OutboundConnection connection, MonotonicNanos now)
     {
-        var detour = link.Detour;
+        var detour = link.SecondPath.Detour;
         if (ReferenceEquals(detour, _detour))
             return;
-        Dispose();
-        _detour = detour;
+        _own?.Dispose();
+        (_own, _socket, _detour) = (null, null, detour);
         if (detour is not null)
         {
             _socket = detour.Socket;
             _to = detour.Source;
         }
-        else if (link.EndPoint is { } last)
+        else if ((link.SecondPath.Answered ?? link.EndPoint) is { } last)
         {
-            link.EndPoint = null;
-            Use(link.Probed?.Answered ?? last);
+            (link.EndPoint, link.SecondPath.Answered) = (null, null);
+            Use(last);
         }
         connection.OnPathChanged(now, detour?.Socket.DatagramSize ?? 0);
     }
 
     private bool TakeArrivalPath(OutboundConnection connection, MonotonicNanos now)
     {
-        if (_core.PathTo(link.Peer) is not { } path)
+        if (_core.Peers.PathTo(link.Peer) is not { } path)
         {
             _socket = null;
             return false;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Endpoints;
 using ActorUdp.Sockets;
+using Akka.Serialization;
 
 namespace ActorUdp.Remote;
 
@@ -9,7 +10,7 @@ namespace ActorUdp.Remote;
 /// A "socket" whose datagrams travel as messages through Akka's own remoting, between the supervisors of both transports. Loss recovery and
 /// congestion control work as over UDP, so a connection can change its path at any time. Sending is thread-safe.
 /// </summary>
-internal sealed class AkkaPath : IDatagramSocket
+internal sealed class AkkaSocket : IDatagramSocket
 {
     private const int MaximumKnown = 1_024;
 
@@ -21,7 +22,7 @@ internal sealed class AkkaPath : IDatagramSocket
     private readonly DatagramRouter _router;
     private readonly Dictionary<IActorRef, ActorAddress> _known = [];
 
-    public AkkaPath(UdpRemoting remoting)
+    public AkkaSocket(UdpRemoting remoting)
     {
         _remoting = remoting;
         _router = new DatagramRouter(remoting.Core, this, owner: null, static _ => { });
@@ -30,12 +31,6 @@ internal sealed class AkkaPath : IDatagramSocket
     public IPEndPoint LocalEndPoint => _remoting.Core.Listener.LocalEndPoint;
 
     public int DatagramSize => MaximumDatagram;
-
-    /// <summary>The number of datagrams sent.</summary>
-    public long Sent { get; private set; }
-
-    /// <summary>The path to the supervisor of another node's transport.</summary>
-    public ArrivalPath PathTo(IActorRef supervisor) => new(this, new ActorAddress(supervisor));
 
     /// <summary>A datagram arrived as a message. Called by this node's supervisor.</summary>
     public void OnDatagram(byte[] datagram, IActorRef sender)
@@ -57,17 +52,9 @@ internal sealed class AkkaPath : IDatagramSocket
     {
         if (datagram.Length > MaximumDatagram)
             return SocketError.MessageSize;
-        Sent++;
-        try
-        {
-            _remoting.Akka.Send(new Datagram(datagram.ToArray()), _remoting.Core.Supervisor, (RemoteActorRef)((ActorAddress)to).Actor);
-            return SocketError.Success;
-        }
-        catch (RemoteTransportException)
-        {
-            // Akka's remoting has shut down.
-            return SocketError.NetworkDown;
-        }
+        var supervisor = (RemoteActorRef)((ActorAddress)to).Actor;
+        var isSent = _remoting.TrySendPlain(new Datagram(datagram.ToArray()), _remoting.Core.Supervisor, supervisor);
+        return isSent ? SocketError.Success : SocketError.NetworkDown;
     }
 
     public void Start(IDatagramHandler handler) => throw new NotSupportedException("The supervisor receives the datagrams.");
@@ -75,4 +62,30 @@ internal sealed class AkkaPath : IDatagramSocket
     public void Dispose()
     {
     }
+}
+
+/// <summary>
+/// A datagram that Akka's remoting sends; the receiver gets an array. If the node is gone, the datagram isn't reported as a dead letter, because the
+/// messages inside it are.
+/// </summary>
+internal sealed record Datagram(byte[] Bytes) : IDeadLetterSuppression;
+
+/// <summary>Makes Akka's remoting send the bytes of a <see cref="Datagram"/>.</summary>
+internal sealed class DatagramSerializer(ExtendedActorSystem system) : Serializer(system)
+{
+    public static Config Configuration { get; } = ConfigurationFactory.ParseString($$"""
+        akka.actor {
+          serializers.actor-udp = "{{typeof(DatagramSerializer).FullName}}, ActorUdp.Remote"
+          serialization-bindings { "{{typeof(Datagram).FullName}}, ActorUdp.Remote" = actor-udp }
+        }
+        """);
+
+    /// <summary>Akka's own serializers have lower numbers.</summary>
+    public override int Identifier => 9_000;
+
+    public override bool IncludeManifest => false;
+
+    public override byte[] ToBinary(object obj) => ((Datagram)obj).Bytes;
+
+    public override object FromBinary(byte[] bytes, Type type) => bytes;
 }

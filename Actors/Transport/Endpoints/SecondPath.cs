@@ -1,0 +1,142 @@
+using System.Net;
+using System.Net.Sockets;
+using ActorUdp.Configuration;
+using ActorUdp.Protocol;
+using ActorUdp.Sockets;
+
+namespace ActorUdp.Endpoints;
+
+/// <summary>
+/// What all second paths have in common: attempts and probes run on the thread pool, one at a time, and the sender's next turn gets
+/// the result. A probe is a single Hello, which creates nothing at the peer. Owned by the sender actor.
+/// </summary>
+internal abstract class SecondPath(PeerLink link) : ISecondPath
+{
+    private static readonly TimeSpan _probeTimeout = TimeSpan.FromSeconds(1);
+
+    private bool _isBusy;
+
+    /// <summary>Where datagrams travel instead of UDP, or null. Any thread may read it.</summary>
+    public ArrivalPath? Detour { get; protected set; }
+
+    /// <summary>Whether the system refused to send even the smallest Hello over UDP, because of its size.</summary>
+    public bool HasSmallMtu { get; set; }
+
+    /// <summary>Where the peer has answered a probe over UDP, until the sender's socket uses that address.</summary>
+    public IPEndPoint? Answered { get; set; }
+
+    /// <summary>The address that the peer has connected from, if it answers only at another one.</summary>
+    public IPAddress? FalseSource { get; private set; }
+
+    /// <summary>Why the last attempt has failed, if there is no other path; null after a successful one.</summary>
+    public Refusal? Problem { get; protected set; }
+
+    public abstract RouteFacts Facts { get; }
+
+    public virtual bool AllowsUdp => !Core.Listener.IsDisabled;
+
+    public virtual bool IsClosed => false;
+
+    protected PeerLink Link => link;
+
+    protected TransportCore Core => link.Core;
+
+    public abstract void Try();
+
+    public virtual void Leave() => Detour = null;
+
+    public void ProbeUdp() => Run(() => RespondsOverUdpAsync(addresses: 4), (responds, now) =>
+    {
+        if (Detour is not null && (!responds || link.Route.Fire(RouteInput.UdpAnswered, now)))
+            OnProbed(responds);
+    });
+
+    /// <summary>The link is removed.</summary>
+    public virtual void OnRemoved()
+    {
+    }
+
+    /// <summary>The peer was asked over UDP while this path was in use.</summary>
+    protected abstract void OnProbed(bool responds);
+
+    /// <summary>Starts work, unless other work hasn't ended. Not on the transport's thread, because sockets call listeners.</summary>
+    protected void Run<T>(Func<Task<T>> work, Action<T, MonotonicNanos> finish)
+    {
+        if (_isBusy)
+            return;
+        _isBusy = true;
+        Task.Run(work).ContinueWith(
+            ended => link.Post(now =>
+            {
+                _isBusy = false;
+                finish(ended.GetAwaiter().GetResult(), now);
+            }),
+            TaskScheduler.Default);
+    }
+
+    /// <summary>Whether the peer responds over UDP.</summary>
+    /// <param name="addresses">How many addresses are asked in turn: the one that it has connected from, and those of its name.</param>
+    protected async Task<bool> RespondsOverUdpAsync(int addresses)
+    {
+        var claimed = PeerLocation.ClaimedBy(link);
+        List<IPAddress> asked = [];
+        try
+        {
+            while (asked.Count < addresses)
+            {
+                var resolved = await ResolveAsync(asked.LastOrDefault(), avoidsCurrent: true, claimed).ConfigureAwait(false);
+                if (asked.Contains(resolved.Address) || PeerLocation.Find(link, resolved) is not { } endPoint)
+                    break;
+                if (await RespondsAtAsync(endPoint).ConfigureAwait(false))
+                {
+                    (Answered, FalseSource) = (resolved, asked.Find(address => address.Equals(claimed)));
+                    return true;
+                }
+                asked.Add(resolved.Address);
+            }
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException)
+        {
+            // The name doesn't resolve.
+        }
+        return false;
+    }
+
+    /// <inheritdoc cref="HostNames.Resolve"/>
+    protected Task<IPEndPoint> ResolveAsync(IPAddress? current, bool avoidsCurrent, IPAddress? claimed = null) =>
+        HostNames.Resolve(Core.Environment.Network, Core.Listener.NameFamily, link.Peer, current, avoidsCurrent, claimed);
+
+    /// <summary>Whether the peer responds to a socket, whose datagrams a <see cref="DatagramRouter"/> receives.</summary>
+    protected async Task<bool> RespondsAsync(IDatagramSocket socket, SocketAddress to)
+    {
+        var dial = Core.NewOutboundConnection(link.Peer, () => { });
+        dial.Open(Core.Clock.Now);
+        var hello = new byte[Core.Protocol.LargestDatagram];
+        var length = dial.PollTransmit(hello, Core.Clock.Now);
+        var answer = Core.Probes[dial.LocalConnectionId] = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        var error = socket.SendTo(hello.AsSpan(0, length), to);
+        if (socket is not TcpPath)
+            HasSmallMtu = error == SocketError.MessageSize;
+        if (error == SocketError.Success)
+            await answer.Task.WaitAsync(_probeTimeout, Core.Environment.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Core.Probes.TryRemove(dial.LocalConnectionId, out _);
+        return answer.Task.IsCompleted;
+    }
+
+    /// <summary>Asks with a socket like that of the peer's sender.</summary>
+    private async Task<bool> RespondsAtAsync(IPEndPoint endPoint)
+    {
+        if (Core.Settings.SendSocket == SendSocketKind.Shared)
+            return await RespondsAsync(Core.Listener, Core.Listener.AddressOf(endPoint)).ConfigureAwait(false);
+        try
+        {
+            using var socket = Core.Environment.Network.Connect(endPoint, Core.Buffers, Core.MaximumDatagram);
+            socket.Start(new DatagramRouter(Core, socket, owner: null, static _ => { }));
+            return await RespondsAsync(socket, endPoint.Serialize()).ConfigureAwait(false);
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+}

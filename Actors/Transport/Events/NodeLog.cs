@@ -1,0 +1,110 @@
+using System.Net;
+using System.Net.Sockets;
+using ActorUdp.Configuration;
+using ActorUdp.Diagnostics;
+using ActorUdp.Endpoints;
+using ActorUdp.Protocol;
+using ActorUdp.Sockets;
+
+namespace ActorUdp;
+
+/// <summary>Counts, publishes and logs what happens to this node: to its sockets, to dialers, and to received messages. Thread-safe.</summary>
+internal sealed class NodeLog(TransportCore core)
+{
+    private readonly LogLimiter<PeerAddress> _drops = new(core.Clock);
+    private readonly LogLimiter<Enum> _rejections = new(core.Clock);
+    private int _clampReported;
+
+    /// <summary>
+    /// Reports a received message that can't be delivered. Peers cause this, so that only one message a minute is logged for each peer, reason
+    /// and subject.
+    /// </summary>
+    /// <param name="dropped">The event.</param>
+    /// <param name="subject">The type or the recipient, whichever is the reason.</param>
+    public void OnDropped(MessageDropped dropped, string subject = "")
+    {
+        core.Counters.Count(dropped.Reason);
+        PublishUnlessFull(dropped);
+        if (_drops.IsDue(dropped.Peer, HashCode.Combine(dropped.Reason, subject)))
+        {
+            core.Log.Warning(
+                "A message from {0} is dropped: {1} {2}. Others like it are logged once a minute, and counted in {3}.",
+                dropped.Peer, dropped.Reason, SettingKind.Quote(dropped.Detail), TransportMetrics.Dropped);
+        }
+    }
+
+    /// <summary>
+    /// Reports a TLS handshake that a peer began and that failed. Unknown hosts cause this, so that only one a minute is logged
+    /// for each problem.
+    /// </summary>
+    public void OnFailedHandshake(ArrivalPath path, SecureExchangeFailure failure)
+    {
+        var peer = PeerAddress.Parse(path.ToString());
+        core.Counters.Count(failure.Problem);
+        PublishUnlessFull(new TlsFailed(peer, IsInbound: true, failure.Problem, failure.Text));
+        if (_rejections.IsDue(failure.Problem, 0))
+        {
+            core.Log.Warning(
+                "{0} began a TLS handshake, which failed: {1} Others with the same reason are logged once a minute, and counted in {2}.",
+                peer.HostAndPort, SettingKind.Quote(failure.Text), TransportMetrics.RejectedHandshakes);
+        }
+    }
+
+    /// <summary>
+    /// Reports a peer that was rejected because of its Hello. Peers cause this, so that only one a minute is logged for each
+    /// reason.
+    /// </summary>
+    public void OnRejected(ArrivalPath path, (RejectReason Reason, string Text) rejection)
+    {
+        if (rejection.Reason == RejectReason.TlsMismatch)
+        {
+            OnFailedHandshake(path, core.Endpoint.Handshake.Tls == TlsPolicy.Required
+                ? new(SecureExchangeProblem.NoCertificate, "the node has dialed without TLS, which this node requires. Configure TLS there.", "")
+                : new(SecureExchangeProblem.NoAgreement, "the node has dialed with TLS, but this node has no certificate. Configure TLS here.", ""));
+            return;
+        }
+        var peer = PeerAddress.Parse(path.ToString());
+        core.Counters.Count(rejection.Reason);
+        PublishUnlessFull(new DialerRejected(peer, rejection.Reason, rejection.Text));
+        if (_rejections.IsDue(rejection.Reason, 0))
+        {
+            core.Log.Warning(
+                "Rejected a connection from {0} ({1}): {2}. Others with the same reason are logged once a minute.",
+                peer.HostAndPort, rejection.Reason, SettingKind.Quote(rejection.Text));
+        }
+    }
+
+    public void OnSegmentationRefused(IPEndPoint socket, SocketError error)
+    {
+        core.Counters.SegmentationRefused();
+        core.Log.Info(
+            "Segmentation offload is not available for socket {0} ({1}). Datagrams are sent one by one, which is slower. "
+            + "'ethtool -K DEVICE tx on' may enable it.",
+            socket, error);
+        core.Publish(new SegmentationRefused(socket, error));
+    }
+
+    public void OnClamped(string buffer, long requested, long granted)
+    {
+        var bit = buffer == "receive" ? 1 : 2;
+        if ((Interlocked.Or(ref _clampReported, bit) & bit) == 0)
+        {
+            core.Log.Info(
+                "The system limits the socket {0} buffer to {1} bytes; {2}.socket-{0}-buffer is {3}. "
+                + "Raise the system's limit to avoid packet loss (Linux: net.core.rmem_max and net.core.wmem_max).",
+                buffer, granted, core.Section, requested);
+            core.Publish(new SocketBufferClamped(buffer, requested, granted));
+        }
+    }
+
+    public void OnBatchesRefused() => core.System.Log.Info(
+        "This system refuses to receive several datagrams with one call (recvmmsg), probably because of a container profile. "
+        + "Each needs a call, which is slower.");
+
+    // Peers can cause any number of these events.
+    private void PublishUnlessFull(TransportEvent caused)
+    {
+        if (!core.Events.IsFull)
+            core.Publish(caused);
+    }
+}
