@@ -19,6 +19,10 @@ internal static partial class AkkaKeys
 
     private static readonly string[] _levels = ["akka.loglevel", "akka.stdout-loglevel"];
 
+    // The trial node replaces these switches, so its start doesn't show wrong values.
+    private static readonly string[] _switches =
+        ["akka.coordinated-shutdown.exit-clr", "akka.coordinated-shutdown.run-by-clr-shutdown-hook"];
+
     /// <summary>All keys and sections, and their defaults.</summary>
     private static readonly Lazy<Dictionary<string, HoconValue>> _known = new(Load);
 
@@ -29,6 +33,9 @@ internal static partial class AkkaKeys
 
     /// <summary>Words that have a meaning for some settings, in place of a number.</summary>
     private static readonly string[] _words = ["", "on", "off", "infinite", "unlimited", "undefined", "default", "auto", "none"];
+
+    /// <summary>Whether a key or a section of Akka has this name.</summary>
+    public static bool IsName(string name) => _names.Value.Any(names => names.Contains(name, StringComparer.OrdinalIgnoreCase));
 
     public static IReadOnlyList<ConfigurationProblem> Find(Config file)
     {
@@ -100,7 +107,11 @@ internal static partial class AkkaKeys
     private static ConfigurationProblem? CheckValue(string key, HoconValue value, HoconValue known)
     {
         if (!value.IsString())
-            return null;
+        {
+            return value.IsArray() && known.IsString() && known.GetString() is { Length: > 0 } usual
+                ? new(ProblemSeverity.Error, key, null, $"is a list, but must be a value such as {usual}", ProblemKind.WrongValue)
+                : null;
+        }
         var text = value.GetString() ?? "";
         if (_levels.Contains(key))
             return Fails(() => Logging.LogLevelFor(text)) ? Wrong(key, text, "must be DEBUG, INFO, WARNING, ERROR or OFF") : null;
@@ -109,11 +120,18 @@ internal static partial class AkkaKeys
             // A dispatcher may be the name of another one.
             return text.Length == 0 || key.EndsWith("dispatcher", StringComparison.Ordinal) ? null : Wrong(key, text, "must be a section: { … }");
         }
+
+        // .NET reads an empty list in JSON as an empty text.
         if (!known.IsString())
-            return Wrong(key, text, "must be a list such as [\"a\", \"b\"]");
+            return text.Length == 0 ? null : Wrong(key, text, "must be a list such as [\"a\", \"b\"]");
         var example = known.GetString() ?? "";
         if (example is "on" or "off" or "true" or "false")
-            return Fails(() => value.GetBoolean()) && text.ToLowerInvariant() is "yes" or "no" or "on" or "off" or "true" or "false" ? Wrong(key, text, "must be on or off") : null;
+        {
+            // Some switches also allow other words.
+            var isSwitch = _switches.Contains(key)
+                || text.ToLowerInvariant() is "yes" or "no" or "on" or "off" or "true" or "false";
+            return isSwitch && Fails(() => value.GetBoolean()) ? Wrong(key, text, "must be on or off") : null;
+        }
         if (_words.Contains(text.ToLowerInvariant()))
             return null;
         var isNumber = decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number);

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using ActorUdp.Configuration;
 using ActorUdp.Hosting;
+using ActorUdp.Remote;
 using Akka.Hosting.Configuration;
 using Microsoft.Extensions.Configuration;
 
@@ -14,50 +15,75 @@ internal static partial class AppSettings
     private const string Name = "appsettings";
     private const string Section = "ActorUdp";
 
-    public static bool Recognizes(string path, string text) => Path.GetFileName(path).StartsWith(Name, StringComparison.OrdinalIgnoreCase)
-        || (!HoconPattern().IsMatch(text) && (Path.GetExtension(path).Equals(".json", StringComparison.OrdinalIgnoreCase) || SectionPattern().IsMatch(text)));
+    public static bool Recognizes(string path, string text) => SectionPattern().IsMatch(text)
+        || (Path.GetFileName(path).Contains(".json", StringComparison.OrdinalIgnoreCase)
+            && (Path.GetFileName(path).StartsWith(Name, StringComparison.OrdinalIgnoreCase) || !HoconPattern().IsMatch(text)));
 
     public static IReadOnlyList<ConfigurationProblem> Check(string path, string text)
     {
-        IConfigurationRoot configuration;
-        try
+        // Programs read appsettings.Production.json after appsettings.json.
+        var general = Path.Combine(Path.GetDirectoryName(path) ?? "", $"{Name}.json");
+        var isAddition = Path.GetFileName(path).StartsWith($"{Name}.", StringComparison.OrdinalIgnoreCase)
+            && Path.GetFileName(path) != $"{Name}.json" && File.Exists(general);
+        var builder = new ConfigurationBuilder();
+        foreach (var file in isAddition ? [general, path] : (string[])[path])
         {
-            var builder = new ConfigurationBuilder();
+            try
+            {
+                var json = Encoding.UTF8.GetBytes(file == path ? text : ConfigurationFile.ReadText(file));
+                builder.AddConfiguration(new ConfigurationBuilder().AddJsonStream(new MemoryStream(json)).Build());
+            }
+            catch (Exception e) when (e is FormatException or InvalidDataException or JsonException or IOException)
+            {
+                return [FileCheck.Refuse(file, Describe(e))];
+            }
+        }
+        return Check(path, builder.Build());
+    }
 
-            // Programs read appsettings.Production.json after appsettings.json.
-            var general = Path.Combine(Path.GetDirectoryName(Path.GetFullPath(path))!, $"{Name}.json");
-            if (Path.GetFileName(path).StartsWith($"{Name}.", StringComparison.OrdinalIgnoreCase) && Path.GetFullPath(path) != general)
-                builder.AddJsonFile(general, optional: true);
-            configuration = builder.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(text))).Build();
-        }
-        catch (Exception e) when (e is FormatException or InvalidDataException or JsonException)
-        {
-            return [FileCheck.Refuse(path, Describe(e))];
-        }
-        List<ConfigurationProblem> problems = [];
+    private static List<ConfigurationProblem> Check(string path, IConfiguration configuration)
+    {
         var sections = Sections(configuration).ToList();
-        foreach (var section in sections.Where(section => IsOwn(section.Key)))
-            problems.AddRange(CheckSection(section));
 
-        // Programs add it with AddHocon(configuration.GetSection("Akka")), or add a text with HOCON.
-        if (configuration.GetSection("Akka") is var akka && akka.GetChildren().Any())
-            problems.AddRange(FileCheck.CheckHocon(path, akka.ToHocon()));
+        // A value with this name in another section is something else, such as a log level.
+        var own = sections
+            .Where(section => IsOwn(section.Key) && (section.Path == section.Key || section.GetChildren().Any())).ToList();
+        List<ConfigurationProblem> problems = [.. own.SelectMany(section => CheckSection(path, section))];
+        var akka = configuration.GetSection("Akka");
+        var hasAkka = akka.GetChildren().Any(section => !IsOwn(section.Key));
+        if (hasAkka)
+            problems.AddRange(CheckAkka(path, akka));
         var texts = sections.Where(section => section.Value is { } value && TextPattern().IsMatch(value)).ToList();
         foreach (var section in texts)
             problems.AddRange(FileCheck.CheckHocon(path, section.Value!).Select(problem => problem.Key == path ? problem with { Key = section.Path } : problem));
-        if (problems.Count > 0 || texts.Count > 0 || akka.GetChildren().Any() || sections.Any(section => IsOwn(section.Key)))
+        if (own.Count > 0)
             return problems;
-        var similar = configuration.GetChildren().FirstOrDefault(section => EditDistance.Nearest(Simplify(section.Key), [Simplify(Section)]) is not null);
-        return
-        [
-            new(
-                ProblemSeverity.Warning, similar?.Key ?? Section, null,
-                similar is null ? "the file has no such section, so nothing was checked" : $"unknown section. Did you mean {Section}?",
-                ProblemKind.UnknownKey),
-        ];
+        var similar = configuration.GetChildren()
+            .FirstOrDefault(section => EditDistance.Nearest(Simplify(section.Key), [Simplify(Section)]) is not null);
+        if (similar is not null)
+            problems.Add(Unknown(similar.Key, $"unknown section. Did you mean {Section}?"));
+        else if (!hasAkka && texts.Count == 0)
+            problems.Add(Unknown(Section, "the file has no such section, so nothing was checked"));
+        return problems;
     }
 
-    private static IEnumerable<ConfigurationProblem> CheckSection(IConfigurationSection section)
+    /// <summary>Programs pass this section to AddHocon, or bind it to classes with other names, such as ClusterOptions.</summary>
+    private static IEnumerable<ConfigurationProblem> CheckAkka(string path, IConfigurationSection akka)
+    {
+        var names = akka.GetChildren().Where(section => !IsOwn(section.Key))
+            .SelectMany(section => Sections(section).Prepend(section)).Select(section => section.Key).ToList();
+        var hasHoconName = names.Any(name => name.Contains('-', StringComparison.Ordinal) && AkkaKeys.IsName(name));
+        if (!hasHoconName && names.Any(name => name.Any(char.IsUpper)))
+        {
+            const string Message = "not checked, because its names seem to belong to classes of the program, not to HOCON";
+            return [new(ProblemSeverity.Warning, akka.Path, null, Message, ProblemKind.Unverified)];
+        }
+        return FileCheck.CheckHocon(path, akka.ToHocon()).Select(problem => problem.Kind == ProblemKind.UnknownKey
+            ? problem with { Message = $"{problem.Message} This only applies if the program passes the section to AddHocon." }
+            : problem);
+    }
+
+    private static IEnumerable<ConfigurationProblem> CheckSection(string path, IConfigurationSection section)
     {
         var settings = new SettingsSection(section);
         if (settings.Problems.Count > 0)
@@ -67,7 +93,10 @@ internal static partial class AppSettings
         try
         {
             _ = settings.CreateTls();
-            return [.. misread, .. settings.Warnings];
+            var hocon = SettingKeys.SectionOf(ConfigurationFactory.ParseString(settings.ToHocon()));
+            var types = ProgramFolder.CheckFastMessages(path, hocon)
+                .Select(problem => problem with { Key = $"{section.Path}:{nameof(UdpSettings.FastMessages)}" });
+            return [.. misread, .. types, .. settings.Warnings];
         }
         catch (ConfigurationException e)
         {
@@ -86,6 +115,9 @@ internal static partial class AppSettings
             : $".NET can't read this JSON. {cause.Message}";
     }
 
+    private static ConfigurationProblem Unknown(string key, string message) =>
+        new(ProblemSeverity.Warning, key, null, message, ProblemKind.UnknownKey);
+
     private static bool IsOwn(string name) => Simplify(name) == Simplify(Section);
 
     private static string Simplify(string name) => name.Replace("-", "", StringComparison.Ordinal).Replace("_", "", StringComparison.Ordinal).ToLowerInvariant();
@@ -94,9 +126,12 @@ internal static partial class AppSettings
     [GeneratedRegex("""^\s*\{?\s*"?(akka|actor-udp)\b""")]
     private static partial Regex HoconPattern();
 
-    [GeneratedRegex("""^\s*\{[^{]*"ActorUdp"\s*:""", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(
+        """^(\s|//[^\n]*\n)*\{.*"ActorUdp"\s*:""",
+        RegexOptions.IgnoreCase | RegexOptions.Singleline | RegexOptions.NonBacktracking)]
     private static partial Regex SectionPattern();
 
-    [GeneratedRegex("""^\s*"?(akka|actor-udp)"?\s*[.{:=]""")]
+    /// <summary>HOCON in a value. Addresses such as akka.tcp://shop@a:9000 and names such as akka.conf don't match.</summary>
+    [GeneratedRegex("""^\s*"?(akka|actor-udp)"?(\.[\w"-]+)*\s*([{=]|:[\s{"\[])""")]
     private static partial Regex TextPattern();
 }

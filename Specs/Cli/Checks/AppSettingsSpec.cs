@@ -16,6 +16,10 @@ public sealed class AppSettingsSpec : IDisposable
     [Theory]
     [InlineData("""{ "ActorUdp": { "MaximumMessageSize": 40000, "GiveUpTimeout": "00:10:00" } }""")]
     [InlineData("""{ "Logging": {}, "ACTORUDP": { "nodeName": "a", /* comma */ }, }""")]
+    [InlineData("""{ "Logging": { "LogLevel": { "ActorUdp": "Debug" } }, "ActorUdp": { "NodeName": "a" } }""")]
+    [InlineData("""{ "ActorUdp": {}, "Seed": "akka.tcp://a@127.0.0.1:1", "Actor": "akka://a/user/b", "File": "akka.conf" }""")]
+    [InlineData("""{ "Akka": { "cluster": { "roles": [], "seed-nodes": ["akka.tcp://shop@127.0.0.1:9000"] } } }""")]
+    [InlineData("""{ "Akka": { "ActorUdp": { "NodeName": "a" } } }""")]
     public void Files_that_work_have_no_mistakes(string json)
     {
         Assert.Null(Read(json));
@@ -43,6 +47,10 @@ public sealed class AppSettingsSpec : IDisposable
     [InlineData("""{ "ActorUdp": { "MaximumMesageSize": 1 } }""", "Did you mean ActorUdp:MaximumMessageSize?")]
     [InlineData("{ \"ActorUdp\": { \"NodeName\": \"K\ufffdln\" } }", "ActorUdp:NodeName: it contains a character that isn't UTF-8")]
     [InlineData("""{ "ActorUpd": { "MaximumMessageSize": 1 } }""", "Did you mean ActorUdp?")]
+    [InlineData("""{ "ActorUpd": { "MaximumMessageSize": 1 }, "Akka": { "loglevel": "INFO" } }""", "Did you mean ActorUdp?")]
+    [InlineData("""{ "ActorUdp": { "FastMessages": ["Shop"] } }""", "ActorUdp:FastMessages = Shop: not checked")]
+    [InlineData("""{ "Akka": { "port": 9000 } }""", "This only applies if the program passes the section to AddHocon.")]
+    [InlineData("""{ "Akka": { "Cluster": { "Min-Nr-Of-Members": "all" } } }""", "min-nr-of-members = all: must be")]
     [InlineData("""{ "Logging": { "LogLevel": "Debug" } }""", "the file has no such section")]
     [InlineData("""{ "Akka": { "loglevel": "TRACE" } }""", "akka.loglevel = TRACE: must be DEBUG, ")]
     [InlineData("""{ "Akka": { "remote": { "dot-netty": { "tcp": { "publichostname": "a" } } } } }""", "Did you mean akka.remote.dot-netty.tcp.public-hostname?")]
@@ -54,6 +62,9 @@ public sealed class AppSettingsSpec : IDisposable
     [InlineData("settings.json", """{ "ActorUdp": { "Port": 1 } }""", "ActorUdp:Port")]
     [InlineData("node.json", """{ "akka": { "loglevel": "TRACE" } }""", "akka.loglevel")]
     [InlineData("node.conf", """{ "ActorUdp": { "Port": 1 } }""", "ActorUdp:Port")]
+    [InlineData("node.conf", """{ "Logging": {}, "ActorUdp": { "Port": 1 } }""", "ActorUdp:Port")]
+    [InlineData("node.json", """{ "akka": { "loglevel": "INFO" }, "ActorUdp": { "Port": 1 } }""", "ActorUdp:Port")]
+    [InlineData("appsettings.conf", "akka.loglevel = TRACE", "akka.loglevel")]
     public void The_content_decides_how_JSON_is_read(string name, string json, string key) => Assert.Equal(key, Assert.Single(Check(name, json)).Key);
 
     [Fact]
@@ -62,6 +73,28 @@ public sealed class AppSettingsSpec : IDisposable
         File.WriteAllText(_folder["appsettings.json"], """{ "ActorUdp": { "GiveUpTimeout": "1 h" } }""");
 
         Assert.Contains("(GiveUpTimeout = 1 h)", Assert.Single(Check("appsettings.Production.json", """{ "ActorUdp": { "IdleTimeout": "10 m" } }""")).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_mistake_in_the_general_file_names_that_file()
+    {
+        File.WriteAllText(_folder["appsettings.json"], "{");
+
+        Assert.Equal(_folder["appsettings.json"], Assert.Single(Check("appsettings.Production.json", "{}")).Key);
+    }
+
+    // As in docs/kubernetes.md. With the names of HOCON, the program would no longer find these settings.
+    [Fact]
+    public void Settings_for_the_classes_of_a_program_get_no_advice()
+    {
+        const string Json = """
+            { "Akka": { "Remote": { "PublicHostName": "127.0.0.1", "Port": 9000 },
+                        "Cluster": { "SeedNodes": ["akka.tcp://shop@127.0.0.1:9000"] } } }
+            """;
+
+        var problem = Assert.Single(Check("appsettings.json", Json));
+
+        Assert.Equal(("Akka", ProblemKind.Unverified), (problem.Key, problem.Kind));
     }
 
     /// <summary>Returns why the program doesn't start. Null: it does.</summary>

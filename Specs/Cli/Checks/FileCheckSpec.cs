@@ -14,6 +14,9 @@ public sealed class FileCheckSpec : IDisposable
 
         """;
 
+    private const string Sections = "<configSections>"
+        + """<section name="akka" type="Akka.Configuration.Hocon.AkkaConfigurationSection, Akka" /></configSections>""";
+
     private readonly TempFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
@@ -45,6 +48,7 @@ public sealed class FileCheckSpec : IDisposable
     [InlineData("akka.remote.dot-netty.tcp { enable-ssl = on, ssl.certificate.path = \"none.pfx\" }", "there is no such file")]
     [InlineData("akka.loglevel = WARN", "must be DEBUG, INFO, WARNING, ERROR or OFF")]
     [InlineData("akka.loglevel { root = INFO }", "akka.loglevel: is a section, but must be a value such as INFO")]
+    [InlineData("akka.loglevel = [INFO]", "akka.loglevel: is a list, but must be a value such as INFO")]
     [InlineData("akka.scheduler = fast", "akka.scheduler = fast: must be a section")]
     [InlineData("akka.loggers = [ConsoleLogger]", "akka.loggers: a node fails with this setting: ")]
     [InlineData("akka.log-config-on-start = True", "must be on or off")]
@@ -67,6 +71,7 @@ public sealed class FileCheckSpec : IDisposable
 
     [Theory]
     [InlineData("akka.cluster.roles = web", "akka.cluster.roles = web: must be a list")]
+    [InlineData("akka.coordinated-shutdown.run-by-clr-shutdown-hook = 1", "must be on or off")]
     [InlineData("akka.cluster.roles += web", "line 3: Akka.NET doesn't know +=, and ignores this line")]
     [InlineData("akka.cluster.seed-nodes = [\"akka.tcp://a@127.0.0.1:1\", \"akka.tcp://b@127.0.0.1:1\"]", "the same actor system")]
     [InlineData("akka.cluster.seed-nodes = [\"akka.tcp://a@127.0.0.1\"]", "must be an address such as")]
@@ -147,7 +152,7 @@ public sealed class FileCheckSpec : IDisposable
         var text = name switch
         {
             "appsettings.json" => "{ // of the shop\n\"actorudp\": {\n\"NodeName\": \"Köln\",\n\"MaximumMessageSize\": \"16 MiB\",\n},\n}",
-            "App.config" => $"<configuration>\n<configSections><section name=\"akka\" type=\"x\" /></configSections>\n<akka><hocon><![CDATA[\n{Node}]]></hocon></akka>\n</configuration>",
+            "App.config" => $"<configuration>\n{Sections}\n<akka><hocon><![CDATA[\n{Node}]]></hocon></akka>\n</configuration>",
             _ => Node + "actor-udp.node-name = \"Köln\"\n",
         };
         void Write(string content) => File.WriteAllText(_folder[name], content.Replace("\n", lineEnd, StringComparison.Ordinal), encoding);
@@ -167,7 +172,28 @@ public sealed class FileCheckSpec : IDisposable
     [InlineData("node.csproj", "<Project />", "this is XML without a section <akka><hocon>, so nothing was checked")]
     [InlineData("App.config", "<configuration>\n<akka>", "this is XML with a mistake")]
     [InlineData("App.config", "<configuration><akka><hocon>akka {}</hocon></akka></configuration>", "Add to <configSections>: <section name=\"akka\"")]
-    [InlineData("App.config", "<configuration><configSections><section name=\"akka\" /></configSections>\n<akka><hocon>\na = b@c</hocon></akka></configuration>", "line 3: text with @")]
+    [InlineData(
+        "App.config",
+        $"<configuration>{Sections}\n<akka><hocon>\na = b@c</hocon></akka></configuration>",
+        "line 3: text with @")]
+    [InlineData(
+        "App.config",
+        $"<configuration xmlns=\"urn:a\">{Sections}<akka><hocon>a = b@c</hocon></akka></configuration>",
+        "text with @")]
+    [InlineData(
+        "App.config",
+        $"<configuration>{Sections}<akka><hocon>include \"a.conf\"</hocon></akka></configuration>",
+        "can't read include")]
+    [InlineData(
+        "App.config",
+        $"<configuration><akka><hocon /></akka>{Sections}</configuration>",
+        "Move <configSections> to the beginning")]
+    [InlineData(
+        "App.config",
+        "<configuration><section name=\"akka\" type=\"x\" /><akka><hocon /></akka></configuration>",
+        "with another type")]
+    [InlineData("akka.config", "akka.loglevel = TRACE", "must be DEBUG, ")]
+    [InlineData("appsettings.yaml", "ActorUdp:\n  NodeName: a", "this is YAML")]
     public void Other_files_get_a_true_answer(string name, string text, string message)
     {
         File.WriteAllText(_folder[name], text);
