@@ -27,6 +27,22 @@ internal static class CheckCommand
         return command;
     }
 
+    /// <summary>The lines that are printed for a file.</summary>
+    public static IEnumerable<string> Describe(string file, IReadOnlyList<ConfigurationProblem> problems, bool isOneOfSeveral)
+    {
+        foreach (var problem in problems)
+            yield return $"{problem.Severity.ToString().ToLowerInvariant()}: {Human.Clean(problem.ToString())}";
+        var isUnverified = problems.Any(problem => problem.Kind == ProblemKind.Unverified);
+        if (!problems.Any(IsMistake))
+            yield return $"{file}: {(isUnverified ? "works unless a warning applies" : "no mistakes found")}";
+        else if (isOneOfSeveral)
+            yield return $"{file}: has mistakes";
+    }
+
+    // Limits of this machine, and settings that depend on the program, aren't mistakes in the file.
+    private static bool IsMistake(ConfigurationProblem problem) =>
+        problem.Kind is not (ProblemKind.MachineLimit or ProblemKind.Unverified);
+
     private static int Run(string[] files, bool json)
     {
         List<JsonObject> results = [];
@@ -34,9 +50,7 @@ internal static class CheckCommand
         foreach (var file in files)
         {
             var problems = FileCheck.Run(file);
-
-            // Limits of this machine, and settings that depend on the program, aren't mistakes in the file.
-            var hasMistake = problems.Any(problem => problem.Kind is not (ProblemKind.MachineLimit or ProblemKind.Unverified));
+            var hasMistake = problems.Any(IsMistake);
             isFaulty |= hasMistake;
             if (json)
             {
@@ -48,10 +62,8 @@ internal static class CheckCommand
                 });
                 continue;
             }
-            foreach (var problem in problems)
-                Output.Line($"{problem.Severity.ToString().ToLowerInvariant()}: {Human.Clean(problem.ToString())}");
-            if (!hasMistake)
-                Output.Line($"{file}: {(problems.Any(problem => problem.Kind == ProblemKind.Unverified) ? "works unless a warning applies" : "no mistakes found")}");
+            foreach (var line in Describe(file, problems, isOneOfSeveral: files.Length > 1))
+                Output.Line(line);
         }
         if (json)
             Output.Json(results is [var single] ? single : new JsonObject { ["status"] = isFaulty ? "Failed" : "Ok", ["files"] = new JsonArray([.. results]) });

@@ -1,5 +1,6 @@
 using ActorUdp.Cli.Commands;
 using ActorUdp.Cli.Console;
+using ActorUdp.Configuration;
 
 namespace ActorUdp.Specs.Cli.Commands;
 
@@ -24,6 +25,14 @@ public sealed class CheckCommandSpec : IDisposable
         Assert.Equal(exitCode, await Check("node.hocon"));
         Assert.Equal(exitCode, await Check("more.hocon", "node.hocon"));
         Assert.Equal(exitCode, await Check("node.hocon", "more.hocon"));
+    }
+
+    [Fact]
+    public void With_several_files_the_one_with_mistakes_is_named()
+    {
+        ConfigurationProblem[] problems = [new(ProblemSeverity.Error, "actor-udp.port", "x", "is wrong", ProblemKind.WrongValue)];
+
+        Assert.Equal("node.hocon: has mistakes", CheckCommand.Describe("node.hocon", problems, isOneOfSeveral: true).Last());
     }
 
     private Task<int> Check(params string[] names) =>
