@@ -22,7 +22,10 @@ public sealed class OrderShardingSpec : TestKit
 
         // Akka moves shards to nodes that start later, and may lose messages meanwhile. So wait for all nodes.
         while ((await _network.Until(regions[0].Ask<CurrentRegions>(GetCurrentRegions.Instance), _limit)).Regions.Count < regions.Length)
+        {
+            Assert.True(_network.Elapsed < _limit, "Not all regions have registered.");
             await _network.Advance(TimeSpan.FromSeconds(1));
+        }
 
         for (var number = 0; number < 100; number++)
             regions[number % regions.Length].Tell(new Book($"order-{number}"));
