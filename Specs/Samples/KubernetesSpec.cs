@@ -69,6 +69,23 @@ public sealed class KubernetesSpec(ITestOutputHelper output)
             Pod.Environment(Container, pods[0]).Where(variable => variable.Key.Contains("SeedNodes", StringComparison.Ordinal)).Select(variable => variable.Value));
     }
 
+    [Fact]
+    public void Draining_machines_stops_one_pod_at_a_time()
+    {
+        var budget = _manifest.OfType<V1PodDisruptionBudget>().Single().Spec;
+        Assert.Equal("1", budget.MaxUnavailable.Value);
+        Assert.Equal(Set.Spec.Template.Metadata.Labels, budget.Selector.MatchLabels);
+    }
+
+    [Fact]
+    public void The_grace_period_is_longer_than_a_shutdown()
+    {
+        // Open requests, and the phases of Akka's shutdown.
+        const int Shutdown = 30 + 50;
+
+        Assert.True(Set.Spec.Template.Spec.TerminationGracePeriodSeconds > Container.Lifecycle.PreStop.Sleep.Seconds + Shutdown);
+    }
+
     [PodFact]
     public async Task A_rolling_update_gives_pods_new_addresses_and_loses_no_request()
     {
