@@ -64,7 +64,7 @@ internal sealed class PeerOutbox
     public MessageResult Send<TContent>(in MessageHeader header, in TContent content)
         where TContent : IMessageContent, allows ref struct
     {
-        if ((_link is { IsRemoved: false } link ? link : Connect()) is not { } open || open.Connection.Refusal is not null)
+        if ((_link is { IsRemoved: false } link ? link : Dial()) is not { } open || open.Connection.Refusal is not null)
             return _core.IsShuttingDown ? MessageResult.Closed : MessageResult.CircuitOpen;
         var traffic = (int)header.Traffic;
         var size = content.Size;
@@ -121,7 +121,7 @@ internal sealed class PeerOutbox
         lock (_lock)
         {
             _introducer = null;
-            _link?.Request();
+            _link?.Request(keeps: true);
         }
     }
 
@@ -172,8 +172,8 @@ internal sealed class PeerOutbox
         return new BatchQueue.Batch(buffer, length) { Compressed = channel.Compress(buffer.AsSpan(0, length)) };
     }
 
-    /// <summary>Connects to the peer, at most once per maximum back-off.</summary>
-    private PeerLink? Connect()
+    /// <summary>Dials the peer, at most once per maximum back-off.</summary>
+    private PeerLink? Dial()
     {
         lock (_lock)
         {

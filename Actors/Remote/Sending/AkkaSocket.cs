@@ -32,6 +32,9 @@ internal sealed class AkkaSocket : IDatagramSocket
 
     public int DatagramSize => MaximumDatagram;
 
+    /// <summary>The number of datagrams sent. Benchmarks check that there are none.</summary>
+    public long Sent { get; private set; }
+
     /// <summary>A datagram arrived as a message. Called by this node's supervisor.</summary>
     public void OnDatagram(byte[] datagram, IActorRef sender)
     {
@@ -52,6 +55,7 @@ internal sealed class AkkaSocket : IDatagramSocket
     {
         if (datagram.Length > MaximumDatagram)
             return SocketError.MessageSize;
+        Sent++;
         var supervisor = (RemoteActorRef)((ActorAddress)to).Actor;
         var isSent = _remoting.TrySendPlain(new Datagram(datagram.ToArray()), _remoting.Core.Supervisor, supervisor);
         return isSent ? SocketError.Success : SocketError.NetworkDown;

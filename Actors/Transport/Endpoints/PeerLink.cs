@@ -50,6 +50,9 @@ internal sealed class PeerLink : EndpointLink
     /// <summary>The node of Akka's remoting that sends through this link; null if only channels do.</summary>
     public IRemoteNode? Node { get; set; }
 
+    /// <summary>Called in each turn before datagrams are sent, so that consensus engines can queue their batches. Optional.</summary>
+    public Action? BeforeTransmit { get; set; }
+
     /// <summary>The IDs under which the table routes datagrams to this link: its own, and for Resets the peer's. Owned by the table.</summary>
     public (ulong Own, ulong Remote) RoutedIds { get; set; }
 
@@ -95,7 +98,7 @@ internal sealed class PeerLink : EndpointLink
         }
     }
 
-    /// <summary>Queues a message. If the sender was idle, it may send the message on the calling thread.</summary>
+    /// <summary>Queues a message.</summary>
     /// <returns>
     /// Whether the message was accepted. <see cref="SendResult.StaleEpoch"/> is possible only for messages with an epoch.
     /// </returns>
@@ -104,11 +107,18 @@ internal sealed class PeerLink : EndpointLink
         if (_isRemoved || Turn.IsDropped)
             return SendResult.Closed;
         var result = _connection.Send(message, out var wake);
-        if (wake && Core.Thread is { } thread)
-            thread.WakeInline(this);
-        else if (wake)
-            Wake();
+        if (wake)
+            WakeToSend();
         return result;
+    }
+
+    /// <summary>Wakes the sender after messages were queued. It may send them on the calling thread.</summary>
+    public void WakeToSend()
+    {
+        if (Core.Thread is { } thread)
+            thread.WakeInline(this);
+        else
+            Wake();
     }
 
     /// <inheritdoc cref="PeerTurn.Post"/>

@@ -44,6 +44,7 @@ internal sealed class PeerSender : EndpointActor, ISender
     {
         var connection = _link.Connection;
         _link.Node?.OnTurn(work, now);
+        _link.BeforeTransmit?.Invoke();
         connection.IsMuted = !_socket.IsReady(connection, now);
         // A Retry also shows that the address has received a Hello.
         if (connection.IsPathValidated || connection.State == OutboundState.Proving)

@@ -14,6 +14,9 @@ internal sealed class SenderLink : EndpointLink, ISender
     private readonly SenderCheck _check;
     private readonly SecondPath _second;
     private readonly AddressSearch _search;
+
+    // Without a pause, a peer that rejects each dial would use up all ports.
+    private readonly long _nextMessageAt;
     private SimulatedSocket _socket;
     private int _turns;
 
@@ -24,6 +27,7 @@ internal sealed class SenderLink : EndpointLink, ISender
         : base(node)
     {
         Name = name;
+        _nextMessageAt = World.Clock.NowNanos + (10 * MonotonicNanos.PerMillisecond);
         TargetPlace = place;
         Target = HasHostName ? World.Places[place].Address : name;
         _search = new AddressSearch(HasHostName);
@@ -251,7 +255,11 @@ internal sealed class SenderLink : EndpointLink, ISender
 
         // The node has forgotten the peer. The next message opens another connection.
         OnTurn?.Invoke();
-        Node.LinkTo(World.Places[TargetPlace].Address, TargetPlace)?.Send(ChannelIds.Control, 100);
+        World.Clock.At(Math.Max(World.Clock.NowNanos, _nextMessageAt), () =>
+        {
+            if (!Node.IsDead)
+                Node.LinkTo(World.Places[TargetPlace].Address, TargetPlace)?.Send(ChannelIds.Control, 100);
+        });
     }
 
     private SimulatedSocket NewSocket()

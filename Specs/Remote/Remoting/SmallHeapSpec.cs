@@ -20,6 +20,31 @@ public sealed class SmallHeapSpec
     }
 
     [Fact]
+    public async Task The_memory_of_a_backlog_returns()
+    {
+        const int Messages = 50_000;
+        var firewall = new Firewall { IsClosed = true };
+        const string UdpOnly = """
+            akka.remote.enabled-transports = ["akka.remote.actor-udp"]
+            akka.remote.actor-udp {
+              transport-class = "ActorUdp.Remote.UdpAddressTransport, ActorUdp.Remote"
+              hostname = "127.0.0.1", port = 0, connection-timeout = 2 m
+            }
+            """;
+        await using RemoteNode a = RemoteNode.Start("a", settings: UdpOnly, firewall: firewall), b = RemoteNode.Start("b", settings: UdpOnly);
+        b.Probe("target");
+        var target = (UdpActorRef)a.Provider.ResolveActorRef($"{b.Address}/system/target");
+        for (var i = 0; i < Messages; i++)
+            target.Tell(i);
+        var lane = target.Peer.LaneOf(target.Channel);
+        Assert.True(lane.Capacity >= Messages);
+
+        firewall.IsClosed = false;
+
+        await Eventually.Holds(() => lane.Capacity < Messages / 10, () => $"The lane keeps memory for {lane.Capacity} messages.");
+    }
+
+    [Fact]
     public void The_limit_follows_the_heap() =>
         Assert.InRange(RemoteDefaults.MaximumWaiting, 1 << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2);
 }
