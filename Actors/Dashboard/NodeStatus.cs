@@ -125,7 +125,7 @@ internal sealed class NodeStatus(ActorSystem system)
 
     private static string PathOf(InboundLink link) => link.Path switch
     {
-        { Socket: TcpPath { IsWebSocket: true } } => WebSocket,
+        { Socket: StreamSocket { IsWebSocket: true } } => WebSocket,
         { IsTcp: true } => "TCP",
         { Source.Family: AddressFamily.Unix } => "unix",
         _ => "UDP",

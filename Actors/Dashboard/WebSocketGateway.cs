@@ -57,12 +57,12 @@ internal sealed class WebSocketGateway(Func<ActorSystem> system, CancellationTok
 
     private async Task Receive(HttpContext context, TransportCore core, SocketAddress remote, UInt128 host)
     {
-        TcpPath path;
+        StreamSocket path;
         try
         {
             var socket = await context.WebSockets.AcceptWebSocketAsync(WebSocketDialer.Subprotocol).ConfigureAwait(false);
             var stream = WebSocketStream.Create(socket, WebSocketMessageType.Binary, WebSocketDialer.CloseTimeout);
-            path = new TcpPath(stream, remote, core.Buffers.Pool, core.Environment.Time, core.Settings.HandshakeTimeout, core.Settings.IdleTimeout);
+            path = new StreamSocket(stream, remote, core.Buffers.Pool, core.Environment.Time, core.Settings.HandshakeTimeout, core.Settings.IdleTimeout);
         }
         catch
         {
@@ -74,7 +74,7 @@ internal sealed class WebSocketGateway(Func<ActorSystem> system, CancellationTok
     }
 
     /// <summary>Sends the messages that wait for the program at the other end, and closes the connection.</summary>
-    private static async Task End(TransportCore core, TcpPath path)
+    private static async Task End(TransportCore core, StreamSocket path)
     {
         await Task.WhenAll(core.Peers.Where(link => core.Peers.PathTo(link.Peer)?.Socket == path).Select(link => link.Close(CloseReason.Shutdown))).ConfigureAwait(false);
         path.Dispose();

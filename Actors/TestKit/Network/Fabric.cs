@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Protocol;
+using ActorUdp.Protocol.Wire;
 using ActorUdp.Simulation.Network;
 
 namespace ActorUdp.TestKit.Network;
@@ -258,4 +259,57 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
     }
 
     private string NameOf(IPEndPoint endPoint) => $"{_byAddress[endPoint.Address].Name}:{endPoint.Port}";
+}
+
+/// <summary>The latest datagrams, up to a maximum number. Records nothing before <see cref="Start"/>. Thread-safe.</summary>
+internal sealed class DatagramTrace(MonotonicNanos start)
+{
+    private readonly Lock _lock = new();
+    private readonly Queue<TracedDatagram> _entries = new();
+    private int _capacity;
+
+    public void Start(int capacity)
+    {
+        lock (_lock)
+        {
+            _capacity = capacity;
+            while (_entries.Count > capacity)
+                _entries.Dequeue();
+        }
+    }
+
+    public IReadOnlyList<TracedDatagram> Copy()
+    {
+        lock (_lock)
+            return [.. _entries];
+    }
+
+    public void Add(MonotonicNanos now, string from, string to, ReadOnlySpan<byte> datagram, DatagramFate fate)
+    {
+        if (Volatile.Read(ref _capacity) == 0)
+            return;
+        var kind = PacketHeader.Read(datagram, out var header) == Verdict.Ok ? header.Type.ToString() : "?";
+        var entry = new TracedDatagram(now - start, from, to, kind, datagram.Length, fate);
+        lock (_lock)
+        {
+            if (_entries.Count == _capacity)
+                _entries.Dequeue();
+            _entries.Enqueue(entry);
+        }
+    }
+}
+
+/// <summary>The link from one host to another, in this direction only. Guarded by the fabric's lock.</summary>
+internal sealed class DirectedLink(SimulatedHost from, SimulatedHost to, int seed)
+{
+    public SimulatedHost From => from;
+
+    public SimulatedHost To => to;
+
+    public Link<Flight> Link { get; } = new(Chance.Of(seed, $"{from.Name}>{to.Name}"));
+
+    public void Cut(bool isCut) => Link.Conditions = Link.Conditions with { IsCut = isCut };
+
+    /// <summary>Orders datagrams that arrive on several links at the same time. The order is the same in every run.</summary>
+    public (int From, int To) Rank => (from.Index, to.Index);
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using ActorUdp.Protocol;
+using Akka.Remote;
 
 namespace ActorUdp.TestKit.Time;
 
@@ -222,5 +223,49 @@ internal sealed class VirtualTime : NetworkTime
         Clock.MoveTo(at);
         if (!Fabric.DeliverNext())
             Clock.FireNext();
+    }
+}
+
+/// <summary>
+/// The executor of actor systems in virtual time. It runs the actors of all systems of a network one at a time
+/// (<see cref="Turns"/>). Akka creates it, because the configuration names it.
+/// </summary>
+/// <param name="config">The configuration of the dispatcher.</param>
+/// <param name="prerequisites">Contains the settings of the actor system.</param>
+internal sealed class TurnsExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
+    : ExecutorServiceConfigurator(config, prerequisites)
+{
+    /// <inheritdoc/>
+    public override ExecutorService Produce(string id) => new TurnsExecutor(id, VirtualTime.Of(Prerequisites.Settings.Config).Turns);
+}
+
+/// <summary>Passes the work of actors to <see cref="Turns"/>.</summary>
+internal sealed class TurnsExecutor(string id, Turns turns) : ExecutorService(id)
+{
+    public override void Execute(IRunnable run) => turns.Execute(run);
+
+    public override void Shutdown()
+    {
+        // The network disposes the turns.
+    }
+}
+
+/// <summary>Akka's failure detector for clusters and remote death watch, with the network's clock.</summary>
+internal sealed class VirtualFailureDetector : PhiAccrualFailureDetector
+{
+    /// <summary>Called by Akka for each node that it observes.</summary>
+    public VirtualFailureDetector(Config config, EventStream events)
+        : base(
+            config.GetDouble("threshold"),
+            config.GetInt("max-sample-size"),
+            config.GetTimeSpan("min-std-deviation"),
+            config.GetTimeSpan("acceptable-heartbeat-pause"),
+            config.GetTimeSpan("heartbeat-interval"),
+            ClockOf(config)) => _ = events;
+
+    private static Clock ClockOf(Config config)
+    {
+        var clock = VirtualTime.Of(config).Clock;
+        return () => clock.Now / 1_000_000;
     }
 }

@@ -8,9 +8,9 @@ namespace ActorUdp.Endpoints;
 /// Collects datagrams of equal size, of which the last may be shorter, and sends them with one system call. If the socket's send
 /// buffer is full, the rest is kept for the next attempt. Rents memory only while it holds datagrams. Owned by a sender actor.
 /// </summary>
-/// <param name="path">The path to the peer.</param>
+/// <param name="socket">The socket for the peer.</param>
 /// <param name="maximumDatagram">The size of the largest datagram in bytes.</param>
-internal sealed class DatagramTrain(PeerSocket path, int maximumDatagram) : IDisposable
+internal sealed class DatagramTrain(PeerSocket socket, int maximumDatagram) : IDisposable
 {
     private readonly DatagramParts _parts = new();
     private byte[]? _buffer;
@@ -92,7 +92,7 @@ internal sealed class DatagramTrain(PeerSocket path, int maximumDatagram) : IDis
         var outcome = SendOutcome.Sent;
         while (_count > 0 && outcome != SendOutcome.HeldBack)
         {
-            outcome = path.Send(_buffer.AsSpan(_sent.._used), _parts, _segment, out var sent);
+            outcome = socket.Send(_buffer.AsSpan(_sent.._used), _parts, _segment, out var sent);
             _sent += sent;
             if (outcome == SendOutcome.TooLarge && _sent + _segment < _used)
             {
@@ -121,4 +121,23 @@ internal sealed class DatagramTrain(PeerSocket path, int maximumDatagram) : IDis
         _buffer.AsSpan(_used, _nextLength).CopyTo(_buffer);
         (_sent, _used, _segment, _count, _nextLength) = (0, _nextLength, _nextLength, _nextLength > 0 ? 1 : 0, 0);
     }
+}
+
+/// <summary>The result of sending datagrams.</summary>
+internal enum SendOutcome
+{
+    /// <summary>The socket accepted all datagrams.</summary>
+    Sent,
+
+    /// <summary>The socket's send buffer is full. Send the rest again soon.</summary>
+    HeldBack,
+
+    /// <summary>The datagram exceeds the MTU of the interface. It wasn't sent.</summary>
+    TooLarge,
+
+    /// <summary>Not sent. Loss detection repairs it.</summary>
+    Lost,
+
+    /// <summary>The system reported that the peer or its network is unreachable.</summary>
+    Unreachable,
 }

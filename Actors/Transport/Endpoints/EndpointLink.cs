@@ -1,4 +1,6 @@
 using System.Net;
+using ActorUdp.Configuration;
+using ActorUdp.Protocol;
 using ActorUdp.Sockets;
 using ActorUdp.Timing;
 
@@ -72,4 +74,29 @@ internal class EndpointLink : IDeadlineTarget, INoSerializationVerificationNeede
     public IActorRef? Actor => _actor;
 
     void IDeadlineTarget.OnDeadline() => Wake();
+}
+
+/// <summary>
+/// Back-off after failures of an endpoint actor, and the limit of restarts. Belongs to the link, because a restart replaces the
+/// actor. Not thread-safe.
+/// </summary>
+internal sealed class RestartBudget(UdpSettings settings)
+{
+    private readonly Queue<MonotonicNanos> _failures = new();
+
+    /// <summary>Records a failure.</summary>
+    /// <returns>
+    /// The back-off; null if there were more than <c>restart.maximum</c> failures within <c>restart.within</c>.
+    /// </returns>
+    public TimeSpan? Next(MonotonicNanos now)
+    {
+        var window = (long)settings.RestartWithin.TotalNanoseconds;
+        while (_failures.TryPeek(out var first) && now.Value - first.Value > window)
+            _failures.Dequeue();
+        _failures.Enqueue(now);
+        if (_failures.Count > settings.RestartMaximum)
+            return null;
+        var factor = Math.Pow(2, Math.Min(_failures.Count - 1, 30));
+        return TimeSpan.FromMilliseconds(Math.Min(settings.RestartMinimumBackoff.TotalMilliseconds * factor, settings.RestartMaximumBackoff.TotalMilliseconds));
+    }
 }

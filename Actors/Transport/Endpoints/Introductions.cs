@@ -1,3 +1,6 @@
+using ActorUdp.Protocol.Wire;
+using ActorUdp.Sockets;
+
 namespace ActorUdp.Endpoints;
 
 /// <summary>
@@ -108,4 +111,64 @@ internal sealed class Introductions(PeerAddress peer)
             _introducers.Clear();
         }
     }
+}
+
+/// <summary>
+/// An inbound connection whose messages name peers, as their sender or as the dialer's advertised address. Replies make this node
+/// dial such a peer, and an attacker can name any address. So peers that haven't answered are limited: together, they get at most
+/// three times the bytes received from the connection (RFC 9000, section 8.1). Their number per host is limited, too. Thread-safe.
+/// </summary>
+/// <param name="host">The dialer's host.</param>
+/// <param name="dialer">The dialer's advertised address.</param>
+/// <param name="core">The transport.</param>
+internal sealed class Introducer(UInt128 host, PeerAddress dialer, TransportCore core)
+{
+    private const int AmplificationFactor = 3;
+
+    // A lookup of a host name lasts until the name server answers. Half of them remain for the application's peers.
+    private const int MaximumLookupsPerHost = 2;
+    private const int MaximumLookups = NameLookups.Maximum / 2;
+
+    // The handshake takes two Hellos, but a replayed one with a valid cookie is enough.
+    private long _bytesReceived = Datagram.HelloMinimumSize;
+    private long _reserved;
+
+    /// <summary>Bytes of Data datagrams that the connection has received.</summary>
+    public long BytesReceived
+    {
+        set => Volatile.Write(ref _bytesReceived, value + Datagram.HelloMinimumSize);
+    }
+
+    /// <summary>Whether the peer is the dialer, which has connected to this node, and not a third one.</summary>
+    public bool IsDialer(PeerAddress peer) => peer == dialer;
+
+    /// <summary>Counts a peer that messages name. Dialers are limited by their connections.</summary>
+    /// <returns>False if messages of this host, or of all hosts, have named too many peers.</returns>
+    public bool TryAdd(PeerAddress peer) => IsDialer(peer)
+        || core.Peers.Named.TryAdd(host, core.Settings.MaximumInboundConnectionsPerHost, core.Settings.MaximumInboundConnections);
+
+    /// <summary>The peer was removed, or the application requested it.</summary>
+    public void Remove(PeerAddress peer)
+    {
+        if (!IsDialer(peer))
+            core.Peers.Named.Remove(host);
+    }
+
+    /// <summary>Begins to resolve a peer's host name.</summary>
+    /// <returns>False if too many lookups haven't ended yet.</returns>
+    public bool TryBeginLookup() => core.Peers.Lookups.TryAdd(host, MaximumLookupsPerHost, MaximumLookups);
+
+    public void EndLookup() => core.Peers.Lookups.Remove(host);
+
+    /// <summary>Reserves bytes for a datagram to a peer that hasn't answered.</summary>
+    public bool TryReserve(int bytes)
+    {
+        if (Interlocked.Add(ref _reserved, bytes) <= AmplificationFactor * Volatile.Read(ref _bytesReceived))
+            return true;
+        Release(bytes);
+        return false;
+    }
+
+    /// <summary>The destination answered, so the bytes sent to it don't count.</summary>
+    public void Release(long bytes) => Interlocked.Add(ref _reserved, -bytes);
 }

@@ -291,7 +291,7 @@ internal sealed class PeerSocket(PeerLink link) : IDisposable
             }
             return _socket is not null;
         }
-        if (_socket is not null && _socket is TcpPath != path.Socket is TcpPath)
+        if (_socket is not null && _socket is StreamSocket != path.Socket is StreamSocket)
         {
             // The peer has changed between UDP and TCP, which carry datagrams of different sizes.
             connection.OnPathChanged(now, path.Socket.DatagramSize);

@@ -104,7 +104,7 @@ internal sealed class Ports(TransportCore core) : IDisposable
     public void Release(UInt128 host) => _counts.Remove(host);
 
     /// <summary>Receives the datagrams of a connection until it is closed.</summary>
-    public async Task ReceiveAsync(TcpPath connection, UInt128 host)
+    public async Task ReceiveAsync(StreamSocket connection, UInt128 host)
     {
         using var disposal = _end.Token.Register(connection.Dispose);
         connection.Start(new DatagramRouter(core, connection, owner: null, static _ => { }));
@@ -163,7 +163,7 @@ internal sealed class Ports(TransportCore core) : IDisposable
         try
         {
             var settings = core.Settings;
-            var connection = new TcpPath(socket, core.Buffers.Pool, core.Environment.Time, settings.HandshakeTimeout, settings.IdleTimeout);
+            var connection = new StreamSocket(socket, core.Buffers.Pool, core.Environment.Time, settings.HandshakeTimeout, settings.IdleTimeout);
             var host = HostCounts.HostOf(connection.Remote);
             if (TryReserve(host))
                 _ = ReceiveAsync(connection, host);

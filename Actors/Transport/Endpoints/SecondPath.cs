@@ -115,7 +115,7 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
         var length = dial.PollTransmit(hello, Core.Clock.Now);
         var answer = Core.Probes[dial.LocalConnectionId] = new(TaskCreationOptions.RunContinuationsAsynchronously);
         var error = socket.SendTo(hello.AsSpan(0, length), to);
-        if (socket is not TcpPath)
+        if (socket is not StreamSocket)
             HasSmallMtu = error == SocketError.MessageSize;
         if (error == SocketError.Success)
             await answer.Task.WaitAsync(_probeTimeout, Core.Environment.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

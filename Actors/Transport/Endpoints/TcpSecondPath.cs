@@ -18,7 +18,7 @@ internal sealed class TcpSecondPath(PeerLink link) : SecondPath(link)
     private static readonly TimeSpan _connectTimeout = TimeSpan.FromSeconds(3);
 
     // The last connection that was opened. The link may be removed before a turn has seen it.
-    private volatile TcpPath? _opened;
+    private volatile StreamSocket? _opened;
     private IPAddress? _lastAddress;
     private bool _hasWarned;
     private long _pause;
@@ -33,7 +33,7 @@ internal sealed class TcpSecondPath(PeerLink link) : SecondPath(link)
 
     public override bool AllowsUdp => base.AllowsUdp && !IsGateway;
 
-    public override bool IsClosed => Detour?.Socket is TcpPath { IsClosed: true };
+    public override bool IsClosed => Detour?.Socket is StreamSocket { IsClosed: true };
 
     private bool IsGateway => Link.Peer.NeedsConnection;
 
@@ -134,14 +134,14 @@ internal sealed class TcpSecondPath(PeerLink link) : SecondPath(link)
         }
     }
 
-    private async Task<TcpPath> ConnectAsync(IPEndPoint endPoint)
+    private async Task<StreamSocket> ConnectAsync(IPEndPoint endPoint)
     {
         var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
             using var timeout = new CancellationTokenSource(_connectTimeout, Core.Environment.Time);
             await socket.ConnectAsync(endPoint, timeout.Token).ConfigureAwait(false);
-            return new TcpPath(socket, Core.Buffers.Pool, Core.Environment.Time, Core.Settings.IdleTimeout, Core.Settings.IdleTimeout);
+            return new StreamSocket(socket, Core.Buffers.Pool, Core.Environment.Time, Core.Settings.IdleTimeout, Core.Settings.IdleTimeout);
         }
         catch
         {
@@ -150,7 +150,7 @@ internal sealed class TcpSecondPath(PeerLink link) : SecondPath(link)
         }
     }
 
-    private TcpPath Start(TcpPath connection)
+    private StreamSocket Start(StreamSocket connection)
     {
         connection.Start(new DatagramRouter(Core, connection, Link, _ => Link.Wake()));
         Interlocked.Exchange(ref _opened, connection);
@@ -167,5 +167,5 @@ internal sealed class TcpSecondPath(PeerLink link) : SecondPath(link)
         Link.IsRequested || Core.Peers.DialersAt(Link.Peer).Any(dialer => dialer.Host == HostCounts.HostOf(endPoint.Serialize()));
 
     /// <summary>The result of an attempt, and why it has failed if there is no other path.</summary>
-    private readonly record struct Attempt(TcpPath? Found, bool IsRefused = false, Refusal? Problem = null);
+    private readonly record struct Attempt(StreamSocket? Found, bool IsRefused = false, Refusal? Problem = null);
 }

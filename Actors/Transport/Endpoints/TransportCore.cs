@@ -216,7 +216,7 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
         // dials it. WebSockets have a direction, too: the other end may be unable to open one.
         var path = peer.IsUnadvertised ? Peers.PathTo(peer) : null;
         var isUnix = path is null ? peer.UnixPath is not null : path.Source.Family == AddressFamily.Unix;
-        var isWebSocket = path is null ? peer.NeedsConnection : path.Socket is TcpPath { IsWebSocket: true };
+        var isWebSocket = path is null ? peer.NeedsConnection : path.Socket is StreamSocket { IsWebSocket: true };
         var isReachable = !isWebSocket && isUnix == (LocalAddress.UnixPath is not null);
         var identity = isReachable ? Identity : Identity with { AdvertisedAddress = "" };
         var dialed = peer.IsUnadvertised || isWebSocket ? "" : peer.HostAndPort;

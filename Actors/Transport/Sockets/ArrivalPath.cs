@@ -14,7 +14,7 @@ internal sealed class ArrivalPath(IDatagramSocket socket, SocketAddress source) 
     public SocketAddress Source { get; } = source;
 
     /// <summary>Whether the datagrams travel over TCP, in a connection of the transport, a WebSocket, or a connection of Akka's remoting.</summary>
-    public bool IsTcp => Socket is TcpPath || Source is ActorAddress;
+    public bool IsTcp => Socket is StreamSocket || Source is ActorAddress;
 
     /// <summary>The gateway if this node has opened a WebSocket to one, and the datagrams come from there. Otherwise null.</summary>
     public PeerAddress? Gateway => (Source as GatewayAddress)?.Gateway;

@@ -28,3 +28,33 @@ internal class NamedAddress : SocketAddress
     /// <summary>The address for messages, as <see cref="PeerAddress.HostAndPort"/>; null: the IPv6 address.</summary>
     public virtual string? Name => null;
 }
+
+/// <summary>The address of a gateway that this node has opened a WebSocket to. There may be proxies in between.</summary>
+internal sealed class GatewayAddress(PeerAddress gateway) : NamedAddress(gateway.Host, gateway.HostAndPort, gateway.Port)
+{
+    /// <summary>The address that was dialed.</summary>
+    public PeerAddress Gateway => gateway;
+
+    /// <inheritdoc/>
+    public override string Name => gateway.HostAndPort;
+}
+
+/// <summary>The address of a peer whose datagrams travel as messages between actors.</summary>
+internal sealed class ActorAddress(IActorRef actor)
+    : NamedAddress(actor.Path.Address.Host ?? "", actor.Path.Address.ToString(), actor.Path.Address.Port ?? 0)
+{
+    /// <summary>The actor that receives the datagrams.</summary>
+    public IActorRef Actor => actor;
+
+    /// <inheritdoc/>
+    public override string? Name
+    {
+        get
+        {
+            var node = actor.Path.Address;
+            var host = node.Host?.Trim('[', ']') ?? "";
+            host = host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host;
+            return PeerAddress.TryParse($"{host}:{node.Port}", out var address) ? address.HostAndPort : null;
+        }
+    }
+}

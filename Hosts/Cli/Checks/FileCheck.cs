@@ -41,7 +41,7 @@ internal static class FileCheck
     /// <summary>Like the other overload, for text that is already read.</summary>
     public static IReadOnlyList<ConfigurationProblem> CheckHocon(string path, Config config)
     {
-        var general = RemoteSettingsValidator.CheckContent(config, path);
+        var general = NodeFile.CheckContent(config, path);
         var types = ForeignTypes.Remove(config, path, out var isComplete);
         IReadOnlyList<ConfigurationProblem> keys = [.. AkkaKeys.Find(config), .. types];
 

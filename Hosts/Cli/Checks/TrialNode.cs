@@ -29,7 +29,7 @@ internal sealed class TrialNode
     private TrialNode(Config file)
     {
         _file = file;
-        _hasRemoting = RemoteSettingsValidator.UsesActorUdp(file);
+        _hasRemoting = NodeFile.UsesActorUdp(file);
         var transports = file.GetStringList("akka.remote.enabled-transports", []);
         if (transports.Count == 0)
             transports = ["akka.remote.dot-netty.tcp"];

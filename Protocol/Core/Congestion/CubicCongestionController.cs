@@ -156,3 +156,108 @@ internal sealed class CubicCongestionController(int datagramSize, long maximum) 
         }
     }
 }
+
+/// <summary>The formulas of RFC 9438, in segments and seconds.</summary>
+internal static class CubicFunction
+{
+    /// <summary>How fast the window grows (section 5).</summary>
+    public const double C = 0.4;
+
+    /// <summary>The factor applied to the window at a congestion event (section 4.6).</summary>
+    public const double Beta = 0.7;
+
+    /// <summary>The increase of the Reno-friendly estimate per round trip (section 4.3): 3 × (1 − β) ÷ (1 + β).</summary>
+    public const double Alpha = 3 * (1 - Beta) / (1 + Beta);
+
+    /// <summary>K: the time until the window reaches W_max again (figure 2).</summary>
+    public static double K(double maximum, double epochWindow) => Math.Cbrt(Math.Max(0, maximum - epochWindow) / C);
+
+    /// <summary>W_cubic(t) (figure 1).</summary>
+    public static double Window(double seconds, double k, double maximum)
+    {
+        var t = seconds - k;
+        return C * t * t * t + maximum;
+    }
+
+    /// <summary>The target one round trip ahead: W_cubic(t + RTT), limited to 1 to 1.5 times the window (section 4.2).</summary>
+    public static double Target(double seconds, double rtt, double k, double maximum, double window) =>
+        Math.Clamp(Window(seconds + rtt, k, maximum), window, 1.5 * window);
+}
+
+/// <summary>
+/// HyStart++ (RFC 9406): ends slow start when the round-trip time rises. Conservative slow start (CSS) comes first; it returns
+/// to slow start if the rise was jitter. Nanoseconds.
+/// </summary>
+internal sealed class HyStart
+{
+    private const long MinimumRttThreshold = 4 * MonotonicNanos.PerMillisecond;
+    private const long MaximumRttThreshold = 16 * MonotonicNanos.PerMillisecond;
+    private const int RttDivisor = 8;
+    private const int SamplesPerRound = 8;
+    private const int ConservativeRounds = 5;
+
+    private long _windowEnd;
+    private long _lastRoundMinimum = long.MaxValue;
+    private long _currentRoundMinimum = long.MaxValue;
+    private long _conservativeBaseline = long.MaxValue;
+    private int _samples;
+    private int _conservativeRounds;
+
+    /// <summary>Whether the window should grow at the reduced rate of conservative slow start.</summary>
+    public bool IsConservative { get; private set; }
+
+    /// <summary>Takes the new RTT sample of an acknowledgement, if it has one, before <see cref="OnAcknowledged"/>.</summary>
+    public void OnRttSample(long rtt)
+    {
+        _currentRoundMinimum = Math.Min(_currentRoundMinimum, rtt);
+        if (++_samples < SamplesPerRound)
+            return;
+        if (IsConservative)
+            ResumeIfSpurious();
+        else
+            CheckDelayIncrease();
+    }
+
+    /// <summary>Ends the round when the first packet sent after its start is acknowledged.</summary>
+    /// <param name="largest">The largest newly acknowledged packet number.</param>
+    /// <param name="next">The next packet number to be sent.</param>
+    /// <returns>True if slow start is over.</returns>
+    public bool OnAcknowledged(long largest, long next)
+    {
+        if (largest < _windowEnd)
+            return false;
+        _windowEnd = next;
+        _lastRoundMinimum = _currentRoundMinimum;
+        _currentRoundMinimum = long.MaxValue;
+        _samples = 0;
+        return IsConservative && ++_conservativeRounds >= ConservativeRounds;
+    }
+
+    public void Reset()
+    {
+        _lastRoundMinimum = _currentRoundMinimum = _conservativeBaseline = long.MaxValue;
+        _samples = 0;
+        _conservativeRounds = 0;
+        IsConservative = false;
+    }
+
+    private void CheckDelayIncrease()
+    {
+        if (_lastRoundMinimum == long.MaxValue)
+            return;
+        var threshold = Math.Clamp(_lastRoundMinimum / RttDivisor, MinimumRttThreshold, MaximumRttThreshold);
+        if (_currentRoundMinimum < _lastRoundMinimum + threshold)
+            return;
+        _conservativeBaseline = _currentRoundMinimum;
+        IsConservative = true;
+        _conservativeRounds = 0;
+    }
+
+    private void ResumeIfSpurious()
+    {
+        if (_currentRoundMinimum >= _conservativeBaseline)
+            return;
+        IsConservative = false;
+        _conservativeBaseline = long.MaxValue;
+    }
+}

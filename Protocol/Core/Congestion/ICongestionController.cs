@@ -67,3 +67,11 @@ internal interface ICongestionController
     {
     }
 }
+
+/// <summary>A fixed window for dedicated links.</summary>
+internal sealed class FixedCongestionController(long window) : ICongestionController
+{
+    public long Window { get; } = window;
+
+    public double PacingRate(RttEstimator rtt) => CongestionWindow.PacingRate(Window, rtt);
+}

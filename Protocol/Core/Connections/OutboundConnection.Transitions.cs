@@ -242,7 +242,7 @@ internal sealed partial class OutboundConnection
         // The caller also drops the queues, which ends their epoch, before another session can begin.
         Volatile.Write(ref _epoch, 0);
         if (_session is { } session)
-            _counters.Absorb(session.Loss, session.Path);
+            _counters.Absorb(session.Loss, session.Mtu);
         _session = null;
         _channels.Unreliable.Drop();
     }

@@ -63,7 +63,7 @@ internal sealed class SendSession
     private readonly LossDetector _loss;
     private readonly Pacer _pacer;
     private readonly BlockedChannels _blocked;
-    private readonly PathMtuDiscovery _path;
+    private readonly PathMtuDiscovery _mtu;
     private Heartbeat _heartbeat;
     private int _datagramSize;
     private int _ackThreshold = AckThreshold.Minimum;
@@ -82,14 +82,14 @@ internal sealed class SendSession
     {
         Terms = terms;
         _channels = channels;
-        _path = new PathMtuDiscovery(terms.BaseDatagramSize, terms.LargestDatagram);
-        _datagramSize = channels.DatagramSize = _path.Size;
+        _mtu = new PathMtuDiscovery(terms.BaseDatagramSize, terms.LargestDatagram);
+        _datagramSize = channels.DatagramSize = _mtu.Size;
         _rtt = new RttEstimator(MonotonicNanos.ToNanos(settings.InitialRtt));
         if (terms.RttSample > 0)
             _rtt.OnSample(terms.RttSample, 0);
         _congestion = ICongestionController.Create(
             settings, _datagramSize, terms.MaximumAckDelay, terms.ConnectionId, terms.IsSameMachine);
-        _loss = new LossDetector(_rtt, _congestion, settings.MaximumPacketsInFlight, terms.MaximumAckDelay, channels, _path);
+        _loss = new LossDetector(_rtt, _congestion, settings.MaximumPacketsInFlight, terms.MaximumAckDelay, channels, _mtu);
         _pacer = new Pacer(_datagramSize);
         _blocked = new BlockedChannels(channels, _loss);
         _heartbeat = new Heartbeat(settings.HeartbeatInterval);
@@ -106,7 +106,7 @@ internal sealed class SendSession
 
     public long CongestionWindow => _congestion.Window;
 
-    public PathMtuDiscovery Path => _path;
+    public PathMtuDiscovery Mtu => _mtu;
 
     /// <summary>When the oldest datagram without a response was sent, or <see cref="Deadline.Never"/>.</summary>
     public long UnansweredSince { get; private set; } = Deadline.Never;
@@ -129,7 +129,7 @@ internal sealed class SendSession
         _heartbeat.After(_lastSent),
         _blocked.Due,
         _pacedUntil,
-        _path.NextTimeout,
+        _mtu.NextTimeout,
         // While the connection is suspended, CLOSE is sent with the next probe. While too many datagrams are under way, it waits for one of them.
         IsSuspended || !_loss.HasRoom ? Deadline.Never : _closeAt);
 
@@ -192,7 +192,7 @@ internal sealed class SendSession
     public void OnTimeout(long now)
     {
         _loss.OnTimeout(now);
-        _path.OnTimeout(now);
+        _mtu.OnTimeout(now);
         ChooseDatagramSize(now);
         if (now >= _heartbeat.After(_lastSent))
         {
@@ -225,16 +225,16 @@ internal sealed class SendSession
     /// <param name="now">The current time.</param>
     public void OnPathChanged(int datagramSize, long now)
     {
-        _path.Restart(datagramSize, now);
+        _mtu.Restart(datagramSize, now);
         ChooseDatagramSize(now);
     }
 
     /// <summary>This host can't send datagrams of this size.</summary>
     public void OnTooLarge(int size, long now)
     {
-        if (size == _path.ProbeSize)
+        if (size == _mtu.ProbeSize)
             _loss.WithdrawPathProbe(_pathProbe);
-        _path.OnTooLarge(size, now);
+        _mtu.OnTooLarge(size, now);
         ChooseDatagramSize(now);
     }
 
@@ -304,8 +304,8 @@ internal sealed class SendSession
     // The PING that follows reveals the loss of the probe within a round trip.
     private int WritePathProbe(Span<byte> target, long now)
     {
-        var size = _path.ProbeSize;
-        if (!_path.ShouldProbe || IsSuspended || _closeReason is not null || !_loss.HasRoom || target.Length < size)
+        var size = _mtu.ProbeSize;
+        if (!_mtu.ShouldProbe || IsSuspended || _closeReason is not null || !_loss.HasRoom || target.Length < size)
             return 0;
         ExpectResponse(now);
         var writer = new DatagramWriter(target[..size], null, Terms.ConnectionId, (ulong)_loss.NextNumber, Terms.Protection);
@@ -318,7 +318,7 @@ internal sealed class SendSession
             IsPathProbe = true,
             Size = writer.Finish(),
         };
-        _path.OnProbeSent();
+        _mtu.OnProbeSent();
         _pathProbe = _loss.NextNumber;
         OnSent(ref packet, now);
         _isPingRequested = true;
@@ -333,9 +333,9 @@ internal sealed class SendSession
     {
         var time = _rtt.Minimum < RttEstimator.LocalPath ? Pacer.Quantum : Pacer.Quantum / MinimumInBurst;
         var limit = Math.Min(_congestion.PacingRate(_rtt) * time, (double)_congestion.Window / MinimumInWindow);
-        _path.RaiseSearchLimit(limit * ProbeSizeFactor, now);
-        var size = _path.Size;
-        var minimum = _path.IsKnown ? size : Math.Min(size, Math.Max(_path.Base, EthernetPayload));
+        _mtu.RaiseSearchLimit(limit * ProbeSizeFactor, now);
+        var size = _mtu.Size;
+        var minimum = _mtu.IsKnown ? size : Math.Min(size, Math.Max(_mtu.Base, EthernetPayload));
         while (size > minimum && size > (size == _datagramSize ? 2 * limit : limit))
             size = Math.Max(minimum, size / 2);
         if (size == _datagramSize)

@@ -28,7 +28,7 @@ public sealed class GatewaySpec
 
         Assert.Equal(node.Address, await last.Task.WaitAsync(_patience));
         Assert.All([node.Udp, client], udp => Assert.True(Assert.Single(udp.Peers()).UsesTcp));
-        Assert.All([node.Udp, client], udp => Assert.True(Assert.Single(udp.Core.Inbound).Path.Socket is TcpPath { IsWebSocket: true }));
+        Assert.All([node.Udp, client], udp => Assert.True(Assert.Single(udp.Core.Inbound).Path.Socket is StreamSocket { IsWebSocket: true }));
 
         void Count(UdpTransport udp) => udp.Register("count", (in ReceivedPayload message) =>
         {

@@ -1,3 +1,4 @@
+using ActorUdp.Cli.Checks;
 using ActorUdp.Configuration;
 using ActorUdp.Remote;
 
@@ -80,7 +81,7 @@ public sealed class SettingsValidatorSpec : IDisposable
         File.WriteAllText(file, $"{Cluster}actor-udp.fast-messages = [\"{messages}\"]");
         try
         {
-            var problems = RemoteSettingsValidator.CheckFile(file).Where(problem => problem.Kind != ProblemKind.MachineLimit);
+            var problems = NodeFile.CheckFile(file).Where(problem => problem.Kind != ProblemKind.MachineLimit);
             Assert.Equal(message is null ? 0 : 1, problems.Count());
             Assert.All(problems, problem => Assert.Contains(message!, $"{problem}", StringComparison.Ordinal));
         }
@@ -117,6 +118,6 @@ public sealed class SettingsValidatorSpec : IDisposable
     {
         var file = _folder["node.hocon"];
         File.WriteAllText(file, text);
-        return [.. RemoteSettingsValidator.CheckFile(file).Where(problem => problem.Kind != ProblemKind.MachineLimit)];
+        return [.. NodeFile.CheckFile(file).Where(problem => problem.Kind != ProblemKind.MachineLimit)];
     }
 }

@@ -1,3 +1,4 @@
+using ActorUdp.Cli.Checks;
 using ActorUdp.Configuration;
 using ActorUdp.Remote;
 
@@ -27,7 +28,7 @@ public sealed class CheckSpec(Certificates certificates) : IClassFixture<Certifi
             }
             """);
 
-        ConfigurationProblem[] problems = [.. RemoteSettingsValidator.CheckFile(file).Where(problem => problem.Kind == ProblemKind.Certificate)];
+        ConfigurationProblem[] problems = [.. NodeFile.CheckFile(file).Where(problem => problem.Kind == ProblemKind.Certificate)];
 
         Assert.Equal(reason is null ? 0 : 1, problems.Length);
         Assert.All(problems, problem => Assert.StartsWith("akka.remote.dot-netty.tcp.ssl: certificate.path = ", $"{problem}", StringComparison.Ordinal));

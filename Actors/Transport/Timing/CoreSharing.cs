@@ -1,4 +1,4 @@
-namespace ActorUdp.Endpoints;
+namespace ActorUdp.Timing;
 
 /// <summary>
 /// Decides when the transport's thread yields its core to other threads. The kernel preempts a busy thread only at its timer

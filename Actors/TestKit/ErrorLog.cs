@@ -1,4 +1,4 @@
-namespace ActorUdp.TestKit.Systems;
+namespace ActorUdp.TestKit;
 
 /// <summary>Receives the errors that an actor system logs, until it ends.</summary>
 internal sealed class ErrorLog(ExtendedActorSystem system, Action<Error> seen) : MinimalActorRef

@@ -2,9 +2,9 @@ using System.Net;
 using System.Net.WebSockets;
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
-using ActorUdp.Sockets;
+using ActorUdp.Endpoints;
 
-namespace ActorUdp.Endpoints;
+namespace ActorUdp.Sockets;
 
 /// <summary>Opens WebSockets to the gateways of peers.</summary>
 internal static partial class WebSocketDialer
@@ -25,7 +25,7 @@ internal static partial class WebSocketDialer
 
     /// <summary>Connects to a gateway.</summary>
     /// <returns>The connection, or why there is none.</returns>
-    public static async Task<(TcpPath? Path, string Problem)> ConnectAsync(TransportCore core, PeerAddress gateway)
+    public static async Task<(StreamSocket? Path, string Problem)> ConnectAsync(TransportCore core, PeerAddress gateway)
     {
         if (core.Environment.Network.IsSimulated)
             return (null, $"{gateway} can't be reached: a simulated network has no WebSockets.");
@@ -46,7 +46,7 @@ internal static partial class WebSocketDialer
             if (socket.SubProtocol != Subprotocol)
                 throw new WebSocketException("another program accepts WebSockets there");
             var stream = WebSocketStream.Create(socket, WebSocketMessageType.Binary, CloseTimeout);
-            return (new TcpPath(stream, new GatewayAddress(gateway), core.Buffers.Pool, core.Environment.Time, core.Settings.IdleTimeout, core.Settings.IdleTimeout), "");
+            return (new StreamSocket(stream, new GatewayAddress(gateway), core.Buffers.Pool, core.Environment.Time, core.Settings.IdleTimeout, core.Settings.IdleTimeout), "");
         }
         catch (Exception e)
         {

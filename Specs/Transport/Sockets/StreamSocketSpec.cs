@@ -5,12 +5,12 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Specs.Transport.Sockets;
 
 /// <summary>Datagrams over a TCP connection.</summary>
-public sealed class TcpPathSpec : IAsyncLifetime
+public sealed class StreamSocketSpec : IAsyncLifetime
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(20);
 
     private readonly ReceivePool _pool = new();
-    private TcpPath _path = null!;
+    private StreamSocket _path = null!;
     private Socket _other = null!;
 
     public async Task InitializeAsync()
@@ -20,7 +20,7 @@ public sealed class TcpPathSpec : IAsyncLifetime
         listener.Listen();
         _other = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         await _other.ConnectAsync(listener.LocalEndPoint!);
-        _path = new TcpPath(await listener.AcceptAsync(), _pool, TimeProvider.System, _patience, _patience);
+        _path = new StreamSocket(await listener.AcceptAsync(), _pool, TimeProvider.System, _patience, _patience);
     }
 
     public async Task DisposeAsync()
@@ -40,12 +40,12 @@ public sealed class TcpPathSpec : IAsyncLifetime
             BitConverter.TryWriteBytes(datagram, ++sent);
             Assert.True(sent < 10_000, "The other end reads nothing, so the memory must be limited.");
         }
-        var received = new byte[TcpPath.LengthSize + datagram.Length];
+        var received = new byte[StreamSocket.LengthSize + datagram.Length];
         for (var i = 0; i < sent; i++)
         {
             await Receive(received);
             Assert.Equal(datagram.Length, BitConverter.ToUInt16(received));
-            Assert.Equal(i, BitConverter.ToInt32(received, TcpPath.LengthSize));
+            Assert.Equal(i, BitConverter.ToInt32(received, StreamSocket.LengthSize));
         }
         Assert.Equal(SocketError.Success, _path.SendTo(datagram, _path.Remote));
     }
@@ -92,7 +92,7 @@ public sealed class TcpPathSpec : IAsyncLifetime
             {
                 var other = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
                 await other.ConnectAsync(listener.LocalEndPoint!);
-                floods.Add(new Flood(other, new TcpPath(await listener.AcceptAsync(), _pool, TimeProvider.System, _patience, _patience)));
+                floods.Add(new Flood(other, new StreamSocket(await listener.AcceptAsync(), _pool, TimeProvider.System, _patience, _patience)));
             }
             floods.ForEach(flood => flood.Start());
 
@@ -106,9 +106,9 @@ public sealed class TcpPathSpec : IAsyncLifetime
 
     private static byte[] Framed(int size)
     {
-        var framed = new byte[TcpPath.LengthSize + size];
+        var framed = new byte[StreamSocket.LengthSize + size];
         BitConverter.TryWriteBytes(framed, (ushort)size);
-        BitConverter.TryWriteBytes(framed.AsSpan(TcpPath.LengthSize), PacketHeader.Magic);
+        BitConverter.TryWriteBytes(framed.AsSpan(StreamSocket.LengthSize), PacketHeader.Magic);
         return framed;
     }
 
@@ -123,7 +123,7 @@ public sealed class TcpPathSpec : IAsyncLifetime
     }
 
     /// <summary>A connection whose next datagram arrives before the last one is processed.</summary>
-    private sealed class Flood(Socket other, TcpPath path) : IDatagramHandler, IDisposable
+    private sealed class Flood(Socket other, StreamSocket path) : IDatagramHandler, IDisposable
     {
         private volatile int _batches;
 

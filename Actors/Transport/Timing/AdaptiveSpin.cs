@@ -1,4 +1,4 @@
-namespace ActorUdp.Endpoints;
+namespace ActorUdp.Timing;
 
 /// <summary>
 /// Decides between spinning and sleeping. If work arrives at short intervals, as in request-reply traffic, polling costs less

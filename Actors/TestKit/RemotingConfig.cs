@@ -1,6 +1,6 @@
 using ActorUdp.TestKit.Time;
 
-namespace ActorUdp.TestKit.Systems;
+namespace ActorUdp.TestKit;
 
 /// <summary>The configuration of a node with Akka.Remote or Akka.Cluster that uses the simulated network and no socket.</summary>
 /// <param name="SystemName">The name of the actor system. The nodes of a cluster have the same one.</param>

@@ -1,8 +1,9 @@
 using System.Reflection;
 using System.Runtime.Loader;
 using ActorUdp.Configuration;
+using ActorUdp.Remote;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Cli.Checks;
 
 /// <summary>Checks settings that name code of a program, if the program is in the folder of its configuration file or below it.</summary>
 internal static class ProgramFolder

@@ -1,6 +1,6 @@
 using ActorUdp.Protocol;
 
-namespace ActorUdp.Specs.Core.PathMtu;
+namespace ActorUdp.Specs.Core.Recovery;
 
 /// <summary>RFC 8899 section 5.2.</summary>
 public class PathMtuDiscoverySpec

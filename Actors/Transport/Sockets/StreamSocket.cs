@@ -11,7 +11,7 @@ namespace ActorUdp.Sockets;
 /// A "socket" whose datagrams travel over a TCP connection or a WebSocket, each after its length (docs/wire.md). Loss recovery and congestion
 /// control work as over UDP, so a connection can change its path at any time. Sending is thread-safe and never waits.
 /// </summary>
-internal sealed class TcpPath : IDatagramSocket
+internal sealed class StreamSocket : IDatagramSocket
 {
     /// <summary>The size in bytes of the length before each datagram.</summary>
     public const int LengthSize = sizeof(ushort);
@@ -41,7 +41,7 @@ internal sealed class TcpPath : IDatagramSocket
     /// <param name="idleTimeout">or for this time later.</param>
     /// <exception cref="SocketException">The connection has ended.</exception>
     /// <exception cref="IOException">The connection has ended.</exception>
-    public TcpPath(Socket socket, ReceivePool pool, TimeProvider time, TimeSpan firstTimeout, TimeSpan idleTimeout)
+    public StreamSocket(Socket socket, ReceivePool pool, TimeProvider time, TimeSpan firstTimeout, TimeSpan idleTimeout)
         : this(StreamOf(socket), socket.RemoteEndPoint!.Serialize(), pool, time, firstTimeout, idleTimeout) =>
         LocalEndPoint = (IPEndPoint)socket.LocalEndPoint!;
 
@@ -51,7 +51,7 @@ internal sealed class TcpPath : IDatagramSocket
     /// <param name="time">Measures the timeouts.</param>
     /// <param name="firstTimeout">The first timeout.</param>
     /// <param name="idleTimeout">Later ones.</param>
-    public TcpPath(Stream stream, SocketAddress remote, ReceivePool pool, TimeProvider time, TimeSpan firstTimeout, TimeSpan idleTimeout)
+    public StreamSocket(Stream stream, SocketAddress remote, ReceivePool pool, TimeProvider time, TimeSpan firstTimeout, TimeSpan idleTimeout)
     {
         _stream = stream;
         _pool = pool;

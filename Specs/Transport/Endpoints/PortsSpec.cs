@@ -4,7 +4,7 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Specs.Transport.Endpoints;
 
 /// <summary>Other hosts open TCP connections and misuse them.</summary>
-public sealed class TcpAcceptorSpec
+public sealed class PortsSpec
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(20);
 
@@ -86,7 +86,7 @@ public sealed class TcpAcceptorSpec
             await socket.SendAsync(Framed(datagram));
             var reply = new byte[Datagram.HelloMinimumSize];
             var length = await socket.ReceiveAsync(reply).WaitAsync(_patience);
-            return reply[TcpPath.LengthSize..length];
+            return reply[StreamSocket.LengthSize..length];
         }
 
         static byte[] Framed(byte[] datagram) => [.. BitConverter.GetBytes((ushort)datagram.Length), .. datagram];

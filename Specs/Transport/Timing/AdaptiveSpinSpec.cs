@@ -1,6 +1,6 @@
-using ActorUdp.Endpoints;
+using ActorUdp.Timing;
 
-namespace ActorUdp.Specs.Transport.Endpoints;
+namespace ActorUdp.Specs.Transport.Timing;
 
 public sealed class AdaptiveSpinSpec
 {
