@@ -1,6 +1,5 @@
 using ActorUdp.Endpoints;
 using ActorUdp.TestKit.Network;
-using ActorUdp.TestKit.Systems;
 using Akka.Actor.Setup;
 using Akka.Serialization;
 

@@ -41,7 +41,7 @@ public sealed class RollingChangeSpec
 
         // As if an earlier process at this address had accepted the bytes.
         var earlier = new Incarnation(recipient.Peer, 1, acceptsFormats: true);
-        recipient.Peer.SendFirst(recipient.Channel, () => [record with { Payload = [1, 2, 3], Reader = earlier, Choice = null }]);
+        recipient.Peer.LaneOf(recipient.Channel).HoldFirst(() => [record with { Payload = [1, 2, 3], Reader = earlier, Choice = null }]);
 
         Assert.Equal(order, await probe.ExpectMsgAsync<OrderPlaced>(Node.Timeout));
     }

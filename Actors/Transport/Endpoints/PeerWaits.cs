@@ -1,5 +1,3 @@
-using ActorUdp.Protocol;
-
 namespace ActorUdp.Endpoints;
 
 /// <summary>

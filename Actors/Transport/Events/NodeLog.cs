@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
-using ActorUdp.Protocol;
 using ActorUdp.Sockets;
 
 namespace ActorUdp;
