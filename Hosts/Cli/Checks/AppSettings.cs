@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using ActorUdp.Configuration;
 using ActorUdp.Hosting;
-using ActorUdp.Remote;
 using Akka.Hosting.Configuration;
 using Microsoft.Extensions.Configuration;
 

@@ -1,5 +1,4 @@
 using ActorUdp.Configuration;
-using ActorUdp.Remote;
 
 namespace ActorUdp.Cli.Checks;
 

@@ -1,6 +1,5 @@
 using ActorUdp.Cli.Checks;
 using ActorUdp.Configuration;
-using ActorUdp.Remote;
 
 namespace ActorUdp.Specs.Remote;
 
