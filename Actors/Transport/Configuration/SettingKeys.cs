@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using System.Reflection;
 
 namespace ActorUdp.Configuration;
@@ -6,19 +5,19 @@ namespace ActorUdp.Configuration;
 /// <summary>
 /// The keys of section <c>actor-udp</c>, in the order of akka.hocon. Each is defined in two places: akka.hocon has its
 /// documentation and default, and a property of <see cref="UdpSettings"/> or <see cref="ProtocolSettings"/> has its type and
-/// range.
+/// range, and the same default.
 /// </summary>
+/// <remarks>Loading the keys takes time, so a node without the section starts without them.</remarks>
 internal static class SettingKeys
 {
     public const string Section = "actor-udp";
 
-    public static IReadOnlyList<UdpSettingKey> All { get; } = [.. Load()];
+    public static IReadOnlyList<UdpSettingKey> All => Table.All;
 
-    public static IReadOnlySet<string> Names { get; } = All.Select(key => key.Name).ToFrozenSet(StringComparer.Ordinal);
+    public static IReadOnlySet<string> Names => Table.Names;
 
     /// <summary>The sections within <c>actor-udp</c>.</summary>
-    public static IReadOnlySet<string> Sections { get; } =
-        Names.SelectMany(SectionsOf).ToFrozenSet(StringComparer.Ordinal);
+    public static IReadOnlySet<string> Sections => Table.Sections;
 
     /// <summary>Section <c>actor-udp</c> of a whole configuration, with the keys at its root. Empty if there is none.</summary>
     public static Config SectionOf(Config root)
@@ -40,27 +39,39 @@ internal static class SettingKeys
     /// <summary>The key of a property of <see cref="UdpSettings"/>.</summary>
     public static UdpSettingKey Of(string property) => All.Single(key => key.Property.Name == property);
 
-    private static IEnumerable<UdpSettingKey> Load()
+    private static class Table
     {
-        var properties = typeof(UdpSettings).GetProperties()
-            .Select(property => (Property: property, Setting: property.GetCustomAttribute<SettingAttribute>()))
-            .Where(item => item.Setting is not null)
-            .ToDictionary(item => item.Setting!.Key, StringComparer.Ordinal);
-        foreach ((var name, var value) in Leaves(UdpSettings.DefaultConfig().GetValue(Section), ""))
+        public static readonly List<UdpSettingKey> All = [];
+        public static readonly HashSet<string> Names = [];
+        public static readonly HashSet<string> Sections = [];
+
+        static Table()
         {
-            (var property, var setting) = properties[name];
-            var kind = SettingKind.Of(property.PropertyType, setting!);
-            yield return new UdpSettingKey(name, kind, property, kind.Read(value)!);
+            Dictionary<string, UdpSettingKey> keys = [];
+            foreach (var property in typeof(UdpSettings).GetProperties())
+            {
+                if (property.GetCustomAttribute<SettingAttribute>(inherit: false) is { } setting)
+                    keys.Add(setting.Key, new(setting.Key, SettingKind.Of(property.PropertyType, setting), property));
+            }
+            Add(UdpSettings.DefaultConfig().GetValue(Section), "", keys);
+        }
+
+        private static void Add(HoconValue section, string prefix, Dictionary<string, UdpSettingKey> keys)
+        {
+            foreach ((var key, var value) in section.GetObject().Items)
+            {
+                var name = prefix + key;
+                if (value.IsObject())
+                {
+                    Sections.Add(name);
+                    Add(value, $"{name}.", keys);
+                }
+                else
+                {
+                    Names.Add(name);
+                    All.Add(keys[name]);
+                }
+            }
         }
     }
-
-    private static IEnumerable<string> SectionsOf(string name)
-    {
-        for (var dot = name.IndexOf('.'); dot >= 0; dot = name.IndexOf('.', dot + 1))
-            yield return name[..dot];
-    }
-
-    private static IEnumerable<(string Name, HoconValue Value)> Leaves(HoconValue value, string prefix) => value.IsObject()
-        ? value.GetObject().Items.SelectMany(item => Leaves(item.Value, prefix.Length == 0 ? item.Key : $"{prefix}.{item.Key}"))
-        : [(prefix, value)];
 }

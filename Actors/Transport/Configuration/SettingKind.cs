@@ -172,7 +172,7 @@ internal sealed record SettingKind(
     private static string OrEmpty(string? meaning) => meaning is null ? "not empty" : $"or empty for {meaning}";
 
     // An IPv6 address contains colons. In any other text, a colon separates a port, which is a separate setting.
-    private static bool IsHost(string value) => System.Net.IPAddress.TryParse(value, out _)
+    public static bool IsHost(string value) => System.Net.IPAddress.TryParse(value, out _)
         ? !value.StartsWith('[')
         : value.Length <= MaximumHostLength && Uri.CheckHostName(value) == UriHostNameType.Dns;
 

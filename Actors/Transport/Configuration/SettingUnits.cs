@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using System.Globalization;
 
 namespace ActorUdp.Configuration;
@@ -9,30 +8,10 @@ namespace ActorUdp.Configuration;
 /// </summary>
 internal static class SettingUnits
 {
-    private static readonly FrozenDictionary<string, decimal> _ticks = Table(
-        (0.01m, "ns nano nanos nanosecond nanoseconds"),
-        (TimeSpan.TicksPerMicrosecond, "us micro micros microsecond microseconds"),
-        (TimeSpan.TicksPerMillisecond, "ms milli millis millisecond milliseconds"),
-        (TimeSpan.TicksPerSecond, "s second seconds"),
-        (TimeSpan.TicksPerMinute, "m minute minutes"),
-        (TimeSpan.TicksPerHour, "h hour hours"),
-        (TimeSpan.TicksPerDay, "d day days"));
-
-    private static readonly FrozenDictionary<string, decimal> _bytes = Table(
-        (1, "B b byte bytes"),
-        (1e3m, "kB kilobyte kilobytes"),
-        (1e6m, "MB megabyte megabytes"),
-        (1e9m, "GB gigabyte gigabytes"),
-        (1e12m, "TB terabyte terabytes"),
-        (1L << 10, "K k Ki KiB kibibyte kibibytes"),
-        (1L << 20, "M m Mi MiB mebibyte mebibytes"),
-        (1L << 30, "G g Gi GiB gibibyte gibibytes"),
-        (1L << 40, "T t Ti TiB tebibyte tebibytes"));
-
     /// <summary>Reads a duration that is not negative; without a unit it is in milliseconds.</summary>
     public static bool TryParseDuration(string text, out TimeSpan value)
     {
-        var parsed = TryParse(text, _ticks, TimeSpan.TicksPerMillisecond, out var ticks);
+        var parsed = TryParse(text, TicksOf, out var ticks);
         value = new TimeSpan((long)decimal.Round(ticks));
         return parsed;
     }
@@ -40,7 +19,7 @@ internal static class SettingUnits
     /// <summary>Reads a size in whole bytes that is not negative; without a unit it is in bytes.</summary>
     public static bool TryParseSize(string text, out long value)
     {
-        var parsed = TryParse(text, _bytes, 1, out var bytes) && decimal.IsInteger(bytes);
+        var parsed = TryParse(text, BytesOf, out var bytes) && decimal.IsInteger(bytes);
         value = (long)bytes;
         return parsed;
     }
@@ -73,18 +52,16 @@ internal static class SettingUnits
         return string.Create(CultureInfo.InvariantCulture, $"{bytes} B");
     }
 
-    private static bool TryParse(string text, FrozenDictionary<string, decimal> units, decimal defaultFactor, out decimal value)
+    private static bool TryParse(string text, Func<string, decimal> factorOf, out decimal value)
     {
         var rest = text.AsSpan().Trim();
         var unitAt = rest.Length;
         while (unitAt > 0 && char.IsLetter(rest[unitAt - 1]))
             unitAt--;
-        var unit = rest[unitAt..].ToString();
-        var factor = defaultFactor;
+        var factor = factorOf(rest[unitAt..].ToString());
         value = 0;
-        if (unit.Length > 0 && !units.TryGetValue(unit, out factor))
-            return false;
-        if (!decimal.TryParse(rest[..unitAt].TrimEnd(), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
+        if (factor == 0
+            || !decimal.TryParse(rest[..unitAt].TrimEnd(), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
             || number > long.MaxValue / factor)
         {
             return false;
@@ -94,14 +71,31 @@ internal static class SettingUnits
         return true;
     }
 
-    private static FrozenDictionary<string, decimal> Table(params ReadOnlySpan<(decimal Factor, string Names)> rows)
+    /// <returns>0: there is no such unit.</returns>
+    private static decimal TicksOf(string unit) => unit switch
     {
-        Dictionary<string, decimal> table = new(StringComparer.Ordinal);
-        foreach ((var factor, var names) in rows)
-        {
-            foreach (var name in names.Split(' '))
-                table.Add(name, factor);
-        }
-        return table.ToFrozenDictionary(StringComparer.Ordinal);
-    }
+        "ns" or "nano" or "nanos" or "nanosecond" or "nanoseconds" => 0.01m,
+        "us" or "micro" or "micros" or "microsecond" or "microseconds" => TimeSpan.TicksPerMicrosecond,
+        "" or "ms" or "milli" or "millis" or "millisecond" or "milliseconds" => TimeSpan.TicksPerMillisecond,
+        "s" or "second" or "seconds" => TimeSpan.TicksPerSecond,
+        "m" or "minute" or "minutes" => TimeSpan.TicksPerMinute,
+        "h" or "hour" or "hours" => TimeSpan.TicksPerHour,
+        "d" or "day" or "days" => TimeSpan.TicksPerDay,
+        _ => 0,
+    };
+
+    /// <returns>0: there is no such unit.</returns>
+    private static decimal BytesOf(string unit) => unit switch
+    {
+        "" or "B" or "b" or "byte" or "bytes" => 1,
+        "kB" or "kilobyte" or "kilobytes" => 1e3m,
+        "MB" or "megabyte" or "megabytes" => 1e6m,
+        "GB" or "gigabyte" or "gigabytes" => 1e9m,
+        "TB" or "terabyte" or "terabytes" => 1e12m,
+        "K" or "k" or "Ki" or "KiB" or "kibibyte" or "kibibytes" => 1L << 10,
+        "M" or "m" or "Mi" or "MiB" or "mebibyte" or "mebibytes" => 1L << 20,
+        "G" or "g" or "Gi" or "GiB" or "gibibyte" or "gibibytes" => 1L << 30,
+        "T" or "t" or "Ti" or "TiB" or "tebibyte" or "tebibytes" => 1L << 40,
+        _ => 0,
+    };
 }

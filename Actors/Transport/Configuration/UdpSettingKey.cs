@@ -7,18 +7,18 @@ namespace ActorUdp.Configuration;
 /// <param name="name">The path below section <c>actor-udp</c>.</param>
 /// <param name="kind">The kind of its values.</param>
 /// <param name="property">The property that has the value.</param>
-/// <param name="default">The value in akka.hocon.</param>
-internal sealed class UdpSettingKey(string name, SettingKind kind, PropertyInfo property, object @default) : SettingKey(name, kind)
+internal sealed class UdpSettingKey(string name, SettingKind kind, PropertyInfo property) : SettingKey(name, kind)
 {
-    public PropertyInfo Property { get; } = property;
+    // Through the property, .NET would compile four methods for each key.
+    private readonly FieldInfo _field =
+        property.DeclaringType!.GetField($"<{property.Name}>k__BackingField", BindingFlags.Instance | BindingFlags.NonPublic)!;
 
-    /// <summary>The value in akka.hocon.</summary>
-    public object Default { get; } = @default;
+    public PropertyInfo Property { get; } = property;
 
     /// <summary>The value in settings. Integers are <see cref="long"/>.</summary>
     public object ValueIn(UdpSettings settings)
     {
-        var value = Property.GetValue(settings)!;
+        var value = _field.GetValue(settings)!;
         return value is int number ? (long)number : value;
     }
 
@@ -30,12 +30,12 @@ internal sealed class UdpSettingKey(string name, SettingKind kind, PropertyInfo 
 
     /// <summary>Sets the property. Only for settings that no other code uses yet, because they are immutable.</summary>
     public void Set(UdpSettings settings, object value) =>
-        Property.SetValue(settings, value is long ? Convert.ChangeType(value, Property.PropertyType, CultureInfo.InvariantCulture) : value);
+        _field.SetValue(settings, value is long ? Convert.ChangeType(value, Property.PropertyType, CultureInfo.InvariantCulture) : value);
 
     /// <summary>Checks the value in settings. Returns null if it is valid.</summary>
     public ConfigurationProblem? Check(UdpSettings settings)
     {
-        if (Property.GetValue(settings) is null)
+        if (_field.GetValue(settings) is null)
             return Error(null, $"is null, but must be {Kind.Allowed}");
         return Kind.IsAllowed(ValueIn(settings)) ? null : Error(TextIn(settings), $"must be {Kind.Allowed}");
     }

@@ -1,4 +1,3 @@
-using System.Reflection;
 using System.Security.Cryptography.X509Certificates;
 
 namespace ActorUdp.Configuration;
@@ -11,16 +10,9 @@ public sealed record UdpSettings : ProtocolSettings
 {
     private const string ReferenceResource = "ActorUdp.akka.hocon";
 
-    /// <summary>Creates settings with the defaults of akka.hocon.</summary>
-    public UdpSettings()
-    {
-        foreach (var key in SettingKeys.All)
-            key.Set(this, key.Default);
-    }
-
     /// <summary>The address or host name that the listener binds to.</summary>
     [TextSetting("hostname", TextKind.HostOrSocket)]
-    public string Hostname { get; init; } = "";
+    public string Hostname { get; init; } = "127.0.0.1";
 
     /// <summary>The port that the listener binds to. 0: the operating system chooses one.</summary>
     [Setting("port", "0", "65535")]
@@ -38,11 +30,11 @@ public sealed record UdpSettings : ProtocolSettings
     /// Whether to advertise the address to peers. If not, they reply to the source address of received datagrams.
     /// </summary>
     [Setting("advertise")]
-    public bool Advertise { get; init; }
+    public bool Advertise { get; init; } = true;
 
     /// <summary>Nodes with different cluster IDs reject each other.</summary>
     [TextSetting("cluster-id", TextKind.Name)]
-    public string ClusterId { get; init; } = "";
+    public string ClusterId { get; init; } = "default";
 
     /// <summary>The version of the application. Nodes with different versions reject each other.</summary>
     [Setting("application-version", "0", "2147483647")]
@@ -86,7 +78,7 @@ public sealed record UdpSettings : ProtocolSettings
 
     /// <summary>The location of the store.</summary>
     [Setting("tls.certificate.store-location")]
-    public StoreLocation TlsStoreLocation { get; init; }
+    public StoreLocation TlsStoreLocation { get; init; } = StoreLocation.CurrentUser;
 
     /// <summary>Whether any certificate is accepted from peers, whoever has issued it and whenever it expires.</summary>
     [Setting("tls.suppress-validation")]
@@ -94,7 +86,7 @@ public sealed record UdpSettings : ProtocolSettings
 
     /// <summary>Whether peers that dial this node need a certificate.</summary>
     [Setting("tls.require-mutual-authentication")]
-    public bool TlsRequireMutualAuthentication { get; init; }
+    public bool TlsRequireMutualAuthentication { get; init; } = true;
 
     /// <summary>Whether the certificate of a dialed peer must have the host name or IP address that was dialed.</summary>
     [Setting("tls.validate-certificate-hostname")]
@@ -110,7 +102,7 @@ public sealed record UdpSettings : ProtocolSettings
 
     /// <summary>How often the files with certificates are read again.</summary>
     [Setting("tls.refresh-interval", "100 ms", "24 h")]
-    public TimeSpan TlsRefreshInterval { get; init; }
+    public TimeSpan TlsRefreshInterval { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// Messages that nodes exchange in a fast format instead of Akka's default: assemblies, namespaces or types. Only for Akka.Remote, with the
@@ -121,75 +113,81 @@ public sealed record UdpSettings : ProtocolSettings
 
     /// <summary>Whether datagrams travel over UDP, TCP, or the one that works.</summary>
     [Setting("path")]
-    public PathKind Path { get; init; }
+    public PathKind Path { get; init; } = PathKind.Auto;
 
     /// <summary>The socket that senders use.</summary>
     [Setting("send-socket")]
-    public SendSocketKind SendSocket { get; init; }
+    public SendSocketKind SendSocket { get; init; } = SendSocketKind.Connected;
 
     /// <summary>Whether one system call may send or receive many datagrams, where the operating system supports it.</summary>
     [Setting("batch-io")]
-    public bool BatchIo { get; init; }
+    public bool BatchIo { get; init; } = true;
 
     /// <summary>What the transport's thread does when it has no work.</summary>
     [Setting("idle-strategy")]
-    public IdleStrategyKind IdleStrategy { get; init; }
+    public IdleStrategyKind IdleStrategy { get; init; } = IdleStrategyKind.Blocking;
 
     /// <summary>The requested receive buffer of each socket.</summary>
     [Setting("socket-receive-buffer", "64 KiB", "1 GiB")]
-    public int SocketReceiveBuffer { get; init; }
+    public int SocketReceiveBuffer { get; init; } = 4 << 20;
 
     /// <summary>The requested send buffer of each socket.</summary>
     [Setting("socket-send-buffer", "64 KiB", "1 GiB")]
-    public int SocketSendBuffer { get; init; }
+    public int SocketSendBuffer { get; init; } = 4 << 20;
 
     /// <summary>The maximum number of inbound connections.</summary>
     [Setting("maximum-inbound-connections", "1", "1000000")]
-    public int MaximumInboundConnections { get; init; }
+    public int MaximumInboundConnections { get; init; } = 4_096;
 
     /// <summary>The maximum number of inbound connections from one host.</summary>
     [Setting("maximum-inbound-connections-per-host", "1", "1000000")]
-    public int MaximumInboundConnectionsPerHost { get; init; }
+    public int MaximumInboundConnectionsPerHost { get; init; } = 1_024;
 
     /// <summary>
     /// The size of received datagrams that may wait for one endpoint actor. Further datagrams are dropped and later
     /// retransmitted.
     /// </summary>
     [Setting("receive-queue", "64 KiB", "1 GiB")]
-    public long ReceiveQueue { get; init; }
+    public long ReceiveQueue { get; init; } = 4 << 20;
 
     /// <summary>
     /// The size of Akka messages that may wait for a peer because its send queues are full or it doesn't respond.
     /// </summary>
     [Setting("send-queue.overflow", "1 MiB", "64 GiB")]
-    public long OverflowQueue { get; init; }
+    public long OverflowQueue { get; init; } = 256 << 20;
 
     /// <summary>The size of messages between consensus replicas that one peer hasn't acknowledged.</summary>
     [Setting("send-queue.replicas", "64 KiB", "64 GiB")]
-    public long ReplicaQueue { get; init; }
+    public long ReplicaQueue { get; init; } = 64 << 20;
 
     /// <summary>The rate of all streams to one host together, in bytes per second.</summary>
     [Setting("stream-rate-limit", "1 KiB", "1 TiB")]
-    public long StreamRateLimit { get; init; }
+    public long StreamRateLimit { get; init; } = 1L << 40;
 
     /// <summary>The number of restarts of an endpoint actor within <see cref="RestartWithin"/>.</summary>
     [Setting("restart.maximum", "0", "1000000")]
-    public int RestartMaximum { get; init; }
+    public int RestartMaximum { get; init; } = 10;
 
     /// <summary>The period in which failures are counted.</summary>
     [Setting("restart.within", "100 ms", "24 h")]
-    public TimeSpan RestartWithin { get; init; }
+    public TimeSpan RestartWithin { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>The delay before the first restart. It doubles with each further failure.</summary>
     [Setting("restart.minimum-backoff", "1 ms", "5 m")]
-    public TimeSpan RestartMinimumBackoff { get; init; }
+    public TimeSpan RestartMinimumBackoff { get; init; } = TimeSpan.FromMilliseconds(10);
 
     /// <summary>The longest delay before a restart.</summary>
     [Setting("restart.maximum-backoff", "1 ms", "5 m")]
-    public TimeSpan RestartMaximumBackoff { get; init; }
+    public TimeSpan RestartMaximumBackoff { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>The reference configuration, akka.hocon, with section <c>actor-udp</c> at its root.</summary>
-    public static Config DefaultConfig() => ConfigurationFactory.FromResource(ReferenceResource, Assembly.GetExecutingAssembly());
+    public static Config DefaultConfig()
+    {
+        // Most of the file consists of comments, which Akka's parser skips slowly.
+        using StreamReader reader = new(typeof(UdpSettings).Assembly.GetManifestResourceStream(ReferenceResource)!);
+        var lines = reader.ReadToEnd().Split('\n', StringSplitOptions.TrimEntries);
+        return ConfigurationFactory.ParseString(string.Join('\n', lines.Where(line => !line.StartsWith('#'))));
+    }
 
     /// <summary>Reads a section <c>actor-udp</c>. Missing keys have their defaults.</summary>
     /// <param name="section">The section, with the keys at its root.</param>
@@ -207,9 +205,7 @@ public sealed record UdpSettings : ProtocolSettings
     public static UdpSettings Create(Config section, out IReadOnlyList<ConfigurationProblem> warnings)
     {
         ArgumentNullException.ThrowIfNull(section);
-        List<ConfigurationProblem> problems = [];
-        var settings = SettingsValidator.Read(section, problems);
-        ThrowIfAny(problems);
+        var settings = Read(section, new());
         warnings = UnknownKeys.InSection(section);
         return settings;
     }
@@ -220,11 +216,15 @@ public sealed record UdpSettings : ProtocolSettings
     /// <exception cref="ConfigurationException">
     /// Values are invalid. The message lists each one with its key and what is allowed.
     /// </exception>
-    public static UdpSettings CreateFromRoot(Config root, out IReadOnlyList<ConfigurationProblem> warnings)
+    public static UdpSettings CreateFromRoot(Config root, out IReadOnlyList<ConfigurationProblem> warnings) =>
+        CreateFromRoot(root, new(), out warnings);
+
+    /// <summary>Like the public overload, with other defaults.</summary>
+    internal static UdpSettings CreateFromRoot(Config root, UdpSettings defaults, out IReadOnlyList<ConfigurationProblem> warnings)
     {
         ArgumentNullException.ThrowIfNull(root);
         List<ConfigurationProblem> problems = [];
-        var settings = SettingsValidator.ReadRoot(root, problems, new(), out var found);
+        var settings = SettingsValidator.ReadRoot(root, problems, defaults, out var found);
         ThrowIfAny(problems);
         warnings = [.. found.Select(problem => problem with { Severity = ProblemSeverity.Warning })];
         return settings;
@@ -261,6 +261,16 @@ public sealed record UdpSettings : ProtocolSettings
     /// <summary>Lists all keys and values. Secrets are masked.</summary>
     public override string ToString() =>
         string.Join(Environment.NewLine, SettingKeys.All.Select(key => key.LineIn(this)));
+
+    /// <summary>Reads a section, without looking for warnings.</summary>
+    /// <exception cref="ConfigurationException">Values are invalid.</exception>
+    internal static UdpSettings Read(Config section, UdpSettings defaults)
+    {
+        List<ConfigurationProblem> problems = [];
+        var settings = SettingsValidator.Read(section, problems, defaults);
+        ThrowIfAny(problems);
+        return settings;
+    }
 
     /// <summary>Returns a configuration with the settings that differ from others.</summary>
     internal Config ToConfig(UdpSettings others)

@@ -31,17 +31,13 @@ public sealed class ReferenceConfigurationSpec
     [Fact]
     public void The_defaults_are_those_of_the_reference_configuration()
     {
-        var settings = UdpSettings.CreateFromRoot(UdpSettings.DefaultConfig(), out var warnings);
+        var settings = UdpSettings.CreateFromRoot(_text, out var warnings);
 
-        Assert.Equal(new UdpSettings(), settings);
+        Assert.All(SettingKeys.All, key => Assert.Equal(key.LineIn(settings), key.LineIn(new())));
         Assert.Equal(("127.0.0.1", TimeSpan.FromSeconds(30)), (settings.Hostname, settings.GiveUpTimeout));
         Assert.Empty(warnings);
+        Assert.Equal(ConfigurationFactory.ParseString(_text).ToString(), UdpSettings.DefaultConfig().ToString());
     }
-
-    [Fact]
-    public void The_protocol_alone_has_the_same_defaults() => Assert.All(
-        SettingKeys.All.Where(key => key.Property.DeclaringType == typeof(ProtocolSettings)),
-        key => Assert.Equal(key.Property.GetValue(ProtocolSettings.Default), key.Property.GetValue(new UdpSettings())));
 
     [Fact]
     public void Every_property_of_the_transport_is_a_key_of_the_reference_configuration() => Assert.Equal(
@@ -61,10 +57,10 @@ public sealed class ReferenceConfigurationSpec
 
         var settings = UdpSettings.Create($"{name} = {OtherValue(key)}\n{Companions(name)}");
 
-        Assert.NotEqual(key.Default, key.ValueIn(settings));
+        Assert.NotEqual(key.ValueIn(new()), key.ValueIn(settings));
         Assert.Equal([name], SettingKeys.All
             .Where(other => !Companions(name).Contains(other.Name, StringComparison.Ordinal))
-            .Where(other => !other.ValueIn(settings).Equals(other.Default))
+            .Where(other => !other.ValueIn(settings).Equals(other.ValueIn(new())))
             .Select(other => other.Name));
     }
 
@@ -78,7 +74,7 @@ public sealed class ReferenceConfigurationSpec
         Assert.Contains($"Allowed: {key.Kind.Allowed}", comment, StringComparison.Ordinal);
         Assert.Contains("Default: ", comment, StringComparison.Ordinal);
         Assert.False(comment.StartsWith("Allowed:", StringComparison.Ordinal), "the comment must begin with the meaning of the key");
-        if (key.Default is not (string or TextList or bool or Enum))
+        if (key.ValueIn(new()) is not (string or TextList or bool or Enum))
         {
             Assert.Contains("Too low: ", comment, StringComparison.Ordinal);
             Assert.Contains("Too high: ", comment, StringComparison.Ordinal);
@@ -107,7 +103,7 @@ public sealed class ReferenceConfigurationSpec
     private static UdpSettingKey Key(string name) => SettingKeys.All.Single(key => key.Name == name);
 
     // Another allowed value. Some also need the companions below to avoid conflicts.
-    private static string OtherValue(UdpSettingKey key) => key.Default switch
+    private static string OtherValue(UdpSettingKey key) => key.ValueIn(new()) switch
     {
         TimeSpan value => SettingUnits.Format(value * 1.5),
         bool value => value ? "off" : "on",
