@@ -17,6 +17,8 @@ internal static class EditDistance
         var best = Math.Max(2, word.Length / 3) + 1;
         foreach (var candidate in candidates)
         {
+            if (Math.Abs(word.Length - candidate.Length) >= best)
+                continue;
             var distance = Between(word, candidate);
             if (distance >= best)
                 continue;

@@ -9,18 +9,16 @@ internal static class Oversights
     // A transport of Akka with this name provides the address of a node without TCP.
     private const string AkkaTransport = $"akka.remote.{SettingKeys.Section}";
 
-    // Other sections belong to the application and to plugins, whose texts may begin with any character.
-    private static readonly string[] _checked = [$"{SettingKeys.Section}.", "akka.remote.", "akka.cluster.", "akka.actor.provider"];
-
     private static readonly string[] _addressKeys = ["hostname", "port", "public-hostname", "public-port"];
 
     /// <param name="root">The whole configuration.</param>
-    public static IEnumerable<ConfigurationProblem> Find(Config root)
+    public static List<ConfigurationProblem> Find(Config root)
     {
+        List<ConfigurationProblem> problems = [];
         if (root.IsEmpty)
-            yield break;
+            return problems;
         var hasSection = !SettingKeys.SectionOf(root).IsEmpty;
-        foreach ((var path, var key, var value) in Settings(root.Root, ""))
+        Visit(root.Root, "", (path, key, value) =>
         {
             var isOfAkka = path.StartsWith("akka.", StringComparison.Ordinal);
 
@@ -29,40 +27,65 @@ internal static class Oversights
                 || (key == SettingKeys.Section && path != key && value.IsObject() && (isOfAkka || !hasSection) && !IsTransport(path, value)))
             {
                 var parent = path[..^(key.Length + 1)];
-                yield return Problem(path, $"is ignored, because section {key} belongs at the top level, not in {parent}. Check whether a }} is missing before it", ProblemKind.UnknownKey);
+                problems.Add(Problem(path, $"is ignored, because section {key} belongs at the top level, not in {parent}. Check whether a }} is missing before it", ProblemKind.UnknownKey));
             }
             else if (path.StartsWith($"\"{SettingKeys.Section}.", StringComparison.Ordinal) || path.StartsWith("\"akka.", StringComparison.Ordinal))
             {
-                yield return Problem(path, "is ignored, because a path must not be in quotes. Remove them", ProblemKind.UnknownKey);
+                problems.Add(Problem(path, "is ignored, because a path must not be in quotes. Remove them", ProblemKind.UnknownKey));
             }
-            else if (_checked.Any(prefix => path.StartsWith(prefix, StringComparison.Ordinal)) && FindCharacter(key, value) is { } advice)
+            else if (IsChecked(path) && (Typography.FindIn(key) ?? FindCharacter(key, value)) is { } advice)
             {
                 // The value may be a secret.
-                yield return Problem(path, advice, ProblemKind.WrongValue);
+                problems.Add(Problem(path, advice, ProblemKind.WrongValue));
             }
-        }
+        });
+        return problems;
     }
 
     /// <summary>All settings and sections, without following substitutions, which may refer to themselves.</summary>
     internal static IEnumerable<(string Path, string Key, HoconValue Value)> Settings(HoconValue section, string prefix)
     {
-        foreach ((var key, var value) in section.Values.OfType<HoconObject>().SelectMany(part => part.Items))
+        List<(string, string, HoconValue)> settings = [];
+        Visit(section, prefix, (path, key, value) => settings.Add((path, key, value)));
+        return settings;
+    }
+
+    private static void Visit(HoconValue section, string prefix, Action<string, string, HoconValue> visit)
+    {
+        foreach (var element in section.Values)
         {
-            var path = prefix + (key.Contains('.', StringComparison.Ordinal) ? $"\"{key}\"" : key);
-            yield return (path, key, value);
-            foreach (var inner in Settings(value, $"{path}."))
-                yield return inner;
+            if (element is not HoconObject part)
+                continue;
+            foreach ((var key, var value) in part.Items)
+            {
+                var path = prefix + (key.Contains('.', StringComparison.Ordinal) ? $"\"{key}\"" : key);
+                visit(path, key, value);
+                Visit(value, $"{path}.", visit);
+            }
         }
     }
 
+    // Other sections belong to the application and to plugins, whose texts may begin with any character.
+    private static bool IsChecked(string path) => path.StartsWith($"{SettingKeys.Section}.", StringComparison.Ordinal)
+        || path.StartsWith("akka.remote.", StringComparison.Ordinal)
+        || path.StartsWith("akka.cluster.", StringComparison.Ordinal)
+        || path.StartsWith("akka.actor.provider", StringComparison.Ordinal);
+
     private static string? FindCharacter(string key, HoconValue value)
     {
-        if (Typography.FindIn(key) is { } inKey)
-            return inKey;
-        var elements = value.Values.OfType<HoconArray>().SelectMany(array => array).SelectMany(item => item.Values).Concat(value.Values);
-        var texts = elements.OfType<HoconLiteral>().Select(text => text.Value).OfType<string>();
-        var isHost = key.EndsWith("hostname", StringComparison.Ordinal);
-        return texts.Select(text => isHost ? Typography.FindIn(text) : Typography.FindAround(text)).FirstOrDefault(found => found is not null);
+        foreach (var element in value.Values)
+        {
+            var advice = element switch
+            {
+                HoconArray array => array.Select(item => FindCharacter(key, item)).FirstOrDefault(found => found is not null),
+                HoconLiteral { Value: { } text } when key.EndsWith("hostname", StringComparison.Ordinal) => Typography.FindIn(text),
+                HoconLiteral { Value: { } text } => Typography.FindAround(text),
+                _ => null,
+            };
+            if (advice is not null)
+                return advice;
+        }
+        return null;
     }
 
     private static bool IsTransport(string path, HoconValue section) =>

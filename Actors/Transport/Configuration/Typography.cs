@@ -10,15 +10,26 @@ internal static class Typography
     private const string Invisible = "\uFEFF\u200B\u200C\u200D\u200E\u200F\u2060\u00AD";
 
     /// <summary>Says what to do if a key, a host name or a number contains such a character. Returns null if not.</summary>
-    public static string? FindIn(string text) => text.Select(Describe).FirstOrDefault(found => found is not null);
+    public static string? FindIn(string text)
+    {
+        foreach (var c in text)
+        {
+            if (!char.IsAscii(c) && Describe(c) is { } advice)
+                return advice;
+        }
+        return null;
+    }
 
     /// <summary>Says what to do if such a character begins or ends a text, in which others may be intended. Returns null if not.</summary>
     public static string? FindAround(string text)
     {
         if (text is ['\'', _, .., '\''])
             return "' is no quotation mark in HOCON. Use \" instead";
-        char[] ends = text.Length == 0 ? [] : [text[0], text[^1]];
-        return ends.Where(c => !Dashes.Contains(c, StringComparison.Ordinal)).Concat(text.Where(c => c == '\uFFFD')).Select(Describe).FirstOrDefault(found => found is not null);
+        if (text.Length == 0)
+            return null;
+        return AtEnd(text[0]) ?? AtEnd(text[^1]) ?? (text.Contains('\uFFFD', StringComparison.Ordinal) ? Describe('\uFFFD') : null);
+
+        static string? AtEnd(char c) => char.IsAscii(c) || Dashes.Contains(c, StringComparison.Ordinal) ? null : Describe(c);
     }
 
     /// <summary>Whether HOCON has another character for this one.</summary>
