@@ -35,12 +35,14 @@ internal static class AkkaTls
     public static TlsContext? Create(ActorSystemSetup setup, Config config, string section, ILoggingAdapter log, TimeProvider time)
     {
         var own = setup.Get<TlsSetup>() is { HasValue: true } found ? found.Value : null;
+        var defaults = Add(RemoteDefaults.Settings, config, section);
+        if (own is null && !defaults.TlsEnabled && SettingKeys.SectionOf(config).IsEmpty)
+            return null;
         var options = own?.Options ?? new TlsOptions();
-        var defaults = Add(SettingsValidator.AdaptDefaults(RemoteDefaults.Settings, SettingKeys.SectionOf(config)), config, section);
         var isShared = defaults.TlsEnabled && !options.HasCertificate;
         var akka = isShared && setup.Get<DotNettySslSetup>() is { HasValue: true } code ? code.Value : null;
         defaults = defaults.TlsEnabled ? AddRules(defaults, akka, config, section) : defaults;
-        var settings = UdpSettings.CreateFromRoot(config.WithFallback(defaults.ToConfig()), out _);
+        var settings = UdpSettings.Read(SettingKeys.SectionOf(config), defaults);
 
         // UDP may have a certificate of its own.
         if (akka is not null || (isShared && settings is { TlsCertificatePath: "", TlsUseThumbprintOverFile: false }))
