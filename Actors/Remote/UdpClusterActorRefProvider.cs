@@ -8,10 +8,16 @@ namespace ActorUdp.Remote;
 /// Akka.Remote and Akka.Cluster over ActorUdp. Enable it with
 /// <c>akka.actor.provider = "ActorUdp.Remote.UdpClusterActorRefProvider, ActorUdp.Remote"</c>.
 /// </summary>
-public sealed class UdpClusterActorRefProvider(string systemName, Settings settings, EventStream eventStream)
-    : ClusterActorRefProvider(systemName, WithCluster(settings), eventStream), IRemoteActorRefProvider, IRemotingProvider
+public sealed class UdpClusterActorRefProvider : ClusterActorRefProvider, IRemoteActorRefProvider, IRemotingProvider
 {
     private UdpRemoting? _remoting;
+
+    /// <summary>Called by Akka when the actor system starts.</summary>
+    /// <param name="systemName">The name of the actor system.</param>
+    /// <param name="settings">Its settings.</param>
+    /// <param name="eventStream">Its event stream.</param>
+    public UdpClusterActorRefProvider(string systemName, Settings settings, EventStream eventStream)
+        : base(systemName, WithCluster(settings), eventStream) => RemoteDefaults.AddTo(settings);
 
     IRemoting IRemotingProvider.Remoting => _remoting!;
 

@@ -6,10 +6,16 @@ namespace ActorUdp.Remote;
 /// Akka.Remote over ActorUdp, for systems without Akka.Cluster. Enable it with
 /// <c>akka.actor.provider = "ActorUdp.Remote.UdpRemoteActorRefProvider, ActorUdp.Remote"</c>.
 /// </summary>
-public sealed class UdpRemoteActorRefProvider(string systemName, Settings settings, EventStream eventStream)
-    : RemoteActorRefProvider(systemName, settings, eventStream), IRemoteActorRefProvider, IRemotingProvider
+public sealed class UdpRemoteActorRefProvider : RemoteActorRefProvider, IRemoteActorRefProvider, IRemotingProvider
 {
     private UdpRemoting? _remoting;
+
+    /// <summary>Called by Akka when the actor system starts.</summary>
+    /// <param name="systemName">The name of the actor system.</param>
+    /// <param name="settings">Its settings.</param>
+    /// <param name="eventStream">Its event stream.</param>
+    public UdpRemoteActorRefProvider(string systemName, Settings settings, EventStream eventStream)
+        : base(systemName, settings, eventStream) => RemoteDefaults.AddTo(settings);
 
     IRemoting IRemotingProvider.Remoting => _remoting!;
 
