@@ -27,11 +27,14 @@ internal static class Oversights
                 || (key == SettingKeys.Section && path != key && value.IsObject() && (isOfAkka || !hasSection) && !IsTransport(path, value)))
             {
                 var parent = path[..^(key.Length + 1)];
-                problems.Add(Problem(path, $"is ignored, because section {key} belongs at the top level, not in {parent}. Check whether a }} is missing before it", ProblemKind.UnknownKey));
+                var advice = $"is ignored, because section {key} belongs at the top level, not in {parent}. "
+                    + "Check whether a } is missing before it";
+                problems.Add(Problem(path, advice, ProblemKind.UnknownKey));
             }
             else if (path.StartsWith($"\"{SettingKeys.Section}.", StringComparison.Ordinal) || path.StartsWith("\"akka.", StringComparison.Ordinal))
             {
-                problems.Add(Problem(path, "is ignored, because a path must not be in quotes. Remove them", ProblemKind.UnknownKey));
+                const string Advice = "is ignored, because a path must not be in quotes. Remove them";
+                problems.Add(Problem(path, Advice, ProblemKind.UnknownKey));
             }
             else if (IsChecked(path) && (Typography.FindIn(key) ?? FindCharacter(key, value)) is { } advice)
             {
@@ -73,13 +76,13 @@ internal static class Oversights
 
     private static string? FindCharacter(string key, HoconValue value)
     {
+        var isHost = key.EndsWith("hostname", StringComparison.Ordinal);
         foreach (var element in value.Values)
         {
             var advice = element switch
             {
                 HoconArray array => array.Select(item => FindCharacter(key, item)).FirstOrDefault(found => found is not null),
-                HoconLiteral { Value: { } text } when key.EndsWith("hostname", StringComparison.Ordinal) => Typography.FindIn(text),
-                HoconLiteral { Value: { } text } => Typography.FindAround(text),
+                HoconLiteral { Value: { } text } => isHost ? Typography.FindIn(text) : Typography.FindAround(text),
                 _ => null,
             };
             if (advice is not null)

@@ -58,10 +58,11 @@ internal static class SettingUnits
         var unitAt = rest.Length;
         while (unitAt > 0 && char.IsLetter(rest[unitAt - 1]))
             unitAt--;
+        var digits = rest[..unitAt].TrimEnd();
         var factor = factorOf(rest[unitAt..].ToString());
         value = 0;
         if (factor == 0
-            || !decimal.TryParse(rest[..unitAt].TrimEnd(), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
+            || !decimal.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
             || number > long.MaxValue / factor)
         {
             return false;

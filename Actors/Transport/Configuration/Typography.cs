@@ -27,7 +27,8 @@ internal static class Typography
             return "' is no quotation mark in HOCON. Use \" instead";
         if (text.Length == 0)
             return null;
-        return AtEnd(text[0]) ?? AtEnd(text[^1]) ?? (text.Contains('\uFFFD', StringComparison.Ordinal) ? Describe('\uFFFD') : null);
+        return AtEnd(text[0]) ?? AtEnd(text[^1])
+            ?? (text.Contains('\uFFFD', StringComparison.Ordinal) ? Describe('\uFFFD') : null);
 
         static string? AtEnd(char c) => char.IsAscii(c) || Dashes.Contains(c, StringComparison.Ordinal) ? null : Describe(c);
     }

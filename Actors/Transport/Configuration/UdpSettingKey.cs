@@ -29,8 +29,8 @@ internal sealed class UdpSettingKey(string name, SettingKind kind, PropertyInfo 
     public string LineIn(UdpSettings settings) => $"{FullName} = {TextIn(settings)}";
 
     /// <summary>Sets the property. Only for settings that no other code uses yet, because they are immutable.</summary>
-    public void Set(UdpSettings settings, object value) =>
-        _field.SetValue(settings, value is long ? Convert.ChangeType(value, Property.PropertyType, CultureInfo.InvariantCulture) : value);
+    public void Set(UdpSettings settings, object value) => _field.SetValue(
+        settings, value is long ? Convert.ChangeType(value, Property.PropertyType, CultureInfo.InvariantCulture) : value);
 
     /// <summary>Checks the value in settings. Returns null if it is valid.</summary>
     public ConfigurationProblem? Check(UdpSettings settings)

@@ -220,7 +220,8 @@ public sealed record UdpSettings : ProtocolSettings
         CreateFromRoot(root, new(), out warnings);
 
     /// <summary>Like the public overload, with other defaults.</summary>
-    internal static UdpSettings CreateFromRoot(Config root, UdpSettings defaults, out IReadOnlyList<ConfigurationProblem> warnings)
+    internal static UdpSettings CreateFromRoot(
+        Config root, UdpSettings defaults, out IReadOnlyList<ConfigurationProblem> warnings)
     {
         ArgumentNullException.ThrowIfNull(root);
         List<ConfigurationProblem> problems = [];

@@ -57,7 +57,8 @@ public sealed class SettingsValidatorSpec : IDisposable
 
         Assert.Equal(
             changed.Append(text).Select(line => $"actor-udp.{line}").Order(),
-            SettingKeys.All.Where(key => !key.ValueIn(settings).Equals(key.ValueIn(new()))).Select(key => key.LineIn(settings)).Order());
+            SettingKeys.All.Where(key => !key.ValueIn(settings).Equals(key.ValueIn(new())))
+                .Select(key => key.LineIn(settings)).Order());
         settings.Validate();
     }
 
