@@ -31,8 +31,7 @@ public sealed class UdpTransport : IExtension
     internal UdpTransport(ExtendedActorSystem system)
     {
         var remoting = (system.Provider as IRemotingProvider)?.Remoting;
-        var config = system.Settings.Config;
-        Settings = UdpSettings.CreateFromRoot(remoting is null ? config : config.WithFallback(remoting.Defaults), out var warnings);
+        Settings = UdpSettings.CreateFromRoot(system.Settings.Config, remoting?.Defaults ?? new(), out var warnings);
         foreach (var warning in warnings)
             system.Log.Warning("{0}", warning);
         _core = new TransportCore(system, Settings, remoting);

@@ -154,16 +154,6 @@ public static class SettingsValidator
         return settings;
     }
 
-    /// <summary>Adapts defaults to the settings of a section.</summary>
-    internal static UdpSettings AdaptDefaults(UdpSettings defaults, Config section)
-    {
-        var adapted = defaults with { };
-        var settings = Read(section, [], defaults);
-        foreach (var key in SettingKeys.All.Where(key => section.IsEmpty || section.GetValue(key.Name) is null))
-            key.Set(adapted, key.ValueIn(settings));
-        return adapted;
-    }
-
     /// <summary>Loads certificates, and reports what is wrong with them.</summary>
     internal static IEnumerable<ConfigurationProblem> CheckCertificates(Func<TlsContext?> load)
     {

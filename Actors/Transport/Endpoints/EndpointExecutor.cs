@@ -2,7 +2,7 @@ namespace ActorUdp.Endpoints;
 
 /// <summary>
 /// Configures the dispatcher <see cref="UdpTransport.Dispatcher"/>, whose actors run on the transport's thread. The actor system
-/// creates it by the type name in <see cref="Reference"/>.
+/// creates it by the type name in <see cref="Reference(string)"/>.
 /// </summary>
 /// <param name="config">The dispatcher's configuration.</param>
 /// <param name="prerequisites">Gives access to the actor system.</param>
@@ -18,19 +18,17 @@ internal sealed class EndpointExecutorConfigurator(Config config, IDispatcherPre
     /// The dispatcher's configuration, to be added to the actor system's. In a simulated network there is no thread, and the
     /// actors run like those of the default dispatcher.
     /// </summary>
-    public static Config Reference(ActorSystem system)
-    {
-        var executor = EndpointThread.Of(system) is null
-            ? system.Settings.Config.GetString(DefaultExecutor, "default-executor")!
-            : Name;
-        return ConfigurationFactory.ParseString($$"""
-            {{UdpTransport.Dispatcher}} {
-              type = Dispatcher
-              executor = "{{executor}}"
-              throughput = 30
-            }
-            """);
-    }
+    public static Config Reference(ActorSystem system) => Reference(
+        EndpointThread.Of(system) is null ? system.Settings.Config.GetString(DefaultExecutor, "default-executor")! : Name);
+
+    /// <summary>The dispatcher's configuration with an executor.</summary>
+    public static Config Reference(string executor) => ConfigurationFactory.ParseString($$"""
+        {{UdpTransport.Dispatcher}} {
+          type = Dispatcher
+          executor = "{{executor}}"
+          throughput = 30
+        }
+        """);
 
     public override ExecutorService Produce(string id) => new EndpointExecutor(id, EndpointThread.Of(Prerequisites.Settings.System)!);
 }

@@ -1,3 +1,4 @@
+using ActorUdp.Configuration;
 using ActorUdp.Protocol;
 using ActorUdp.Security;
 
@@ -33,7 +34,7 @@ internal interface IRemoting
     /// Defaults for the transport's settings, among them this node's address. They aren't a part of the actor system's configuration,
     /// because programs create other systems with it.
     /// </summary>
-    Config Defaults { get; }
+    UdpSettings Defaults { get; }
 
     /// <summary>How long messages wait for a node that doesn't answer.</summary>
     Patience Patience { get; }
