@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using ActorUdp.Messaging;
@@ -9,7 +10,7 @@ namespace ActorUdp.Specs.Transport.Messaging;
 public sealed class TraceSpec : IDisposable
 {
     private readonly ActivitySource _application = new($"spec {Guid.NewGuid()}");
-    private readonly List<Activity> _recorded = [];
+    private readonly ConcurrentQueue<Activity> _recorded = [];
     private ActivityListener? _listener;
 
     public void Dispose()
@@ -198,8 +199,7 @@ public sealed class TraceSpec : IDisposable
             {
                 if (activity.Kind == ActivityKind.Consumer)
                     processed?.Invoke(activity);
-                lock (_recorded)
-                    _recorded.Add(activity);
+                _recorded.Enqueue(activity);
             },
         };
         ActivitySource.AddActivityListener(_listener);
