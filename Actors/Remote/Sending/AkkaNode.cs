@@ -163,7 +163,9 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introduce
         lock (_lock)
             (_plain, _phase) = (system, Phase.Plain);
         remoting.Log.Info("{0} doesn't use ActorUdp. Messages to it use Akka.Remote.", system);
-        Array.ForEach(_peers, peer => peer.MoveAll());
+
+        // Other peers must not wait for a long backlog.
+        ThreadPool.UnsafeQueueUserWorkItem(static peers => Array.ForEach(peers, peer => peer.MoveAll()), _peers, preferLocal: false);
     }
 
     /// <summary>The node sends messages over this transport, so it has ActorUdp.</summary>
@@ -173,7 +175,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introduce
         if (TryChange(Phase.Plain, Phase.Switched))
             Dial();
         else if (_link is { } link)
-            link.Post(now => link.Route.OnPeerDialed(wasPlain: false, now));
+            link.Post(now => OnDialed(link, now));
     }
 
     /// <summary>Akka's own connection to a system has ended. No message that travelled through it can arrive any more.</summary>
@@ -226,12 +228,13 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introduce
                 OnSystemLost();
             Array.ForEach(_peers, peer => peer.GiveUp(peer.Report.WhyGivenUp, work.HasFlag(RouteWork.GiveUpSystem)));
         }
-        if (_mayLoseSystem && link.Connection.IsDrained)
+        if (_mayLoseSystem && !IsAwaited)
             _mayLoseSystem = false;
     }
 
     void IRemoteNode.OnEvent(in ConnectionEvent happened)
     {
+        var peers = _peers;
         switch (happened.Kind)
         {
             case ConnectionEventKind.Connected:
@@ -259,7 +262,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introduce
                 remoting.Departed.Add(name);
                 break;
         }
-        foreach (var peer in _peers)
+        foreach (var peer in peers)
             peer.Report.OnEvent(happened);
     }
 
@@ -291,6 +294,10 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introduce
                 return _link;
             _phase = IsConnected ? Phase.Waiting : _phase;
             _link = remoting.Core.Peers.Dial(name, _introducer, keeps: false);
+
+            // A channel may have waited for the node for a long time. This is the first message.
+            if (_phase == Phase.Waiting && _link is { LastTurn: not 0, Route.IsUndecided: true })
+                _phase = Phase.Renamed;
             _link.Node = this;
 
             // A channel may have opened it, and then no turn would come. This is also a fence for whether it is removed.
@@ -312,20 +319,26 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introduce
             }
             else if (earlier == Phase.Renamed)
             {
-                // The second path contains the name of the system.
-                link.Route.Fire(RouteInput.SecondPathFailed, now);
-                link.Route.Fire(RouteInput.Replaced, now);
-                link.Connection.Verify(now, ulong.MaxValue);
+                link.Route.OnRenamed(now);
+                if (link.Connection.RemoteConnectionId != 0)
+                    link.Connection.Verify(now, ulong.MaxValue);
             }
             _phase = link.Route.IsConnected ? Phase.Connected : Phase.Waiting;
         }
-        if (link.Route.IsConnected)
+        if (link.Route.Responds)
         {
             Volatile.Write(ref _heldAt, long.MinValue / 2);
             Array.ForEach(_peers, peer => peer.Report.OnConnected(usesUdp: !link.Route.UsesSecondPath));
         }
         link.Wake();
         return link.Route.IsConnected;
+    }
+
+    /// <summary>An answer from before the node's transport started may have been processed first.</summary>
+    private void OnDialed(PeerLink link, MonotonicNanos now)
+    {
+        if (!TryChange(Phase.Plain, Phase.Switched))
+            link.Route.OnPeerDialed(wasPlain: false, now);
     }
 
     private bool TryChange(Phase from, Phase to)

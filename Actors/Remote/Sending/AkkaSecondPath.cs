@@ -61,10 +61,12 @@ internal sealed class AkkaSecondPath(UdpRemoting remoting, PeerLink link) : Seco
             Link.Route.OnTlsFailed(now);
             Array.ForEach(Node!.Peers, peer => peer.Report.OnTlsFailedOverTcp(problem));
         }
+
+        // If the last question is still open, the port may belong to another program or system.
+        if (!result.Runs || _question is not null)
+            Link.Turn.Routing.OnMissing(Link.Connection, isRefused: false, now);
         if (result.Runs)
             Ask();
-        else
-            Link.Turn.Routing.OnMissing(Link.Connection, isRefused: false, now);
     });
 
     public override void OnRemoved() => Forget();

@@ -268,6 +268,18 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
             _expectedAt = now.Value;
     }
 
+    /// <summary>
+    /// Messages name a new actor system at the peer's address. They get the whole patience, and don't use the second path of
+    /// another system. If the peer has responded until now, it may have been replaced.
+    /// </summary>
+    public void OnRenamed(MonotonicNanos now)
+    {
+        if (Responds)
+            Fire(Replaced, now);
+        Fire(SecondPathFailed, now);
+        (_waitingSince, _gaveUpAt) = (now.Value, Never);
+    }
+
     /// <summary>A TLS handshake with the peer has failed.</summary>
     public void OnTlsFailed(MonotonicNanos now) => _tlsFailedAt = now.Value;
 

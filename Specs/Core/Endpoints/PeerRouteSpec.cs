@@ -174,6 +174,20 @@ public sealed class PeerRouteSpec
     }
 
     [Fact]
+    public void Messages_to_a_new_system_name_wait_again_and_those_to_a_silent_peer_are_not_given_up_sooner()
+    {
+        Assert.Equal(RouteWork.GiveUp, Poll(default, At(15)));
+        _route.OnRenamed(At(16));
+        Assert.Equal(RouteWork.None, _route.Poll(At(30.9)));
+
+        _route.Observe(responds: true, At(31));
+        _route.Observe(responds: false, At(32));
+        _route.OnRenamed(At(33));
+
+        Assert.Equal(RouteWork.None, _route.Poll(At(100)));
+    }
+
+    [Fact]
     public void Replies_to_a_peer_that_has_connected_wait_again()
     {
         Poll(default, At(15));

@@ -209,6 +209,33 @@ public sealed class ComingAndGoingSpec
     }
 
     [Fact]
+    public async Task The_first_message_to_a_node_waits_although_a_channel_has_waited_for_long()
+    {
+        var firewall = new Firewall();
+        await using var node = RemoteNode.Start("node", settings: "akka.remote.retry-gate-closed-for = 15 s", firewall: firewall);
+        await using var plain = RemoteNode.Start("plain", Remoting.DotNetty);
+        plain.Echo("echo");
+        var address = new PeerAddress("127.0.0.1", plain.Address.Port!.Value);
+        await Assert.ThrowsAsync<PeerUnavailableException>(() => UdpTransport.Get(node.System).ConnectAsync(address));
+        firewall.Skip(TimeSpan.FromSeconds(16));
+
+        Assert.Equal(1, await node.Provider.ResolveActorRef($"{plain.Address}/user/echo").Ask<int>(1, _timeout));
+    }
+
+    [Fact]
+    public async Task A_closed_UDP_port_counts_although_another_program_has_the_TCP_port()
+    {
+        using var tcp = new TcpListener(IPAddress.Loopback, 0);
+        tcp.Start();
+        await using var node = RemoteNode.Start("node", settings: "akka.remote.dot-netty.tcp.connection-timeout = 10 m");
+        var deadLetters = node.Subscribe(typeof(DeadLetter));
+
+        node.Provider.ResolveActorRef($"akka.tcp://other@{tcp.LocalEndpoint}/user/x").Tell("lost");
+
+        await deadLetters.FishForMessageAsync(message => message is DeadLetter { Message: "lost" }, _timeout);
+    }
+
+    [Fact]
     public async Task A_burst_may_use_half_of_the_memory()
     {
         await using var node = RemoteNode.Start("node");

@@ -25,7 +25,8 @@ public sealed class SerializationChecksSpec : NodesSpec
     {
         using var mute = new TcpListener(IPAddress.Loopback, 0);
         mute.Start();
-        const string Settings = "akka.actor.serialize-messages = on, akka.remote.dot-netty.tcp.connection-timeout = 2 m";
+        const string Settings = "akka.actor.serialize-messages = on, akka.remote.dot-netty.tcp.connection-timeout = 2 m"
+            + ", akka.remote.retry-gate-closed-for = 2 m";
         var node = Start("a", Remoting.Udp, Settings);
         var remoting = UdpRemoting.Of(node.System)!;
         var other = Address.Parse($"akka.tcp://b@{mute.LocalEndpoint}");
