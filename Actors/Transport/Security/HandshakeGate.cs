@@ -1,94 +1,160 @@
-using System.Diagnostics;
+using System.IO.Pipelines;
 
 namespace ActorUdp.Security;
 
 /// <summary>
-/// Limits the processor time of incoming handshakes, because anyone can start one. They compute one at a time and for a share
-/// of the time. Those that have begun come before new ones, so that a flood of new ones doesn't keep them from completing. A few
-/// handshakes at once are not slowed down. Thread-safe.
+/// Computes TLS handshakes on the thread pool, on at most half of the processors, so that messages don't wait for them.
+/// Handshakes that have begun come first, then new dials of this process, then new dialers. Anyone can begin a handshake, but
+/// only a peer completes it. The time for all others is limited, so that a flood of them takes little from the application.
+/// Thread-safe.
 /// </summary>
-internal sealed class HandshakeGate
+/// <param name="time">The clock.</param>
+/// <param name="processors">The number of processors.</param>
+internal sealed class HandshakeGate(TimeProvider time, int processors) : IThreadPoolWorkItem
 {
-    /// <summary>The share of one processor.</summary>
-    private const double Share = 0.25;
+    /// <summary>The share of each processor for handshakes that don't succeed.</summary>
+    private const double Share = 0.125;
 
-    /// <summary>How much may be computed at once before the share applies: about 15 handshakes.</summary>
-    private static readonly TimeSpan _burst = TimeSpan.FromMilliseconds(20);
+    /// <summary>
+    /// How much may be computed for handshakes that haven't succeeded yet before new ones wait. It is enough for about a hundred.
+    /// Those that have begun wait at twice as much.
+    /// </summary>
+    private static readonly TimeSpan _credit = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
     /// A turn counts for at most this. It is usually shorter, but lasts longer while the process is suspended or waits for a
-    /// processor, and peers must be able to connect then.
+    /// processor.
     /// </summary>
     private static readonly TimeSpan _longestTurn = TimeSpan.FromMilliseconds(5);
 
+    /// <summary>How often handshakes that wait for their share are checked.</summary>
+    private static readonly TimeSpan _pause = TimeSpan.FromMilliseconds(10);
+
     private readonly Lock _lock = new();
-    private readonly Queue<TaskCompletionSource<bool>> _begun = new();
-    private readonly Queue<TaskCompletionSource<bool>> _new = new();
-    private bool _isTaken;
+    private readonly Queue<Turn> _proven = new();
+    private readonly Queue<Turn> _begun = new();
+    private readonly Queue<Turn> _newDials = new();
+    private readonly Queue<Turn> _new = new();
+    private int _computing;
+    private TimeSpan _unproven;
+    private long _reducedAt = time.GetTimestamp();
+    private bool _isPaused;
 
-    // Only the owner of the turn uses them.
-    private TimeSpan _used;
-    private long _began;
-    private long _ended = Stopwatch.GetTimestamp();
+    /// <summary>The gate of this process.</summary>
+    public static HandshakeGate Shared { get; } = new(TimeProvider.System, Environment.ProcessorCount);
 
-    /// <summary>Waits for the turn to compute.</summary>
-    /// <param name="hasBegun">Whether the handshake has had a turn. Such handshakes come first.</param>
-    /// <param name="closed">Ends the wait.</param>
-    /// <returns>Whether it has the turn; false if it was closed before.</returns>
-    public async Task<bool> Enter(bool hasBegun, CancellationToken closed)
+    void IThreadPoolWorkItem.Execute()
     {
-        var waiting = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        lock (_lock)
-        {
-            if (_isTaken)
-            {
-                (hasBegun ? _begun : _new).Enqueue(waiting);
-            }
-            else
-            {
-                _isTaken = true;
-                waiting.SetResult(true);
-            }
-        }
-        using (closed.UnsafeRegister(static waiting => ((TaskCompletionSource<bool>)waiting!).TrySetResult(false), waiting))
-        {
-            if (!await waiting.Task.ConfigureAwait(false))
-                return false;
-        }
-        _began = Stopwatch.GetTimestamp();
-        return true;
+        if (!TryTake(out var turn))
+            return;
+        var began = time.GetTimestamp();
+        turn.Action(turn.State);
+        Count(turn.Handshake, time.GetElapsedTime(began));
+
+        // Work that the thread pool got meanwhile comes first.
+        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
     }
 
-    /// <summary>Ends the turn.</summary>
-    public void Exit()
-    {
-        var now = Stopwatch.GetTimestamp();
-        var turn = Stopwatch.GetElapsedTime(_began, now);
-        _used -= Share * Stopwatch.GetElapsedTime(_ended, now);
-        _used = (_used < TimeSpan.Zero ? TimeSpan.Zero : _used) + (turn < _longestTurn ? turn : _longestTurn);
-        _ended = now;
-        if (_used <= _burst)
-            Pass();
-        else
-            _ = PassAfter((_used - _burst) / Share);
-    }
-
-    private async Task PassAfter(TimeSpan delay)
-    {
-        await Task.Delay(delay).ConfigureAwait(false);
-        Pass();
-    }
-
-    private void Pass()
+    private void Add(Turn turn, bool hasBegun)
     {
         lock (_lock)
         {
-            while (_begun.TryDequeue(out var next) || _new.TryDequeue(out next))
-            {
-                if (next.TrySetResult(true))
-                    return;
-            }
-            _isTaken = false;
+            var queue = turn.Handshake.IsProven ? (hasBegun ? _proven : _newDials) : (hasBegun ? _begun : _new);
+            queue.Enqueue(turn);
         }
+        Continue();
+    }
+
+    /// <summary>Uses another processor if there is one.</summary>
+    private void Continue()
+    {
+        lock (_lock)
+        {
+            if (_computing >= Math.Max(1, processors / 2))
+                return;
+            _computing++;
+        }
+        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+    }
+
+    private bool TryTake(out Turn turn)
+    {
+        lock (_lock)
+        {
+            var now = time.GetTimestamp();
+            _unproven -= Share * processors * time.GetElapsedTime(_reducedAt, now);
+            _unproven = _unproven < TimeSpan.Zero ? TimeSpan.Zero : _unproven;
+            _reducedAt = now;
+            if (_proven.TryDequeue(out turn)
+                || (_unproven <= 2 * _credit && _begun.TryDequeue(out turn))
+                || _newDials.TryDequeue(out turn)
+                || (_unproven <= _credit && _new.TryDequeue(out turn)))
+            {
+                return true;
+            }
+            _computing--;
+            if (_begun.Count + _new.Count > 0 && !_isPaused)
+            {
+                _isPaused = true;
+                _ = ContinueLater();
+            }
+            return false;
+        }
+    }
+
+    private async Task ContinueLater()
+    {
+        await Task.Delay(_pause, time).ConfigureAwait(false);
+        lock (_lock)
+            _isPaused = false;
+        Continue();
+    }
+
+    private void Count(Handshake handshake, TimeSpan turn)
+    {
+        turn = turn < _longestTurn ? turn : _longestTurn;
+        lock (_lock)
+        {
+            if (handshake.IsProven)
+                return;
+            handshake.Used += turn;
+            _unproven += turn;
+        }
+    }
+
+    private void OnProven(Handshake handshake)
+    {
+        lock (_lock)
+        {
+            handshake.IsProven = true;
+            _unproven -= handshake.Used;
+        }
+    }
+
+    private readonly record struct Turn(Handshake Handshake, Action<object?> Action, object? State);
+
+    /// <summary>Runs what one handshake computes.</summary>
+    /// <param name="gate">The gate.</param>
+    /// <param name="isDial">Whether this node has begun it.</param>
+    internal sealed class Handshake(HandshakeGate gate, bool isDial) : PipeScheduler
+    {
+        private bool _hasBegun;
+
+        /// <summary>Whether this node has begun it, or the other end is a peer. The gate sets it.</summary>
+        public bool IsProven { get; set; } = isDial;
+
+        /// <summary>How long it has computed. Only the gate uses it.</summary>
+        public TimeSpan Used { get; set; }
+
+        public override void Schedule(Action<object?> action, object? state)
+        {
+            // The turn may schedule the next one before this call returns.
+            var hasBegun = _hasBegun;
+            _hasBegun = true;
+            gate.Add(new Turn(this, action, state), hasBegun);
+        }
+
+        /// <summary>The other end has proved to be a peer.</summary>
+        public void OnProven() => gate.OnProven(this);
     }
 }

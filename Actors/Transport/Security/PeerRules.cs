@@ -23,6 +23,9 @@ internal sealed class PeerRules(UdpSettings settings, TlsOptions options, Func<T
     /// </summary>
     private bool AcceptsAnswers => options.Shared is not null && _names.Length == 0 && options.Validator is null;
 
+    /// <summary>Whether code of the application decides about certificates.</summary>
+    public bool CallsApplication => options.Validator is not null || options.Shared?.Validator is not null;
+
     /// <summary>How the chain of a peer's certificate is built. Nothing is downloaded for it.</summary>
     public X509ChainPolicy ChainPolicy()
     {

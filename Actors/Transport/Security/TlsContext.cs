@@ -27,6 +27,9 @@ internal sealed class TlsContext : IDisposable
             _ = Current;
         _authorities = new(() => new(TrustedAuthorities.Load(settings, options)), log);
         Rules = new PeerRules(settings, options, () => _authorities.Current, time);
+
+        // The application may wait while it checks a peer. Other nodes in this process don't wait for it.
+        Gate = Rules.CallsApplication ? new(TimeProvider.System, Environment.ProcessorCount) : HandshakeGate.Shared;
         _refresh = time.CreateTimer(_ => Refresh(), null, settings.TlsRefreshInterval, settings.TlsRefreshInterval);
     }
 
@@ -59,7 +62,7 @@ internal sealed class TlsContext : IDisposable
 
     internal PeerRules Rules { get; }
 
-    internal HandshakeGate Gate { get; } = new();
+    internal HandshakeGate Gate { get; }
 
     private NodeCertificate Current => _certificate.Value.Current;
 

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.IO.Pipelines;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
@@ -9,8 +10,8 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Security;
 
 /// <summary>
-/// A TLS handshake with certificates, and one message each way within it: a length of 2 bytes and the content. It computes on the
-/// thread pool. The owner's calls return at once.
+/// A TLS handshake with certificates, and one message each way within it: a length of 2 bytes and the content. It computes when
+/// the <see cref="HandshakeGate"/> lets it. The owner's calls return at once.
 /// </summary>
 internal sealed class TlsExchange : ISecureExchange
 {
@@ -20,6 +21,7 @@ internal sealed class TlsExchange : ISecureExchange
     private const int RefusalFlag = 0x8000;
 
     private readonly TaskCompletionSource<byte[]> _toSend = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly HandshakeGate.Handshake _gate;
     private readonly TlsPipe _bytes;
     private readonly TlsContext _context;
     private readonly PeerAddress? _dialed;
@@ -45,11 +47,19 @@ internal sealed class TlsExchange : ISecureExchange
         _dialed = dialed;
         _peer = peer;
         _wake = wake;
-        _bytes = new TlsPipe(Wake, dialed is null ? context.Gate : null);
-        Completion = Task.Run(RunAsync);
+        _gate = new HandshakeGate.Handshake(context.Gate, isDial: dialed is not null);
+
+        // The application may wait while it checks a peer. Other dials don't wait for it.
+        var scheduler = dialed is not null && context.Rules.CallsApplication ? PipeScheduler.ThreadPool : _gate;
+        _bytes = new TlsPipe(Wake, scheduler);
+        var turn = new TaskCompletionSource();
+        Completion = RunAsync(turn.Task);
+        scheduler.Schedule(_ => turn.SetResult(), null);
     }
 
     public byte[]? Message => _message;
+
+    public bool IsComputing => _bytes.IsComputing;
 
     public Func<byte[], IPacketCipher> NewCipher => OpenSslCipher.Create;
 
@@ -86,8 +96,12 @@ internal sealed class TlsExchange : ISecureExchange
         _bytes.CloseOwnerEnd();
     }
 
-    private async Task RunAsync()
+    private async Task RunAsync(Task firstTurn)
     {
+        // This method continues where the scheduler runs.
+        await firstTurn.ConfigureAwait(false);
+        if (_isDisposed)
+            return;
         using var tls = new SslStream(_bytes);
         try
         {
@@ -120,8 +134,9 @@ internal sealed class TlsExchange : ISecureExchange
             }
             if (_dialed is not null)
                 _context.Shared?.OnAccepted(_dialed, PeerThumbprint);
+            else
+                _gate.OnProven();
             _message = message;
-            _bytes.EndTurn();
             Wake();
             if (_dialed is null)
                 await tls.WriteAsync(await _toSend.Task.ConfigureAwait(false)).ConfigureAwait(false);

@@ -5,23 +5,25 @@ namespace ActorUdp.Security;
 
 /// <summary>
 /// The bytes between an <see cref="System.Net.Security.SslStream"/> and the owner of its exchange. The stream's end is
-/// asynchronous and continues on the thread pool; the owner's end never waits.
+/// asynchronous and continues where its scheduler says; the owner's end never waits.
 /// </summary>
 /// <param name="written">Called when there is something to take.</param>
-/// <param name="gate">Limits the time in which the received bytes are processed; null: no limit.</param>
-internal sealed class TlsPipe(Action written, HandshakeGate? gate) : Stream
+/// <param name="reader">Runs what processes the received bytes.</param>
+internal sealed class TlsPipe(Action written, PipeScheduler reader) : Stream
 {
     /// <summary>The most bytes in each direction. A handshake with a few certificates needs 2 to 10 KB.</summary>
     public const int Limit = 64 << 10;
 
-    private readonly Pipe _in = new(new PipeOptions(pauseWriterThreshold: 0, useSynchronizationContext: false));
+    private readonly Pipe _in =
+        new(new PipeOptions(readerScheduler: reader, pauseWriterThreshold: 0, useSynchronizationContext: false));
+
     private readonly Pipe _out = new(new PipeOptions(pauseWriterThreshold: 0, useSynchronizationContext: false));
-    private readonly CancellationTokenSource _closed = new();
+    private volatile bool _isClosed;
     private int _received;
+    private int _read;
+    private int _processed;
     private int _sent;
     private int _taken;
-    private bool _hasTurn;
-    private bool _hasBegun;
 
     public override bool CanRead => true;
 
@@ -33,12 +35,15 @@ internal sealed class TlsPipe(Action written, HandshakeGate? gate) : Stream
 
     public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
+    /// <summary>Whether the stream's end hasn't finished with all received bytes. The owner calls it.</summary>
+    public bool IsComputing => Volatile.Read(ref _processed) != _received;
+
     /// <summary>Takes bytes of the other end. The owner calls it.</summary>
     /// <returns>False if they are more than allowed. They are dropped then.</returns>
     public bool Receive(ReadOnlySpan<byte> bytes)
     {
-        if (_closed.IsCancellationRequested || bytes.Length > Limit - _received)
-            return _closed.IsCancellationRequested;
+        if (_isClosed || bytes.Length > Limit - _received)
+            return _isClosed;
         _received += bytes.Length;
         Write(_in.Writer, bytes);
         return true;
@@ -48,7 +53,7 @@ internal sealed class TlsPipe(Action written, HandshakeGate? gate) : Stream
     public int Take(Span<byte> target)
     {
         // The owner asks often. During a flood, most handshakes have nothing new.
-        if (Volatile.Read(ref _sent) == _taken || _closed.IsCancellationRequested || !_out.Reader.TryRead(out var result))
+        if (Volatile.Read(ref _sent) == _taken || _isClosed || !_out.Reader.TryRead(out var result))
             return 0;
         var taken = Read(_out.Reader, result, target);
         _taken += taken;
@@ -58,33 +63,18 @@ internal sealed class TlsPipe(Action written, HandshakeGate? gate) : Stream
     /// <summary>Ends the stream for its reader. The owner calls it.</summary>
     public void CloseOwnerEnd()
     {
-        _closed.Cancel();
+        _isClosed = true;
         _in.Writer.Complete();
         _out.Reader.Complete();
     }
 
-    /// <summary>
-    /// Ends the turn at the gate. The reader calls it when it has nothing to compute until the next bytes arrive.
-    /// </summary>
-    public void EndTurn()
-    {
-        if (_hasTurn)
-        {
-            _hasTurn = false;
-            gate!.Exit();
-        }
-    }
-
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        EndTurn();
+        Volatile.Write(ref _processed, _read);
         var result = await _in.Reader.ReadAsync(cancellationToken).ConfigureAwait(false);
-        if (gate is not null)
-        {
-            _hasTurn = await gate.Enter(_hasBegun, _closed.Token).ConfigureAwait(false);
-            _hasBegun = true;
-        }
-        return Read(_in.Reader, result, _closed.IsCancellationRequested ? [] : buffer.Span);
+        var read = Read(_in.Reader, result, _isClosed ? [] : buffer.Span);
+        _read += read;
+        return read;
     }
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
@@ -113,7 +103,6 @@ internal sealed class TlsPipe(Action written, HandshakeGate? gate) : Stream
 
     protected override void Dispose(bool disposing)
     {
-        EndTurn();
         _in.Reader.Complete();
         _out.Writer.Complete();
         base.Dispose(disposing);

@@ -6,6 +6,9 @@ namespace ActorUdp.Protocol;
 /// <summary>Sends Hellos: to dial, and to verify that a peer is still the same incarnation. Nanoseconds.</summary>
 internal sealed class Dialer
 {
+    /// <summary>How many handshake timeouts a TLS handshake may last in all, if it waits for a busy node.</summary>
+    public const int MaximumTimeouts = 6;
+
     /// <summary>The interval of Hellos doubles up to this value, so that a returning peer is found soon.</summary>
     private const long LongestInterval = MonotonicNanos.PerSecond;
 
@@ -26,6 +29,8 @@ internal sealed class Dialer
     private long _interval;
     private int _hellosInState;
     private double _backOff;
+    private long _latestEnd;
+    private long _answeredAt = long.MinValue / 2;
 
     public Dialer(ProtocolSettings settings, LocalIdentity identity, ulong jitterSeed, Func<ulong> newNumber, bool usesTls)
     {
@@ -74,6 +79,8 @@ internal sealed class Dialer
         _hellosInState = 0;
         IsPathUnproven = false;
         FailsAt = now + MonotonicNanos.ToNanos(_settings.HandshakeTimeout);
+        _answeredAt = long.MinValue / 2;
+        _latestEnd = now + MaximumTimeouts * MonotonicNanos.ToNanos(_settings.HandshakeTimeout);
     }
 
     /// <summary>Gives an active dial as much time as a new one.</summary>
@@ -127,6 +134,20 @@ internal sealed class Dialer
 
     /// <summary>Takes note of the beginning of a TLS handshake.</summary>
     public void OnHandshake() => IsHandshakeExpected = false;
+
+    /// <summary>
+    /// The listener has answered during a TLS handshake, and none of its bytes are missing. The dial continues, because a busy
+    /// listener lets dialers wait. A Retry must not have this effect: if cookies expire between Hellos, only a new dial succeeds.
+    /// </summary>
+    public void OnHandshakeAnswered(long now)
+    {
+        _answeredAt = now;
+        if (FailsAt != long.MaxValue)
+            FailsAt = Math.Max(FailsAt, Math.Min(now + MonotonicNanos.ToNanos(_settings.HandshakeTimeout), _latestEnd));
+    }
+
+    /// <summary>Whether the listener has answered one of the last Hellos as in <see cref="OnHandshakeAnswered"/>.</summary>
+    public bool IsHandshakeAnswered(long now) => IsActive && now - _answeredAt < 3 * LongestInterval;
 
     /// <summary>Sets the cookie of the next Hello.</summary>
     public void SetCookie(ReadOnlySpan<byte> cookie, ulong uid)

@@ -32,6 +32,12 @@ internal sealed class HandshakeStream(
 
     public ulong RemoteId => remoteId;
 
+    /// <summary>The number of bytes that this end has received without a gap.</summary>
+    public int Received => _received;
+
+    /// <summary>The number of bytes that the other end has acknowledged.</summary>
+    public int Acknowledged => _acknowledged;
+
     /// <summary>When to call <see cref="PollTransmit"/>.</summary>
     public long NextTimeout { get; private set; } = Deadline.Never;
 
@@ -39,6 +45,14 @@ internal sealed class HandshakeStream(
 
     /// <summary>Sends a datagram soon, even if it has no bytes.</summary>
     public void RequestAnswer() => _isAnswerDue = true;
+
+    /// <summary>Returns the number of bytes that the exchange has written so far.</summary>
+    public int CountWritten()
+    {
+        if (!_isEnded)
+            TakeBytes();
+        return _length;
+    }
 
     public Verdict OnMessage(in HandshakeMessage message, long now)
     {
@@ -96,6 +110,8 @@ internal sealed class HandshakeStream(
     /// <summary>The other end needs nothing more. Only acknowledgements may follow.</summary>
     public void End()
     {
+        if (_isEnded)
+            return;
         Exchange?.Dispose();
         _isEnded = true;
         _next = _acknowledged = _length;

@@ -23,6 +23,12 @@ internal interface ISecureExchange : IDisposable
     /// <param name="message">The message, up to <see cref="MaximumMessage"/> bytes; copied.</param>
     void Send(ReadOnlySpan<byte> message);
 
+    /// <summary>
+    /// Whether this end still processes received bytes, or waits for a processor to do so. At the listener, this lasts from the
+    /// dialer's message until the answer can be taken.
+    /// </summary>
+    bool IsComputing => false;
+
     /// <summary>The message of the other end, which is authenticated; null until it has arrived.</summary>
     byte[]? Message { get; }
 

@@ -7,6 +7,8 @@ internal sealed class InboundHandshake
 {
     private readonly ListenerHandshake _listener;
     private readonly byte[] _random;
+    private long _countedUntil;
+    private bool _isAnswered;
 
     internal InboundHandshake(
         ListenerHandshake listener,
@@ -15,7 +17,7 @@ internal sealed class InboundHandshake
         object path,
         HandshakeStream stream,
         byte[] random,
-        long expiresAt)
+        long now)
     {
         _listener = listener;
         _random = random;
@@ -23,7 +25,7 @@ internal sealed class InboundHandshake
         Host = host;
         Path = path;
         Stream = stream;
-        ExpiresAt = expiresAt;
+        BeganAt = _countedUntil = now;
     }
 
     /// <summary>The dialer. Its names are known when it is authenticated.</summary>
@@ -43,10 +45,19 @@ internal sealed class InboundHandshake
 
     internal HandshakeStream Stream { get; }
 
-    internal long ExpiresAt { get; }
+    internal long BeganAt { get; }
+
+    /// <summary>
+    /// How long this node has waited for the dialer, in nanoseconds. The time in which the dialer waits for this node doesn't
+    /// count.
+    /// </summary>
+    internal long Waited { get; private set; }
 
     /// <summary>Whether the exchange has ended or failed. What was sent may have to be repeated.</summary>
-    internal bool IsOver { get; set; }
+    internal bool IsOver { get; private set; }
+
+    /// <summary>Whether the dialer has received the answer. The exchange may write other bytes before it.</summary>
+    internal bool IsDelivered => _isAnswered && !Stream.Exchange!.IsComputing && Stream.CountWritten() == Stream.Acknowledged;
 
     /// <summary>Accepts the dialer.</summary>
     /// <param name="connection">The connection, made from <see cref="Dialer"/>.</param>
@@ -64,6 +75,34 @@ internal sealed class InboundHandshake
     {
         Span<byte> answer = stackalloc byte[Datagram.HelloMinimumSize];
         Send(answer[.._listener.WriteReject(answer, Dialer.ConnectionId, reason, text)]);
+    }
+
+    /// <summary>When <see cref="Waited"/> reaches a limit if the dialer sends nothing.</summary>
+    internal long WaitsUntil(long limit) => _countedUntil + limit - Waited;
+
+    /// <summary>Counts the time since the last call. Call it before the dialer's bytes are processed.</summary>
+    internal void CountTime(long now)
+    {
+        if (IsOver || !Stream.Exchange!.IsComputing)
+            Waited += now - _countedUntil;
+        _countedUntil = now;
+    }
+
+    /// <summary>
+    /// Whether the dialer lets this node wait for too long. Peers send their first flight at once, so an incomplete one gets no
+    /// time.
+    /// </summary>
+    internal bool IsStalled(long patience, long now)
+    {
+        CountTime(now);
+        return !IsOver && !Stream.Exchange!.IsComputing && (Waited >= patience || Stream.CountWritten() == 0);
+    }
+
+    /// <summary>The exchange has ended or failed. The dialer has as much time again to receive the answer.</summary>
+    internal void End()
+    {
+        IsOver = true;
+        Waited = 0;
     }
 
     /// <summary>The dialer's message has arrived.</summary>
@@ -93,7 +132,11 @@ internal sealed class InboundHandshake
         Reject(rejection.Reason, rejection.Text);
     }
 
-    private void Send(ReadOnlySpan<byte> answer) => Stream.Exchange!.Send(TlsTerms.OfListener(_random, answer));
+    private void Send(ReadOnlySpan<byte> answer)
+    {
+        Stream.Exchange!.Send(TlsTerms.OfListener(_random, answer));
+        _isAnswered = true;
+    }
 }
 
 /// <summary>A TLS handshake that a dialer began and that failed.</summary>

@@ -99,6 +99,24 @@ public class TlsHandshakeSpec
     }
 
     [Fact]
+    public void A_dial_whose_cookies_expire_between_its_Hellos_is_replaced_in_time()
+    {
+        var wired = new Wired(ProtocolSettings.Default with { CookieLifetime = TimeSpan.FromMilliseconds(600) }, usesTls: true);
+        wired.Outbound.Open(wired.Now);
+        wired.Outbound.OnDatagram(new(wired.Arrive(Assert.Single(wired.Sent()))!, wired.Now));
+        for (var i = 0; i < 600 && wired.Outbound.State != OutboundState.Established; i++)
+        {
+            // The Hellos of the first two seconds are lost. Later ones are a second apart.
+            foreach (var reply in wired.Sent().Where(_ => i >= 200).Select(wired.Arrive).OfType<byte[]>())
+                wired.Outbound.OnDatagram(new(reply, wired.Now));
+            wired.HandshakeAnswers().ForEach(answer => wired.Outbound.OnDatagram(new(answer, wired.Now)));
+            wired.Pass(TimeSpan.FromMilliseconds(10));
+            wired.Outbound.OnTimeout(wired.Now);
+        }
+        Assert.Equal(OutboundState.Established, wired.Outbound.State);
+    }
+
+    [Fact]
     public void Lost_datagrams_of_a_handshake_are_repeated()
     {
         var random = new Random(1);

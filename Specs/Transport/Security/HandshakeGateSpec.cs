@@ -1,64 +1,124 @@
-using System.Diagnostics;
 using ActorUdp.Security;
+using ActorUdp.TestKit.Time;
 
 namespace ActorUdp.Specs.Transport.Security;
 
-/// <summary>The limit for the processor time of incoming handshakes.</summary>
+/// <summary>The limits for the processor time of handshakes, in virtual time.</summary>
 public sealed class HandshakeGateSpec
 {
-    [Fact]
-    public async Task Handshakes_compute_one_at_a_time_for_at_most_a_quarter_of_the_time()
+    private const int Handshakes = 300;
+    private const long Turn = 2_000_000;
+
+    private readonly SimulatedClock _clock = new();
+    private int _done;
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Handshakes_that_do_not_succeed_get_an_eighth_of_the_processors(int processors)
     {
-        const int Turns = 40;
-        var turn = TimeSpan.FromMilliseconds(2);
-        var gate = new HandshakeGate();
-        var computing = 0;
-        var began = Stopwatch.GetTimestamp();
+        Compute(new HandshakeGate(_clock, processors), _ => { });
 
-        await Task.WhenAll(Enumerable.Range(0, Turns).Select(_ => Task.Run(async () =>
-        {
-            Assert.True(await gate.Enter(hasBegun: false, CancellationToken.None));
-            Assert.Equal(1, Interlocked.Increment(ref computing));
-            var start = Stopwatch.GetTimestamp();
-            SpinWait.SpinUntil(() => Stopwatch.GetElapsedTime(start) >= turn);
-            Interlocked.Decrement(ref computing);
-            gate.Exit();
-        })));
-
-        // The first 20 ms are free.
-        var expected = ((Turns - 1) * turn - TimeSpan.FromMilliseconds(20)) / 0.25;
-        Assert.InRange(Stopwatch.GetElapsedTime(began), expected * 0.9, TimeSpan.MaxValue);
+        // The first 250 ms are free, and nothing waits for the last turn.
+        var limited = ((Handshakes - 2) * Turn) - 250_000_000;
+        Assert.InRange(_clock.Now, 8 * limited / processors, 10 * limited / processors);
     }
 
     [Fact]
-    public async Task Handshakes_that_have_begun_come_before_new_ones_and_closed_ones_are_left_out()
+    public void Peers_do_not_wait()
     {
-        var gate = new HandshakeGate();
-        using var closed = new CancellationTokenSource();
-        List<string> order = [];
-        Assert.True(await gate.Enter(hasBegun: false, CancellationToken.None));
-        Task[] waiting =
-        [
-            Compute("first", hasBegun: false, CancellationToken.None),
-            Compute("closed", hasBegun: true, closed.Token),
-            Compute("second", hasBegun: false, CancellationToken.None),
-            Compute("begun", hasBegun: true, CancellationToken.None),
-        ];
-        await closed.CancelAsync();
-        await waiting[1];
+        Compute(new HandshakeGate(_clock, processors: 2), handshake => handshake.OnProven());
 
-        gate.Exit();
-        await Task.WhenAll(waiting);
+        Assert.Equal(Handshakes * Turn, _clock.Now);
+    }
 
-        Assert.Equal(["begun", "first", "second"], order);
-
-        async Task Compute(string name, bool hasBegun, CancellationToken closes)
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 1)]
+    [InlineData(8, 4)]
+    public void At_most_half_of_the_processors_compute(int processors, int expected)
+    {
+        var gate = new HandshakeGate(_clock, processors);
+        using var computing = new SemaphoreSlim(0);
+        using var released = new ManualResetEventSlim();
+        var (now, most) = (0, 0);
+        for (var i = 0; i < 10; i++)
         {
-            if (await gate.Enter(hasBegun, closes))
+            Begin(gate, _ =>
             {
-                order.Add(name);
-                gate.Exit();
-            }
+                InterlockedMaximum(ref most, Interlocked.Increment(ref now));
+                computing.Release();
+                released.Wait();
+                Interlocked.Decrement(ref now);
+            });
+        }
+        for (var i = 0; i < expected; i++)
+            computing.Wait();
+        released.Set();
+        Finish(10);
+
+        Assert.Equal(expected, most);
+    }
+
+    [Fact]
+    public void Handshakes_that_have_begun_come_before_new_ones()
+    {
+        var gate = new HandshakeGate(_clock, processors: 2);
+        using var released = new ManualResetEventSlim();
+        List<string> order = [];
+        var begun = Begin(gate, _ => released.Wait());
+        Begin(gate, _ => order.Add("new"));
+        begun.Schedule(_ => order.Add("begun"), null);
+        Begin(gate, _ => order.Add("new"));
+        new HandshakeGate.Handshake(gate, isDial: true).Schedule(_ => order.Add("dial"), null);
+        released.Set();
+        Finish(3);
+
+        Assert.Equal(["begun", "dial", "new", "new"], order);
+    }
+
+    private static void InterlockedMaximum(ref int maximum, int value)
+    {
+        int known;
+        while ((known = Volatile.Read(ref maximum)) < value && Interlocked.CompareExchange(ref maximum, value, known) != known)
+        {
         }
     }
+
+    private void Compute(HandshakeGate gate, Action<HandshakeGate.Handshake> turn)
+    {
+        for (var i = 0; i < Handshakes; i++)
+        {
+            Begin(gate, handshake =>
+            {
+                _clock.MoveTo(_clock.Now + Turn);
+                turn(handshake);
+            });
+        }
+        Finish(Handshakes);
+    }
+
+    private HandshakeGate.Handshake Begin(HandshakeGate gate, Action<HandshakeGate.Handshake> turn)
+    {
+        var handshake = new HandshakeGate.Handshake(gate, isDial: false);
+        handshake.Schedule(
+            _ =>
+            {
+                turn(handshake);
+                Interlocked.Increment(ref _done);
+            },
+            null);
+        return handshake;
+    }
+
+    /// <summary>Waits for turns. The time passes while the gate pauses.</summary>
+    private void Finish(int turns) => SpinWait.SpinUntil(() =>
+    {
+        if (_clock.NextDue is { } due)
+        {
+            _clock.MoveTo(due);
+            _clock.FireNext();
+        }
+        return Volatile.Read(ref _done) == turns;
+    });
 }

@@ -1,3 +1,4 @@
+using System.IO.Pipelines;
 using System.Net.Security;
 using ActorUdp.Security;
 
@@ -12,7 +13,7 @@ internal sealed class RawDialer : IDisposable
 
     public RawDialer(TlsContext listener)
     {
-        _bytes = new TlsPipe(() => _news.Release(), null);
+        _bytes = new TlsPipe(() => _news.Release(), PipeScheduler.ThreadPool);
         _tls = new SslStream(_bytes);
         Listener = listener.Accept("10.0.0.1:4000", () => _news.Release());
     }
