@@ -36,7 +36,8 @@ internal sealed class CertificateFiles
         return found;
     }
 
-    private static string[]? FilesOf(string path)
+    /// <summary>The files that <see cref="Read(string, string)"/> reads; null if there is no such file or folder.</summary>
+    public static string[]? FilesOf(string path)
     {
         if (Directory.Exists(path))
         {

@@ -6,10 +6,12 @@ namespace ActorUdp.Security;
 
 /// <summary>
 /// Finds this node's certificate: in code, in the operating system's store, or in files. Of several valid ones it takes the one
-/// that was issued last. Thread-safe.
+/// that was issued last. One thread at a time may use it.
 /// </summary>
 internal sealed class CertificateSource(UdpSettings settings, TlsOptions options, TimeProvider time)
 {
+    private readonly UnchangedFiles _files = new(settings.TlsCertificatePath, time);
+
     /// <summary>Whether a certificate is configured.</summary>
     public bool IsConfigured =>
         options.Certificate is not null || settings.TlsUseThumbprintOverFile || settings.TlsCertificatePath.Length > 0;
@@ -28,10 +30,16 @@ internal sealed class CertificateSource(UdpSettings settings, TlsOptions options
             List<string> problems = [];
             return Choose(ReadStore(problems), [], problems, SettingKeys.Of(nameof(UdpSettings.TlsThumbprint)).LineIn(settings));
         }
+        return _files.Load(ReadFiles);
+    }
+
+    private (Loaded<NodeCertificate>, IEnumerable<X509Certificate2>) ReadFiles()
+    {
         var path = SettingKeys.Of(nameof(UdpSettings.TlsCertificatePath)).LineIn(settings);
         var files = CertificateFiles.Read(settings.TlsCertificatePath, settings.TlsCertificatePassword)
             ?? throw new ConfigurationException($"{path}: there is no such file or folder");
-        return Choose(files.Candidates, files.Others, files.Problems, path);
+        var chosen = Choose(files.Candidates, files.Others, files.Problems, path);
+        return (chosen, files.Candidates.Select(found => found.Certificate));
     }
 
     private Loaded<NodeCertificate> Choose(
