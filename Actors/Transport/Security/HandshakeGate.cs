@@ -30,6 +30,8 @@ internal sealed class HandshakeGate(TimeProvider time, int processors) : IThread
     /// <summary>How often handshakes that wait for their share are checked.</summary>
     private static readonly TimeSpan _pause = TimeSpan.FromMilliseconds(10);
 
+    private static readonly TimeSpan _overdue = TimeSpan.FromSeconds(1);
+
     private readonly Lock _lock = new();
     private readonly Queue<Turn> _proven = new();
     private readonly Queue<Turn> _begun = new();
@@ -39,6 +41,7 @@ internal sealed class HandshakeGate(TimeProvider time, int processors) : IThread
     private TimeSpan _unproven;
     private long _reducedAt = time.GetTimestamp();
     private bool _isPaused;
+    private bool _wasOverdue;
 
     /// <summary>The gate of this process.</summary>
     public static HandshakeGate Shared { get; } = new(TimeProvider.System, Environment.ProcessorCount);
@@ -60,7 +63,7 @@ internal sealed class HandshakeGate(TimeProvider time, int processors) : IThread
         lock (_lock)
         {
             var queue = turn.Handshake.IsProven ? (hasBegun ? _proven : _newDials) : (hasBegun ? _begun : _new);
-            queue.Enqueue(turn);
+            queue.Enqueue(turn with { AddedAt = time.GetTimestamp() });
         }
         Continue();
     }
@@ -85,7 +88,8 @@ internal sealed class HandshakeGate(TimeProvider time, int processors) : IThread
             _unproven -= Share * processors * time.GetElapsedTime(_reducedAt, now);
             _unproven = _unproven < TimeSpan.Zero ? TimeSpan.Zero : _unproven;
             _reducedAt = now;
-            if (_proven.TryDequeue(out turn)
+            if (TryTakeOverdue(now, out turn)
+                || _proven.TryDequeue(out turn)
                 || (_unproven <= 2 * _credit && _begun.TryDequeue(out turn))
                 || _newDials.TryDequeue(out turn)
                 || (_unproven <= _credit && _new.TryDequeue(out turn)))
@@ -100,6 +104,15 @@ internal sealed class HandshakeGate(TimeProvider time, int processors) : IThread
             }
             return false;
         }
+    }
+
+    /// <summary>Gives every second turn to a new dialer that has waited for long, so that many dials don't keep it out.</summary>
+    private bool TryTakeOverdue(long now, out Turn turn)
+    {
+        turn = default;
+        _wasOverdue = !_wasOverdue && _unproven <= _credit && _new.TryPeek(out var oldest)
+            && time.GetElapsedTime(oldest.AddedAt, now) >= _overdue;
+        return _wasOverdue && _new.TryDequeue(out turn);
     }
 
     private async Task ContinueLater()
@@ -131,7 +144,7 @@ internal sealed class HandshakeGate(TimeProvider time, int processors) : IThread
         }
     }
 
-    private readonly record struct Turn(Handshake Handshake, Action<object?> Action, object? State);
+    private readonly record struct Turn(Handshake Handshake, Action<object?> Action, object? State, long AddedAt = 0);
 
     /// <summary>Runs what one handshake computes.</summary>
     /// <param name="gate">The gate.</param>

@@ -77,6 +77,31 @@ public sealed class HandshakeGateSpec
         Assert.Equal(["begun", "dial", "new", "new"], order);
     }
 
+    [Fact]
+    public void Dials_do_not_keep_new_dialers_out()
+    {
+        var gate = new HandshakeGate(_clock, processors: 2);
+        using var computing = new ManualResetEventSlim();
+        using var released = new ManualResetEventSlim();
+        List<string> order = [];
+        Begin(gate, _ =>
+        {
+            computing.Set();
+            released.Wait();
+        });
+        computing.Wait();
+        for (var i = 0; i < 3; i++)
+        {
+            new HandshakeGate.Handshake(gate, isDial: true).Schedule(_ => order.Add("dial"), null);
+            Begin(gate, _ => order.Add("new"));
+        }
+        _clock.MoveTo(_clock.Now + 1_000_000_000);
+        released.Set();
+        Finish(4);
+
+        Assert.Equal(["new", "dial", "new", "dial", "new"], Enumerable.Range(0, 5).Select(i => order[i]));
+    }
+
     private static void InterlockedMaximum(ref int maximum, int value)
     {
         int known;
