@@ -53,6 +53,9 @@ internal sealed class AkkaCertificate
     /// <summary>The setting that names the certificate, and its value.</summary>
     public string Origin => $"{_section}.{_key} = \"{Get(_key)}\"";
 
+    /// <summary>The file with the certificate; null if Akka looks for it in a folder or store.</summary>
+    public string? SingleFile => _key == "path" && File.Exists(Get("path")) ? Get("path") : null;
+
     private StoreLocation Location => Get("store-location") switch
     {
         "current-user" => StoreLocation.CurrentUser,

@@ -128,21 +128,21 @@ internal static class AkkaTls
                 HasCertificate = false,
             };
         }
-        return new SharedTls(
-            () =>
-            {
-                var certificate = configured?.Find() ?? akka!.Certificate;
-                var problem = settings.TlsSuppressValidation || akka?.CustomValidator is not null
-                    ? null
-                    : NodeCertificate.ProblemOfPurpose(certificate, settings.TlsRequireMutualAuthentication) ?? NodeCertificate.ProblemOfDates(certificate, time.GetUtcNow());
-                var canAnswer = NodeCertificate.ProblemOfPurpose(certificate, dials: false) is null && NodeCertificate.ProblemOfDates(certificate, time.GetUtcNow()) is null;
-                return new(
-                    new NodeCertificate(certificate, configured?.FindOthers() ?? [], origin),
-                    problem is null
-                        ? null
-                        : $"{origin}: {NodeCertificate.Describe(certificate)}: {problem}. Other nodes refuse it{(canAnswer ? " when this one connects to them" : "")}.");
-            },
-            validator);
+        var file = configured?.SingleFile is { } path ? new UnchangedFiles(path, time) : null;
+        return new SharedTls(() => file?.Load(Load) ?? Load().Loaded, validator);
+
+        (Loaded<NodeCertificate> Loaded, IEnumerable<X509Certificate2>) Load()
+        {
+            var certificate = configured?.Find() ?? akka!.Certificate;
+            var problem = settings.TlsSuppressValidation || akka?.CustomValidator is not null
+                ? null
+                : NodeCertificate.ProblemOfPurpose(certificate, settings.TlsRequireMutualAuthentication) ?? NodeCertificate.ProblemOfDates(certificate, time.GetUtcNow());
+            var canAnswer = NodeCertificate.ProblemOfPurpose(certificate, dials: false) is null && NodeCertificate.ProblemOfDates(certificate, time.GetUtcNow()) is null;
+            var warning = problem is null
+                ? null
+                : $"{origin}: {NodeCertificate.Describe(certificate)}: {problem}. Other nodes refuse it{(canAnswer ? " when this one connects to them" : "")}.";
+            return (new(new NodeCertificate(certificate, configured?.FindOthers() ?? [], origin), warning), [certificate]);
+        }
     }
 
     private static bool IsEmpty(DotNettySslSetup setup)

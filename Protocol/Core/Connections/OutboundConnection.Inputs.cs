@@ -79,7 +79,8 @@ internal sealed partial class OutboundConnection
     {
         if (_tls is not null && retry.Uid != session.Terms.Uid)
         {
-            // Anyone may have sent it.
+            // Anyone may have sent it. A Reset for the PING proves it sooner than a TLS handshake, and costs far less.
+            session.RequestPing();
             _dialer.ProveReplacement(retry.Cookie, retry.Uid, now);
             return Verdict.Ok;
         }

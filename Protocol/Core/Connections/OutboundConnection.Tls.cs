@@ -16,6 +16,10 @@ internal sealed partial class OutboundConnection
     private long _handshakeRtt;
     private bool _isHandshakeOver;
 
+    /// <summary>Whether the peer answers during a TLS handshake. The path works then, even if the handshake waits.</summary>
+    /// <param name="now">The current time.</param>
+    public bool IsHandshakeAnswered(MonotonicNanos now) => _dialer.IsHandshakeAnswered(now.Value);
+
     private Verdict OnHandshake(ReadOnlySpan<byte> body, long now)
     {
         var verdict = HandshakeMessage.Read(body, out var message);
@@ -34,7 +38,10 @@ internal sealed partial class OutboundConnection
             EndHandshake();
             _handshake = BeginHandshake(_tls, message.SourceId, now);
         }
-        return _handshake.OnMessage(message, now);
+        verdict = _handshake.OnMessage(message, now);
+        if (verdict == Verdict.Ok && message.Start <= _handshake.Received)
+            _dialer.OnHandshakeAnswered(now);
+        return verdict;
     }
 
     private HandshakeStream BeginHandshake(OutboundTls tls, ulong remoteId, long now)

@@ -46,9 +46,9 @@ internal sealed class AddressSearch(bool isName)
         var isNewDial = connection.LocalConnectionId != _dial;
         var needsSocket = isBroken && IsDue(now)
             || !hasSocket && connection.NeedsSocket && (isNewDial || now.Value - _triedAt >= LookupInterval);
-        if (connection.IsSearching != _isSearching)
+        if (connection.IsSearching != _isSearching || connection.IsHandshakeAnswered(now))
         {
-            // A search asks the current address first.
+            // A search asks the current address first. A handshake that the peer answers keeps its address and socket.
             _isSearching = connection.IsSearching;
             _lookedUpAt = now.Value;
             _oldAt = now.Value + SocketPatience;

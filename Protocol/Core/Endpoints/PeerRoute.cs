@@ -97,7 +97,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     private long _silentSince = now.Value;
     private long _waitingSince = now.Value;
     private long _triedAt = Never;
-    private long _polledAt = Never;
+    private long _polledAt = now.Value;
     private long _probedAt;
     private long _tlsFailedAt = Never;
     private long _expectedAt = Never;
@@ -195,7 +195,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         // A Retry or a rejection shows that the peer runs. From the next dial on, it must answer again.
         var isProving = connection.State == OutboundState.Proving;
         var isRefusing = Facts.IsRejecting && connection.State == OutboundState.BackingOff;
-        if (isRefusing || _wasRefusing || (isProving && !_wasProving))
+        if (isRefusing || _wasRefusing || (isProving && !_wasProving) || connection.IsHandshakeAnswered(now))
             _silentSince = now.Value;
         (_wasRefusing, _wasProving) = (isRefusing, isProving);
     }
