@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.IO.Compression;
 using System.Net;
 using System.Net.Sockets;
+using System.Reflection.PortableExecutable;
 using System.Xml.Linq;
 
 namespace ActorUdp.Specs.Hosting;
@@ -116,6 +117,47 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
             Assert.EndsWith($"{Text("id")}.{feed.Version}.nupkg", file, StringComparison.Ordinal);
             Assert.True(file.Contains("ActorUdp.Cli", StringComparison.Ordinal) || File.Exists(Path.ChangeExtension(file, ".snupkg")), $"{file} has no symbols");
         });
+    }
+
+    [Theory]
+    [InlineData("ActorUdp", "ActorUdp.Protocol.dll", "ActorUdp.dll")]
+    [InlineData("ActorUdp.Remote", "ActorUdp.Remote.dll")]
+    [InlineData("ActorUdp.Cli")]
+    public void Packages_of_a_node_add_ReadyToRun_code_for_Linux_x64_and_stay_portable(string id, params string[] compiled)
+    {
+        using var package = ZipFile.OpenRead(Path.Combine(feed.Path, $"{id}.{feed.Version}.nupkg"));
+        var assemblies = package.Entries
+            .Where(entry => entry.Name.StartsWith("ActorUdp", StringComparison.Ordinal))
+            .Where(entry => Path.GetExtension(entry.Name) == ".dll")
+            .ToLookup(entry => entry.FullName == $"runtimes/linux-x64/lib/net10.0/{entry.Name}");
+
+        Assert.Equal(compiled, assemblies[true].Select(entry => entry.Name).Order(StringComparer.Ordinal));
+        Assert.All(assemblies[true], entry => Assert.NotEqual(0, Headers(entry).CorHeader!.ManagedNativeHeaderDirectory.Size));
+        Assert.All(compiled, name => Assert.NotNull(package.GetEntry($"lib/net10.0/{name}")));
+        // The headers of AnyCPU.
+        Assert.All(assemblies[false].Select(Headers), headers =>
+            Assert.Equal((Machine.I386, CorFlags.ILOnly), (headers.CoffHeader.Machine, headers.CorHeader!.Flags)));
+    }
+
+    [Fact]
+    public void The_README_of_packages_has_no_relative_links()
+    {
+        Assert.All(Directory.GetFiles(feed.Path, "*.nupkg"), file =>
+        {
+            using var package = ZipFile.OpenRead(file);
+            using var readme = new StreamReader(package.GetEntry("README.md")!.Open());
+            // A gallery shows it without the repository. Links are inline, definitions or HTML.
+            Assert.DoesNotMatch(@"(?m)(\]\(|^\[.+\]: *|(href|src)="")(?! |#|https?://)", readme.ReadToEnd());
+        });
+    }
+
+    private static PEHeaders Headers(ZipArchiveEntry assembly)
+    {
+        using var stream = assembly.Open();
+        using var bytes = new MemoryStream();
+        stream.CopyTo(bytes);
+        bytes.Position = 0;
+        return new PEHeaders(bytes);
     }
 
     private static async Task<string> Health(Process node)
