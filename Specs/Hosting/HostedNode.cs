@@ -80,9 +80,9 @@ internal sealed class HostedNode : IAsyncDisposable
     /// <summary>Waits until messages to a node take a path.</summary>
     public Task HasPath(HostedNode other, RemotePath path) => HasPath(other.Address, path);
 
-    /// <summary>Waits until messages to an address take a path.</summary>
+    /// <summary>Waits until messages to an address take a path. A node that is forgotten has none.</summary>
     public Task HasPath(Address other, RemotePath path) => Eventually.Holds(
-        () => RemotePeerStatus.Of(System).Any(peer => peer.Address.Equals(other) && peer.Path == path),
+        () => (RemotePeerStatus.Of(System).FirstOrDefault(peer => peer.Address.Equals(other))?.Path ?? RemotePath.None) == path,
         () => $"{Address} has {string.Join(", ", RemotePeerStatus.Of(System))}, not {path}.");
 
     /// <summary>Runs all health checks.</summary>

@@ -51,7 +51,7 @@ public sealed class ApplicationCodeSpec(ApplicationCodeSpec.Applications applica
     public void Runs_on_other_threads(string place)
     {
         Assert.NotNull(applications);
-        Assert.Equal("", Places.StackOf(place));
+        Assert.True(Places.StackOf(place) == "", Places.StackOf(place) ?? "It was never called.");
     }
 
     [Theory]
