@@ -38,14 +38,13 @@ internal sealed class PeerRouting(PeerRoute route, ISecondPath second)
     {
         if (_usesSecondPath && second.IsClosed)
             route.Fire(RouteInput.SecondPathFailed, now);
+        LeaveUnusedPath(connection, now);
         route.Observe(connection, now);
         route.AllowsUdp = second.AllowsUdp;
         if (!route.Responds)
             route.Facts = second.Facts;
         var work = route.Poll(now);
-        if (_usesSecondPath && !route.UsesSecondPath)
-            second.Leave();
-        _usesSecondPath = route.UsesSecondPath;
+        LeaveUnusedPath(connection, now);
         if (work.HasFlag(RouteWork.TrySecondPath))
             second.Try();
         if (work.HasFlag(RouteWork.ProbeUdp))
@@ -88,5 +87,16 @@ internal sealed class PeerRouting(PeerRoute route, ISecondPath second)
     {
         if (route.OnSecondPathMissing() || isRefused)
             connection.OnRefused(now);
+    }
+
+    private void LeaveUnusedPath(OutboundConnection connection, MonotonicNanos now)
+    {
+        if (!_usesSecondPath || route.UsesSecondPath)
+            return;
+        _usesSecondPath = false;
+        second.Leave();
+
+        // At once, because answers on the second path don't show that UDP works.
+        connection.OnPathChanged(now);
     }
 }

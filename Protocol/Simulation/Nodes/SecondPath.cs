@@ -45,7 +45,6 @@ internal sealed class SecondPath(SenderLink link) : ISecondPath
     {
         Socket?.Close();
         Socket = null;
-        link.Connection.OnPathChanged(link.Node.Clock.Now);
     }
 
     private void After(Action<MonotonicNanos> finish) =>
