@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using ActorUdp.Endpoints;
+using ActorUdp.Sockets;
 
 namespace ActorUdp.Consensus;
 

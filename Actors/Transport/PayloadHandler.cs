@@ -1,5 +1,6 @@
 using ActorUdp.Endpoints;
 using ActorUdp.Messaging;
+using ActorUdp.Sockets;
 
 namespace ActorUdp;
 
@@ -26,7 +27,7 @@ public readonly ref struct ReceivedPayload
     /// <summary>The connection that the message came on.</summary>
     internal InboundLink Link => _heading.Link;
 
-    /// <summary>The host that the connection comes from, as in <see cref="Endpoints.HostCounts"/>.</summary>
+    /// <summary>The host that the connection comes from, as in <see cref="HostCounts"/>.</summary>
     internal UInt128 Host => _heading.Link.Host;
 
     /// <summary>The sent bytes.</summary>

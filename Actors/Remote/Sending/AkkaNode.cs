@@ -204,8 +204,11 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introduce
     /// <summary>Quarantines the process that the node was connected to.</summary>
     public void Quarantine(string reason)
     {
-        if (Uid is not 0 and int uid)
-            Array.ForEach(_peers, peer => remoting.Quarantine(peer.Address, uid, reason));
+        foreach (var peer in Uid == 0 ? [] : _peers)
+        {
+            remoting.Log.Error("{0} is quarantined: {1}.", peer.Address, reason);
+            remoting.Quarantine(peer.Address, Uid);
+        }
     }
 
     void IRemoteNode.OnTurn(RouteWork work, MonotonicNanos now)

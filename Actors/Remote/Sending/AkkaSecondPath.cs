@@ -83,7 +83,8 @@ internal sealed class AkkaSecondPath(UdpRemoting remoting, PeerLink link) : Seco
             var tls = remoting.Tls?.DialsTls == true ? remoting.Tls : null;
             if (tls is not null && !AllowsUdp)
                 return (true, null);
-            if (tls is not null && Link.Route.State != RouteState.Settling && await RespondsOverUdpAsync(addresses: 1).ConfigureAwait(false))
+            var asksOverUdp = tls is not null && Link.Route.State != RouteState.Settling;
+            if (asksOverUdp && await RespondsOverUdpAsync(addresses: 1).ConfigureAwait(false))
                 return default;
 
             // .NET would look up the name on a thread of the pool, which a silent name server blocks.
@@ -92,12 +93,16 @@ internal sealed class AkkaSecondPath(UdpRemoting remoting, PeerLink link) : Seco
                 ? [literal]
                 : await SystemNetwork.Instance.Resolve(Link.Peer.Host).WaitAsync(timeout.Token).ConfigureAwait(false);
             if (tls is not null)
-                return await tls.CheckOverTcpAsync(Link.Peer, timeout.Token).ConfigureAwait(false) is { } refusal ? (false, refusal.Text) : (true, null);
+            {
+                var refusal = await tls.CheckOverTcpAsync(Link.Peer, timeout.Token).ConfigureAwait(false);
+                return (refusal is null, refusal?.Text);
+            }
             using var tcp = new TcpClient();
             await tcp.ConnectAsync(addresses, Link.Peer.Port, timeout.Token).ConfigureAwait(false);
             return (true, null);
         }
-        catch (Exception e) when (e is AuthenticationException or SocketException or IOException or OperationCanceledException or ArgumentException)
+        catch (Exception e)
+            when (e is AuthenticationException or SocketException or IOException or OperationCanceledException or ArgumentException)
         {
             // Otherwise it is down, or has just stopped.
             return (false, (e as AuthenticationException)?.Message);

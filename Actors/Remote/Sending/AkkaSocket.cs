@@ -10,7 +10,7 @@ namespace ActorUdp.Remote;
 /// A "socket" whose datagrams travel as messages through Akka's own remoting, between the supervisors of both transports. Loss recovery and
 /// congestion control work as over UDP, so a connection can change its path at any time. Sending is thread-safe.
 /// </summary>
-internal sealed class AkkaSocket : IDatagramSocket
+internal sealed class AkkaSocket(UdpRemoting remoting) : IDatagramSocket
 {
     private const int MaximumKnown = 1_024;
 
@@ -18,17 +18,10 @@ internal sealed class AkkaSocket : IDatagramSocket
     // 32,000 bytes. The rest of the frame is for the paths of both supervisors, whose host and system names can be long.
     private const int MaximumDatagram = 30_000;
 
-    private readonly UdpRemoting _remoting;
-    private readonly DatagramRouter _router;
     private readonly Dictionary<IActorRef, ActorAddress> _known = [];
+    private DatagramRouter? _router;
 
-    public AkkaSocket(UdpRemoting remoting)
-    {
-        _remoting = remoting;
-        _router = new DatagramRouter(remoting.Core, this, owner: null, static _ => { });
-    }
-
-    public IPEndPoint LocalEndPoint => _remoting.Core.Listener.LocalEndPoint;
+    public IPEndPoint LocalEndPoint => remoting.Core.Listener.LocalEndPoint;
 
     public int DatagramSize => MaximumDatagram;
 
@@ -47,6 +40,7 @@ internal sealed class AkkaSocket : IDatagramSocket
                 _known.Clear();
             _known[sender] = source = new ActorAddress(sender);
         }
+        _router ??= new DatagramRouter(remoting.Core, this, owner: null, static _ => { });
         _router.OnDatagram(datagram, source, memory: null);
         _router.OnBatchEnd();
     }
@@ -57,7 +51,7 @@ internal sealed class AkkaSocket : IDatagramSocket
             return SocketError.MessageSize;
         Sent++;
         var supervisor = (RemoteActorRef)((ActorAddress)to).Actor;
-        var isSent = _remoting.TrySendPlain(new Datagram(datagram.ToArray()), _remoting.Core.Supervisor, supervisor);
+        var isSent = remoting.TrySendPlain(new Datagram(datagram.ToArray()), remoting.Core.Supervisor, supervisor);
         return isSent ? SocketError.Success : SocketError.NetworkDown;
     }
 

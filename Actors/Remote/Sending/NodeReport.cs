@@ -55,7 +55,8 @@ internal sealed class NodeReport(UdpRemoting remoting, AkkaNode node, Address ad
                 remoting.Log.Warning(ReasonText.OfSilence(address.ToString(), remoting.Core.Settings.GiveUpTimeout));
                 Announce(isAssociated: false);
                 break;
-            case ConnectionEventKind.Unreachable or ConnectionEventKind.Restarted or ConnectionEventKind.ClosedByPeer or ConnectionEventKind.Closed:
+            case ConnectionEventKind.Unreachable or ConnectionEventKind.Restarted:
+            case ConnectionEventKind.ClosedByPeer or ConnectionEventKind.Closed:
                 Announce(isAssociated: false);
                 break;
             case ConnectionEventKind.TlsFailed:
@@ -111,7 +112,8 @@ internal sealed class NodeReport(UdpRemoting remoting, AkkaNode node, Address ad
             : ReasonText.Of(happened.Undelivered, address.ToString());
 
         // A node that shuts down in order has stopped the recipients before. Akka itself often has such messages.
-        var isExpected = happened.Undelivered == UndeliveredReason.ClosedByPeer && remoting.Departed.HasLeft(node.Name, remoting.Patience.Gate);
+        var isExpected = happened.Undelivered == UndeliveredReason.ClosedByPeer
+            && remoting.Departed.HasLeft(node.Name, remoting.Patience.Gate);
         remoting.Log.Log(
             isExpected ? LogLevel.DebugLevel : LogLevel.WarningLevel,
             $"{problem}. Messages that may be lost, because it hasn't confirmed them: {count}.");

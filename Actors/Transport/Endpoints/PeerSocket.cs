@@ -9,7 +9,8 @@ namespace ActorUdp.Endpoints;
 
 /// <summary>
 /// The socket and the address for a sender's datagrams: its own connected socket, the listener's, that of the second path, or the
-/// one on which a peer without an advertised address has connected. Resolves the host name again while the peer doesn't answer. Owned by the sender actor.
+/// one on which a peer without an advertised address has connected. Resolves the host name again while the peer doesn't answer.
+/// Owned by the sender actor.
 /// </summary>
 internal sealed class PeerSocket(PeerLink link) : IDisposable
 {

@@ -262,7 +262,8 @@ internal sealed partial class OutboundConnection
 
     private long FindNextTimeout() => _state is OutboundState.Idle or OutboundState.Closed
         ? Deadline.Never
-        : Deadline.Earliest(_flushDeadline, _backOffUntil, _dialer.FailsAt, VerifyAt, SilentAt, GiveUpAt, IsMuted ? Deadline.Never : TransmitAt);
+        : Deadline.Earliest(
+            _flushDeadline, _backOffUntil, _dialer.FailsAt, VerifyAt, SilentAt, GiveUpAt, IsMuted ? Deadline.Never : TransmitAt);
 
     private long TransmitAt => Deadline.Earliest(
         _dialer.NextHello,

@@ -121,11 +121,8 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     /// <summary>Whether the peer answers. Any thread.</summary>
     public bool Responds => _state is RouteState.Udp or RouteState.SecondPath;
 
-    /// <summary>Whether the peer doesn't have this transport. Any thread.</summary>
-    public bool IsPlain => _state == RouteState.Plain;
-
     /// <summary>Whether it isn't known yet whether and how the peer answers. Messages wait. Any thread.</summary>
-    public bool IsUndecided => !IsConnected && !IsPlain;
+    public bool IsUndecided => !IsConnected && _state != RouteState.Plain;
 
     /// <summary>Whether datagrams use the second path. Any thread.</summary>
     public bool UsesSecondPath => _state is RouteState.AskedOnSecondPath or RouteState.SecondPath or RouteState.SecondPathSilent;

@@ -116,7 +116,7 @@ public sealed class PeerRouteSpec
     {
         Assert.False(_route.OnTransportMissing(At(1)));
         Assert.True(_route.OnTransportMissing(At(1.3)));
-        Assert.True(_route.IsPlain);
+        Assert.Equal(RouteState.Plain, _route.State);
     }
 
     [Fact]
@@ -238,7 +238,7 @@ public sealed class PeerRouteSpec
                     now = Math.Max(now, (double)due.Value / MonotonicNanos.PerSecond);
                 }
             }
-            route.OnPeerDialed(route.IsPlain, At(now));
+            route.OnPeerDialed(route.State == RouteState.Plain, At(now));
             route.OnTransportAnswered(At(now));
             route.Observe(responds: true, At(now));
             Assert.True(route.IsConnected, $"life {life}: {route.State}");

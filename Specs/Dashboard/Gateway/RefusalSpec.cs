@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.WebSockets;
-using ActorUdp.Endpoints;
+using ActorUdp.Sockets;
 using ActorUdp.TestKit;
 using Akka.Event;
 using Microsoft.AspNetCore.Http;

@@ -1,7 +1,6 @@
 using System.Net;
-using ActorUdp.Sockets;
 
-namespace ActorUdp.Endpoints;
+namespace ActorUdp.Sockets;
 
 /// <summary>
 /// Counts per remote host, so that a single host can't use up a shared limit. A host is an IPv4 address or an IPv6 /64 network.
