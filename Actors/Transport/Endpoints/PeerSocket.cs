@@ -154,7 +154,9 @@ internal sealed class PeerSocket(PeerLink link) : IDisposable
                     introducer?.EndLookup();
                     link.Post(now => OnResolved(lookup, now));
                 },
-                TaskContinuationOptions.ExecuteSynchronously);
+                CancellationToken.None,
+                TaskContinuationOptions.ExecuteSynchronously,
+                TaskScheduler.Default);
     }
 
     private void OnResolved(Task<IPEndPoint> lookup, MonotonicNanos now)
