@@ -34,7 +34,7 @@ if /i "%~1"=="simulate" echo %* | findstr /c:"--mutation" >nul && (
   set "artifacts=%root%artifacts\mutations"
 )
 echo building ActorUdp.%program% if files have changed; the first time takes a minute or two ... 1>&2
-call :dotnet build "%root%Hosts\%folder%" -p:Mutations=%mutations% || exit /b 1
+call :dotnet build "%root%Hosts\%folder%" -p:Mutations=%mutations% -p:RunAnalyzers=false || exit /b 1
 set "program=%artifacts%\bin\ActorUdp.%program%\release\ActorUdp.%program%.dll"
 if "%~1"=="" goto help
 if "%~1"=="--help" goto help

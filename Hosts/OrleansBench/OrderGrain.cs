@@ -1,4 +1,6 @@
+using ActorUdp.Workbench.Bench.Rates;
 using ActorUdp.Workbench.Bench.Records;
+using Orleans.Concurrency;
 using Shop;
 
 namespace ActorUdp.OrleansBench;
@@ -9,6 +11,10 @@ public interface IOrderGrain : IGrainWithIntegerKey
     ValueTask<Order> ReturnAsync(Order order);
 
     ValueTask<string> ReturnAsync(string text);
+
+    /// <summary>Receives a message of a <see cref="Timetable"/>. As with Akka's <c>Tell</c>, there is no answer.</summary>
+    [OneWay]
+    ValueTask TellAsync(Order order);
 }
 
 /// <inheritdoc cref="IOrderGrain"/>
@@ -31,4 +37,10 @@ public sealed class OrderGrain : Grain, IOrderGrain
     }
 
     public ValueTask<string> ReturnAsync(string text) => ValueTask.FromResult(text);
+
+    public ValueTask TellAsync(Order order)
+    {
+        Timetable.Arrive();
+        return ValueTask.CompletedTask;
+    }
 }

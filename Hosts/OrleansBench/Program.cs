@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using ActorUdp.Cli.Processes;
 using ActorUdp.OrleansBench;
 using ActorUdp.Workbench.Bench.Figures;
+using ActorUdp.Workbench.Bench.Rates;
 using ActorUdp.Workbench.Bench.Records;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -21,6 +22,8 @@ await new ProcessCommands()
     .On("disconnect", command => StopAsync())
     .On("begin", command => { begun = ProcessUse.Now(null); })
     .On("ping-pong", PingPongAsync)
+    .On("expect", Timetable.ExpectAsync)
+    .On("pace", PaceAsync)
     .On("end", command => OrderGrain.Problem is { } problem ? throw new InvalidDataException(problem) : (JsonObject)JsonSerializer.SerializeToNode(ProcessUse.Now(null) - begun)!)
     .RunAsync();
 await StopAsync();
@@ -36,6 +39,12 @@ async Task<JsonObject> PingPongAsync(JsonObject command)
             ? client => grains.GetGrain<IOrderGrain>(client).ReturnAsync(order).AsTask()
             : client => grains.GetGrain<IOrderGrain>(client).ReturnAsync(text).AsTask());
     return new JsonObject { ["answered"] = answered, ["seconds"] = time.TotalSeconds };
+}
+
+Task PaceAsync(JsonObject command)
+{
+    var grain = host!.Services.GetRequiredService<IGrainFactory>().GetGrain<IOrderGrain>(0);
+    return Timetable.SendAsync(command, () => _ = grain.TellAsync(Order.Create(OrderNumber.Of(0))).AsTask());
 }
 
 async Task StopAsync()

@@ -35,6 +35,20 @@ internal sealed class Chart(string title, string xLabel)
         return panel;
     }
 
+    /// <summary>Writes the file of the option <c>--plot</c>.</summary>
+    /// <exception cref="CommandException">It can't be written.</exception>
+    public void Write(string file)
+    {
+        try
+        {
+            File.WriteAllText(file, ToSvg());
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new CommandException($"--plot {file}: {e.Message}", ExitCode.Failure, e);
+        }
+    }
+
     public string ToSvg()
     {
         if (SKTypeface.Default.GlyphCount == 0)

@@ -1,10 +1,8 @@
 using System.CommandLine;
-using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench.Connected;
 using ActorUdp.Workbench.Bench.Failover;
 using ActorUdp.Workbench.Bench.Flood;
 using ActorUdp.Workbench.Bench.Peers;
-using ActorUdp.Workbench.Bench.Records;
 using ActorUdp.Workbench.Bench.Remote;
 using ActorUdp.Workbench.Bench.Report;
 using ActorUdp.Workbench.Bench.Streams;
@@ -33,7 +31,7 @@ internal static class BenchCommand
         Connected(),
         Flood(),
         Micro(),
-        Remote(),
+        RemoteVerb.Create(),
         Stream(),
         Failover(),
     };
@@ -155,21 +153,9 @@ internal static class BenchCommand
             var report = await session.MeasureAsync(
                 options.Runs * options.Subjects.Count(), progress => BenchRun.RunAsync(options, progress, session.Cancelled)).ConfigureAwait(false);
             if (session.Parsed.GetValue(plot) is { } file)
-                WritePlot(file, report);
+                BenchPlot.Draw(report).Write(file);
             return report.ToJson();
         });
-    }
-
-    private static void WritePlot(string file, BenchReport report)
-    {
-        try
-        {
-            File.WriteAllText(file, BenchPlot.Draw(report).ToSvg());
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new CommandException($"--plot {file}: {e.Message}", ExitCode.Failure, e);
-        }
     }
 
     private static BenchVerb Peers()
@@ -237,34 +223,6 @@ internal static class BenchCommand
         };
         command.SetAction(parsed => MicroBenchmarks.Run([.. parsed.UnmatchedTokens]));
         return command;
-    }
-
-    private static BenchVerb Remote()
-    {
-        var formats = ListOption.Create(
-            "--format", "Only the record, with these formats over ActorUdp", "all", "FORMATS", MessageFormat.All, format => format.Name);
-        var parts = ListOption.Create("--part", "Only the record, and only these parts", "all", "PARTS", RecordPart.All, part => part.Name);
-        var traces = Verb.Number(
-            "--trace-every", "Turns traces on for the record, and samples one of so many messages one way.", "N", 1, 1 << 30);
-        return new BenchVerb(
-            "remote", "Compares messages between Akka actors over ActorUdp and over DotNetty. First a record with several serializers, also with "
-                + "Orleans: one way, through a shard region, and there and back. Then byte arrays over UDP and TCP, also beside messages of 10 MB.",
-            RemoteBench.Defaults, "--runs", "--seconds", "--warm-up", "--set", "--tls") { formats, parts, traces }.Runs(async session =>
-        {
-            (var someFormats, var someParts) = (session.Parsed.GetValue(formats), session.Parsed.GetValue(parts));
-            var options = session.Options with { SampleEvery = session.Parsed.GetValue(traces) ?? 0 };
-            var bench = new RecordBench(options, someFormats ?? MessageFormat.All, someParts ?? RecordPart.All);
-            var records = await session.MeasureAsync(
-                bench.Runs, progress => bench.RunAsync(progress, session.Cancelled), "measuring a record, runs").ConfigureAwait(false);
-            if (someFormats is not null || someParts is not null)
-                return records.ToJson();
-            var bytes = await session.MeasureAsync(
-                RemoteBench.RunsOf(session.Options), progress => RemoteBench.RunAsync(session.Options, progress, session.Cancelled),
-                "measuring byte arrays, runs").ConfigureAwait(false);
-            var result = bytes.ToJson();
-            result["records"] = records.ToJson()["records"]!.DeepClone();
-            return result;
-        });
     }
 
     private static BenchVerb Failover()

@@ -5,11 +5,13 @@ using ActorUdp.Cli.Console;
 using ActorUdp.Cli.Processes;
 using ActorUdp.Workbench.Bench.Figures;
 using ActorUdp.Workbench.Bench.Flood;
+using ActorUdp.Workbench.Bench.Rates;
 using ActorUdp.Workbench.Bench.Remote;
 using ActorUdp.Workbench.Bench.Streams;
 using ActorUdp.Workbench.Bench.Subjects;
 using ActorUdp.Workbench.Bench.Subjects.Actors;
 using ActorUdp.Workbench.Bench.Subjects.Raw;
+using ActorUdp.Workbench.Compare;
 
 namespace ActorUdp.Workbench.Bench;
 
@@ -38,6 +40,9 @@ internal sealed class BenchNode
             .On("ping", async command => Json(await _sending!.PingAsync(_commands.Ended).ConfigureAwait(false)))
             .On("count", CountAsync)
             .On("ping-pong", PingPongAsync)
+            .On("expect", Timetable.ExpectAsync)
+            .On("pace", command => ((RemoteSender)_sending!).PaceAsync(command))
+            .On("runtime", command => new JsonObject { ["text"] = WebSettings.Describe() })
             .On("end", command => EndRun())
             .On("memory", command => Json(MemoryUse.Now()))
             .On("peak", command => new JsonObject { ["bytes"] = MemoryUse.Peak })

@@ -102,8 +102,23 @@ internal sealed class SubjectPair : IAsyncDisposable
     {
         var done = await AskAsync(
             Sender, "ping-pong", ("clients", clients), ("underWay", underWay), ("seconds", time.TotalSeconds),
-            ("text", _options.Asks ? (string)MessageFormat.Text.Create(0) : "")).ConfigureAwait(false);
+            ("text", _options.Size == MessageFormat.RecordSize ? "" : (string)MessageFormat.Text.Create(0))).ConfigureAwait(false);
         return ((long)done["answered"]!, TimeSpan.FromSeconds((double)done["seconds"]!));
+    }
+
+    /// <summary>Sends records at a fixed rate, and measures how long after their due time they arrive.</summary>
+    public async Task<LatencyFigures> PaceAsync(int rate, TimeSpan time)
+    {
+        await AskBothAsync("begin").ConfigureAwait(false);
+
+        // Both processes need a moment to read the command.
+        var start = Stopwatch.GetTimestamp() + (Stopwatch.Frequency / 10);
+        var count = Math.Max((long)(rate * time.TotalSeconds), 1);
+        var arrived = AskAsync(Receiver, "expect", ("start", start), ("rate", rate), ("count", count));
+        await AskAsync(Sender, "pace", ("start", start), ("rate", rate), ("count", count)).ConfigureAwait(false);
+        var figures = (await arrived.ConfigureAwait(false)).Deserialize<LatencyFigures>()!;
+        await AskBothAsync("end").ConfigureAwait(false);
+        return figures;
     }
 
     public async ValueTask DisposeAsync()

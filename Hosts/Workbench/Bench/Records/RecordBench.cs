@@ -17,9 +17,8 @@ internal sealed class RecordBench(BenchOptions options, IReadOnlyList<MessageFor
     public int Runs => _options.Runs * parts.Sum(part => TransportsOf(part).Count());
 
     /// <exception cref="CommandException">A transport failed.</exception>
-    public async Task<RecordReport> RunAsync(IWorkProgress progress, CancellationToken cancelled)
+    public async Task<RecordReport> RunAsync(BenchRun run)
     {
-        await using var run = new BenchRun(progress, cancelled);
         var results = new List<RecordResult>();
         foreach (var part in parts)
         {

@@ -9,20 +9,34 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
     private const int Clients = 30;
     private const int UnderWay = 50;
 
+    public static RecordPart OneWay { get; } = new("one-way", "one way, messages/s", o => o with { Kind = BenchKind.Throughput, Tells = true });
+
+    public static RecordPart Region { get; } =
+        new("region", "one way through a shard region, messages/s", o => o with { Kind = BenchKind.Region, Tells = true });
+
+    public static RecordPart AskRecord { get; } = new(
+        "ask-record", $"Ask with the record, {Clients} clients with {UnderWay} requests each, requests/s",
+        o => o with { Kind = BenchKind.PingPong, Clients = Clients, UnderWay = UnderWay, Asks = true });
+
+    public static RecordPart AskText { get; } = new(
+        "ask", $"Ask with a text of 100 characters, {Clients} clients with {UnderWay} requests each, requests/s",
+        o => AskRecord.Options(o) with { Size = 100 })
+    { Format = MessageFormat.Text };
+
     public static IReadOnlyList<RecordPart> All { get; } =
     [
-        new("one-way", "one way, messages/s", o => o with { Kind = BenchKind.Throughput, Tells = true }),
-        new("region", "one way through a shard region, messages/s", o => o with { Kind = BenchKind.Region, Tells = true }),
+        OneWay,
+        Region,
         new("envelope", "the same with ShardingEnvelope, messages/s", o => o with { Kind = BenchKind.Region, Tells = true, InEnvelopes = true }),
         new("ping-pong", $"there and back, {Clients} clients with {UnderWay} requests each, requests/s",
             o => o with { Kind = BenchKind.PingPong, Clients = Clients, UnderWay = UnderWay }),
-        new("ask", $"Ask with a text of 100 characters, {Clients} clients with {UnderWay} requests each, requests/s",
-            o => o with { Kind = BenchKind.PingPong, Clients = Clients, UnderWay = UnderWay, Asks = true }) { Format = MessageFormat.Text },
+        AskRecord,
+        AskText,
     ];
 
     /// <summary>The format of the messages if it isn't the record.</summary>
     public MessageFormat? Format { get; private init; }
 
-    /// <summary>Whether messages are answered, as all calls of Orleans are.</summary>
-    public bool IsAnswered => Name is "ping-pong" or "ask";
+    /// <summary>Whether messages are answered, as calls of Orleans usually are.</summary>
+    public bool IsAnswered => Name is "ping-pong" or "ask" or "ask-record";
 }

@@ -32,6 +32,8 @@ internal sealed record RecordReport(BenchOptions Options, IReadOnlyList<RecordRe
 
     public void Print()
     {
+        if (Results.Count == 0)
+            return;
         Output.Line($"A record ({MessageFormat.RecordSize} bytes with Akka's default serializer) between two processes{(Options.TlsFolder is null ? "" : ", with TLS")}, in turn; medians of {Options.Runs} {(Options.Runs == 1 ? "run" : "runs")} of {Options.Time.TotalSeconds:0.##} s");
         string[] rivals = [.. Rivals.Select(rival => $": {NameOf(rival)}")];
         foreach (var part in Results.GroupBy(r => r.Part))
@@ -69,7 +71,7 @@ internal sealed record RecordReport(BenchOptions Options, IReadOnlyList<RecordRe
             ? figure(result) / figure(other)
             : null;
 
-    private static string NameOf(Subject transport) => transport switch
+    public static string NameOf(Subject transport) => transport switch
     {
         Subject.Orleans => "Orleans",
         Subject.Akka => "DotNetty",

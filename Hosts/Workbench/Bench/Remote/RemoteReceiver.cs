@@ -1,4 +1,5 @@
 using ActorUdp.Cli.Pings;
+using ActorUdp.Workbench.Bench.Rates;
 using ActorUdp.Workbench.Bench.Records;
 using ActorUdp.Workbench.Bench.Subjects;
 using ActorUdp.Workbench.Bench.Subjects.Actors;
@@ -35,6 +36,7 @@ internal sealed class RemoteReceiver : IReceivingEnd
             return end;
         }
         node.System.ActorOf(Props.Create<CountingActor>(end.Arrivals, options.Grant), CountingActor.Recipient);
+        node.System.ActorOf(Props.Create<TimingActor>(), TimingActor.Recipient);
         node.System.ActorOf(Props.Create<EchoActor>(), PingResponder.Recipient);
         for (var client = 0; client < MaximumClients; client++)
             node.System.ActorOf(Props.Create<OrderEcho>(end.Arrivals), EchoOf(client));

@@ -1,6 +1,8 @@
 using System.Diagnostics;
+using System.Text.Json.Nodes;
 using ActorUdp.Cli.Console;
 using ActorUdp.Cli.Pings;
+using ActorUdp.Workbench.Bench.Rates;
 using ActorUdp.Workbench.Bench.Records;
 using ActorUdp.Workbench.Bench.Subjects;
 using ActorUdp.Workbench.Bench.Subjects.Actors;
@@ -20,6 +22,7 @@ internal sealed class RemoteSender : ISendingEnd
     private readonly string _address;
     private readonly BenchOptions _options;
     private readonly List<IActorRef> _clients = [];
+    private IActorRef _timing = ActorRefs.Nobody;
     private IActorRef _teller = ActorRefs.Nobody;
 
     private RemoteSender(string address, BenchOptions options)
@@ -41,6 +44,8 @@ internal sealed class RemoteSender : ISendingEnd
             var create = options.InEnvelopes ? number => CountingEntity.Envelop(format.Create(number)) : format.Create;
             var recipients = isRegion ? CountingEntity.Count : 1;
             end._teller = system.ActorOf(Props.Create<TellingActor>(target, create, recipients, options));
+            if (!isRegion)
+                end._timing = await end.FindAsync(TimingActor.Recipient).ConfigureAwait(false);
             return end;
         }
         catch (Exception e) when (e is ActorNotFoundException or ClusterJoinFailedException)
@@ -57,6 +62,13 @@ internal sealed class RemoteSender : ISendingEnd
     }
 
     public Task<long> SendAsync(TimeSpan time, CancellationToken cancellationToken) => TellingActor.RunAsync(_teller, time, cancellationToken);
+
+    /// <summary>Sends a new message whenever one is due.</summary>
+    public Task PaceAsync(JsonObject timetable)
+    {
+        var create = _options.GetFormat().Create;
+        return Timetable.SendAsync(timetable, () => _timing.Tell(create(OrderNumber.Of(0)), _teller));
+    }
 
     public async Task<PingResult> PingAsync(CancellationToken cancellationToken)
     {

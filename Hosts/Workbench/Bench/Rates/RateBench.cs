@@ -1,0 +1,55 @@
+using ActorUdp.Cli.Console;
+using ActorUdp.Workbench.Bench.Figures;
+using ActorUdp.Workbench.Bench.Records;
+
+namespace ActorUdp.Workbench.Bench.Rates;
+
+/// <summary>Measures the latency of records at fixed rates, one way, over ActorUdp, DotNetty and Orleans in turn.</summary>
+internal static class RateBench
+{
+    public static readonly int[] UsualRates = [1_000, 3_000, 10_000, 30_000, 100_000, 300_000];
+
+    // With a longer median, in microseconds, a transport hasn't kept up. At higher rates, its queue would only grow faster.
+    private const double Behind = 100_000;
+
+    /// <summary>How many runs there are at most, for progress.</summary>
+    public static int RunsOf(BenchOptions options, IReadOnlyList<int> rates) => options.Runs * (1 + (3 * (rates.Count + 2)));
+
+    /// <param name="run">Has the processes.</param>
+    /// <param name="options">The number and length of runs, and the settings.</param>
+    /// <param name="rates">Messages per second. Half of DotNetty's highest rate is added, and five times that.</param>
+    /// <exception cref="CommandException">A transport failed.</exception>
+    public static async Task<RateReport> RunAsync(BenchRun run, BenchOptions options, IReadOnlyList<int> rates)
+    {
+        options = RecordPart.OneWay.Options(options) with { Size = MessageFormat.RecordSize, Format = MessageFormat.Default.Name };
+        var dotNetty = await run.MeasureAsync([options with { Main = Subject.Akka }]).ConfigureAwait(false);
+        var half = (int)Math.Max(dotNetty[0].Value / 2, 1);
+
+        // Orleans would be measured without TLS.
+        Subject[] subjects = options.TlsFolder is null ? [Subject.AkkaUdp, Subject.Akka, Subject.Orleans] : [Subject.AkkaUdp, Subject.Akka];
+        List<SubjectPair> pairs = [];
+        foreach (var subject in subjects)
+        {
+            pairs.Add(await run.ConnectAsync(options with { Main = subject, Format = subject == Subject.Orleans ? null : options.Format }).ConfigureAwait(false));
+            await pairs[^1].PaceAsync(half, options.WarmUp).ConfigureAwait(false);
+        }
+
+        List<RateResult> results = [];
+        foreach (var rate in rates.Append(half).Append(5 * half).Distinct().Order())
+        {
+            var runs = pairs.ToDictionary(pair => pair, _ => new List<LatencyFigures>());
+            for (var i = 0; i < options.Runs; i++)
+            {
+                // DotNetty can't keep up with more than its highest rate, and would need minutes to deliver the rest.
+                foreach (var pair in pairs.Where(pair => pair.Subject != Subject.Akka || rate <= 2 * half))
+                {
+                    runs[pair].Add(await pair.PaceAsync(rate, options.Time).ConfigureAwait(false));
+                    run.EndRun();
+                }
+            }
+            results.AddRange(runs.Where(of => of.Value.Count > 0).Select(of => new RateResult(rate, of.Key.Subject, of.Value)));
+            pairs.RemoveAll(pair => results.Exists(result => result.Transport == pair.Subject && result.Rate > half && result.Medians.P50 > Behind));
+        }
+        return new RateReport(options, half, results);
+    }
+}
