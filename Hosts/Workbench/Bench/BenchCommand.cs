@@ -2,6 +2,7 @@ using System.CommandLine;
 using ActorUdp.Workbench.Bench.Connected;
 using ActorUdp.Workbench.Bench.Failover;
 using ActorUdp.Workbench.Bench.Flood;
+using ActorUdp.Workbench.Bench.Nodes;
 using ActorUdp.Workbench.Bench.Peers;
 using ActorUdp.Workbench.Bench.Remote;
 using ActorUdp.Workbench.Bench.Report;
@@ -34,6 +35,7 @@ internal static class BenchCommand
         RemoteVerb.Create(),
         Stream(),
         Failover(),
+        NodesVerb.Create(),
     };
 
     private static BenchVerb Throughput()

@@ -22,6 +22,9 @@ internal sealed class FailoverMember(CancellationToken cancelled, string? networ
     /// <summary>In Akka's format.</summary>
     public string Address { get; private set; } = "";
 
+    /// <summary>Whether it starts a shard region.</summary>
+    public bool HasEntities { get; init; } = true;
+
     /// <summary>Starts the actor system.</summary>
     /// <param name="settings">HOCON.</param>
     /// <param name="seed">The member to join; null: it begins a cluster.</param>
@@ -30,7 +33,8 @@ internal sealed class FailoverMember(CancellationToken cancelled, string? networ
     public async Task StartAsync(string settings, FailoverMember? seed, string host = "127.0.0.1", int port = 0)
     {
         var whole = $"akka.remote.dot-netty.tcp {{ hostname = \"{host}\", port = {port} }}\n{settings}";
-        var started = await DoAsync("start", ("settings", whole), ("seed", seed?.Address ?? "")).ConfigureAwait(false);
+        var started = await DoAsync("start", ("settings", whole), ("seed", seed?.Address ?? ""), ("entities", HasEntities))
+            .ConfigureAwait(false);
         Address = (string)started["address"]!;
     }
 

@@ -7,7 +7,7 @@ using Akka.Cluster.Sharding;
 
 namespace ActorUdp.Workbench.Bench.Failover;
 
-/// <summary>The process of a member with sharded entities and Akka's default times.</summary>
+/// <summary>The process of a member with Akka's default times, and usually with sharded entities.</summary>
 internal sealed class FailoverNode
 {
     public const string VerbName = "failover-node";
@@ -28,6 +28,7 @@ internal sealed class FailoverNode
         .On("regions", command => RegionsAsync((int)command["count"]!))
         .On("answers", _ => AnswersAsync())
         .On("entities", _ => new JsonObject { ["count"] = Volatile.Read(ref _living) })
+        .On("processor", _ => new JsonObject { ["seconds"] = Environment.CpuUsage.TotalTime.TotalSeconds })
         .RunAsync();
 
     /// <summary>Waits until the coordinator knows so many regions.</summary>
@@ -54,11 +55,15 @@ internal sealed class FailoverNode
         foreach (var type in (Type[])[typeof(MemberEnded), typeof(Akka.Event.LogEvent)])
             _system.EventStream.Subscribe(events, type);
         var cluster = Cluster.Get(_system);
-        cluster.Subscribe(events, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
+        cluster.Subscribe(
+            events, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.UnreachableMember));
         cluster.JoinSeedNodes((string?)command["seed"] is { Length: > 0 } seed ? [Address.Parse(seed)] : [cluster.SelfAddress]);
-        _region = ClusterSharding.Get(_system).Start(
-            "orders", Props.Create<Entity>(this), ClusterShardingSettings.Create(_system),
-            HashCodeMessageExtractor.Create(Shards, message => (message as Request)?.Entity));
+        if ((bool)command["entities"]!)
+        {
+            _region = ClusterSharding.Get(_system).Start(
+                "orders", Props.Create<Entity>(this), ClusterShardingSettings.Create(_system),
+                HashCodeMessageExtractor.Create(Shards, message => (message as Request)?.Entity));
+        }
         return new JsonObject { ["address"] = cluster.SelfAddress.ToString() };
     }
 
@@ -125,6 +130,7 @@ internal sealed class FailoverNode
             {
                 MemberEnded ended => (nameof(MemberEnded), ended.Member.Address.ToString()),
                 ClusterEvent.IMemberEvent happened => (message.GetType().Name, happened.Member.Address.ToString()),
+                ClusterEvent.UnreachableMember lost => (message.GetType().Name, lost.Member.Address.ToString()),
                 _ => ("Log", $"{(message as Akka.Event.LogEvent)?.Message}"),
             };
             ProcessCommands.Tell(new JsonObject { ["event"] = name, ["text"] = text });
