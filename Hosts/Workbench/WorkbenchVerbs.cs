@@ -1,6 +1,7 @@
 using System.CommandLine;
 using ActorUdp.Workbench.Bench;
 using ActorUdp.Workbench.Bench.Failover;
+using ActorUdp.Workbench.Compare;
 using ActorUdp.Workbench.Fuzz;
 using ActorUdp.Workbench.Lab;
 using ActorUdp.Workbench.Lab.Subjects;
@@ -20,6 +21,7 @@ internal static class WorkbenchVerbs
 {
     public static Command[] Create() =>
     [
+        CompareCommand.Create(),
         BenchCommand.Create(),
         SimulateCommand.Create(),
         FuzzCommand.Create(),

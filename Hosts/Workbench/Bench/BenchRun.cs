@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench.Figures;
 using ActorUdp.Workbench.Bench.Report;
@@ -57,6 +58,9 @@ internal sealed class BenchRun(IWorkProgress progress, CancellationToken cancell
         await pair.ConnectAsync(options).ConfigureAwait(false);
         return pair;
     }
+
+    /// <summary>Sends a command of <see cref="BenchNode"/> to a process of the first transport.</summary>
+    public Task<JsonObject> AskAnyAsync(string command) => _pairs.Values.Select(pair => pair.AskAsync(pair.Sender, command)).First();
 
     /// <summary>Counts a run for the progress.</summary>
     public void EndRun() => progress.Report(++_finished);

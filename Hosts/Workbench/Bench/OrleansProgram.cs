@@ -8,14 +8,20 @@ internal static class OrleansProgram
 {
     private const string Name = "ActorUdp.OrleansBench";
 
-    /// <exception cref="CommandException">It doesn't exist.</exception>
-    public static ProcessStartInfo Start()
+    /// <summary>Returns the path of one of its assemblies.</summary>
+    public static string FileOf(string assembly)
     {
         // The folders of all programs are next to each other: PROGRAM/release.
         var own = new DirectoryInfo(Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory));
-        var program = Path.Combine(own.Parent!.Parent!.FullName, Name, own.Name, $"{Name}.dll");
+        return Path.Combine(own.Parent!.Parent!.FullName, Name, own.Name, $"{assembly}.dll");
+    }
+
+    /// <exception cref="CommandException">It doesn't exist.</exception>
+    public static ProcessStartInfo Start()
+    {
+        var program = FileOf(Name);
         if (!File.Exists(program))
-            throw new CommandException($"{program} doesn't exist; build Hosts/OrleansBench first, or leave out the part ping-pong");
+            throw new CommandException($"{program} doesn't exist; build Hosts/OrleansBench first, or choose parts without Orleans");
         var host = Environment.ProcessPath!;
         var isDotnet = Path.GetFileNameWithoutExtension(host).Equals("dotnet", StringComparison.OrdinalIgnoreCase);
         return new ProcessStartInfo(isDotnet ? host : "dotnet") { ArgumentList = { program } };

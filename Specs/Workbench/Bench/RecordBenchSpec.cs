@@ -88,7 +88,8 @@ public class RecordBenchSpec
     private static async Task<JsonNode[]> Run(string[] formats, string[] parts)
     {
         var bench = new RecordBench(_tiny, [.. formats.Select(MessageFormat.Of)], [.. RecordPart.All.Where(part => parts.Contains(part.Name))]);
-        var report = await bench.RunAsync(SilentProgress.Instance, CancellationToken.None);
+        await using var run = new BenchRun(SilentProgress.Instance, CancellationToken.None);
+        var report = await bench.RunAsync(run);
         JsonNode[] results = [.. ((JsonArray)report.ToJson()["records"]!).OfType<JsonNode>()];
         Assert.All(results, r => Assert.True((double)r["median"]! > 0, r.ToString()));
         return results;

@@ -29,8 +29,8 @@ internal sealed class FailoverBench(BenchOptions options, CancellationToken canc
 
     /// <summary>Kills one node that isn't the oldest. ActorUdp has <c>fast-failover</c>, DotNetty has Akka's defaults.</summary>
     /// <returns>The time until all entities answer again.</returns>
-    public static Task<TimeSpan> MeasureCrashAsync(bool isUdp, CancellationToken cancelled) =>
-        new FailoverBench(new BenchOptions { Kind = BenchKind.Region }, cancelled).MeasureAsync(_crashes[0], isUdp, new());
+    public static Task<TimeSpan> MeasureCrashAsync(bool isUdp, TaskCompletionSource killed, CancellationToken cancelled) =>
+        new FailoverBench(new BenchOptions { Kind = BenchKind.Region }, cancelled).MeasureAsync(_crashes[0], isUdp, killed);
 
     public async Task<FailoverBench> RunAsync(IWorkProgress progress)
     {

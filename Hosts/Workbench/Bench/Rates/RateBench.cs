@@ -40,8 +40,8 @@ internal static class RateBench
             var runs = pairs.ToDictionary(pair => pair, _ => new List<LatencyFigures>());
             for (var i = 0; i < options.Runs; i++)
             {
-                // DotNetty can't keep up with more than its highest rate, and would need minutes to deliver the rest.
-                foreach (var pair in pairs.Where(pair => pair.Subject != Subject.Akka || rate <= 2 * half))
+                // A transport that can't keep up would need minutes to deliver the rest.
+                foreach (var pair in pairs.Where(pair => (pair.Subject != Subject.Akka || rate <= 2 * half) && !runs[pair].Exists(IsHopeless)))
                 {
                     runs[pair].Add(await pair.PaceAsync(rate, options.Time).ConfigureAwait(false));
                     run.EndRun();
@@ -52,4 +52,6 @@ internal static class RateBench
         }
         return new RateReport(options, half, results);
     }
+
+    private static bool IsHopeless(LatencyFigures run) => run.P50 > 20 * Behind;
 }
