@@ -61,9 +61,12 @@ internal sealed class DemoRun : IDisposable
             await _report.StepAsync("Kill A (kill -9). With its default settings, Akka would wait for 48 seconds.", KillAsync);
             var comparisonStarted = _comparison.StartAsync();
             await _report.StepAsync("Start A again.", RestartAsync);
-            await comparisonStarted;
-            EndCluster();
-            await _report.StepAsync("Compare the speed with DotNetty: records to sharded entities.", _comparison.MeasureRecordsAsync);
+            await _report.StepAsync("Compare the speed with DotNetty: records to sharded entities.", async () =>
+            {
+                await comparisonStarted;
+                EndCluster();
+                return await _comparison.MeasureRecordsAsync();
+            });
             await _report.StepAsync("The same with byte arrays.", _comparison.MeasureBytesAsync);
             await _report.StepAsync("Compare both while they also send messages of 10 MB.", _comparison.MeasureBesideLargeAsync);
         });

@@ -12,7 +12,8 @@ namespace ActorUdp.Workbench.Compare;
 /// <summary><c>actorudp compare</c>: a short selection of the benches, with the settings that users have.</summary>
 internal static class CompareCommand
 {
-    private static readonly BenchOptions _options = RemoteBench.Defaults with { Runs = 3, Time = TimeSpan.FromSeconds(1) };
+    private static readonly BenchOptions _options =
+        RemoteBench.Defaults with { Runs = 3, Time = TimeSpan.FromSeconds(1), WarmUp = TimeSpan.FromSeconds(0.5) };
 
     public static Command Create()
     {
@@ -38,7 +39,7 @@ internal static class CompareCommand
             records = await new RecordBench(_options, [MessageFormat.Default], [RecordPart.OneWay, RecordPart.Region, RecordPart.AskRecord])
                 .RunAsync(run).ConfigureAwait(false);
             Output.Note("2 of 3: latency …");
-            latency = await RateBench.RunAsync(run, _options with { WarmUp = _options.Time }, [1_000]).ConfigureAwait(false);
+            latency = await RateBench.RunAsync(run, _options, [1_000]).ConfigureAwait(false);
             settings = (string)(await run.AskAnyAsync("runtime").ConfigureAwait(false))["text"]!;
         }
 

@@ -26,7 +26,7 @@ internal sealed record ComparePage(string Settings, RecordReport Records, RateRe
     public string ToMarkdown() => $"""
         # ActorUdp compared with DotNetty
 
-        **On {Environment.ProcessorCount} cores, ActorUdp carried {Parts.Min(Ratio):0.#} to {Parts.Max(Ratio):0.#} times as many records per second as DotNetty.**
+        **On {Environment.ProcessorCount} cores, ActorUdp carried {Parts.Min(Ratio):0} to {Parts.Max(Ratio):0} times as many records per second as DotNetty.**
         Measured with `./actorudp compare` on {DateTime.UtcNow:yyyy-MM-dd}.
 
         - Machine: {Processor()}, {Environment.ProcessorCount} logical cores for all processes together, {RuntimeInformation.OSDescription}.
@@ -39,7 +39,7 @@ internal sealed record ComparePage(string Settings, RecordReport Records, RateRe
 
         ## Records per second
 
-        Between two processes. Medians of {Records.Options.Runs} alternating runs of {Records.Options.Time.TotalSeconds} s after a warm-up, with the lowest and highest run,
+        Between two processes. Medians of {Records.Options.Runs} alternating runs of {Records.Options.Time.TotalSeconds} s after .NET has optimized the code, with the lowest and highest run,
         and the processor time of both processes for each record.
 
         {Table(["", "ActorUdp", "DotNetty", "Orleans", "ActorUdp : DotNetty"], Parts.Select(RowOf))}
@@ -82,5 +82,5 @@ internal sealed record ComparePage(string Settings, RecordReport Records, RateRe
     private static string Processor() => BenchmarkDotNet.Environments.HostEnvironmentInfo.GetCurrent().Cpu.Value.ToShortBrandName();
 
     private static string VersionOf(string file) =>
-        FileVersionInfo.GetVersionInfo(file).ProductVersion?.Split('+')[0] ?? "of an unknown version";
+        FileVersionInfo.GetVersionInfo(file).ProductVersion?.Split('+', ' ')[0].TrimEnd('.') ?? "of an unknown version";
 }

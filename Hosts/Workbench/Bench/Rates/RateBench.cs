@@ -22,6 +22,8 @@ internal static class RateBench
     public static async Task<RateReport> RunAsync(BenchRun run, BenchOptions options, IReadOnlyList<int> rates)
     {
         options = RecordPart.OneWay.Options(options) with { Size = MessageFormat.RecordSize, Format = MessageFormat.Default.Name };
+        foreach (var subject in (Subject[])[Subject.AkkaUdp, Subject.Akka])
+            await Compilation.CompleteAsync(run, options with { Main = subject }).ConfigureAwait(false);
         var dotNetty = await run.MeasureAsync([options with { Main = Subject.Akka }]).ConfigureAwait(false);
         var half = (int)Math.Max(dotNetty[0].Value / 2, 1);
 

@@ -19,7 +19,7 @@ internal sealed record RateReport(BenchOptions Options, int Half, IReadOnlyList<
     public static IEnumerable<string> Columns => ["records per second", "transport", .. _figures.Select(figure => figure.Name)];
 
     /// <summary>Says which rates were measured.</summary>
-    public string Note => $"{Half:#,0} is half of DotNetty's highest rate, which it isn't given more than. "
+    public string Note => $"{Half:#,0} is half of DotNetty's highest rate; it isn't measured above that highest rate. "
         + "A transport whose p50 is above 100 ms hasn't kept up, and isn't measured at higher rates.";
 
     public static string[] RowOf(RateResult result) =>

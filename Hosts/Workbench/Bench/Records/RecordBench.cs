@@ -22,6 +22,8 @@ internal sealed class RecordBench(BenchOptions options, IReadOnlyList<MessageFor
         var results = new List<RecordResult>();
         foreach (var part in parts)
         {
+            foreach (var transport in TransportsOf(part))
+                await Compilation.CompleteAsync(run, transport).ConfigureAwait(false);
             var figures = await run.MeasureAsync([.. TransportsOf(part)]).ConfigureAwait(false);
             results.AddRange(figures.Select(f => new RecordResult(part, f)));
         }
