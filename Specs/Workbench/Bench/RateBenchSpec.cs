@@ -1,0 +1,49 @@
+using System.Diagnostics;
+using System.Text.Json.Nodes;
+using ActorUdp.Cli.Console;
+using ActorUdp.Workbench.Bench;
+using ActorUdp.Workbench.Bench.Nodes;
+using ActorUdp.Workbench.Bench.Rates;
+using ActorUdp.Workbench.Bench.Records;
+using ActorUdp.Workbench.Bench.Remote;
+using ActorUdp.Workbench.Compare;
+
+namespace ActorUdp.Specs.Workbench.Bench;
+
+/// <summary>Latency at fixed rates, and the page of <c>compare</c>.</summary>
+public class RateBenchSpec
+{
+    [Fact]
+    public async Task A_late_sender_counts_as_latency()
+    {
+        // All were due between 2 and 1 s ago.
+        var timetable = new JsonObject { ["start"] = Stopwatch.GetTimestamp() - (2 * Stopwatch.Frequency), ["rate"] = 100L, ["count"] = 100L };
+        var arrived = Timetable.ExpectAsync(timetable);
+        await Timetable.SendAsync(timetable, Timetable.Arrive);
+        var figures = await arrived;
+
+        Assert.Equal(100, (long)figures["Count"]!);
+        Assert.True((double)figures["P50"]! >= 1_490_000 && (double)figures["Maximum"]! >= 1_990_000, figures.ToString());
+    }
+
+    [Fact]
+    public async Task The_page_has_all_transports_and_its_conditions()
+    {
+        var tiny = RemoteBench.Defaults with { Runs = 1, Time = TimeSpan.FromMilliseconds(100), WarmUp = TimeSpan.FromMilliseconds(50) };
+        await using var run = new BenchRun(SilentProgress.Instance, CancellationToken.None);
+        var records = await new RecordBench(tiny, [MessageFormat.Default], [RecordPart.AskRecord]).RunAsync(run);
+        var latency = await RateBench.RunAsync(run, tiny, rates: []);
+        var idle = new IdleFigures(TimeSpan.Zero, CoreShare: 0.01, MemoryBytes: 80 << 20);
+
+        var page = new ComparePage(WebSettings.Describe(), records, latency, [idle, idle], [TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(48)]).ToMarkdown();
+
+        Assert.Equal([Subject.AkkaUdp, Subject.Akka, Subject.Orleans], latency.Results.Where(r => r.Rate == latency.Half).Select(r => r.Transport));
+        Assert.DoesNotContain(latency.Results, r => r.Transport == Subject.Akka && r.Rate > 2 * latency.Half);
+        Assert.All(latency.Results, r => Assert.Equal(Math.Max((long)(r.Rate * tiny.Time.TotalSeconds), 1), r.Medians.Count));
+        Assert.Contains("<svg", latency.Draw().ToSvg(), StringComparison.Ordinal);
+        Assert.Matches(@"Akka\.NET 1\.5\.\d+, Orleans [\d.]+\s", page);
+        Assert.Contains($"{Environment.ProcessorCount} logical cores", page, StringComparison.Ordinal);
+        Assert.Contains("garbage collector", page, StringComparison.Ordinal);
+        Assert.Contains("| 1.00 s | 48.0 s |", page, StringComparison.Ordinal);
+    }
+}
