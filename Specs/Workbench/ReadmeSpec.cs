@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ActorUdp.Cli.Commands;
+using ActorUdp.Cli.Demo;
 using ActorUdp.Workbench;
 
 namespace ActorUdp.Specs.Workbench;
@@ -45,6 +46,13 @@ public sealed class ReadmeSpec
             Assert.Matches($@"\n  [a-z, ]*\b{verb.Name}\b", script);
         });
     }
+
+    [Theory]
+    [InlineData("README.md")]
+    [InlineData("Actors/README.md")]
+    [InlineData("docs/comparison.md")]
+    public void The_demo_quotes_the_same_measurement(string file) =>
+        Assert.Contains(DemoComparison.Headline, File.ReadAllText(Path.Combine(Readme.Repository, file)), StringComparison.Ordinal);
 
     [Fact]
     public void Each_code_block_has_a_spec() =>

@@ -15,6 +15,9 @@ internal sealed class DemoComparison(CancellationToken cancelled) : IDisposable
         100 bytes. ActorUdp uses UDP, DotNetty TCP. No TLS.
         """;
 
+    /// <summary>The result of docs/comparison.md, which README quotes, too.</summary>
+    public const string Headline = "12 to 29 times as many messages per second as with DotNetty on 2 cores";
+
     private const int Rounds = 3;
 
     private static readonly TimeSpan _warmUp = TimeSpan.FromSeconds(0.3);

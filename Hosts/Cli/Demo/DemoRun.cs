@@ -75,8 +75,9 @@ internal sealed class DemoRun : IDisposable
             {DemoComparison.Method}
 
             All steps succeeded, in {Human.Duration(_report.Time)}. What you gain with ActorUdp:
-            - Speed: with DotNetty, a request with a record takes {_comparison.RecordRatio:0.0} times as much processor time, and one with a
-              byte array {_comparison.BytesRatio:0.0} times.
+            - Speed: {DemoComparison.Headline}, measured with `./actorudp compare`.
+              This short test on {Environment.ProcessorCount} cores counts requests with an answer, before .NET has optimized all code. With DotNetty,
+              a record took {_comparison.RecordRatio:0.0} times as much processor time, and a byte array {_comparison.BytesRatio:0.0} times.
             - Large messages don't hold up small ones. Heartbeats arrive in time.
             - A crash interrupted requests for {_interruption} (actor-udp.fast-failover = on).
             - A simple change: call WithActorUdp(), and restart one node after the other. Your actors stay as they are.

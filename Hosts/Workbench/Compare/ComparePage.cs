@@ -26,7 +26,7 @@ internal sealed record ComparePage(string Settings, RecordReport Records, RateRe
     public string ToMarkdown() => $"""
         # ActorUdp compared with DotNetty
 
-        **On {Environment.ProcessorCount} cores, ActorUdp carried {Parts.Min(Ratio):0} to {Parts.Max(Ratio):0} times as many records per second as DotNetty.**
+        **With ActorUdp, there were {Parts.Min(Ratio):0} to {Parts.Max(Ratio):0} times as many messages per second as with DotNetty on {Environment.ProcessorCount} cores.**
         Measured with `./actorudp compare` on {DateTime.UtcNow:yyyy-MM-dd}.
 
         - Machine: {Processor()}, {Environment.ProcessorCount} logical cores for all processes together, {RuntimeInformation.OSDescription}.

@@ -52,7 +52,7 @@ internal sealed record RateReport(BenchOptions Options, int Half, IReadOnlyList<
     public Chart Draw()
     {
         var chart = new Chart($"Latency of a record, one way, {Environment.ProcessorCount} cores", "records per second");
-        int[] rates = [.. Results.Select(result => result.Rate).Distinct()];
+        var rates = RateBench.UsualRates;
         foreach (var figure in _figures)
         {
             var panel = chart.AddPanel($"{figure.Name}, µs", isLogarithmic: true);

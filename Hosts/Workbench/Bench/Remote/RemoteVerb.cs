@@ -1,6 +1,7 @@
 using System.CommandLine;
 using ActorUdp.Workbench.Bench.Rates;
 using ActorUdp.Workbench.Bench.Records;
+using ActorUdp.Workbench.Compare;
 
 namespace ActorUdp.Workbench.Bench.Remote;
 
@@ -21,12 +22,15 @@ internal static class RemoteVerb
             "--rate", "The records per second of the part latency, beside two that depend on DotNetty's highest rate", "all", "RATES",
             RateBench.UsualRates, rate => $"{rate}", canBeNone: true);
         var plot = new Option<string?>("--plot") { Description = "Draws the part latency into this file.", HelpName = "FILE.svg" };
+        var web = new Option<bool>("--web") { Description = "All processes get the settings of a new web project, as with compare." };
         return new BenchVerb(
             "remote", "Compares messages between Akka actors over ActorUdp and over DotNetty. First a record with several serializers, also with "
                 + "Orleans: one way, through a shard region, and there and back. Then its latency at fixed rates, in Akka's default format. "
                 + "Then byte arrays over UDP and TCP, also beside messages of 10 MB.",
-            RemoteBench.Defaults, "--runs", "--seconds", "--warm-up", "--set", "--tls") { formats, parts, traces, rates, plot }.Runs(async session =>
+            RemoteBench.Defaults, "--runs", "--seconds", "--warm-up", "--set", "--tls") { formats, parts, traces, rates, plot, web }.Runs(async session =>
         {
+            if (session.Parsed.GetValue(web))
+                WebSettings.Apply();
             (var someFormats, var someParts) = (session.Parsed.GetValue(formats), session.Parsed.GetValue(parts));
             var isAll = someFormats is null && someParts is null;
             var options = session.Options with { SampleEvery = session.Parsed.GetValue(traces) ?? 0 };
