@@ -3,14 +3,18 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Protocol;
 
 /// <summary>
-/// Decides when to acknowledge: immediately after a gap, a reordered packet, or a number of packets; at the end of a batch if the
-/// dialer's threshold is reached; otherwise after the maximum delay. Nanoseconds.
+/// Decides when to acknowledge: immediately after a gap, a reordered packet, a pause, or a number of packets; at the end of a batch
+/// if the dialer's threshold is reached; otherwise after the maximum delay. Nanoseconds.
 /// </summary>
 internal sealed class AckSchedule(int maximumPackets, long maximumDelay)
 {
     /// <summary>After a gap, this many packets use the lowest threshold, because three later packets prove a loss.</summary>
     private const int PacketsAfterGap = 4;
 
+    /// <summary>A packet after such a pause is usually alone. Waiting for another one would only cost a wake-up.</summary>
+    private const long Pause = 100 * MonotonicNanos.PerMillisecond;
+
+    private long _pausesAt = Protocol.Deadline.Never;
     private int _pending;
     private int _threshold = AckThreshold.Minimum;
     private int _packetsAfterGapLeft;
@@ -30,8 +34,9 @@ internal sealed class AckSchedule(int maximumPackets, long maximumDelay)
         _pending++;
         _packetsAfterGapLeft = isInOrder ? Math.Max(_packetsAfterGapLeft - 1, 0) : PacketsAfterGap;
         _threshold = _packetsAfterGapLeft > 0 ? AckThreshold.Minimum : Math.Min(threshold, maximumPackets);
-        if (!isInOrder || _pending >= maximumPackets)
+        if (!isInOrder || _pending >= maximumPackets || now >= _pausesAt)
             _isDueNow = true;
+        _pausesAt = now + Pause;
         if (Deadline == Protocol.Deadline.Never)
             Deadline = now + maximumDelay;
     }

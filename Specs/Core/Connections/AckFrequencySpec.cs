@@ -86,6 +86,19 @@ public class AckFrequencySpec
         Assert.True(IsAcknowledgedAfterBatch());
     }
 
+    [Theory]
+    [InlineData(99, false)]
+    [InlineData(100, true)]
+    public void Only_the_first_packet_after_a_pause_is_acknowledged_immediately(int milliseconds, bool isPause)
+    {
+        _wired.Pass(TimeSpan.FromMilliseconds(milliseconds));
+        _wired.Answers();
+        Arrive(_next++, EveryPackets);
+        Assert.Equal(isPause, IsAcknowledgedAfterBatch());
+        Arrive(_next++, EveryPackets);
+        Assert.False(IsAcknowledgedAfterBatch());
+    }
+
     [Fact]
     public void A_reordered_packet_is_acknowledged_immediately()
     {

@@ -359,6 +359,22 @@ public class OutboundConnectionSpec
         Assert.Single(wired.Sent());
     }
 
+    [Fact]
+    public void A_message_each_second_replaces_the_heartbeats()
+    {
+        var wired = new Wired().Connected();
+        for (var i = 0; i < 3; i++)
+        {
+            wired.Send(Lane, 10);
+            wired.Exchange();
+            wired.Pass(TimeSpan.FromMilliseconds(1));
+            wired.Exchange();
+            Assert.InRange((wired.Outbound.NextTimeout!.Value - wired.Now).TotalSeconds, 1.1, 1.125);
+            PassSeconds(wired, 1);
+            Assert.Empty(wired.Sent());
+        }
+    }
+
     private static void PassSeconds(Wired wired, int count)
     {
         // Longer steps would look as if the process had been suspended.
