@@ -16,6 +16,10 @@ internal interface IDeadlineTarget
 /// </summary>
 internal sealed class DeadlineTimer : IDisposable
 {
+    // The thread doesn't sleep for more nanoseconds than this until an entry that was postponed. Nearer entries stay, because
+    // a busy connection soon needs them again.
+    private const long NearEntry = 10 * MonotonicNanos.PerMillisecond;
+
     private readonly TransportClock _clock;
     private readonly object _lock = new();
     private readonly PriorityQueue<Deadline, long> _queue = new();
@@ -84,6 +88,8 @@ internal sealed class DeadlineTimer : IDisposable
             if (at is { } time && time.Value < Volatile.Read(ref _earliest))
                 timer.Add(this, time.Value);
         }
+
+        internal bool IsPostponed => _earliest < Volatile.Read(ref _notBefore);
 
         internal bool Push(long at)
         {
@@ -184,9 +190,14 @@ internal sealed class DeadlineTimer : IDisposable
         var first = _queue.Dequeue();
         if (first.Pop() is not { } later)
             return first;
-        if (later != long.MaxValue && first.Push(later))
-            _queue.Enqueue(first, later);
+        Requeue(first, later);
         return null;
+    }
+
+    private void Requeue(Deadline deadline, long at)
+    {
+        if (at != long.MaxValue && deadline.Push(at))
+            _queue.Enqueue(deadline, at);
     }
 
     private void Run()
@@ -209,15 +220,23 @@ internal sealed class DeadlineTimer : IDisposable
         lock (_lock)
         {
             _sleepsUntil = long.MinValue;
-            while (!_stopped && due is null && _queue.TryPeek(out _, out var at))
+            while (!_stopped && due is null && _queue.TryPeek(out var first, out var at))
             {
                 wait = at - _clock.Now.Value;
-                if (wait > 0)
+                if (wait <= 0)
+                {
+                    due = TakeFirst();
+                }
+                else if (wait > NearEntry && first.IsPostponed)
+                {
+                    // Another thread may have moved it back meanwhile.
+                    Requeue(_queue.Dequeue(), first.Pop() ?? at);
+                }
+                else
                 {
                     _sleepsUntil = at;
                     return true;
                 }
-                due = TakeFirst();
                 wait = long.MaxValue;
             }
             if (due is null)

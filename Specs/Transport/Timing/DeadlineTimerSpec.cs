@@ -29,6 +29,20 @@ public sealed class DeadlineTimerSpec : IDisposable
     }
 
     [Fact]
+    public void The_thread_does_not_wake_for_a_deadline_that_was_postponed_or_removed()
+    {
+        using var timer = new DeadlineTimer(_clock, () => { });
+        var deadline = new DeadlineTimer.Deadline(timer, new Target(() => Assert.Fail("fired")));
+        var hour = TimeSpan.FromHours(1);
+
+        deadline.Move(_clock.Now + hour);
+        deadline.Move(_clock.Now + (3 * hour));
+        Assert.InRange(timer.FireDue() / hour.TotalNanoseconds, 2, 3);
+        deadline.Move(null);
+        Assert.Equal(long.MaxValue, timer.FireDue());
+    }
+
+    [Fact]
     public void An_earlier_deadline_does_not_replace_a_later_one()
     {
         using var fired = new BlockingCollection<MonotonicNanos>();
