@@ -22,6 +22,9 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
     private readonly Dictionary<string, SimulatedHost> _byName = new(StringComparer.OrdinalIgnoreCase);
     private readonly Dictionary<IPAddress, SimulatedHost> _byAddress = [];
     private readonly Dictionary<(SimulatedHost From, SimulatedHost To), DirectedLink> _links = [];
+
+    // The links with datagrams in transit, by their next arrival. An entry with another time is stale.
+    private readonly PriorityQueue<DirectedLink, (long Arrival, (int, int) Rank)> _busy = new();
     private readonly List<SimulatedSocket> _touched = [];
     private readonly List<(byte[] Datagram, Flight Flight)> _arrived = [];
     private LinkConditions _conditionsOfNewLinks = LinkConditions.Perfect;
@@ -119,6 +122,7 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
                 return false;
             while (link.Link.TryReceive(now, out var datagram, out var flight))
                 _arrived.Add((datagram, flight));
+            OnNextArrivalChanged(link);
         }
         foreach ((var datagram, var flight) in _arrived)
             Deliver(datagram, flight);
@@ -207,16 +211,18 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
 
     private DirectedLink? Earliest()
     {
-        DirectedLink? earliest = null;
-        foreach (var link in _links.Values)
+        for (; _busy.TryPeek(out var link, out var entry); _busy.Dequeue())
         {
-            if (link.Link.NextArrival is { } arrival
-                && (earliest is null || (arrival.Value, link.Rank).CompareTo((earliest.Link.NextArrival!.Value.Value, earliest.Rank)) < 0))
-            {
-                earliest = link;
-            }
+            if (link.Link.NextArrival?.Value == entry.Arrival)
+                return link;
         }
-        return earliest;
+        return null;
+    }
+
+    private void OnNextArrivalChanged(DirectedLink link)
+    {
+        if (link.Link.NextArrival is { } arrival)
+            _busy.Enqueue(link, (arrival.Value, link.Rank));
     }
 
     private DirectedLink LinkOf(SimulatedHost from, SimulatedHost to)
@@ -236,8 +242,10 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
     {
         var now = clock();
         var link = way.Link;
-        var before = link.Counters;
+        var (before, next) = (link.Counters, link.NextArrival);
         link.Send(datagram, flight, now);
+        if (link.NextArrival != next)
+            OnNextArrivalChanged(way);
         var after = link.Counters;
         if (!flight.IsRefusal)
         {
