@@ -222,7 +222,7 @@ public sealed class ReplicaRegistry
     /// <param name="Replica">The replica.</param>
     /// <param name="Peer">The messages to the peer that has the replica.</param>
     /// <param name="LearnedFrom">The host whose message named the replica; null if the application added it.</param>
-    private sealed record Entry(ulong Shard, ulong Replica, PeerOutbox Peer, UInt128? LearnedFrom)
+    private sealed record Entry(ulong Shard, ulong Replica, PeerOutbox Peer, ulong? LearnedFrom)
     {
         private volatile bool _isRemoved;
 

@@ -55,7 +55,7 @@ internal sealed class WebSocketGateway(Func<ActorSystem> system, CancellationTok
         return context.Response.WriteAsync(text, context.RequestAborted);
     }
 
-    private async Task Receive(HttpContext context, TransportCore core, SocketAddress remote, UInt128 host)
+    private async Task Receive(HttpContext context, TransportCore core, SocketAddress remote, ulong host)
     {
         StreamSocket path;
         try

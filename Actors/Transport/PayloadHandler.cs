@@ -28,7 +28,7 @@ public readonly ref struct ReceivedPayload
     internal InboundLink Link => _heading.Link;
 
     /// <summary>The host that the connection comes from, as in <see cref="HostCounts"/>.</summary>
-    internal UInt128 Host => _heading.Link.Host;
+    internal ulong Host => _heading.Link.Host;
 
     /// <summary>The sent bytes.</summary>
     public ReadOnlySpan<byte> Payload { get; }

@@ -37,7 +37,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     public long AcceptedAt { get; }
 
     /// <summary>The dialer's host, as in <see cref="HostCounts"/>.</summary>
-    public UInt128 Host { get; }
+    public ulong Host { get; }
 
     /// <summary>Limits what this node sends to peers that messages of this connection name. Thread-safe.</summary>
     public Introducer Introducer { get; }

@@ -121,7 +121,7 @@ internal sealed class Introductions(PeerAddress peer)
 /// <param name="host">The dialer's host.</param>
 /// <param name="dialer">The dialer's advertised address.</param>
 /// <param name="core">The transport.</param>
-internal sealed class Introducer(UInt128 host, PeerAddress dialer, TransportCore core)
+internal sealed class Introducer(ulong host, PeerAddress dialer, TransportCore core)
 {
     private const int AmplificationFactor = 3;
 

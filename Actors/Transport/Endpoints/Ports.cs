@@ -97,14 +97,14 @@ internal sealed class Ports(TransportCore core) : IDisposable
     /// <summary>Counts a connection. If true, <see cref="ReceiveAsync"/> or <see cref="Release"/> must follow.</summary>
     /// <param name="host">The other end, as in <see cref="HostCounts"/>.</param>
     /// <returns>False if this host, or all together, have too many connections.</returns>
-    public bool TryReserve(UInt128 host) =>
+    public bool TryReserve(ulong host) =>
         _counts.TryAdd(host, core.Settings.MaximumInboundConnectionsPerHost, core.Settings.MaximumInboundConnections);
 
     /// <summary>The connection has ended before it could be used.</summary>
-    public void Release(UInt128 host) => _counts.Remove(host);
+    public void Release(ulong host) => _counts.Remove(host);
 
     /// <summary>Receives the datagrams of a connection until it is closed.</summary>
-    public async Task ReceiveAsync(StreamSocket connection, UInt128 host)
+    public async Task ReceiveAsync(StreamSocket connection, ulong host)
     {
         using var disposal = _end.Token.Register(connection.Dispose);
         connection.Start(new DatagramRouter(core, connection, owner: null, static _ => { }));

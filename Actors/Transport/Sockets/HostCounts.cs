@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Net;
 
 namespace ActorUdp.Sockets;
@@ -9,24 +10,26 @@ namespace ActorUdp.Sockets;
 /// </summary>
 internal sealed class HostCounts
 {
+    private const ulong IPv4 = 4UL << 32;
+
     private readonly Lock _lock = new();
-    private readonly Dictionary<UInt128, int> _counts = [];
+    private readonly Dictionary<ulong, int> _counts = [];
     private int _total;
 
-    /// <summary>The host that an address belongs to.</summary>
-    public static UInt128 HostOf(SocketAddress source)
+    /// <summary>The host that an address belongs to. IPv4 hosts are in 0:4::/32, which IPv6 reserves.</summary>
+    /// <remarks>Not a <see cref="UInt128"/>, because ReadyToRun can't precompile code that uses classes with such a field.</remarks>
+    public static ulong HostOf(SocketAddress source)
     {
         var address = ArrivalPath.EndPointOf(source).Address;
         var bytes = (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).GetAddressBytes();
-        var significant = Math.Min(bytes.Length, 8);
-        var host = (UInt128)significant;
-        foreach (var part in bytes.AsSpan(0, significant))
-            host = (host << 8) | part;
-        return host;
+        return bytes.Length == 4 ? IPv4 | BinaryPrimitives.ReadUInt32BigEndian(bytes) : BinaryPrimitives.ReadUInt64BigEndian(bytes);
     }
 
+    /// <summary>The number of a host in names of files, which must stay the same in all releases.</summary>
+    public static UInt128 LongNumberOf(ulong host) => new(host >> 32 == IPv4 >> 32 ? 0UL : 8UL, host);
+
     /// <returns>False if the host has reached its limit, or all hosts together have reached theirs.</returns>
-    public bool TryAdd(UInt128 host, int limit, int limitOfAll)
+    public bool TryAdd(ulong host, int limit, int limitOfAll)
     {
         lock (_lock)
         {
@@ -39,7 +42,7 @@ internal sealed class HostCounts
         }
     }
 
-    public void Remove(UInt128 host)
+    public void Remove(ulong host)
     {
         lock (_lock)
         {

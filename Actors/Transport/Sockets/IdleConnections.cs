@@ -163,7 +163,7 @@ internal sealed class IdleConnections : IIdleConnections
             }
         }
 
-        private static async Task WithinAsync(HostCounts counts, UInt128 host, int limit, int limitOfAll, Func<Task> run)
+        private static async Task WithinAsync(HostCounts counts, ulong host, int limit, int limitOfAll, Func<Task> run)
         {
             if (!counts.TryAdd(host, limit, limitOfAll))
                 return;

@@ -18,6 +18,7 @@ internal sealed class PathAddress(AddressFamily family, int size) : SocketAddres
 }
 
 /// <summary>An address of this machine. With the default, the system chooses one.</summary>
-/// <param name="Bytes">The 4 or 16 bytes of the address in network order. The other bytes are 0.</param>
+/// <param name="First">The first 4 or 8 bytes of the address in network order. The other bytes are 0.</param>
+/// <param name="Last">The last 8 bytes of an IPv6 address. Otherwise 0.</param>
 /// <param name="Interface">The interface index of a link-local address. Otherwise 0.</param>
-internal readonly record struct LocalAddress(UInt128 Bytes, int Interface);
+internal readonly record struct LocalAddress(ulong First, ulong Last, int Interface);

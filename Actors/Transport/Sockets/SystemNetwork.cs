@@ -5,7 +5,8 @@ namespace ActorUdp.Sockets;
 /// <summary>The network of the operating system.</summary>
 internal sealed class SystemNetwork : IDatagramNetwork
 {
-    private readonly NameLookups _lookups = new(Dns.GetHostAddresses);
+    // With a method group, nodes that use no names would load the resolver, too.
+    private readonly NameLookups _lookups = new(host => Dns.GetHostAddresses(host));
 
     public static SystemNetwork Instance { get; } = new();
 

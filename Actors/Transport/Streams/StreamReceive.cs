@@ -7,7 +7,7 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Streams;
 
 /// <summary>Receives one stream. The transport's thread queues chunks, and a task stores them.</summary>
-internal sealed class StreamReceive(TransportCore core, UInt128 host, StreamOffer offer, IncomingStream stream, PeerChannel sender)
+internal sealed class StreamReceive(TransportCore core, ulong host, StreamOffer offer, IncomingStream stream, PeerChannel sender)
 {
     private readonly Lock _lock = new();
 
@@ -20,7 +20,7 @@ internal sealed class StreamReceive(TransportCore core, UInt128 host, StreamOffe
     private PeerChannel _sender = sender;
     private long _heard = core.Clock.Now.Value;
 
-    public UInt128 Host => host;
+    public ulong Host => host;
 
     public StreamOffer Offer => offer;
 

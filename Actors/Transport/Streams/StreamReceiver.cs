@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
+using ActorUdp.Sockets;
 using ActorUdp.Streams;
 
 namespace ActorUdp;
@@ -112,8 +113,8 @@ public sealed class StreamReceiver : IAsyncDisposable
     }
 
     // The same content can be sent under several names at once.
-    private static Guid ContentId(UInt128 host, StreamFrame.Offer offer) =>
-        new(SHA256.HashData(Encoding.UTF8.GetBytes($"{host}\n{offer.Content}\n{offer.Name}")).AsSpan(0, 16));
+    private static Guid ContentId(ulong host, StreamFrame.Offer offer) =>
+        new(SHA256.HashData(Encoding.UTF8.GetBytes($"{HostCounts.LongNumberOf(host)}\n{offer.Content}\n{offer.Name}")).AsSpan(0, 16));
 
     private StreamReceive[] ActiveWith(Guid content)
     {
@@ -128,7 +129,7 @@ public sealed class StreamReceiver : IAsyncDisposable
             return _active.GetValueOrDefault(id);
     }
 
-    private void OnFrame(StreamFrame frame, PeerChannel sender, PeerAddress peer, UInt128 host)
+    private void OnFrame(StreamFrame frame, PeerChannel sender, PeerAddress peer, ulong host)
     {
         if (Find(frame.Id) is { } stream)
         {
@@ -146,7 +147,7 @@ public sealed class StreamReceiver : IAsyncDisposable
             sender.TrySend(new StreamFrame.OfferAgain(frame.Id).Encode());
     }
 
-    private void Begin(StreamFrame.Offer offer, PeerChannel sender, PeerAddress peer, UInt128 host)
+    private void Begin(StreamFrame.Offer offer, PeerChannel sender, PeerAddress peer, ulong host)
     {
         StreamReceive stream;
         StreamReceive[] earlier;

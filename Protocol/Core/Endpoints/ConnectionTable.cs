@@ -89,7 +89,7 @@ internal sealed class ConnectionTable<TLink, TInbound>(Func<ulong> newNumber, in
 
     /// <summary>Makes room for another inbound connection from a host. This may evict unused ones.</summary>
     /// <returns>The setting that prevents it, with its value; null if there is room.</returns>
-    public string? MakeRoom(UInt128 host)
+    public string? MakeRoom(ulong host)
     {
         var limit = _limits.Check(host, out var evicted);
         foreach (var unused in evicted)
@@ -142,7 +142,7 @@ internal interface IInboundLink
     InboundConnection Connection { get; }
 
     /// <summary>The dialer's host when it connected.</summary>
-    UInt128 Host { get; }
+    ulong Host { get; }
 
     /// <summary>The dialer repeated its Hello, because the Welcome was lost or its address changed.</summary>
     /// <param name="path">The path of the Hello.</param>

@@ -32,7 +32,7 @@ internal sealed class Endpoint<TLink, TInbound>(
 
     private readonly Lock _lock = new();
     private readonly Queue<Dial> _waiting = new();
-    private readonly Dictionary<UInt128, int> _waitingByHost = [];
+    private readonly Dictionary<ulong, int> _waitingByHost = [];
     private readonly Queue<(Dial Dial, RejectReason Reason, string Text)> _rejected = new();
     private long _cookieKeySince;
 
@@ -88,7 +88,7 @@ internal sealed class Endpoint<TLink, TInbound>(
     /// <param name="host">Its host.</param>
     /// <param name="path">The path to it.</param>
     /// <returns>False if too many dialers wait.</returns>
-    public bool TryAdd(HelloInfo dialer, UInt128 host, object path)
+    public bool TryAdd(HelloInfo dialer, ulong host, object path)
     {
         lock (_lock)
         {
@@ -214,7 +214,7 @@ internal sealed class Endpoint<TLink, TInbound>(
     }
 
     /// <summary>A dialer with a valid source address. <c>Tls</c> is its handshake when that has authenticated it.</summary>
-    private readonly record struct Dial(HelloInfo Dialer, UInt128 Host, object Path, InboundHandshake? Tls = null);
+    private readonly record struct Dial(HelloInfo Dialer, ulong Host, object Path, InboundHandshake? Tls = null);
 }
 
 /// <summary>The texts of <see cref="RejectReason.Refused"/>.</summary>

@@ -25,14 +25,14 @@ internal sealed class InboundLimits(int maximum, int maximumPerHost)
     private const int EvictedAtOnce = 32;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<UInt128, List<InboundConnection>> _hosts = [];
+    private readonly Dictionary<ulong, List<InboundConnection>> _hosts = [];
     private int _count;
 
     /// <summary>Checks whether a host may have another connection, and evicts unused connections if necessary.</summary>
     /// <param name="host">The host.</param>
     /// <param name="evicted">The evicted connections, which the caller must drop. They are no longer counted.</param>
     /// <returns>The limit that prevents the connection, or <see cref="InboundLimit.None"/>.</returns>
-    public InboundLimit Check(UInt128 host, out IReadOnlyList<InboundConnection> evicted)
+    public InboundLimit Check(ulong host, out IReadOnlyList<InboundConnection> evicted)
     {
         evicted = [];
         lock (_lock)
@@ -52,7 +52,7 @@ internal sealed class InboundLimits(int maximum, int maximumPerHost)
     /// <summary>Counts an accepted connection.</summary>
     /// <param name="host">The dialer's host.</param>
     /// <param name="connection">The connection.</param>
-    public void Add(UInt128 host, InboundConnection connection)
+    public void Add(ulong host, InboundConnection connection)
     {
         lock (_lock)
         {
@@ -66,13 +66,13 @@ internal sealed class InboundLimits(int maximum, int maximumPerHost)
     /// <summary>Removes a connection that has ended. Has no effect if it was evicted.</summary>
     /// <param name="host">The dialer's host.</param>
     /// <param name="connection">The connection.</param>
-    public void Remove(UInt128 host, InboundConnection connection)
+    public void Remove(ulong host, InboundConnection connection)
     {
         lock (_lock)
             RemoveCounted(host, connection);
     }
 
-    private void RemoveCounted(UInt128 host, InboundConnection connection)
+    private void RemoveCounted(ulong host, InboundConnection connection)
     {
         if (!_hosts.TryGetValue(host, out var connections) || !connections.Remove(connection))
             return;
@@ -83,10 +83,10 @@ internal sealed class InboundLimits(int maximum, int maximumPerHost)
 
     // Evicts the oldest unused connections of the host with the most. Only a host without connections can evict the last one of
     // another, so that a flood from one host doesn't affect the others.
-    private List<InboundConnection> Evict(IEnumerable<KeyValuePair<UInt128, List<InboundConnection>>> hosts, int kept)
+    private List<InboundConnection> Evict(IEnumerable<KeyValuePair<ulong, List<InboundConnection>>> hosts, int kept)
     {
         List<InboundConnection> unused = [];
-        UInt128 from = 0;
+        ulong from = 0;
         foreach (var (host, connections) in hosts)
         {
             var candidates = connections.Where(connection => !connection.HasReceivedMessages).ToList();

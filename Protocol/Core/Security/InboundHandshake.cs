@@ -13,7 +13,7 @@ internal sealed class InboundHandshake
     internal InboundHandshake(
         ListenerHandshake listener,
         HelloInfo dialer,
-        UInt128 host,
+        ulong host,
         object path,
         HandshakeStream stream,
         byte[] random,
@@ -35,7 +35,7 @@ internal sealed class InboundHandshake
     public string DialedAddress { get; private set; } = "";
 
     /// <summary>The dialer's host.</summary>
-    public UInt128 Host { get; }
+    public ulong Host { get; }
 
     /// <summary>The validated path to the dialer.</summary>
     public object Path { get; }

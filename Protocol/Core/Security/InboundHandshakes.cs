@@ -33,7 +33,7 @@ internal sealed class InboundHandshakes(
     private readonly List<InboundHandshake> _handshakes = [];
     private readonly WaitingDialers _waiting = new(MonotonicNanos.ToNanos(settings.HandshakeTimeout), newNumber);
     private readonly Dictionary<ulong, InboundHandshake> _byId = [];
-    private readonly Dictionary<UInt128, int> _runningByHost = [];
+    private readonly Dictionary<ulong, int> _runningByHost = [];
     private readonly Queue<InboundHandshake> _authenticated = new();
     private readonly Queue<InboundHandshake> _rejected = new();
     private readonly Queue<InboundHandshakeFailure> _failures = new();
@@ -66,7 +66,7 @@ internal sealed class InboundHandshakes(
     /// <param name="host">Its host.</param>
     /// <param name="path">The path to it.</param>
     /// <param name="now">The current time.</param>
-    public void OnHello(HelloInfo dialer, UInt128 host, object path, MonotonicNanos now)
+    public void OnHello(HelloInfo dialer, ulong host, object path, MonotonicNanos now)
     {
         ArgumentNullException.ThrowIfNull(dialer);
         // An attacker may copy the Hello and send it from another address.
@@ -204,7 +204,7 @@ internal sealed class InboundHandshakes(
     /// Finds a place for a handshake. Handshakes that make progress keep theirs, or a crowd of dialers would displace each other
     /// for ever. The exception is for a host without any handshake, so that a flood from other hosts can't keep it out.
     /// </summary>
-    private bool TryMakeRoom(UInt128 host, long now)
+    private bool TryMakeRoom(ulong host, long now)
     {
         if (Running < Unreserved)
             return true;

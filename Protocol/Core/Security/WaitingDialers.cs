@@ -8,13 +8,13 @@ namespace ActorUdp.Protocol;
 /// <param name="hello">Its Hello.</param>
 /// <param name="host">Its host.</param>
 /// <param name="path">The path to it.</param>
-internal sealed class WaitingDialer(ulong id, HelloInfo hello, UInt128 host, object path)
+internal sealed class WaitingDialer(ulong id, HelloInfo hello, ulong host, object path)
 {
     public ulong Id => id;
 
     public HelloInfo Hello => hello;
 
-    public UInt128 Host => host;
+    public ulong Host => host;
 
     public object Path => path;
 
@@ -50,7 +50,7 @@ internal sealed class WaitingDialers(long timeout, Func<ulong> newNumber)
 
     public WaitingDialer? Find(ulong id) => _byId.GetValueOrDefault(id)?.Value;
 
-    public void OnHello(HelloInfo hello, UInt128 host, object path, long now)
+    public void OnHello(HelloInfo hello, ulong host, object path, long now)
     {
         var key = new Key(hello.Uid, hello.ConnectionId, path);
         if (_byHello.TryGetValue(key, out var node))

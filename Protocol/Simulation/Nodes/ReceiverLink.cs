@@ -20,7 +20,7 @@ internal sealed class ReceiverLink(SimulatedNode node, InboundConnection connect
     public InboundConnection Connection => connection;
 
     /// <summary>The machine of the dialer when it connected.</summary>
-    public UInt128 Host { get; } = ((SimulatedPath)connection.ValidatedPath!).Source.Machine;
+    public ulong Host { get; } = ((SimulatedPath)connection.ValidatedPath!).Source.Machine;
 
     /// <summary>The validated address of the dialer. Acknowledgements go there.</summary>
     public Address Path => ((SimulatedPath)connection.ValidatedPath!).Source;

@@ -209,7 +209,7 @@ public class EndpointSpec
 
         public InboundConnection Connection => connection;
 
-        public UInt128 Host => 1;
+        public ulong Host => 1;
 
         public int Welcomes { get; private set; }
 

@@ -74,7 +74,7 @@ public sealed class AnyAddressSpec : IDisposable
             using var client = UdpSocket.Connect(new IPEndPoint(IPAddress.Parse(address), socket.LocalEndPoint.Port), Buffers, 65_507);
             Assert.Equal(SocketError.Success, ((IDatagramSocket)client).SendTrain(new byte[10 * Segment], Segment, socket.LocalEndPoint.Serialize(), out _));
             var local = (await answering.Next(10)).Distinct().Single();
-            Assert.Equal(new IPAddress(BitConverter.GetBytes((uint)local.Bytes)), IPAddress.Parse(address));
+            Assert.Equal(new IPAddress(BitConverter.GetBytes((uint)local.First)), IPAddress.Parse(address));
         }
     }
 
@@ -107,7 +107,8 @@ public sealed class AnyAddressSpec : IDisposable
         var to = receiver.LocalEndPoint.Serialize();
         var bytes = new byte[16];
         Assert.True(IPAddress.Parse(lost).TryWriteBytes(bytes, out _));
-        var path = new PathAddress(to.Family, to.Size) { Local = new LocalAddress(BitConverter.ToUInt128(bytes), 0) };
+        var local = new LocalAddress(BitConverter.ToUInt64(bytes), BitConverter.ToUInt64(bytes, 8), 0);
+        var path = new PathAddress(to.Family, to.Size) { Local = local };
         to.Buffer.Span[..to.Size].CopyTo(path.Buffer.Span);
 
         Assert.NotEqual(SocketError.Success, socket.SendTo([1], path));

@@ -136,7 +136,7 @@ public sealed class BatchCallsSpec : IDisposable
             IDatagramSocket sender = senders[i % senders.Length];
             var bytes = Bytes(i == 13 ? 40_000 : 100 + i);
             sender.SendTrain(bytes.AsSpan(), i == 22 ? 50 : bytes.Length, Address(receiver), out _);
-            var local = new LocalAddress(BitConverter.ToUInt32([127, 0, 0, (byte)((i % senders.Length) + 1)]), 0);
+            var local = new LocalAddress(BitConverter.ToUInt32([127, 0, 0, (byte)((i % senders.Length) + 1)]), 0, 0);
             expected.AddRange(bytes.Chunk(i == 22 ? 50 : bytes.Length).Select(d => (d, sender.LocalEndPoint.Port, local)));
         }
         var taken = Taken(receiver);

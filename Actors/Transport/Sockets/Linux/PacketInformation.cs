@@ -30,7 +30,7 @@ internal static class PacketInformation
         if (level == SolIp && type == IpPacketInfo && MemoryMarshal.TryRead(payload, out PacketInfo four))
         {
             // For broadcasts, this is the address to reply from.
-            local = new LocalAddress(four.Local, 0);
+            local = new LocalAddress(four.Local, 0, 0);
             return true;
         }
         if (level == SolIpV6 && type == IpV6PacketInfo && MemoryMarshal.TryRead(payload, out PacketInfoV6 six))
@@ -38,7 +38,7 @@ internal static class PacketInformation
             // Multicast addresses can't be used to send.
             var isMulticast = payload[0] == 0xff;
             var isLinkLocal = payload[0] == 0xfe && (payload[1] & 0xc0) == 0x80;
-            local = isMulticast ? default : new LocalAddress(new UInt128(six.LocalLast, six.LocalFirst), isLinkLocal ? six.Interface : 0);
+            local = isMulticast ? default : new LocalAddress(six.LocalFirst, six.LocalLast, isLinkLocal ? six.Interface : 0);
             return true;
         }
         return false;
@@ -52,10 +52,9 @@ internal static class PacketInformation
         var local = PathAddress.LocalOf(to);
         if (local == default)
             return;
-        var first = (ulong)local.Bytes;
         if (to!.Family == AddressFamily.InterNetwork)
-            control.Add(SolIp, IpPacketInfo, new PacketInfo { Local = (uint)first });
+            control.Add(SolIp, IpPacketInfo, new PacketInfo { Local = (uint)local.First });
         else
-            control.Add(SolIpV6, IpV6PacketInfo, new PacketInfoV6 { LocalFirst = first, LocalLast = (ulong)(local.Bytes >> 64), Interface = local.Interface });
+            control.Add(SolIpV6, IpV6PacketInfo, new PacketInfoV6 { LocalFirst = local.First, LocalLast = local.Last, Interface = local.Interface });
     }
 }

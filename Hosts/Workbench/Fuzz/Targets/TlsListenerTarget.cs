@@ -52,7 +52,7 @@ internal sealed class TlsListenerTarget : FuzzTarget
             switch (input[0] % 4)
             {
                 case 0:
-                    handshakes.OnHello(new HelloInfo(11, (ulong)dialer + 1, "", "", "", 4, 1) { WantsTls = true }, (UInt128)(dialer / 2), dialer, now);
+                    handshakes.OnHello(new HelloInfo(11, (ulong)dialer + 1, "", "", "", 4, 1) { WantsTls = true }, (ulong)(dialer / 2), dialer, now);
                     break;
                 case 1:
                     now = now.Plus(input[2] * 20 * MonotonicNanos.PerMillisecond);
