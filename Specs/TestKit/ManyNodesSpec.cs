@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace ActorUdp.Specs.TestKit;
 
-/// <summary>A large cluster with Akka's defaults, in virtual time. <c>ACTORUDP_NODES</c> sets its size; 100 take minutes.</summary>
+/// <summary>A large cluster with Akka's defaults, in virtual time. <c>ACTORUDP_NODES</c> sets its size.</summary>
 public sealed class ManyNodesSpec(ITestOutputHelper output)
 {
     private const string Settings = """

@@ -17,7 +17,7 @@ internal sealed class HostCounts
     private int _total;
 
     /// <summary>The host that an address belongs to. IPv4 hosts are in 0:4::/32, which IPv6 reserves.</summary>
-    /// <remarks>Not a <see cref="UInt128"/>, because ReadyToRun can't precompile code that uses classes with such a field.</remarks>
+    /// <remarks>Not a <see cref="UInt128"/>: ReadyToRun skips code that uses classes with such a field.</remarks>
     public static ulong HostOf(SocketAddress source)
     {
         var address = ArrivalPath.EndPointOf(source).Address;

@@ -3,8 +3,8 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Protocol;
 
 /// <summary>
-/// Decides when to acknowledge: immediately after a gap, a reordered packet, a pause, or a number of packets; at the end of a batch
-/// if the dialer's threshold is reached; otherwise after the maximum delay. Nanoseconds.
+/// Decides when to acknowledge: immediately after a gap, a reordered packet, a pause, or a number of packets; at the end of a
+/// batch if the dialer's threshold is reached; otherwise after the maximum delay. Nanoseconds.
 /// </summary>
 internal sealed class AckSchedule(int maximumPackets, long maximumDelay)
 {
