@@ -30,14 +30,15 @@ await StopAsync();
 
 async Task<JsonObject> PingPongAsync(JsonObject command)
 {
-    var grains = host!.Services.GetRequiredService<IGrainFactory>();
+    var factory = host!.Services.GetRequiredService<IGrainFactory>();
+    IOrderGrain[] grains = [.. Enumerable.Range(0, (int)command["clients"]!).Select(client => factory.GetGrain<IOrderGrain>(client))];
     var order = Order.Create(OrderNumber.Of(0));
     var text = (string)command["text"]!;
     (var answered, var time) = await Questions.AskAsync(
         (int)command["clients"]!, (int)command["underWay"]!, TimeSpan.FromSeconds((double)command["seconds"]!),
         text.Length == 0
-            ? client => grains.GetGrain<IOrderGrain>(client).ReturnAsync(order).AsTask()
-            : client => grains.GetGrain<IOrderGrain>(client).ReturnAsync(text).AsTask());
+            ? client => grains[client].ReturnAsync(order).AsTask()
+            : client => grains[client].ReturnAsync(text).AsTask());
     return new JsonObject { ["answered"] = answered, ["seconds"] = time.TotalSeconds };
 }
 

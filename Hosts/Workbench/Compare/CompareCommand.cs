@@ -18,7 +18,7 @@ internal static class CompareCommand
     public static Command Create()
     {
         var command = new Command(
-            "compare", "Compares ActorUdp with DotNetty and Orleans on this machine, and prints a page in Markdown. Takes up to 5 minutes.");
+            "compare", "Compares ActorUdp with DotNetty and Orleans on this machine, and prints a page in Markdown. Takes about 4 minutes.");
         command.SetAction(_ => Verb.RunAsync(json: false, async interrupt =>
         {
             System.Console.Write((await MeasureAsync(interrupt.Token).ConfigureAwait(false)).ToMarkdown());
@@ -30,16 +30,17 @@ internal static class CompareCommand
     private static async Task<ComparePage> MeasureAsync(CancellationToken cancelled)
     {
         WebSettings.Apply();
-        Output.Note("1 of 3: records per second; leave the machine idle …");
+        Output.Note("1 of 3: messages per second; leave the machine idle …");
         RecordReport records;
         RateReport latency;
         string settings;
         await using (var run = new BenchRun(SilentProgress.Instance, cancelled))
         {
-            records = await new RecordBench(_options, [MessageFormat.Default], [RecordPart.OneWay, RecordPart.Region, RecordPart.AskRecord])
-                .RunAsync(run).ConfigureAwait(false);
+            RecordPart[] parts = [RecordPart.OneWay, RecordPart.Region, RecordPart.AskRecord, RecordPart.AskText];
+            records = await new RecordBench(_options, [MessageFormat.Default], parts).RunAsync(run).ConfigureAwait(false);
             Output.Note("2 of 3: latency …");
-            latency = await RateBench.RunAsync(run, _options, [1_000]).ConfigureAwait(false);
+            var highest = records.Results.First(result => result.Transport == Subject.Akka).Figures.Value;
+            latency = await RateBench.RunAsync(run, _options, [1_000], highest).ConfigureAwait(false);
             settings = (string)(await run.AskAnyAsync("runtime").ConfigureAwait(false))["text"]!;
         }
 

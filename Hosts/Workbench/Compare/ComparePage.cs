@@ -19,43 +19,52 @@ internal sealed record ComparePage(string Settings, RecordReport Records, RateRe
 {
     public const int IdleNodes = 3;
 
+    private const string BufferLimit = "/proc/sys/net/core/rmem_max";
+
     public static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(20);
 
     private IEnumerable<RecordResult[]> Parts => Records.Results.GroupBy(result => result.Part).Select(part => part.ToArray());
 
+    private IEnumerable<double> RecordRatios => Parts.Where(part => part[0].Part.Format is null).Select(Ratio);
+
     public string ToMarkdown() => $"""
         # ActorUdp compared with DotNetty
 
-        **With ActorUdp, there were {Parts.Min(Ratio):0} to {Parts.Max(Ratio):0} times as many messages per second as with DotNetty on {Environment.ProcessorCount} cores.**
+        **ActorUdp carried {RecordRatios.Min():0} to {RecordRatios.Max():0} times as many records per second as DotNetty on {Environment.ProcessorCount} cores.**
         Measured with `./actorudp compare` on {DateTime.UtcNow:yyyy-MM-dd}.
 
-        - Machine: {Processor()}, {Environment.ProcessorCount} logical cores for all processes together, {RuntimeInformation.OSDescription}.
-          All traffic uses loopback, without TLS.
-        - Versions: {RuntimeInformation.FrameworkDescription}, ActorUdp {VersionOf(typeof(UdpTransport).Assembly.Location)}, Akka.NET {VersionOf(typeof(ActorSystem).Assembly.Location)}, Orleans {VersionOf(OrleansProgram.FileOf("Orleans.Core"))}.
+        - Machine: {Processor()}, {Environment.ProcessorCount} logical cores for all processes together, {RuntimeInformation.OSDescription}, {RuntimeInformation.OSArchitecture}.
+          All traffic uses loopback, without TLS. Loopback allows larger datagrams than Ethernet.{Buffers()}
+        - Versions: {RuntimeInformation.FrameworkDescription}, ActorUdp {VersionOf(typeof(UdpTransport).Assembly.Location)} without precompiled code, Akka.NET {VersionOf(typeof(ActorSystem).Assembly.Location)}, Orleans {VersionOf(OrleansProgram.FileOf("Orleans.Core"))}.
         - All processes have the settings of a new web project: {Settings}.
           Orleans' documentation recommends the concurrent server collector, too.
-        - Both Akka transports have their default settings, and send the same {MessageFormat.RecordSize} bytes of JSON for a record: Akka's default format.
-          Much of the gain comes from ActorUdp's faster serializer for it. Orleans uses its own binary format, from a client to a silo.
+        - Both Akka transports have their default settings, except for less logging, and a failure detector that waits longer under full load.
+        - Both send the same {MessageFormat.RecordSize} bytes of JSON for a record: Akka's default format. Much of the gain comes from ActorUdp's faster
+          serializer for it; the row with a text shows the transports alone. Orleans uses its own binary format, from a client to a silo.
 
-        ## Records per second
+        ## Messages per second
 
-        Between two processes. Medians of {Records.Options.Runs} alternating runs of {Records.Options.Time.TotalSeconds} s after .NET has optimized the code, with the lowest and highest run,
-        and the processor time of both processes for each record.
+        Between two processes, after .NET has optimized the code. Medians of {Records.Options.Runs} alternating runs of {Records.Options.Time.TotalSeconds} s, with the lowest and highest run,
+        and the processor time of both processes for each message. One way, the receiver limits how many records are under way.
 
         {Table(["", "ActorUdp", "DotNetty", "Orleans", "ActorUdp : DotNetty"], Parts.Select(RowOf))}
 
         ## Latency
 
-        One way, at fixed rates, from the moment at which a record was due until its actor has it. Medians of {Latency.Options.Runs} alternating runs of {Latency.Options.Time.TotalSeconds} s.
+        One way, at fixed rates, from the moment at which a record was due until its actor has it. This includes the sender's timer, which is
+        coarse on Windows. Each figure is the median of {Latency.Options.Runs} alternating runs of {Latency.Options.Time.TotalSeconds} s, so p99.9 rests on few records.
         {Latency.Note}
 
         {Table(RateReport.Columns, Latency.Results.Select(RateReport.RowOf))}
 
         ## Clusters
 
-        One run each. The idle clusters have {IdleNodes} nodes, and are measured for {IdleTime.TotalSeconds} s, soon after their start. In the crash, one of 4 nodes
-        is killed while 200 sharded entities are asked every 100 ms. There, ActorUdp has `fast-failover = on`, which isn't its default.
-        DotNetty waits for Akka's default timeouts, as ActorUdp does without that setting, or if a whole machine falls silent.
+        One run each. The idle clusters have {IdleNodes} nodes. Both are measured for {IdleTime.TotalSeconds} s while .NET still compiles, beside each other and
+        DotNetty's crashed cluster.
+
+        In the crash, one of 4 nodes is killed, not the oldest, while 200 sharded entities are asked every 100 ms. Requests meanwhile may be lost.
+        ActorUdp has `fast-failover = on`, which isn't its default. DotNetty waits for Akka's default timeouts. So does ActorUdp without that
+        setting, or if a whole machine falls silent.
 
         {Table(["", "ActorUdp", "DotNetty"], [
             ["processor time of an idle node", .. Idle.Select(idle => $"{idle.CoreShare:0.0 %} of a core")],
@@ -71,10 +80,14 @@ internal sealed record ComparePage(string Settings, RecordReport Records, RateRe
         part[0].Part.Title[..part[0].Part.Title.LastIndexOf(',')],
         .. ((Subject[])[Subject.AkkaUdp, Subject.Akka, Subject.Orleans]).Select(transport =>
             Array.Find(part, result => result.Transport == transport)?.Figures is { } of
-                ? $"{of.Value:#,0} ({of.Values.Min():#,0}–{of.Values.Max():#,0}); {Median.Of(of.Processor):0.0} µs"
+                ? $"{Round(of.Value)} ({Round(of.Values.Min())}–{Round(of.Values.Max())}); {Median.Of(of.Processor):0.0} µs"
                 : "not measured"),
-        $"{Ratio(part):0.0} ×",
+        $"{Ratio(part).ToString(Ratio(part) < 10 ? "0.0" : "0", provider: null)} ×",
     ];
+
+    private static string Round(double rate) => $"{Math.Round(rate / 100) * 100:#,0}";
+
+    private static string Buffers() => File.Exists(BufferLimit) ? $" `net.core.rmem_max` is {File.ReadAllText(BufferLimit).Trim()}." : "";
 
     private static string Table(IEnumerable<string> columns, IEnumerable<string[]> rows) =>
         string.Join('\n', rows.Prepend([.. columns.Select(_ => "---")]).Prepend([.. columns]).Select(row => $"| {string.Join(" | ", row)} |"));

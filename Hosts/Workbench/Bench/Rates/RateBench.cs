@@ -18,21 +18,26 @@ internal static class RateBench
     /// <param name="run">Has the processes.</param>
     /// <param name="options">The number and length of runs, and the settings.</param>
     /// <param name="rates">Messages per second. Half of DotNetty's highest rate is added, and five times that.</param>
+    /// <param name="highest">DotNetty's highest rate; null: it is measured.</param>
     /// <exception cref="CommandException">A transport failed.</exception>
-    public static async Task<RateReport> RunAsync(BenchRun run, BenchOptions options, IReadOnlyList<int> rates)
+    public static async Task<RateReport> RunAsync(BenchRun run, BenchOptions options, IReadOnlyList<int> rates, double? highest = null)
     {
         options = RecordPart.OneWay.Options(options) with { Size = MessageFormat.RecordSize, Format = MessageFormat.Default.Name };
-        foreach (var subject in (Subject[])[Subject.AkkaUdp, Subject.Akka])
-            await Compilation.CompleteAsync(run, options with { Main = subject }).ConfigureAwait(false);
-        var dotNetty = await run.MeasureAsync([options with { Main = Subject.Akka }]).ConfigureAwait(false);
-        var half = (int)Math.Max(dotNetty[0].Value / 2, 1);
+        if (highest is null)
+        {
+            await Compilation.CompleteAsync(run, options with { Main = Subject.Akka }).ConfigureAwait(false);
+            highest = (await run.MeasureAsync([options with { Main = Subject.Akka }]).ConfigureAwait(false))[0].Value;
+        }
+        var half = (int)Math.Max(highest.Value / 2, 1);
 
         // Orleans would be measured without TLS.
         Subject[] subjects = options.TlsFolder is null ? [Subject.AkkaUdp, Subject.Akka, Subject.Orleans] : [Subject.AkkaUdp, Subject.Akka];
         List<SubjectPair> pairs = [];
         foreach (var subject in subjects)
         {
-            pairs.Add(await run.ConnectAsync(options with { Main = subject, Format = subject == Subject.Orleans ? null : options.Format }).ConfigureAwait(false));
+            var own = options with { Main = subject, Format = subject == Subject.Orleans ? null : options.Format };
+            await Compilation.CompleteAsync(run, own, half).ConfigureAwait(false);
+            pairs.Add(await run.ConnectAsync(own).ConfigureAwait(false));
             await pairs[^1].PaceAsync(half, options.WarmUp).ConfigureAwait(false);
         }
 

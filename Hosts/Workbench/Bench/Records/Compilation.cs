@@ -13,7 +13,10 @@ internal static class Compilation
     private static readonly TimeSpan _pause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Lets the transport work briefly, and waits until its processes are nearly idle again, several times.</summary>
-    public static async Task CompleteAsync(BenchRun run, BenchOptions options)
+    /// <param name="run">Has the processes.</param>
+    /// <param name="options">The transport, and what it is to do.</param>
+    /// <param name="rate">A fixed number of messages per second; null: as many as possible.</param>
+    public static async Task CompleteAsync(BenchRun run, BenchOptions options, int? rate = null)
     {
         // Nobody expects exact figures after such a short warm-up.
         if (options.WarmUp < _work)
@@ -21,7 +24,7 @@ internal static class Compilation
         var pair = await run.ConnectAsync(options with { WarmUp = _work }).ConfigureAwait(false);
         for (var round = 0; round < Rounds; round++)
         {
-            await pair.WarmUpAsync().ConfigureAwait(false);
+            await (rate is null ? pair.WarmUpAsync() : pair.PaceAsync(rate.Value, _work)).ConfigureAwait(false);
             for (var pauses = 0; pauses < MaximumPauses; pauses++)
             {
                 var before = pair.Sender.ProcessorTime + pair.Receiver.ProcessorTime;
