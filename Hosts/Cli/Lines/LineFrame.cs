@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using ActorUdp.Cli.Framing;
+using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Cli.Lines;
 
@@ -61,14 +61,14 @@ internal readonly record struct LineFrame(LineFrameKind Kind, ulong Stream, ulon
     /// </summary>
     public static bool TryDecode(ReadOnlyMemory<byte> message, out LineFrame frame)
     {
-        var reader = new FrameReader(message.Span);
-        var whole = reader.TryByte(out var kind) & reader.TryUInt64(out var stream) & reader.TryUInt64(out var number);
-        if (!whole || kind is < (byte)LineFrameKind.Begin or > (byte)LineFrameKind.Refuse)
+        var reader = new SpanReader(message.Span);
+        (var kind, var stream, var number) = ((LineFrameKind)reader.ReadByte(), reader.ReadUInt64(), reader.ReadUInt64());
+        if (reader.Failed || kind is < LineFrameKind.Begin or > LineFrameKind.Refuse)
         {
             frame = default;
             return false;
         }
-        frame = new LineFrame((LineFrameKind)kind, stream, number, message[reader.Consumed..]);
+        frame = new LineFrame(kind, stream, number, message[HeaderLength..]);
         return true;
     }
 }

@@ -51,23 +51,18 @@ internal static class Corpus
     /// Chooses from discovered inputs those that show behaviour which the known ones don't. Inputs that show much come first, so
     /// that few are chosen.
     /// </summary>
-    /// <param name="target">A target that no worker uses.</param>
-    /// <param name="known">The target's inputs in the corpus.</param>
-    /// <param name="discovered">What may be added.</param>
     public static IReadOnlyList<CorpusInput> ChooseNew(FuzzTarget target, IEnumerable<byte[]> known, IEnumerable<byte[]> discovered)
     {
-        var trail = new FuzzTrail(target.Outcomes);
-        foreach (var input in target.Seeds().Concat(known))
-            _ = FuzzCase.Run(target, input, trail);
-        return [.. discovered.OrderByDescending(i => BehavioursOf(target, i)).ThenBy(i => i.Length)
-            .Where(i => FuzzCase.Run(target, i, trail) is null && trail.IsNew)
-            .Select(i => new CorpusInput(target.Name, i))];
-    }
+        var trail = new FuzzTrail();
+        foreach (var input in known)
+            _ = target.Check(input, trail);
+        return [.. discovered.OrderByDescending(input => NewBehaviours(input, new FuzzTrail())).ThenBy(input => input.Length)
+            .Where(input => NewBehaviours(input, trail) > 0).Select(input => new CorpusInput(target.Name, input))];
 
-    private static int BehavioursOf(FuzzTarget target, byte[] input)
-    {
-        var trail = new FuzzTrail(target.Outcomes);
-        _ = FuzzCase.Run(target, input, trail);
-        return trail.Behaviours;
+        int NewBehaviours(byte[] input, FuzzTrail seen)
+        {
+            var before = seen.Behaviours;
+            return target.Check(input, seen) is null ? seen.Behaviours - before : 0;
+        }
     }
 }

@@ -1,6 +1,4 @@
 using System.CommandLine;
-using System.Security.Cryptography;
-using System.Text.Json.Nodes;
 using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Fuzz.Engine;
 
@@ -9,11 +7,9 @@ namespace ActorUdp.Workbench.Fuzz;
 /// <summary><c>actorudp fuzz</c>: random and mutated input for all code that receives bytes from the network.</summary>
 internal static class FuzzCommand
 {
-    private static readonly TimeSpan _default = TimeSpan.FromSeconds(60);
-
     public static Command Create()
     {
-        var names = string.Join(", ", FuzzTargets.Create().Select(t => t.Name));
+        var names = string.Join(", ", FuzzTargets.All.Select(t => t.Name));
         var seconds = Verb.Duration("--seconds", "How long to run. Default: 60s.", "-s");
         var targets = new Option<string[]>("--target")
         {
@@ -43,74 +39,52 @@ internal static class FuzzCommand
         };
         command.Validators.Add(result =>
         {
-            HashSet<string> known = [.. FuzzTargets.Create().Select(t => t.Name)];
-            foreach (var unknown in result.GetValue(targets)!.Where(name => !known.Contains(name)))
+            foreach (var unknown in result.GetValue(targets)!.Except(FuzzTargets.All.Select(t => t.Name)))
                 result.AddError($"there is no target '{unknown}'; there are {names}");
         });
-        command.SetAction(parsed => Verb.RunAsync(parsed.GetValue(json), interrupt =>
+        command.SetAction(parsed => Verb.RunAsync(parsed.GetValue(json), async interrupt =>
         {
-            var options = new FuzzOptions
-            {
-                Seed = parsed.GetValue(seed) ?? BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))),
-                Duration = parsed.GetValue(seconds) ?? _default,
-                Targets = Chosen(parsed.GetValue(targets)!),
-                CorpusFile = parsed.GetValue(corpus),
-                FailureFolder = parsed.GetValue(output) ?? "fuzz-failures",
-            };
-            return parsed.GetValue(replay) is { } file
-                ? Task.FromResult(Replay(options.Targets(), file, parsed.GetValue(json)))
-                : RunAsync(options, parsed.GetValue(json), interrupt.Token);
+            FuzzTarget[] chosen = [.. FuzzTargets.All.Where(t => parsed.GetValue(targets) is [] || parsed.GetValue(targets)!.Contains(t.Name))];
+            if (parsed.GetValue(replay) is { } file)
+                return Replay(chosen, file, parsed.GetValue(json));
+            var run = new FuzzRun(
+                parsed.GetValue(seed) ?? (ulong)Random.Shared.Next(), parsed.GetValue(seconds) ?? TimeSpan.FromSeconds(60), chosen,
+                parsed.GetValue(output) ?? "fuzz-failures");
+            return await RunAsync(run with { CorpusFile = parsed.GetValue(corpus) }, parsed.GetValue(json), interrupt.Token);
         }));
         return command;
     }
 
-    private static Func<IReadOnlyList<FuzzTarget>> Chosen(string[] names) => names.Length == 0
-        ? FuzzTargets.Create
-        : () => [.. FuzzTargets.Create().Where(t => names.Contains(t.Name))];
-
-    private static async Task<int> RunAsync(FuzzOptions options, bool json, CancellationToken interrupted)
+    private static async Task<int> RunAsync(FuzzRun run, bool json, CancellationToken interrupted)
     {
         // Printed first, because an input could end the process, for example by a stack overflow.
-        Output.Note($"seed {options.Seed}");
+        Output.Note($"seed {run.Seed}");
         var result = await ProgressBar.RunAsync(
-            !json, "fuzzing, seconds", options.Duration.TotalSeconds, new FuzzRun(options, interrupted).RunAsync).ConfigureAwait(false);
+            !json, "fuzzing, seconds", run.Duration.TotalSeconds, progress => run.RunAsync(progress, interrupted));
         if (json)
-            Output.Json(result.ToJson());
+            Output.Json(JsonResult.Of(result));
         else
             result.Print();
         return result.Failure is not null ? ExitCode.Failure : result.IsInterrupted ? ExitCode.Interrupted : ExitCode.Success;
     }
 
-    private static int Replay(IReadOnlyList<FuzzTarget> targets, string file, bool json)
+    private static int Replay(FuzzTarget[] targets, string file, bool json)
     {
-        var results = new JsonArray();
-        var hasFailed = false;
-        foreach (var input in Corpus.Read(file))
+        var inputs = Corpus.Read(file).Join(targets, input => input.Target, target => target.Name, (input, target) =>
         {
-            if (targets.FirstOrDefault(t => t.Name == input.Target) is not { } target)
-                continue;
-            var trail = new FuzzTrail(target.Outcomes);
-            var finding = FuzzCase.Run(target, input.Bytes, trail);
-            hasFailed |= finding is not null;
-            (string Name, long Count)[] outcomes = [.. trail.Outcomes.Select((name, index) => (name, trail.CountOf(index))).Where(o => o.Item2 > 0)];
-            results.Add(new JsonObject
-            {
-                ["target"] = target.Name,
-                ["bytes"] = input.Bytes.Length,
-                ["outcomes"] = new JsonObject(outcomes.Select(o => KeyValuePair.Create<string, JsonNode?>(o.Name, o.Count))),
-                ["invariant"] = finding?.Invariant,
-                ["detail"] = finding?.Detail,
-            });
-            if (json)
-                continue;
-            Output.Line($"{target.Name}: {input.Bytes.Length} bytes: {string.Join(", ", outcomes.Select(o => $"{o.Name} {o.Count}"))}");
-            if (finding is not null)
+            var trail = new FuzzTrail();
+            var finding = target.Check(input.Bytes, trail);
+            if (!json)
+                Output.Line($"{target.Name}: {input.Bytes.Length} bytes: {string.Join(", ", trail.Outcomes.Select(o => $"{o.Key} {o.Value}"))}");
+            if (!json && finding is not null)
                 Output.Line($"FAILED: {finding.Invariant}\n{finding.Detail}");
-        }
-        if (results.Count == 0)
+            return new { input.Target, Bytes = input.Bytes.Length, trail.Outcomes, finding?.Invariant, finding?.Detail };
+        }).ToList();
+        if (inputs.Count == 0)
             throw new CommandException($"--replay {file}: there is no input for {string.Join(", ", targets.Select(t => t.Name))}");
+        var hasFailed = inputs.Any(input => input.Invariant is not null);
         if (json)
-            Output.Json(new JsonObject { ["status"] = hasFailed ? "Failed" : "Clean", ["file"] = file, ["inputs"] = results });
+            Output.Json(JsonResult.Of(new { Status = hasFailed ? "Failed" : "Clean", file, inputs }));
         else if (!hasFailed)
             Output.Line("clean");
         return hasFailed ? ExitCode.Failure : ExitCode.Success;

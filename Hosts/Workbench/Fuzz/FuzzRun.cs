@@ -5,107 +5,90 @@ using ActorUdp.Workbench.Fuzz.Engine;
 
 namespace ActorUdp.Workbench.Fuzz;
 
-/// <summary>A run of the fuzzer. Workers have their own threads. A watcher ends them, and notices if one hangs.</summary>
-internal sealed class FuzzRun(FuzzOptions options, CancellationToken interrupted)
+/// <summary>A run of the fuzzer. Each worker has a thread, and runs the targets in turn. A watcher notices if one hangs.</summary>
+/// <param name="Seed">Determines all inputs.</param>
+/// <param name="Duration">How long to run.</param>
+/// <param name="Targets">What to fuzz.</param>
+/// <param name="FailureFolder">The folder for inputs that cause a failure.</param>
+internal sealed record FuzzRun(ulong Seed, TimeSpan Duration, IReadOnlyList<FuzzTarget> Targets, string FailureFolder)
 {
-    private static readonly TimeSpan _look = TimeSpan.FromMilliseconds(100);
-
     // An input takes microseconds. The watcher counts its checks instead of time, because the process may have been stopped.
     private const int LooksUntilHang = 150;
 
-    private readonly ILookup<string, byte[]> _corpus =
-        (File.Exists(options.CorpusFile) ? Corpus.Read(options.CorpusFile) : []).ToLookup(i => i.Target, i => i.Bytes);
+    private static readonly TimeSpan _look = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan _slice = TimeSpan.FromMilliseconds(25);
+
+    /// <summary>The maximum number of cases that a worker runs for each target.</summary>
+    public long CasesEach { get; init; } = long.MaxValue;
+
+    public int Workers { get; init; } = Environment.ProcessorCount;
+
+    /// <summary>A file with the first inputs. Inputs that show new behaviour are added. It may be missing.</summary>
+    public string? CorpusFile { get; init; }
 
     /// <summary>Runs until the time is over, until a failure, or until interrupted.</summary>
     /// <param name="progress">Gets the time since the start in seconds.</param>
-    public async Task<FuzzResult> RunAsync(IWorkProgress progress)
+    /// <param name="interrupted">Ends it early.</param>
+    public async Task<FuzzResult> RunAsync(IWorkProgress progress, CancellationToken interrupted)
     {
+        var corpus = (File.Exists(CorpusFile) ? Corpus.Read(CorpusFile) : []).ToLookup(i => i.Target, i => i.Bytes);
+        FuzzStream[][] workers = [.. Enumerable.Range(0, Workers).Select(worker => Targets.Select(
+            target => new FuzzStream(target, new Random(Seed.GetHashCode() ^ (worker << 24)), [.. corpus[target.Name]])).ToArray())];
+        FuzzStream[] streams = [.. workers.SelectMany(worker => worker)];
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
-        FuzzWorker[] workers = [.. Enumerable.Range(0, options.Workers).Select(n => Employ(n, stop.Token))];
-        var started = Stopwatch.GetTimestamp();
-        Task[] running = [.. workers.Select(w => Task.Factory.StartNew(w.Run, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default))];
-        (int Worker, FuzzStream Stream, Finding Finding)? found = await WatchAsync(workers, running, started, progress).ConfigureAwait(false);
-        stop.Cancel();
-        var isHanging = found is { Finding.Invariant: Hangs };
-        if (!isHanging)
+        stop.CancelAfter(Duration);
+        var clock = Stopwatch.StartNew();
+        var running = Task.WhenAll(workers.Select(worker => Task.Factory.StartNew(
+            () => Work(worker, stop), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
+        FuzzStream? hanging = null;
+        while (hanging is null && await Task.WhenAny(running, Task.Delay(_look, CancellationToken.None)) != running)
         {
-            await Task.WhenAll(running).ConfigureAwait(false);
-            found ??= Found(workers); // found after the watcher had ended
+            progress.Report(clock.Elapsed.TotalSeconds);
+            hanging = streams.FirstOrDefault(stream => stream.Look() >= LooksUntilHang);
         }
-        var duration = Stopwatch.GetElapsedTime(started);
-        var failure = found is { } f ? Report(f.Worker, f.Stream, f.Finding, isHanging) : null;
-        return new FuzzResult(
-            options.Seed, options.Workers, duration, interrupted.IsCancellationRequested, [.. Sum(workers)], failure);
+        await stop.CancelAsync();
+        await (hanging is null ? running : Task.Delay(_look, CancellationToken.None));
+        var seconds = clock.Elapsed.TotalSeconds;
+        var failed = hanging ?? streams.FirstOrDefault(stream => stream.Finding is not null);
+        var failure = failed is null ? null : Report(failed, Array.IndexOf(streams, failed) / Targets.Count);
+        TargetResult[] targets = [.. streams.GroupBy(stream => stream.Target).Select(same => Sum([.. same], corpus[same.Key.Name]))];
+        return new FuzzResult(Seed, Workers, seconds, interrupted.IsCancellationRequested, targets, failure);
     }
 
-    private static (int Worker, FuzzStream Stream, Finding Finding)? Found(FuzzWorker[] workers)
+    private void Work(FuzzStream[] streams, CancellationTokenSource stop)
     {
-        for (var n = 0; n < workers.Length; n++)
+        for (var turn = 0; !stop.IsCancellationRequested && streams.Any(stream => stream.Cases < CasesEach); turn++)
         {
-            if (workers[n].Found is { } found)
-                return (n, found.Stream, found.Finding);
-        }
-        return null;
-    }
-
-    private const string Hangs = "every input comes to an end";
-
-    private FuzzWorker Employ(int number, CancellationToken stop) => new(
-        [.. options.Targets().Select(target => new FuzzStream(target, options.Seed, number, _corpus[target.Name]))], options.CasesEach, stop);
-
-    private async Task<(int, FuzzStream, Finding)?> WatchAsync(FuzzWorker[] workers, Task[] running, long started, IWorkProgress progress)
-    {
-        var cases = new long[workers.Length];
-        var looks = new int[workers.Length];
-        using var timer = new PeriodicTimer(_look);
-        while (true)
-        {
-            for (var n = 0; n < workers.Length; n++)
-            {
-                if (running[n].IsFaulted)
-                    await running[n].ConfigureAwait(false); // an error in the fuzzer itself
-                if (running[n].IsCompleted && workers[n].Found is { } found)
-                    return (n, found.Stream, found.Finding);
-                looks[n] = running[n].IsCompleted || workers[n].Cases != cases[n] ? 0 : looks[n] + 1;
-                cases[n] = workers[n].Cases;
-                if (looks[n] >= LooksUntilHang && workers[n].Current is { } stream)
-                    return (n, stream, new Finding(Hangs, $"nothing happened for {LooksUntilHang * _look.TotalSeconds:0} s"));
-            }
-            var passed = Stopwatch.GetElapsedTime(started);
-            progress.Report(passed.TotalSeconds);
-            if (passed >= options.Duration || interrupted.IsCancellationRequested || running.All(r => r.IsCompleted))
-                return null;
-            await timer.WaitForNextTickAsync(CancellationToken.None).ConfigureAwait(false);
+            var stream = streams[turn % streams.Length];
+            stream.Run(_slice, CasesEach);
+            if (stream.Finding is not null)
+                stop.Cancel();
         }
     }
 
-    private FuzzFailure Report(int worker, FuzzStream stream, Finding finding, bool isHanging)
+    private FuzzFailure Report(FuzzStream stream, int worker)
     {
-        var input = stream.Current.ToArray();
-        // The worker's target may still be in use, so this uses a new one.
-        if (!isHanging && options.Targets().FirstOrDefault(t => t.Name == stream.Target.Name) is { } target)
+        (var target, var input) = (stream.Target, stream.Current ?? []);
+        var finding = new Finding("every input comes to an end", $"nothing happened for {Human.Duration(LooksUntilHang * _look)}");
+        if (stream.Finding is { } found)
         {
-            input = Minimiser.Minimise(target, input, finding.Invariant);
-            finding = FuzzCase.Run(target, input, new FuzzTrail(target.Outcomes)) ?? finding;
+            input = Minimiser.Minimise(target, input, found.Invariant);
+            finding = target.Check(input, new FuzzTrail()) ?? found;
         }
-        var file = Path.Combine(options.FailureFolder, $"{stream.Target.Name}-{Convert.ToHexStringLower(SHA256.HashData(input).AsSpan(0, 8))}.txt");
-        Corpus.Write(file, FileMode.Create, [new CorpusInput(stream.Target.Name, input)]);
-        return new FuzzFailure(stream.Target.Name, finding.Invariant, finding.Detail, input, file, worker, stream.Cases);
+        var file = Path.Combine(FailureFolder, $"{target.Name}-{Convert.ToHexStringLower(SHA256.HashData(input), 0, 8)}.txt");
+        Corpus.Write(file, FileMode.Create, [new CorpusInput(target.Name, input)]);
+        return new FuzzFailure(target.Name, finding.Invariant, finding.Detail, worker, stream.Cases, input.Length, file);
     }
 
-    private IEnumerable<TargetResult> Sum(FuzzWorker[] workers)
+    private TargetResult Sum(FuzzStream[] streams, IEnumerable<byte[]> known)
     {
-        var fresh = options.CorpusFile is null ? [] : options.Targets();
-        for (var t = 0; t < workers[0].Streams.Count; t++)
-        {
-            FuzzStream[] streams = [.. workers.Select(w => w.Streams[t])];
-            IReadOnlyList<CorpusInput> added = [];
-            if (options.CorpusFile is { } file)
-            {
-                added = Corpus.ChooseNew(fresh[t], _corpus[fresh[t].Name], streams.SelectMany(s => s.Discovered));
-                Corpus.Write(file, FileMode.Append, added);
-            }
-            yield return FuzzResult.Sum(streams, added.Count);
-        }
+        byte[][] discovered = [.. streams.SelectMany(stream => stream.Discovered)];
+        var added = CorpusFile is null ? [] : Corpus.ChooseNew(streams[0].Target, known, discovered);
+        if (CorpusFile is not null)
+            Corpus.Write(CorpusFile, FileMode.Append, added);
+        var outcomes = streams.SelectMany(stream => stream.Trail.Outcomes).GroupBy(outcome => outcome.Key, outcome => outcome.Value);
+        return new TargetResult(
+            streams[0].Target.Name, streams.Sum(stream => stream.Cases), streams.Max(stream => stream.Trail.Behaviours),
+            discovered.Length, added.Count, outcomes.ToDictionary(counts => counts.Key, counts => counts.Sum()));
     }
 }

@@ -4,29 +4,22 @@ using ActorUdp.Workbench.Fuzz.Targets;
 
 namespace ActorUdp.Workbench.Fuzz;
 
-/// <summary>Creates all targets. Each worker has its own.</summary>
+/// <summary>All targets. The simulator checks what links do to valid datagrams: loss, duplication, reordering and damage.</summary>
 internal static class FuzzTargets
 {
-    public static IReadOnlyList<FuzzTarget> Create() =>
+    public static IReadOnlyList<FuzzTarget> All { get; } =
     [
-        new DatagramTarget(),
-        new HandshakeMessageTarget(),
-        new EnvelopeFuzz(),
-        new CompressedTarget(),
-        new ListenerTarget(),
-        new OutboundTarget("dialing", isEstablished: false, CongestionControl.Cubic),
-        new OutboundTarget("outbound", isEstablished: true, CongestionControl.Cubic),
-        new OutboundTarget("outbound-bbr", isEstablished: true, CongestionControl.Bbr),
-        new InboundTarget(),
-        new ReassemblyTarget(),
-        new HolesTarget(),
-        new PairTarget("pair", usesTls: false),
-        new PairTarget("pair-tls", usesTls: true),
-        new TlsListenerTarget(),
-        new StreamFrameTarget(),
-        new FileNameTarget(),
-        new LineTarget(),
-        new AddressTarget(),
-        new SettingsTarget(),
+        DatagramTarget.Target,
+        HandshakeMessageTarget.Target,
+        ListenerTarget.Target,
+        TlsListenerTarget.Target,
+        OutboundSession.Target("dialing", isEstablished: false, CongestionControl.Cubic),
+        OutboundSession.Target("outbound", isEstablished: true, CongestionControl.Cubic),
+        OutboundSession.Target("outbound-bbr", isEstablished: true, CongestionControl.Bbr),
+        InboundSession.Target,
+        HolesTarget.Target,
+        StreamFrameTarget.Target,
+        SettingsTarget.Target,
+        .. ParserTargets.All,
     ];
 }

@@ -1,6 +1,5 @@
 using ActorUdp.Protocol.Wire;
 using ActorUdp.Workbench.Fuzz.Datagrams;
-using ActorUdp.Workbench.Fuzz.Engine;
 
 namespace ActorUdp.Specs.Workbench.Fuzz;
 
@@ -9,28 +8,13 @@ public sealed class FrameForgeSpec
     [Fact]
     public void The_fuzzer_writes_every_type_of_frame_and_finds_its_end()
     {
+        var forge = new FrameForge(new Random(1), ConnectionSide.Dialer);
         foreach (var type in Enum.GetValues<FrameType>())
         {
-            var frame = Forge(type);
-            Assert.True(frame is not null, $"FrameForge.WriteFrame writes no valid {type}.");
-            var map = new FrameMap();
-            map.Read(frame);
-            Assert.True(map.Frames is [(0, var length)] && length == frame.Length, $"FrameMap.TryPass has no case for {type}.");
+            var frame = Enumerable.Range(0, 1_000).Select(_ => forge.Frame(type)).FirstOrDefault(bytes => IsFrame(bytes, type));
+            Assert.True(frame is not null, $"FrameForge.Frame writes no valid {type}.");
+            Assert.True(new FrameMap(frame) is { IsComplete: true, Frames.Count: 1 }, $"FrameMap.FieldsOf is wrong for {type}.");
         }
-    }
-
-    private static byte[]? Forge(FrameType type)
-    {
-        var buffer = new byte[1_200];
-        var random = new FuzzRandom(1);
-        for (var attempt = 0; attempt < 1_000; attempt++)
-        {
-            var writer = new RawWriter(buffer);
-            FrameForge.WriteFrame(ref writer, type, new ForgeContext(), random);
-            if (IsFrame(buffer.AsSpan(0, writer.Position), type))
-                return buffer[..writer.Position];
-        }
-        return null;
     }
 
     private static bool IsFrame(ReadOnlySpan<byte> body, FrameType type)

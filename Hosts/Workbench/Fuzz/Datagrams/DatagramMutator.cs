@@ -5,152 +5,95 @@ using ActorUdp.Workbench.Fuzz.Engine;
 namespace ActorUdp.Workbench.Fuzz.Datagrams;
 
 /// <summary>
-/// Changes datagrams field by field: the header, frames, and numbers in them. Sometimes it changes only bytes. Not thread-safe.
+/// Changes datagrams field by field: the header, frames, and numbers in them. Sometimes it changes only bytes. The checksum is
+/// corrected just before a datagram is used, so mutations don't need to know about it.
 /// </summary>
-internal sealed class DatagramMutator
+internal static class DatagramMutator
 {
-    private readonly FrameMap _map = new();
-    private readonly FrameMap _otherMap = new();
+    /// <summary>Returns the first byte of an input with one datagram. One in eight keeps its checksum.</summary>
+    public static byte Flags(Random random) => random.OneIn(8) ? (byte)0 : (byte)1;
 
-    /// <summary>Makes one change. The checksum is wrong afterwards.</summary>
-    /// <param name="datagram">Header, body and trailer; may be no datagram at all.</param>
-    /// <param name="other">Another datagram.</param>
-    /// <param name="sender">Whose frames are inserted.</param>
-    /// <param name="context">What is plausible.</param>
-    /// <param name="random">Decides.</param>
-    public void Mutate(
-        FuzzInput datagram, ReadOnlySpan<byte> other, ConnectionSide sender, ForgeContext context, FuzzRandom random)
+    /// <summary>Returns the datagram of an input. If bit 0 of the first byte is set, its checksum is corrected.</summary>
+    /// <param name="input">A byte of flags, perhaps other bytes, and the datagram.</param>
+    /// <param name="start">The position of the datagram.</param>
+    public static byte[] Open(byte[] input, int start = 1) =>
+        input.Length < start ? [] : (input[0] & 1) == 0 ? input[start..] : Seal(input[start..]);
+
+    /// <summary>Returns a copy with a correct checksum in the last four bytes.</summary>
+    public static byte[] Seal(byte[] datagram)
     {
-        if (datagram.Length < Datagram.MinimumSize || random.OneIn(6))
-        {
-            ByteMutator.Mutate(datagram, other, random);
-            return;
-        }
-        if (random.OneIn(8))
-        {
-            MutateHeader(datagram.Span, context, random);
-            return;
-        }
-        if ((datagram.Span[PacketHeader.VersionAndTypeOffset] & 0x0F) != (byte)PacketType.Data)
-        {
-            MutateFields(datagram, random);
-            return;
-        }
-        _map.Read(Body(datagram.Span));
-        switch (random.Below(8))
-        {
-            case 0 when _map.FrameCount > 0:
-                (var at, var length) = Offset(_map.Frames[random.Below(_map.FrameCount)]);
-                datagram.Insert(random.OneIn(2) ? at : BodyEnd(datagram), datagram.Span.Slice(at, length));
-                break;
-            case 1 when _map.FrameCount > 1:
-                (var removed, var size) = Offset(_map.Frames[random.Below(_map.FrameCount)]);
-                datagram.Remove(removed, size);
-                break;
-            case 2 when _map.FrameCount > 1:
-                Swap(datagram, random.Below(_map.FrameCount - 1));
-                break;
-            case 3 when _map.FrameCount > 0:
-                (var frame, _) = Offset(_map.Frames[random.Below(_map.FrameCount)]);
-                datagram.Span[frame] = random.OneIn(2) ? (byte)random.Below(0x12) : random.Byte();
-                break;
-            case 4:
-                TakeFrameOf(other, datagram, random);
-                break;
-            case 5:
-                InsertForged(datagram, sender, context, random);
-                break;
-            default:
-                ChangeNumber(datagram, random);
-                break;
-        }
+        byte[] copy = [.. datagram];
+        if (copy.Length - Datagram.TrailerSize is >= 0 and var end)
+            BinaryPrimitives.WriteUInt32LittleEndian(copy.AsSpan(end), Crc32C.Compute(copy.AsSpan(0, end)));
+        return copy;
     }
 
-    private static ReadOnlySpan<byte> Body(ReadOnlySpan<byte> datagram) =>
-        datagram.Length < Datagram.MinimumSize ? default : datagram[PacketHeader.Size..^Datagram.TrailerSize];
+    /// <summary>Returns the mutator for inputs whose datagram begins at a position.</summary>
+    public static Func<byte[], byte[], Random, byte[]> From(int start) => (input, other, random) =>
+        input.Length <= start || other.Length <= start || random.OneIn(16)
+            ? ByteMutator.Mutate(input, other, random)
+            : [.. input[..start], .. Mutate(input[start..], other[start..], new FrameForge(random, (ConnectionSide)random.Next(2)))];
 
-    private static int BodyEnd(FuzzInput datagram) => datagram.Length - Datagram.TrailerSize;
-
-    private static (int Start, int Length) Offset((int Start, int Length) inBody) => (inBody.Start + PacketHeader.Size, inBody.Length);
-
-    private static void MutateHeader(Span<byte> datagram, ForgeContext context, FuzzRandom random)
+    /// <summary>Makes one change.</summary>
+    /// <param name="datagram">Header, body and trailer; may be no datagram at all.</param>
+    /// <param name="other">Another datagram.</param>
+    /// <param name="forge">Knows what is plausible.</param>
+    public static byte[] Mutate(byte[] datagram, byte[] other, FrameForge forge)
     {
-        switch (random.Below(6))
+        var random = forge.Random;
+        if (datagram.Length <= Datagram.MinimumSize || random.OneIn(6))
+            return ByteMutator.Mutate(datagram, other, random);
+        if (random.OneIn(8))
+            return MutateHeader(datagram, forge, random);
+        var body = BodyOf(datagram);
+        var isData = (datagram[PacketHeader.VersionAndTypeOffset] & 0x0F) == (byte)PacketType.Data;
+        return datagram.Splice(PacketHeader.Size, body.Length, isData ? MutateFrames(body, BodyOf(other), forge) : MutateFields(body, random));
+    }
+
+    private static byte[] BodyOf(byte[] datagram) =>
+        datagram.Length < Datagram.MinimumSize ? [] : datagram[PacketHeader.Size..^Datagram.TrailerSize];
+
+    private static byte[] MutateHeader(byte[] datagram, FrameForge forge, Random random)
+    {
+        var at = random.Next(PacketHeader.ConnectionIdOffset);
+        return random.Next(6) switch
         {
-            case 0:
-                datagram[PacketHeader.VersionAndTypeOffset] = (byte)(0x10 | random.Below(16));
-                break;
-            case 1:
-                datagram[random.Below(PacketHeader.ConnectionIdOffset)] ^= (byte)(1 << random.Below(8));
-                break;
-            case 2:
-                BinaryPrimitives.WriteUInt64LittleEndian(
-                    datagram[PacketHeader.ConnectionIdOffset..], random.OneIn(2) ? context.ConnectionId : random.Edge());
-                break;
-            default:
-                BinaryPrimitives.WriteUInt64LittleEndian(datagram[PacketHeader.PacketNumberOffset..], random.Around(context.PacketNumber + 4));
-                break;
-        }
+            0 => datagram.Overwrite(PacketHeader.VersionAndTypeOffset, [(byte)(0x10 | random.Next(16))]),
+            1 => datagram.Overwrite(at, [(byte)(datagram[at] ^ (1 << random.Next(8)))]),
+            2 => datagram.Overwrite(PacketHeader.ConnectionIdOffset, BitConverter.GetBytes(random.OneIn(2) ? forge.ConnectionId : random.Edge())),
+            _ => datagram.Overwrite(PacketHeader.PacketNumberOffset, BitConverter.GetBytes(random.Around(forge.PacketNumber + 12))),
+        };
     }
 
     // Handshake messages have fields at fixed positions, then texts, then zeros.
-    private static void MutateFields(FuzzInput datagram, FuzzRandom random)
+    private static byte[] MutateFields(byte[] body, Random random)
     {
-        var body = datagram.Span[PacketHeader.Size..];
-        var reach = random.OneIn(4) ? body.Length : Math.Min(body.Length, 64);
-        var at = random.Below(reach);
-        if (random.OneIn(2))
-            body[at] = random.OneIn(2) ? random.Byte() : (byte)random.Edge();
-        else if (random.OneIn(2) && at + sizeof(ulong) <= body.Length)
-            BinaryPrimitives.WriteUInt64LittleEndian(body[at..], random.Edge());
-        else
-            datagram.Insert(PacketHeader.Size + at, [random.Byte()]);
-    }
-
-    private void Swap(FuzzInput datagram, int first)
-    {
-        (var a, var aLength) = Offset(_map.Frames[first]);
-        (var b, var bLength) = Offset(_map.Frames[first + 1]);
-        var both = datagram.Span.Slice(a, aLength + bLength);
-        Span<byte> copy = stackalloc byte[Math.Min(both.Length, 4_096)];
-        if (both.Length > copy.Length || b != a + aLength)
-            return;
-        both.CopyTo(copy);
-        copy[aLength..].CopyTo(both);
-        copy[..aLength].CopyTo(both[bLength..]);
-    }
-
-    private void TakeFrameOf(ReadOnlySpan<byte> other, FuzzInput datagram, FuzzRandom random)
-    {
-        var body = Body(other);
-        _otherMap.Read(body);
-        if (_otherMap.FrameCount == 0)
-            return;
-        (var start, var length) = _otherMap.Frames[random.Below(_otherMap.FrameCount)];
-        var at = _map.FrameCount == 0 ? 0 : _map.Frames[random.Below(_map.FrameCount)].Start;
-        datagram.Insert(PacketHeader.Size + at, body.Slice(start, length));
-    }
-
-    private void InsertForged(FuzzInput datagram, ConnectionSide sender, ForgeContext context, FuzzRandom random)
-    {
-        Span<byte> forged = stackalloc byte[512];
-        var length = FrameForge.WriteBody(forged[..random.Between(8, forged.Length)], sender, context, random);
-        var at = _map.FrameCount == 0 || random.OneIn(2) ? BodyEnd(datagram) : Offset(_map.Frames[random.Below(_map.FrameCount)]).Start;
-        datagram.Insert(at, forged[..length]);
-    }
-
-    private void ChangeNumber(FuzzInput datagram, FuzzRandom random)
-    {
-        if (_map.NumberCount == 0)
+        var at = random.Next(random.OneIn(4) ? body.Length : Math.Min(body.Length, 64));
+        return random.Next(4) switch
         {
-            ByteMutator.Mutate(datagram, default, random);
-            return;
+            0 => body.Overwrite(at, [random.Byte()]),
+            1 => body.Overwrite(at, [(byte)random.Edge()]),
+            2 => body.Overwrite(at, BitConverter.GetBytes(random.Edge())),
+            _ => body.Splice(at, 0, [random.Byte()]),
+        };
+    }
+
+    private static byte[] MutateFrames(byte[] body, byte[] other, FrameForge forge)
+    {
+        var random = forge.Random;
+        var map = new FrameMap(body);
+        var frame = map.Frames.Take(random.Next(map.Frames.Count)).Sum(earlier => earlier.Length);
+        switch (random.Next(8))
+        {
+            case 0 or 1 when map.Numbers.Count > 0:
+                (var at, var length, var old) = random.Pick(map.Numbers);
+                return body.Splice(at, length, forge.Number(random.OneIn(2) ? random.Around(old) : old + (ulong)random.Between(-3, 3)));
+            case 2:
+                return body.Overwrite(frame, [random.OneIn(2) ? (byte)random.Next(0x12) : random.Byte()]);
+            case 3:
+                return body.Splice(random.OneIn(2) ? frame : body.Length, 0, forge.Frames(random.Between(8, 512)));
+            default:
+                return [.. ByteMutator.Rearrange<byte[]>([.. map.Frames], [.. new FrameMap(other).Frames], random).SelectMany(bytes => bytes)];
         }
-        (var at, var length) = Offset(_map.Numbers[random.Below(_map.NumberCount)]);
-        VarInt.TryRead(datagram.Span.Slice(at, length), out var old, out _);
-        Span<byte> number = stackalloc byte[VarInt.MaximumLength];
-        var writer = new RawWriter(number);
-        writer.VarInt(random.OneIn(2) ? random.Around(old) : old + (ulong)random.Between(-3, 3), random);
-        datagram.Replace(at, length, number[..writer.Position]);
     }
 }

@@ -1,64 +1,90 @@
+using System.Buffers.Binary;
 using ActorUdp.Protocol.Wire;
 using ActorUdp.Workbench.Fuzz.Engine;
 
 namespace ActorUdp.Workbench.Fuzz.Datagrams;
 
-/// <summary>Writes frames of Data datagrams. Most are valid for the connection. Sometimes, a field is wrong.</summary>
-internal static class FrameForge
+/// <summary>Writes Data datagrams of one end of a connection. Most frames are valid for it. Sometimes, a field is wrong.</summary>
+internal sealed class FrameForge(Random random, ConnectionSide sender)
 {
     private static readonly FrameType[] _ofDialer =
         [FrameType.Stream, FrameType.Stream, FrameType.Stream, FrameType.Stream, FrameType.Blocked, FrameType.Datagram, FrameType.Ping];
 
     private static readonly FrameType[] _ofListener = [FrameType.Ack, FrameType.Ack, FrameType.Ack, FrameType.Window];
 
-    /// <summary>Writes a few frames.</summary>
-    public static int WriteBody(Span<byte> body, ConnectionSide sender, ForgeContext context, FuzzRandom random)
+    // The next offset of each channel.
+    private readonly Dictionary<byte, ulong> _offsets = [];
+
+    public Random Random => random;
+
+    /// <summary>The connection ID of the code under test.</summary>
+    public ulong ConnectionId { get; set; } = 0x1001;
+
+    /// <summary>The number of the next packet.</summary>
+    public ulong PacketNumber { get; private set; } = 1;
+
+    /// <summary>The highest packet number that the code under test has sent.</summary>
+    public ulong LargestSent { get; set; } = 10;
+
+    public int Channels { get; init; } = 6;
+
+    /// <summary>The credit of a channel.</summary>
+    public ulong Window { get; init; } = 65_536;
+
+    /// <summary>Returns a datagram without a valid checksum.</summary>
+    public byte[] Data()
     {
-        var writer = new RawWriter(body);
+        var number = random.OneIn(12) ? random.Around(PacketNumber) : PacketNumber++;
+        var frames = Frames(random.Between(44, Datagram.HelloMinimumSize - Datagram.MinimumSize));
+        return
+        [
+            .. BitConverter.GetBytes(PacketHeader.Magic), (PacketHeader.Version << 4) | (byte)PacketType.Data, 0,
+            .. BitConverter.GetBytes(ConnectionId), .. BitConverter.GetBytes(number), .. frames, .. new byte[Datagram.TrailerSize],
+        ];
+    }
+
+    /// <summary>Returns a few frames. The last one may be cut off.</summary>
+    public byte[] Frames(int room)
+    {
+        List<byte> body = [];
         if (sender == ConnectionSide.Dialer && random.OneIn(8))
         {
-            WriteScattered(ref writer, context, random);
-            return writer.Position;
+            // Single bytes at large distances. At the receiver, each may need its own chunk of memory.
+            var reach = (long)(random.OneIn(2) ? Window : Window >> random.Next(5));
+            while (body.Count + (2 * VarInt.MaximumLength) < room)
+                body.AddRange([(byte)FrameType.Stream, (byte)random.Next(Channels), .. Number((ulong)random.NextInt64(reach)), 1, random.Byte()]);
         }
-        var frames = random.Between(1, random.OneIn(8) ? 40 : 5);
-        for (var i = 0; i < frames && writer.Room > 0; i++)
-            WriteFrame(ref writer, Choose(sender, random), context, random);
-        return writer.Position;
-    }
-
-    public static void WriteFrame(ref RawWriter writer, FrameType type, ForgeContext context, FuzzRandom random)
-    {
-        writer.Byte((byte)type);
-        switch (type)
+        else
         {
-            case FrameType.Ack:
-                WriteAck(ref writer, context, random);
-                break;
-            case FrameType.Window:
-            case FrameType.Blocked:
-                writer.Byte(Channel(context, random));
-                writer.VarInt(random.Around(context.Window * 2), random);
-                break;
-            case FrameType.Stream:
-                WriteStream(ref writer, context, random);
-                break;
-            case FrameType.PathChallenge:
-            case FrameType.PathResponse:
-                // Targets use the tokens 1, 2, 3 and so on.
-                writer.UInt64(random.OneIn(16) ? random.Next() : (ulong)random.Between(1, 4));
-                break;
-            case FrameType.Datagram:
-                WriteData(ref writer, random.Below(64), random);
-                break;
-            case FrameType.Close:
-                writer.Byte(random.OneIn(4) ? random.Byte() : (byte)random.Below(5));
-                break;
-            default:
-                break;
+            for (var frames = random.Between(1, random.OneIn(8) ? 40 : 5); frames > 0 && body.Count < room; frames--)
+                body.AddRange(Frame(ChooseType()));
         }
+        return body.ToArray().Truncate(room);
     }
 
-    private static FrameType Choose(ConnectionSide sender, FuzzRandom random)
+    public byte[] Frame(FrameType type) => type switch
+    {
+        FrameType.Ack => [(byte)type, .. Ack()],
+        FrameType.Window or FrameType.Blocked => [(byte)type, Channel(), .. Number(random.Around(Window * 2))],
+        FrameType.Stream => [(byte)type, .. Stream()],
+
+        // Targets use the tokens 1, 2, 3 and so on.
+        FrameType.PathChallenge or FrameType.PathResponse =>
+            [(byte)type, .. BitConverter.GetBytes(random.OneIn(16) ? random.UInt64() : (ulong)random.Between(1, 4))],
+        FrameType.Datagram => [(byte)type, .. WithLength(random.Bytes(random.Next(64)))],
+        FrameType.Close => [(byte)type, random.OneIn(4) ? random.Byte() : (byte)random.Next(5)],
+        _ => [(byte)type],
+    };
+
+    /// <summary>Returns the shortest encoding of the lowest 62 bits, or sometimes the longest one, which is valid, too.</summary>
+    public byte[] Number(ulong value)
+    {
+        var encoded = new byte[VarInt.MaximumLength];
+        BinaryPrimitives.WriteUInt64BigEndian(encoded, value | 0xC000_0000_0000_0000);
+        return random.OneIn(16) ? encoded : encoded[..VarInt.Write(encoded, value & VarInt.MaxValue)];
+    }
+
+    private FrameType ChooseType()
     {
         if (random.OneIn(128))
             return FrameType.Close;
@@ -66,85 +92,45 @@ internal static class FrameForge
             return (FrameType)random.Byte();
         if (random.OneIn(32))
             return sender == ConnectionSide.Dialer ? FrameType.PathResponse : FrameType.PathChallenge;
-        var usual = sender == ConnectionSide.Dialer || random.OneIn(64) ? _ofDialer : _ofListener;
-        return usual[random.Below(usual.Length)];
+        return random.Pick(sender == ConnectionSide.Dialer || random.OneIn(64) ? _ofDialer : _ofListener);
     }
 
-    private static byte Channel(ForgeContext context, FuzzRandom random) =>
-        random.OneIn(64) ? (byte)random.Edge() : (byte)random.Below(context.Channels);
+    private byte Channel() => random.OneIn(64) ? (byte)random.Edge() : (byte)random.Next(Channels);
 
-    private static ulong Offset(byte channel, ForgeContext context, FuzzRandom random)
+    private byte[] Stream()
     {
-        var next = context.Offsets[Math.Min(channel, context.Offsets.Length - 1)];
-        return random.Below(8) switch
+        var channel = Channel();
+        var next = _offsets.GetValueOrDefault(channel);
+        var offset = random.Next(8) switch
         {
-            0 => random.Around(context.Window),
+            0 => random.Around(Window),
             1 => random.Around(next),
-            2 => next + (ulong)random.Below(128),
+            2 => next + (ulong)random.Next(128),
             _ => next,
         };
-    }
 
-    private static void WriteStream(ref RawWriter writer, ForgeContext context, FuzzRandom random)
-    {
-        var channel = Channel(context, random);
-        var offset = Offset(channel, context, random);
-        writer.Byte(channel);
-        writer.VarInt(offset, random);
-        ref var next = ref context.Offsets[Math.Min(channel, context.Offsets.Length - 1)];
-        if (random.OneIn(4))
-        {
-            // Random bytes. If they are read as messages, these have any length.
-            var length = random.Below(random.OneIn(4) ? 600 : 40);
-            if (offset == next)
-                next += (ulong)length;
-            WriteData(ref writer, length, random);
-            return;
-        }
-        // A complete message. Its length is usually correct.
-        var payload = random.Below(random.OneIn(8) ? 400 : 30);
-        var said = random.OneIn(16) ? random.Around((ulong)payload * 4) & VarInt.MaxValue : (ulong)payload;
-        var size = VarInt.Length(said) + payload;
-        writer.VarInt(random.OneIn(64) ? random.Around((ulong)size) : (ulong)size, random);
-        Span<byte> header = stackalloc byte[VarInt.MaximumLength];
-        writer.Bytes(header[..VarInt.Write(header, said)]);
-        writer.Noise(payload, random);
+        // Random bytes, which are messages of any length, or a complete message.
+        var data = random.OneIn(4)
+            ? random.Bytes(random.Next(random.OneIn(4) ? 600 : 40))
+            : WithLength(random.Bytes(random.Next(random.OneIn(8) ? 400 : 30)));
         if (offset == next)
-            next += (ulong)size;
+            _offsets[channel] = next + (ulong)data.Length;
+        return [channel, .. Number(offset), .. WithLength(data)];
     }
 
-    // Single bytes at large distances. At the receiver, each may need its own chunk of memory.
-    private static void WriteScattered(ref RawWriter writer, ForgeContext context, FuzzRandom random)
+    private IEnumerable<byte> Ack()
     {
-        var reach = random.OneIn(2) ? context.Window : context.Window >> random.Below(5);
-        while (writer.Room > 2 * VarInt.MaximumLength)
-        {
-            writer.Byte((byte)FrameType.Stream);
-            writer.Byte((byte)random.Below(context.Channels));
-            writer.VarInt(random.Next() % reach, random);
-            writer.VarInt(1, random);
-            writer.Byte(random.Byte());
-        }
+        var largest = random.Around(LargestSent);
+        var further = random.OneIn(3) ? random.Next(random.OneIn(8) ? 70 : 5) : 0;
+        ulong[] numbers =
+        [
+            largest, random.Around(1_000), random.OneIn(32) ? random.Edge() : (ulong)further, random.Around(random.OneIn(2) ? 3 : largest),
+            .. Enumerable.Range(0, 2 * further).Select(_ => random.Around(2)),
+        ];
+        return numbers.SelectMany(Number);
     }
 
-    private static void WriteAck(ref RawWriter writer, ForgeContext context, FuzzRandom random)
-    {
-        var largest = random.Around(context.LargestSent);
-        writer.VarInt(largest, random);
-        writer.VarInt(random.Around(1_000), random);
-        var further = random.OneIn(3) ? random.Below(random.OneIn(8) ? 70 : 5) : 0;
-        writer.VarInt(random.OneIn(32) ? random.Edge() : (ulong)further, random);
-        writer.VarInt(random.Around(random.OneIn(2) ? 3 : largest), random);
-        for (var i = 0; i < further; i++)
-        {
-            writer.VarInt(random.Around(2), random);
-            writer.VarInt(random.Around(2), random);
-        }
-    }
-
-    private static void WriteData(ref RawWriter writer, int length, FuzzRandom random)
-    {
-        writer.VarInt(random.OneIn(32) ? random.Around((ulong)length) : (ulong)length, random);
-        writer.Noise(length, random);
-    }
+    // The length is usually correct.
+    private byte[] WithLength(byte[] data) =>
+        [.. Number(random.OneIn(32) ? random.Around(2 * (ulong)data.Length) : (ulong)data.Length), .. data];
 }

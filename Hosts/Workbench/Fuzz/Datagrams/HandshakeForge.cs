@@ -6,94 +6,62 @@ namespace ActorUdp.Workbench.Fuzz.Datagrams;
 /// <summary>Writes valid handshake datagrams with the production code. Mutations then change them.</summary>
 internal static class HandshakeForge
 {
-    private const string Letters = "abcdefghijklmnopqrstuvwxyzäöü€𝄞-.:0123456789";
-
-    /// <summary>Writes a Hello.</summary>
-    /// <param name="target">At least <see cref="Datagram.HelloMinimumSize"/> bytes.</param>
-    /// <param name="connectionId">The dialer's id.</param>
-    /// <param name="uid">The dialer's incarnation.</param>
-    /// <param name="clusterId">The dialer's cluster.</param>
-    /// <param name="cookie">What proves its address; may be empty.</param>
-    /// <param name="random">Decides the rest.</param>
-    public static int WriteHello(
-        Span<byte> target, ulong connectionId, ulong uid, ReadOnlySpan<byte> clusterId, ReadOnlySpan<byte> cookie, FuzzRandom random)
+    public static byte[] Hello(ulong connectionId, ulong uid, byte[] clusterId, byte[] cookie, Random random) => Written(target => new HelloMessage
     {
-        Span<byte> name = stackalloc byte[byte.MaxValue];
-        Span<byte> address = stackalloc byte[byte.MaxValue];
-        return new HelloMessage
-        {
-            MinimumVersion = (byte)(random.OneIn(8) ? random.Between(1, 3) : 1),
-            MaximumVersion = (byte)random.Between(3, 4),
-            IsSecure = random.OneIn(4),
-            OrdinaryLanes = (byte)(1 << random.Below(7)),
-            Uid = uid,
-            Cookie = cookie,
-            ClusterId = clusterId,
-            NodeName = name[..Text(name, random)],
-            AdvertisedAddress = address[..Text(address, random)],
-            ApplicationVersion = random.OneIn(8) ? (uint)random.Edge() : 0,
-        }.Write(target, connectionId, (ulong)random.Below(5));
-    }
+        MinimumVersion = (byte)(random.OneIn(8) ? random.Between(1, 3) : 1),
+        MaximumVersion = (byte)random.Between(3, 4),
+        IsSecure = random.OneIn(4),
+        OrdinaryLanes = (byte)(1 << random.Next(7)),
+        Uid = uid,
+        Cookie = cookie,
+        ClusterId = clusterId,
+        NodeName = random.Text(),
+        AdvertisedAddress = random.Text(),
+        ApplicationVersion = random.OneIn(8) ? (uint)random.Edge() : 0,
+    }.Write(target, connectionId, (ulong)random.Next(5)));
 
-    public static int WriteRetry(Span<byte> target, ulong connectionId, FuzzRandom random)
+    public static byte[] Retry(ulong connectionId, Random random) => Written(target => new RetryMessage
     {
-        Span<byte> cookie = stackalloc byte[random.OneIn(4) ? random.Between(1, byte.MaxValue) : Cookie.Size];
-        random.Fill(cookie);
-        return new RetryMessage { Uid = 5, Cookie = cookie }.Write(target, connectionId, 0);
-    }
+        Uid = 5,
+        Cookie = random.Bytes(random.OneIn(4) ? random.Between(1, byte.MaxValue) : Cookie.Size),
+    }.Write(target, connectionId, 0));
 
-    public static int WriteWelcome(Span<byte> target, ulong connectionId, ulong ownId, ulong uid, ResetToken token, FuzzRandom random)
+    public static byte[] Welcome(ulong connectionId, ulong ownId, ulong uid, ResetToken token, Random random) => Written(target => new WelcomeMessage
     {
-        Span<byte> name = stackalloc byte[byte.MaxValue];
-        return new WelcomeMessage
-        {
-            Version = (byte)(random.OneIn(32) ? random.Between(1, 255) : 1),
-            OrdinaryLanes = (byte)(random.OneIn(8) ? random.Between(1, 64) : 4),
-            MaximumAckDelayMicroseconds = (ushort)(random.OneIn(4) ? random.Edge() : 1_000),
-            DatagramSize = (ushort)(random.OneIn(4) ? random.Between(1_200, 65_507) : 1_200),
-            Compression = (Compression)random.Below(2),
-            AllowsTraces = random.OneIn(2),
-            AllowsSiblings = random.OneIn(2),
-            AcceptsFormats = random.OneIn(2),
-            TracesActors = random.OneIn(2),
-            MaximumMessageSize = random.OneIn(4) ? (uint)Math.Max(1, (uint)random.Edge()) : 65_536,
-            InitialWindow = random.OneIn(4) ? (uint)Math.Max(1, (uint)random.Edge()) : 65_536,
-            ConnectionId = ownId,
-            Uid = uid,
-            ResetToken = token,
-            NodeName = name[..Text(name, random)],
-        }.Write(target, connectionId);
-    }
+        Version = (byte)(random.OneIn(32) ? random.Between(1, 255) : 1),
+        OrdinaryLanes = (byte)(random.OneIn(8) ? random.Between(1, 64) : 4),
+        MaximumAckDelayMicroseconds = (ushort)(random.OneIn(4) ? random.Edge() : 1_000),
+        DatagramSize = (ushort)(random.OneIn(4) ? random.Between(1_200, 65_507) : 1_200),
+        Compression = (Compression)random.Next(2),
+        AllowsTraces = random.OneIn(2),
+        AllowsSiblings = random.OneIn(2),
+        AcceptsFormats = random.OneIn(2),
+        TracesActors = random.OneIn(2),
+        MaximumMessageSize = random.OneIn(4) ? Math.Max(1, (uint)random.Edge()) : 65_536,
+        InitialWindow = random.OneIn(4) ? Math.Max(1, (uint)random.Edge()) : 65_536,
+        ConnectionId = ownId,
+        Uid = uid,
+        ResetToken = token,
+        NodeName = random.Text(),
+    }.Write(target, connectionId));
 
-    public static int WriteReject(Span<byte> target, ulong connectionId, ulong uid, FuzzRandom random)
+    public static byte[] Reject(ulong connectionId, ulong uid, Random random) => Written(
+        target => new RejectMessage { Reason = (RejectReason)random.Next(11), Uid = uid, Text = random.Text() }.Write(target, connectionId));
+
+    public static byte[] Reset(ulong connectionId, ResetToken token) =>
+        Written(target => new ResetMessage(token).Write(target, connectionId, Datagram.HelloMinimumSize));
+
+    public static byte[] Handshake(ulong connectionId, ulong sourceId, Random random) => Written(target => new HandshakeMessage
     {
-        Span<byte> text = stackalloc byte[byte.MaxValue];
-        return new RejectMessage { Reason = (RejectReason)random.Below(11), Uid = uid, Text = text[..Text(text, random)] }
-            .Write(target, connectionId);
-    }
+        SourceId = sourceId,
+        Start = (uint)random.Around(HandshakeMessage.MaximumStream),
+        Acknowledged = (uint)random.Around(HandshakeMessage.MaximumStream),
+        Bytes = random.Bytes(random.Next(1_000)),
+    }.Write(target, connectionId));
 
-    public static int WriteReset(Span<byte> target, ulong connectionId, ResetToken token) =>
-        new ResetMessage(token).Write(target, connectionId, Datagram.HelloMinimumSize);
-
-    public static int WriteHandshake(Span<byte> target, ulong connectionId, ulong sourceId, FuzzRandom random)
+    private static byte[] Written(Func<byte[], int> write)
     {
-        Span<byte> bytes = stackalloc byte[random.Below(1_000)];
-        random.Fill(bytes);
-        return new HandshakeMessage
-        {
-            SourceId = sourceId,
-            Start = (uint)random.Around(HandshakeMessage.MaximumStream),
-            Acknowledged = (uint)random.Around(HandshakeMessage.MaximumStream),
-            Bytes = bytes,
-        }.Write(target, connectionId);
-    }
-
-    /// <summary>Returns valid UTF-8.</summary>
-    public static int Text(Span<byte> target, FuzzRandom random)
-    {
-        var room = random.OneIn(8) ? target.Length : random.Below(Math.Min(24, target.Length));
-        var start = random.Below(Letters.Length);
-        // The encoder replaces half of a surrogate pair.
-        return WireText.Encode(Letters.AsSpan(start), target[..room]);
+        var datagram = new byte[Datagram.HelloMinimumSize];
+        return datagram[..write(datagram)];
     }
 }

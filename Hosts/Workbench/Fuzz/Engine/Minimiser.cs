@@ -12,42 +12,26 @@ internal static class Minimiser
 
     public static byte[] Minimise(FuzzTarget target, byte[] input, string invariant)
     {
-        var trail = new FuzzTrail(target.Outcomes);
+        var trail = new FuzzTrail();
         var started = Stopwatch.GetTimestamp();
-        bool Breaks(byte[] candidate) => FuzzCase.Run(target, candidate, trail)?.Invariant == invariant;
-        bool InTime() => Stopwatch.GetElapsedTime(started) < _patience;
-
-        var best = input;
-        var isSmaller = true;
-        while (isSmaller && InTime())
+        for (var before = int.MaxValue; input.Length < before;)
         {
-            isSmaller = false;
-            for (var size = Math.Max(1, best.Length / 2); size > 0; size /= 2)
+            before = input.Length;
+            for (var size = Math.Max(1, input.Length / 2); size > 0; size /= 2)
             {
-                for (var at = 0; at < best.Length && InTime();)
-                {
-                    byte[] candidate = [.. best.AsSpan(0, at), .. best.AsSpan(Math.Min(at + size, best.Length))];
-                    if (Breaks(candidate))
-                    {
-                        best = candidate;
-                        isSmaller = true;
-                    }
-                    else
-                    {
-                        at += size;
-                    }
-                }
+                for (var at = 0; at < input.Length;)
+                    at += TryKeep(input.Splice(at, size, [])) ? 0 : size;
             }
         }
-        for (var at = 0; at < best.Length && InTime(); at++)
+        for (var at = 0; at < input.Length; at++)
+            TryKeep(input.Overwrite(at, [0]));
+        return input;
+
+        bool TryKeep(byte[] candidate)
         {
-            if (best[at] == 0)
-                continue;
-            byte[] candidate = [.. best];
-            candidate[at] = 0;
-            if (Breaks(candidate))
-                best = candidate;
+            var breaks = Stopwatch.GetElapsedTime(started) < _patience && target.Check(candidate, trail)?.Invariant == invariant;
+            input = breaks ? candidate : input;
+            return breaks;
         }
-        return best;
     }
 }

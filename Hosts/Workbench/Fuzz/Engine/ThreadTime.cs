@@ -21,10 +21,5 @@ internal static class ThreadTime
     [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
     private static extern int Read(int clock, out TimeSpec time);
 
-    [StructLayout(LayoutKind.Sequential)]
-    private readonly struct TimeSpec
-    {
-        public readonly long Seconds;
-        public readonly long Nanoseconds;
-    }
+    private readonly record struct TimeSpec(long Seconds, long Nanoseconds);
 }

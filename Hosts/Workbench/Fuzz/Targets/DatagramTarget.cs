@@ -8,64 +8,19 @@ namespace ActorUdp.Workbench.Fuzz.Targets;
 /// The header, the checksum and the frames of Data datagrams. Frames must lie within the datagram, and must be the same when
 /// written again.
 /// </summary>
-internal sealed class DatagramTarget : FuzzTarget
+internal static class DatagramTarget
 {
-    private readonly SealedInput _sealed = new();
-    private readonly DatagramMutator _mutator = new();
-    private readonly ForgeContext _context = new();
-    private readonly byte[] _rewritten = new byte[8_192];
+    public static FuzzTarget Target { get; } = new("datagram", Generate, Run, AllocationBound: 0) { Mutate = DatagramMutator.From(1) };
 
-    public override string Name => "datagram";
+    private static byte[] Generate(Random random) =>
+        [DatagramMutator.Flags(random), .. new FrameForge(random, (ConnectionSide)random.Next(2)).Data()];
 
-    public override IReadOnlyList<string> Outcomes => Targets.Outcomes.Verdicts;
-
-    public override long AllocationBound => 0;
-
-    public override IEnumerable<byte[]> Seeds()
+    private static void Run(byte[] input, FuzzTrail trail)
     {
-        foreach (var side in Enum.GetValues<ConnectionSide>())
-        {
-            var buffer = new byte[256];
-            var writer = new DatagramWriter(buffer, 0x1001, 7);
-            if (side == ConnectionSide.Dialer)
-            {
-                writer.TryPing();
-                writer.TryStream(2, 5, 3, out var data);
-                data.Fill(1);
-                writer.TryBlocked(0, 65_536);
-                writer.TryDatagram(4, out data);
-                data.Fill(2);
-            }
-            else
-            {
-                writer.TryAck(25, [new AckRange(9, 12), new AckRange(4, 6), new AckRange(1, 1)]);
-                writer.TryWindow(3, 1 << 20);
-            }
-            writer.TryClose(CloseReason.Requested);
-            yield return [SealedInput.Seal, .. buffer.AsSpan(0, writer.Finish())];
-        }
-    }
-
-    public override void Generate(FuzzInput input, FuzzRandom random)
-    {
-        _context.Offsets.AsSpan().Clear();
-        var room = input.Room;
-        var writer = new RawWriter(room);
-        writer.Byte(SealedInput.Flags(random));
-        writer.Header((PacketHeader.Version << 4) | (byte)PacketType.Data, 0, _context.ConnectionId, random.Around(1_000));
-        var end = writer.Position + FrameForge.WriteBody(
-            room[writer.Position..random.Between(64, 1_200)], (ConnectionSide)random.Below(2), _context, random);
-        input.SetLength(end + Datagram.TrailerSize);
-    }
-
-    public override void Mutate(FuzzInput input, ReadOnlySpan<byte> other, FuzzRandom random) =>
-        _sealed.Mutate(input, other, _mutator, (ConnectionSide)random.Below(2), _context, random);
-
-    public override void Run(ReadOnlySpan<byte> input, FuzzTrail trail)
-    {
-        var datagram = _sealed.Open(input);
+        var datagram = DatagramMutator.Open(input);
+        trail.Ready();
         var verdict = Datagram.Open(datagram, out var header, out var body);
-        trail.Count((int)verdict);
+        trail.Count(verdict);
         if (verdict != Verdict.Ok)
         {
             Must.Hold(body.IsEmpty && header == default, "a datagram that is refused yields neither header nor body");
@@ -77,12 +32,13 @@ internal sealed class DatagramTarget : FuzzTarget
             ReadFrames(body, trail);
     }
 
-    private void ReadFrames(ReadOnlySpan<byte> body, FuzzTrail trail)
+    private static void ReadFrames(ReadOnlySpan<byte> body, FuzzTrail trail)
     {
         var ofDialer = FrameReader.Check(body, ConnectionSide.Dialer, out var elicits);
         var ofListener = FrameReader.Check(body, ConnectionSide.Listener, out _);
         var frames = new FrameReader(body);
-        var writer = new DatagramWriter(_rewritten, 1, 1);
+        Span<byte> rewritten = stackalloc byte[8_192];
+        var writer = new DatagramWriter(rewritten, 1, 1);
         var last = FrameType.Padding;
         var count = 0;
         var asks = false;
@@ -97,7 +53,7 @@ internal sealed class DatagramTarget : FuzzTarget
             byDialer &= Frame.IsSentBy(frame.Type, ConnectionSide.Dialer);
             byListener &= Frame.IsSentBy(frame.Type, ConnectionSide.Listener);
             CheckFrame(frame, body);
-            Rewrite(ref writer, frame);
+            Must.Hold(Rewrite(ref writer, frame), "a frame that was read can be written");
         }
         Must.Hold(!frames.TryNext(out _, out var again) && again == verdict, "a reader at its end stays there");
         Must.Hold((ofDialer == Verdict.Ok) == (verdict == Verdict.Ok && byDialer), "Check and TryNext agree on what a dialer sends");
@@ -107,7 +63,7 @@ internal sealed class DatagramTarget : FuzzTarget
         trail.See(3, (long)ofDialer, (long)ofListener);
         trail.See(4, FuzzTrail.Magnitude(count));
         if (verdict == Verdict.Ok)
-            CheckRewritten(body, ref writer);
+            CheckRewritten(body, rewritten[..writer.Finish()]);
     }
 
     private static void CheckFrame(in Frame frame, ReadOnlySpan<byte> body)
@@ -129,53 +85,23 @@ internal sealed class DatagramTarget : FuzzTarget
         Must.Hold(ranges == frame.Ack.RangeCount && ranges <= AckFrame.MaximumRanges, "an ACK has as many ranges as it says");
     }
 
-    private static void Rewrite(ref DatagramWriter writer, in Frame frame)
+    private static bool Rewrite(ref DatagramWriter writer, in Frame frame) => frame.Type switch
     {
-        var fits = true;
-        Span<byte> data;
-        switch (frame.Type)
-        {
-            case FrameType.Ping:
-                fits = writer.TryPing();
-                break;
-            case FrameType.Ack:
-                Span<AckRange> ranges = stackalloc AckRange[AckFrame.MaximumRanges];
-                var count = 0;
-                foreach (var range in frame.Ack)
-                    ranges[count++] = range;
-                fits = writer.TryAck(frame.Ack.DelayMicroseconds, ranges[..count]);
-                break;
-            case FrameType.Window:
-                fits = writer.TryWindow(frame.Channel, frame.Offset);
-                break;
-            case FrameType.Blocked:
-                fits = writer.TryBlocked(frame.Channel, frame.Offset);
-                break;
-            case FrameType.PathChallenge:
-                fits = writer.TryPathChallenge(frame.Token);
-                break;
-            case FrameType.PathResponse:
-                fits = writer.TryPathResponse(frame.Token);
-                break;
-            case FrameType.Stream:
-                fits = writer.TryStream(frame.Channel, frame.Offset, frame.Data.Length, out data) && frame.Data.TryCopyTo(data);
-                break;
-            case FrameType.Datagram:
-                fits = writer.TryDatagram(frame.Data.Length, out data) && frame.Data.TryCopyTo(data);
-                break;
-            case FrameType.Close:
-                fits = writer.TryClose(frame.CloseReason);
-                break;
-            default:
-                throw new NotSupportedException($"DatagramTarget.Rewrite has no case for {frame.Type}.");
-        }
-        Must.Hold(fits, "a frame that was read can be written");
-    }
+        FrameType.Ping => writer.TryPing(),
+        FrameType.Ack => writer.TryAck(frame.Ack.DelayMicroseconds, RangesOf(frame.Ack, stackalloc AckRange[AckFrame.MaximumRanges])),
+        FrameType.Window => writer.TryWindow(frame.Channel, frame.Offset),
+        FrameType.Blocked => writer.TryBlocked(frame.Channel, frame.Offset),
+        FrameType.PathChallenge => writer.TryPathChallenge(frame.Token),
+        FrameType.PathResponse => writer.TryPathResponse(frame.Token),
+        FrameType.Stream => writer.TryStream(frame.Channel, frame.Offset, frame.Data.Length, out var data) && frame.Data.TryCopyTo(data),
+        FrameType.Datagram => writer.TryDatagram(frame.Data.Length, out var data) && frame.Data.TryCopyTo(data),
+        FrameType.Close => writer.TryClose(frame.CloseReason),
+        _ => throw new NotSupportedException($"DatagramTarget.Rewrite has no case for {frame.Type}."),
+    };
 
-    private void CheckRewritten(ReadOnlySpan<byte> body, ref DatagramWriter writer)
+    private static void CheckRewritten(ReadOnlySpan<byte> body, ReadOnlySpan<byte> rewritten)
     {
-        var length = writer.Finish();
-        Must.Hold(Datagram.Open(_rewritten.AsSpan(0, length), out _, out var again) == Verdict.Ok, "what was written is a datagram");
+        Must.Hold(Datagram.Open(rewritten, out _, out var again) == Verdict.Ok, "what was written is a datagram");
         var before = new FrameReader(body);
         var after = new FrameReader(again);
         while (before.TryNext(out var expected, out _))
@@ -184,25 +110,20 @@ internal sealed class DatagramTarget : FuzzTarget
             Must.Hold(
                 actual.Type == expected.Type && actual.Channel == expected.Channel && actual.Offset == expected.Offset
                 && actual.CloseReason == expected.CloseReason && actual.Token == expected.Token
-                && actual.Data.SequenceEqual(expected.Data) && SameAck(actual.Ack, expected.Ack),
+                && actual.Data.SequenceEqual(expected.Data) && (actual.Type != FrameType.Ack || SameAck(actual.Ack, expected.Ack)),
                 "a frame that is written again reads the same");
         }
         Must.Hold(!after.TryNext(out _, out var verdict) && verdict == Verdict.Ok, "nothing but the frames is written");
     }
 
-    private static bool SameAck(AckFrame one, AckFrame other)
-    {
-        if (one.Largest != other.Largest || one.DelayMicroseconds != other.DelayMicroseconds || one.RangeCount != other.RangeCount)
-            return false;
-        var ranges = other.GetEnumerator();
-        if (one.RangeCount == 0)
-            return true;
-        foreach (var range in one)
-        {
-            if (!ranges.MoveNext() || ranges.Current != range)
-                return false;
-        }
+    private static bool SameAck(AckFrame one, AckFrame other) => one.DelayMicroseconds == other.DelayMicroseconds
+        && RangesOf(one, stackalloc AckRange[one.RangeCount]).SequenceEqual(RangesOf(other, stackalloc AckRange[other.RangeCount]));
 
-        return true;
+    private static Span<AckRange> RangesOf(scoped AckFrame ack, Span<AckRange> ranges)
+    {
+        var count = 0;
+        foreach (var range in ack)
+            ranges[count++] = range;
+        return ranges[..count];
     }
 }

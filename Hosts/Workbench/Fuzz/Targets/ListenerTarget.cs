@@ -10,109 +10,51 @@ namespace ActorUdp.Workbench.Fuzz.Targets;
 /// The listener's part of the handshake. A dialer must send a valid, recent cookie for its address. A reply must not be longer
 /// than the datagram, and the listener must keep no state. The second byte of the input is the source of the datagram.
 /// </summary>
-internal sealed class ListenerTarget : FuzzTarget
+internal static class ListenerTarget
 {
-    private const int Dropped = 0;
-    private const int Retried = 1;
-    private const int Rejected = 2;
-    private const int Proven = 3;
-    private const int Reset = 4;
     private const int PrefixLength = 2;
 
     private static readonly MonotonicNanos _now = new(100 * MonotonicNanos.PerSecond);
     private static readonly LocalIdentity _identity = new(22, "c", "listener", "");
+    private static readonly byte[] _key = [.. Enumerable.Repeat((byte)1, Cookie.KeySize)];
+    private static readonly byte[] _previousKey = [.. Enumerable.Repeat((byte)2, Cookie.KeySize)];
+    private static readonly byte[] _resetKey = ListenerHandshake.DeriveResetKey("c", "");
 
-    private readonly byte[] _key = new byte[Cookie.KeySize];
-    private readonly byte[] _previousKey = new byte[Cookie.KeySize];
-    private readonly ListenerHandshake _listener;
-    private readonly SealedInput _sealed = new();
-    private readonly DatagramMutator _mutator = new();
-    private readonly ForgeContext _context = new();
-    private readonly byte[] _reply = new byte[Datagram.HelloMinimumSize];
-    private readonly byte[] _again = new byte[Datagram.HelloMinimumSize];
+    // The memory is for the text of a Reject, or the names of the dialer: a few texts of up to 255 bytes as strings, twice.
+    public static FuzzTarget Target { get; } = new("listener", Generate, Run, 8 << 10) { Mutate = DatagramMutator.From(PrefixLength) };
 
-    public ListenerTarget()
+    private static byte[] Generate(Random random)
     {
-        _key.AsSpan().Fill(1);
-        _previousKey.AsSpan().Fill(2);
-        _listener = new ListenerHandshake(ProtocolSettings.Default, _identity, _previousKey, ListenerHandshake.DeriveResetKey("c", ""))
-        {
-            Tls = TlsPolicy.Allowed,
-        };
-        _listener.RotateCookieKey(_key);
-    }
-
-    public override string Name => "listener";
-
-    public override IReadOnlyList<string> Outcomes { get; } =
-        [nameof(Dropped), nameof(Retried), nameof(Rejected), nameof(Proven), nameof(Reset)];
-
-    // The text of a Reject, or the names of the dialer: a few texts of up to 255 bytes as strings, twice.
-    public override long AllocationBound => 8 << 10;
-
-    public override IEnumerable<byte[]> Seeds() => Generated(12);
-
-    public override void Generate(FuzzInput input, FuzzRandom random)
-    {
-        var source = (byte)random.Below(4);
-        var connectionId = random.OneIn(16) ? 0 : random.Next();
-        var uid = random.OneIn(8) ? _identity.Uid : random.Next() | 1;
-        Span<byte> cookie = stackalloc byte[Cookie.Size];
-        var age = random.OneIn(4) ? 20 * MonotonicNanos.PerSecond : random.Below((int)MonotonicNanos.PerSecond);
+        var source = (byte)random.Next(4);
+        var connectionId = random.OneIn(16) ? 0 : random.UInt64();
+        var uid = random.OneIn(8) ? _identity.Uid : random.UInt64() | 1;
+        var cookie = new byte[Cookie.Size];
+        var age = random.OneIn(4) ? 20 * MonotonicNanos.PerSecond : random.Next((int)MonotonicNanos.PerSecond);
         Cookie.Create(cookie, random.OneIn(4) ? _previousKey : _key, [source], connectionId, uid, _now.Value - age);
-        var length = HandshakeForge.WriteHello(
-            input.Room[PrefixLength..], connectionId, uid, random.OneIn(4) ? "other"u8 : "c"u8, random.OneIn(4) ? default : cookie, random);
-        input.SetLength(PrefixLength + length);
-        input.Span[0] = SealedInput.Flags(random);
-        input.Span[1] = random.OneIn(8) ? random.Byte() : source;
+        var hello = HandshakeForge.Hello(connectionId, uid, [.. random.OneIn(4) ? "other"u8 : "c"u8], random.OneIn(4) ? [] : cookie, random);
+        return [DatagramMutator.Flags(random), random.OneIn(8) ? random.Byte() : source, .. hello];
     }
 
-    public override void Mutate(FuzzInput input, ReadOnlySpan<byte> other, FuzzRandom random)
+    private static void Run(byte[] input, FuzzTrail trail)
     {
-        if (input.Length < PrefixLength || random.OneIn(16))
-        {
-            ByteMutator.Mutate(input, other, random);
-            return;
-        }
-        var source = input.Span[1];
-        input.Remove(1, 1);
-        _sealed.Mutate(input, other.Length < PrefixLength ? default : other[1..], _mutator, ConnectionSide.Dialer, _context, random);
-        input.Insert(1, [source]);
-    }
-
-    public override void Run(ReadOnlySpan<byte> input, FuzzTrail trail)
-    {
-        if (input.Length < PrefixLength)
-            return;
-        var source = input.Slice(1, 1);
-        var datagram = input[PrefixLength..];
-        if ((input[0] & SealedInput.Seal) != 0)
-            datagram = _sealed.Sealed(datagram);
-        var result = _listener.OnHello(datagram, source, _now, _reply);
+        var listener = new ListenerHandshake(ProtocolSettings.Default, _identity, _previousKey, _resetKey) { Tls = TlsPolicy.Allowed };
+        listener.RotateCookieKey(_key);
+        byte[] source = [input.ElementAtOrDefault(1)], datagram = DatagramMutator.Open(input, PrefixLength);
+        byte[] reply = new byte[Datagram.HelloMinimumSize], again = new byte[Datagram.HelloMinimumSize];
+        trail.Ready();
+        var result = listener.OnHello(datagram, source, _now, reply);
         (var verdict, var length, var dialer) = result;
-        Must.Hold(
-            result == _listener.OnHello(datagram, source, _now, _again) && _reply.AsSpan(0, length).SequenceEqual(_again.AsSpan(0, length)),
-            "a listener remembers nothing of a Hello");
+        Must.Hold(result == listener.OnHello(datagram, source, _now, again) && reply.SequenceEqual(again), "a listener remembers nothing of a Hello");
         Must.BeAtMost(length, datagram.Length, "a reply is not longer than what it answers");
         Must.Hold(length == 0 || dialer is null, "a dialer that has proved itself gets a Welcome, no other reply");
         Must.Hold(length > 0 || dialer is not null || verdict != Verdict.Ok, "what is dropped has a verdict");
-        if (dialer is not null)
-        {
-            CheckProof(datagram, source, dialer);
-            trail.Count(Proven);
-        }
-        else if (length > 0)
-        {
-            trail.Count(CheckReply(datagram, source, _reply.AsSpan(0, length)));
-        }
-        else
-        {
-            trail.Count(AnswerData(datagram) ? Reset : Dropped);
-        }
+        trail.Count(dialer is not null ? CheckProof(datagram, source, dialer)
+            : length > 0 ? CheckReply(datagram, source, reply.AsSpan(0, length))
+            : AnswerData(listener, datagram, reply));
         trail.See(1, (long)verdict, Math.Sign(length));
     }
 
-    private void CheckProof(ReadOnlySpan<byte> datagram, ReadOnlySpan<byte> source, HelloInfo info)
+    private static string CheckProof(ReadOnlySpan<byte> datagram, ReadOnlySpan<byte> source, HelloInfo info)
     {
         Must.Hold(IsProof(datagram, source, out var header, out var hello), "only a genuine, fresh cookie proves a dialer");
         Must.Hold(
@@ -122,27 +64,28 @@ internal sealed class ListenerTarget : FuzzTarget
             && SameText(info.AdvertisedAddress, hello.AdvertisedAddress) && SameText(info.ClusterId, hello.ClusterId),
             "a proven dialer is who it says");
         Must.Hold((info.WantsTls || info.ClusterId == _identity.ClusterId) && info.Uid != _identity.Uid, "a proven dialer is of this cluster and not this node");
+        return "Proven";
     }
 
-    private int CheckReply(ReadOnlySpan<byte> datagram, ReadOnlySpan<byte> source, ReadOnlySpan<byte> reply)
+    private static string CheckReply(ReadOnlySpan<byte> datagram, ReadOnlySpan<byte> source, ReadOnlySpan<byte> reply)
     {
         var isProof = IsProof(datagram, source, out var header, out _);
         Must.Hold(Datagram.Open(reply, out var answer, out _) == Verdict.Ok, "a reply is a datagram");
         Must.Hold(answer.ConnectionId == header.ConnectionId, "a reply goes to the dialer that asked");
         Must.Hold(answer.Type == (isProof ? PacketType.Reject : PacketType.Retry), "a dialer hears reasons only when it has proved its address");
-        return answer.Type == PacketType.Reject ? Rejected : Retried;
+        return answer.Type == PacketType.Reject ? "Rejected" : "Retried";
     }
 
-    private bool AnswerData(ReadOnlySpan<byte> datagram)
+    private static string AnswerData(ListenerHandshake listener, byte[] datagram, byte[] reply)
     {
         if (Datagram.Open(datagram, out var header, out _) != Verdict.Ok || header.Type != PacketType.Data)
-            return false;
-        var length = _listener.WriteReset(_reply, header.ConnectionId, datagram.Length);
+            return "Dropped";
+        var length = listener.WriteReset(reply, header.ConnectionId, datagram.Length);
         Must.Hold(length < datagram.Length, "a Reset is shorter than what it answers");
-        return length > 0;
+        return length > 0 ? "Reset" : "Dropped";
     }
 
-    private bool IsProof(ReadOnlySpan<byte> datagram, ReadOnlySpan<byte> source, out PacketHeader header, out HelloMessage hello)
+    private static bool IsProof(ReadOnlySpan<byte> datagram, ReadOnlySpan<byte> source, out PacketHeader header, out HelloMessage hello)
     {
         hello = default;
         return Datagram.Open(datagram, out header, out var body) == Verdict.Ok && header.Type == PacketType.Hello

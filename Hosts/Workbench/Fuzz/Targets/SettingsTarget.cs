@@ -9,7 +9,7 @@ namespace ActorUdp.Workbench.Fuzz.Targets;
 /// Values of the section <c>actor-udp</c> in valid HOCON. Invalid values must be reported, without an exception. The input
 /// consists of entries: a key (u8), the notation of the value (u8), the length of its text (u8), and the text.
 /// </summary>
-internal sealed partial class SettingsTarget : FuzzTarget
+internal static partial class SettingsTarget
 {
     private static readonly string[] _keys = FindKeys();
 
@@ -20,29 +20,13 @@ internal sealed partial class SettingsTarget : FuzzTarget
         "", " ", "127.0.0.1", "::1", "äöü", "\u0000", "\"",
     ];
 
-    public override string Name => "settings";
+    // The memory is for the parsed text, and up to a hundred error messages.
+    public static FuzzTarget Target { get; } = new("settings", Generate, Run, 4 << 20) { MaximumLength = 512 };
 
-    public override IReadOnlyList<string> Outcomes { get; } = ["Clean", "Warned", "Refused", "NotParsed"];
+    private static byte[] Generate(Random random) => [.. Enumerable.Range(0, random.Between(1, 6)).Select(_ => random.Text(_values))
+        .SelectMany(text => (byte[])[random.Byte(), random.Byte(), (byte)text.Length, .. text])];
 
-    public override int MaximumLength => 512;
-
-    // The parsed text, and up to a hundred error messages.
-    public override long AllocationBound => 4 << 20;
-
-    public override IEnumerable<byte[]> Seeds()
-    {
-        for (var key = 0; key < _keys.Length; key++)
-            yield return Entry((byte)key, 0, _values[key % _values.Length]);
-    }
-
-    public override void Generate(FuzzInput input, FuzzRandom random)
-    {
-        input.Clear();
-        for (var i = random.Between(1, 6); i > 0; i--)
-            input.Append(Entry(random.Byte(), random.Byte(), _values[random.Below(_values.Length)]));
-    }
-
-    public override void Run(ReadOnlySpan<byte> input, FuzzTrail trail)
+    private static void Run(byte[] input, FuzzTrail trail)
     {
         Config config;
         try
@@ -52,23 +36,17 @@ internal sealed partial class SettingsTarget : FuzzTarget
         catch (Exception e) when (e is not InvariantBrokenException)
         {
             // Akka's parser refuses invalid text with exceptions of many types.
-            trail.Count(3);
+            trail.Count("NotParsed");
             return;
         }
         var problems = SettingsValidator.Check(config);
         var isRefused = problems.Any(p => p.Severity == ProblemSeverity.Error);
-        trail.Count(isRefused ? 2 : problems.Count > 0 ? 1 : 0);
+        trail.Count(isRefused ? "Refused" : problems.Count > 0 ? "Warned" : "Clean");
         foreach (var problem in problems)
         {
             Must.Hold(problem.Message.Length > 0 && problem.ToString().Length > 0, "a problem says what it is");
             trail.See(1, (long)problem.Kind, problem.Key.Length);
         }
-    }
-
-    private static byte[] Entry(byte key, byte form, string value)
-    {
-        var text = Encoding.UTF8.GetBytes(value);
-        return [key, form, (byte)text.Length, .. text];
     }
 
     private static string Text(ReadOnlySpan<byte> input)
@@ -77,27 +55,16 @@ internal sealed partial class SettingsTarget : FuzzTarget
         while (input.Length >= 3)
         {
             var length = Math.Min(input[2], input.Length - 3);
-            _ = text.Append(_keys[input[0] % _keys.Length]).Append(" = ");
             var value = Encoding.UTF8.GetString(input.Slice(3, length));
-            switch (input[1] % 8)
+            var written = (input[1] % 8) switch
             {
-                case 0 when value.Length > 0 && value.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or ' '):
-                    _ = text.Append(value);
-                    break;
-                case 1:
-                    _ = text.Append("{ a = ").Append(SettingKind.Quote(value)).Append(" }");
-                    break;
-                case 2:
-                    _ = text.Append('[').Append(SettingKind.Quote(value)).Append(", 2]");
-                    break;
-                case 3:
-                    _ = text.Append("null");
-                    break;
-                default:
-                    _ = text.Append(SettingKind.Quote(value));
-                    break;
-            }
-            _ = text.Append('\n');
+                0 when value.Length > 0 && value.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or ' ') => value,
+                1 => $"{{ a = {SettingKind.Quote(value)} }}",
+                2 => $"[{SettingKind.Quote(value)}, 2]",
+                3 => "null",
+                _ => SettingKind.Quote(value),
+            };
+            _ = text.Append($"{_keys[input[0] % _keys.Length]} = {written}\n");
             input = input[(3 + length)..];
         }
         return text.Append('}').ToString();

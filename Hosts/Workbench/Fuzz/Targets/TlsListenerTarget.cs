@@ -10,7 +10,7 @@ namespace ActorUdp.Workbench.Fuzz.Targets;
 /// The TLS handshakes of a listener with any datagrams of dialers that have valid cookies. Their number, their time and the bytes
 /// sent for them must stay within limits. The input consists of steps of eight bytes.
 /// </summary>
-internal sealed class TlsListenerTarget : FuzzTarget
+internal sealed class TlsListenerTarget
 {
     private const int StepLength = 8;
     private const int Dialers = 8;
@@ -22,45 +22,27 @@ internal sealed class TlsListenerTarget : FuzzTarget
     private readonly ulong[] _handshakeIds = new ulong[Dialers];
     private readonly uint[] _sent = new uint[Dialers];
 
-    public override string Name => "tls-listener";
-
-    public override IReadOnlyList<string> Outcomes => Targets.Outcomes.Verdicts;
-
-    public override int MaximumLength => 64 * StepLength;
-
-    // Up to 64 exchanges. Each has some arrays with handshake data.
-    public override long AllocationBound => 8 << 20;
-
-    public override IEnumerable<byte[]> Seeds() => Generated(8);
-
-    public override void Generate(FuzzInput input, FuzzRandom random)
+    // The memory is for up to 64 exchanges. Each has some arrays with handshake data.
+    public static FuzzTarget Target { get; } = new(
+        "tls-listener", random => random.Bytes(StepLength * random.Between(2, 64)), (input, trail) => new TlsListenerTarget().Run(input, trail), 8 << 20)
     {
-        input.SetLength(StepLength * random.Between(2, 64));
-        random.Fill(input.Span);
-    }
+        MaximumLength = 64 * StepLength,
+    };
 
-    public override void Run(ReadOnlySpan<byte> input, FuzzTrail trail)
+    private void Run(ReadOnlySpan<byte> input, FuzzTrail trail)
     {
         var now = new MonotonicNanos(MonotonicNanos.PerSecond);
         ulong ids = 100;
         var handshakes = new InboundHandshakes(ProtocolSettings.Default, _listener, _ => new FakeExchange(isDialer: false), () => ++ids);
-        _handshakeIds.AsSpan().Clear();
-        _sent.AsSpan().Clear();
         for (; input.Length >= StepLength; input = input[StepLength..])
         {
             var dialer = input[1] % Dialers;
-            switch (input[0] % 4)
-            {
-                case 0:
-                    handshakes.OnHello(new HelloInfo(11, (ulong)dialer + 1, "", "", "", 4, 1) { WantsTls = true }, (ulong)(dialer / 2), dialer, now);
-                    break;
-                case 1:
-                    now = now.Plus(input[2] * 20 * MonotonicNanos.PerMillisecond);
-                    break;
-                default:
-                    trail.Count((int)Receive(handshakes, dialer, input[2..], now));
-                    break;
-            }
+            if (input[0] % 4 == 0)
+                handshakes.OnHello(new HelloInfo(11, (ulong)dialer + 1, "", "", "", 4, 1) { WantsTls = true }, (ulong)(dialer / 2), dialer, now);
+            else if (input[0] % 4 == 1)
+                now = now.Plus(input[2] * 20 * MonotonicNanos.PerMillisecond);
+            else
+                trail.Count(Receive(handshakes, dialer, input[2..], now));
             Poll(handshakes, now);
         }
         trail.See(1, handshakes.Count);
@@ -92,8 +74,7 @@ internal sealed class TlsListenerTarget : FuzzTarget
     {
         handshakes.OnTimeout(now);
         Must.BeAtMost(handshakes.Count, Dialers, "a dialer has one handshake");
-        while (handshakes.PollAuthenticated(out _))
-            Must.Hold(false, "nobody is authenticated without a valid Hello inside TLS");
+        Must.Hold(!handshakes.PollAuthenticated(out _), "nobody is authenticated without a valid Hello inside TLS");
         while (handshakes.PollFailure(out _))
         {
         }
@@ -101,13 +82,10 @@ internal sealed class TlsListenerTarget : FuzzTarget
         for (var sent = 0; (length = handshakes.PollTransmit(_buffer, now, out var path)) > 0; sent++)
         {
             Must.BeAtMost(sent, Dialers * 60, "a turn has an end");
-            Must.Hold(
-                Datagram.Open(_buffer.AsSpan(0, length), out var header, out var body) == Verdict.Ok
-                && HandshakeMessage.Read(body, out var message) == Verdict.Ok
-                && header.ConnectionId == (ulong)(int)path! + 1,
-                "what is sent is valid, and goes to the dialer");
-            HandshakeMessage.Read(body, out message);
             var dialer = (int)path!;
+            var isDatagram = Datagram.Open(_buffer.AsSpan(0, length), out var header, out var body) == Verdict.Ok;
+            var isValid = HandshakeMessage.Read(body, out var message) == Verdict.Ok;
+            Must.Hold(isDatagram && isValid && header.ConnectionId == (ulong)dialer + 1, "what is sent is valid, and goes to the dialer");
             if (_handshakeIds[dialer] != message.SourceId)
                 _sent[dialer] = 0;
             _handshakeIds[dialer] = message.SourceId;

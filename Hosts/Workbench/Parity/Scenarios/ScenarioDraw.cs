@@ -1,5 +1,4 @@
 using System.Globalization;
-using ActorUdp.Workbench.Fuzz.Engine;
 
 namespace ActorUdp.Workbench.Parity.Scenarios;
 
@@ -9,7 +8,7 @@ internal sealed class ScenarioDraw
     /// <summary>Kinds of messages that are asked and answered.</summary>
     public static readonly string[] Messages = ["text", "number", "record", "bytes", "reference"];
 
-    private readonly FuzzRandom _random;
+    private readonly ScenarioRandom _random;
     private readonly bool _isCluster;
     private readonly List<NodePlan> _plans = [];
     private readonly List<Step> _steps = [];
@@ -18,7 +17,7 @@ internal sealed class ScenarioDraw
 
     private ScenarioDraw(int seed)
     {
-        _random = new FuzzRandom((ulong)seed);
+        _random = new ScenarioRandom((ulong)seed);
         _isCluster = _random.OneIn(4);
     }
 

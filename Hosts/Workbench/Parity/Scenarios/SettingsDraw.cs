@@ -1,5 +1,3 @@
-using ActorUdp.Workbench.Fuzz.Engine;
-
 namespace ActorUdp.Workbench.Parity.Scenarios;
 
 /// <summary>Settings of Akka's reference configuration that programs change. Most nodes have few of them.</summary>
@@ -85,7 +83,7 @@ internal static class SettingsDraw
     ];
 
     /// <summary>Draws the settings of each node.</summary>
-    public static string[][] Draw(FuzzRandom random, int nodes, bool isCluster)
+    public static string[][] Draw(ScenarioRandom random, int nodes, bool isCluster)
     {
         var address = DrawAddress(random);
         string[] common = random.OneIn(5) ? [Pick(random, _common)] : [];
@@ -98,10 +96,10 @@ internal static class SettingsDraw
         ])];
     }
 
-    private static string[] DrawAddress(FuzzRandom random) => random.OneIn(2) ? _addresses[0] : Pick(random, _addresses);
+    private static string[] DrawAddress(ScenarioRandom random) => random.OneIn(2) ? _addresses[0] : Pick(random, _addresses);
 
-    private static string[] DrawSome(FuzzRandom random, string[] settings) =>
+    private static string[] DrawSome(ScenarioRandom random, string[] settings) =>
         [.. Enumerable.Range(0, random.Below(3)).Select(_ => Pick(random, settings)).Distinct()];
 
-    private static T Pick<T>(FuzzRandom random, T[] values) => values[random.Below(values.Length)];
+    private static T Pick<T>(ScenarioRandom random, T[] values) => values[random.Below(values.Length)];
 }

@@ -9,7 +9,7 @@ namespace ActorUdp.Workbench.Fuzz.Sessions;
 /// An outbound connection whose listener sends any datagrams. Refused datagrams must not change anything. Every accepted message
 /// must be acknowledged or reported, and timers and transmissions must end.
 /// </summary>
-internal sealed class OutboundTarget(string name, bool isEstablished, CongestionControl congestion) : SessionTarget
+internal sealed class OutboundSession : Session
 {
     private const ulong FirstId = 0x1001;
     private const ulong ListenerId = 0x2001;
@@ -22,36 +22,18 @@ internal sealed class OutboundTarget(string name, bool isEstablished, Congestion
     private static readonly ResetToken _token = new(1, 2);
     private static readonly byte[] _content = new byte[4_096];
 
-    private readonly ProtocolSettings _settings = Settings with { CongestionControl = congestion };
     private readonly byte[] _buffer = new byte[Datagram.HelloMinimumSize];
-    private OutboundConnection _connection = null!;
-    private ulong _ids;
+    private readonly OutboundConnection _connection;
+    private ulong _ids = FirstId;
     private ulong _session;
     private ulong _largestSent;
     private long _reported;
     private bool _isClosed;
 
-    public override string Name => name;
-
-    // Each session of a case has its own records of packets. Queues grow up to their limits.
-    public override long AllocationBound => 4 << 20;
-
-    protected override ConnectionSide Attacker => ConnectionSide.Listener;
-
-    protected override MonotonicNanos? NextTimeout => _connection.NextTimeout;
-
-    protected override int ActsInSixteen => 4;
-
-    protected override string Describe() => $"{_connection.State}, {_connection.Stats}";
-
-    protected override void Begin()
+    private OutboundSession(bool isEstablished, CongestionControl congestion, FuzzTrail trail)
+        : base(trail)
     {
-        _ids = FirstId;
-        _session = 0;
-        _largestSent = 0;
-        _reported = 0;
-        _isClosed = false;
-        _connection = new OutboundConnection(_settings, _identity, () => _ids++, 1, Now);
+        _connection = new OutboundConnection(Settings with { CongestionControl = congestion }, _identity, () => _ids++, 1, Now);
         _connection.Open(Now);
         if (!isEstablished)
             return;
@@ -77,24 +59,29 @@ internal sealed class OutboundTarget(string name, bool isEstablished, Congestion
         Must.Hold(_connection.State == OutboundState.Established, "a connection is established by Retry and Welcome");
     }
 
-    protected override int Forge(Span<byte> target, FuzzRandom random)
+    protected override MonotonicNanos? NextTimeout => _connection.NextTimeout;
+
+    // Each dial has its own records of packets, and queues grow up to their limits. This needs the memory.
+    public static FuzzTarget Target(string name, bool isEstablished, CongestionControl congestion) =>
+        new SessionFormat(CreateForge, forge => Forge(forge, isEstablished), DrawOption: _ => 0, ActsInSixteen: 4)
+            .Target(name, allocationBound: 4 << 20, (_, trail) => new OutboundSession(isEstablished, congestion, trail));
+
+    // Accepted messages must be acknowledged or reported, whatever the listener has sent.
+    public override void Run(SessionStep[] steps)
     {
-        // The constructor uses the first ID, the first dial the next one, and so on.
-        Context.ConnectionId = FirstId + 1 + (ulong)(random.OneIn(4) ? random.Below(4) : 0);
-        Context.LargestSent = (ulong)random.Below(random.OneIn(4) ? 64 : 8);
-        var choice = random.Below(isEstablished ? 32 : 8);
-        var uid = random.OneIn(8) ? random.OneIn(2) ? OwnUid : ListenerUid + 1 : ListenerUid;
-        return choice switch
-        {
-            0 or 1 => HandshakeForge.WriteRetry(target, Context.ConnectionId, random),
-            2 or 3 => HandshakeForge.WriteWelcome(target, Context.ConnectionId, random.OneIn(4) ? random.Next() | 1 : ListenerId, uid, _token, random),
-            4 => HandshakeForge.WriteReject(target, Context.ConnectionId, uid, random),
-            5 => HandshakeForge.WriteReset(target, random.OneIn(8) ? random.Next() : ListenerId, random.OneIn(2) ? _token : new ResetToken(3, 4)),
-            _ => ForgeData(target, random),
-        };
+        base.Run(steps);
+        _connection.Abort(UndeliveredReason.Aborted, Now);
+        RunTimersAndPoll();
+        var stats = _connection.Stats;
+        Must.Hold(_isClosed && _connection.State == OutboundState.Closed && _connection.NextTimeout is null, "an aborted connection is closed");
+        Must.Equal(_reported, stats.MessagesUndelivered, "undelivered messages are reported");
+        Must.Equal(
+            stats.MessagesAccepted,
+            stats.MessagesAcknowledged + stats.MessagesUndelivered,
+            "every accepted message is acknowledged or reported");
     }
 
-    protected override Verdict Arrive(ReadOnlySpan<byte> datagram, FuzzTrail trail)
+    protected override Verdict Arrive(ReadOnlySpan<byte> datagram, int option)
     {
         var isOurs = Datagram.Open(datagram, out var header, out var body) == Verdict.Ok
             && (header.Type == PacketType.Reset
@@ -103,7 +90,7 @@ internal sealed class OutboundTarget(string name, bool isEstablished, Congestion
                 : header.ConnectionId == _connection.LocalConnectionId);
         var before = Snapshot.Of(_connection);
         var verdict = _connection.OnDatagram(new(datagram, Now));
-        trail.See(1, (long)verdict, (long)before.Stats.State * 16 + (long)_connection.State);
+        Trail.See(1, (long)verdict, (long)before.Stats.State * 16 + (long)_connection.State);
         if (verdict == Verdict.Ok)
         {
             Must.Hold(isOurs, "only what is whole and of this connection is taken");
@@ -118,33 +105,25 @@ internal sealed class OutboundTarget(string name, bool isEstablished, Congestion
         return verdict;
     }
 
-    protected override void Act(ReadOnlySpan<byte> payload, FuzzTrail trail)
+    protected override void Act(ReadOnlySpan<byte> payload)
     {
         if (payload.Length < 4)
             return;
         var channel = payload[1] % Settings.ChannelCount;
         ReadOnlySpan<byte> content = _content.AsSpan(0, (payload[2] | payload[3] << 8) % _content.Length);
-        switch (payload[0])
-        {
-            case < 190:
-                Send(channel, content, trail);
-                break;
-            case < 215:
-                Send(ChannelKinds.UnreliableChannel, content[..Math.Min(content.Length, 1_300)], trail);
-                break;
-            case < 240:
-                _connection.OnRefused(Now);
-                break;
-            case < 250:
-                _connection.Close(CloseReason.Requested, Now);
-                break;
-            default:
-                _connection.Abort(UndeliveredReason.Aborted, Now);
-                break;
-        }
+        if (payload[0] < 190)
+            Send(channel, content);
+        else if (payload[0] < 215)
+            Send(ChannelKinds.UnreliableChannel, content[..Math.Min(content.Length, 1_300)]);
+        else if (payload[0] < 240)
+            _connection.OnRefused(Now);
+        else if (payload[0] < 250)
+            _connection.Close(CloseReason.Requested, Now);
+        else
+            _connection.Abort(UndeliveredReason.Aborted, Now);
     }
 
-    protected override void RunTimersAndPoll(FuzzTrail trail)
+    protected override void RunTimersAndPoll()
     {
         _connection.OnTimeout(Now);
         int length;
@@ -158,7 +137,7 @@ internal sealed class OutboundTarget(string name, bool isEstablished, Congestion
             Must.BeAtMost(i, MaximumEvents, "events come to an end");
             if (_isClosed)
                 throw new InvariantBrokenException("the end is the last event", $"{e.Kind} came after it");
-            trail.See(2, (long)e.Kind, (long)_connection.State);
+            Trail.See(2, (long)e.Kind, (long)_connection.State);
             if (e.Kind == ConnectionEventKind.Undelivered)
                 _reported += e.Count;
             _isClosed = e.Kind == ConnectionEventKind.Closed;
@@ -169,29 +148,39 @@ internal sealed class OutboundTarget(string name, bool isEstablished, Congestion
             && stats.CongestionWindow >= 0 && stats.Rtt >= TimeSpan.Zero,
             "figures are not negative");
         Must.BeAtMost(stats.CongestionWindow, Settings.MaximumCongestionWindow, "the congestion window has a bound");
-        trail.See(3, FuzzTrail.Magnitude(stats.BytesInFlight), FuzzTrail.Magnitude(stats.PacketsLost));
-        trail.See(4, FuzzTrail.Magnitude(stats.CongestionWindow), FuzzTrail.Magnitude((long)stats.Rtt.TotalMilliseconds));
-        trail.See(5, FuzzTrail.Magnitude(stats.MessagesAcknowledged), FuzzTrail.Magnitude(stats.ProbeTimeouts));
+        Trail.See(3, FuzzTrail.Magnitude(stats.BytesInFlight), FuzzTrail.Magnitude(stats.PacketsLost));
+        Trail.See(4, FuzzTrail.Magnitude(stats.CongestionWindow), FuzzTrail.Magnitude((long)stats.Rtt.TotalMilliseconds));
+        Trail.See(5, FuzzTrail.Magnitude(stats.MessagesAcknowledged), FuzzTrail.Magnitude(stats.ProbeTimeouts));
     }
 
-    // Accepted messages must be acknowledged or reported, whatever the listener has sent.
-    protected override void Finish(FuzzTrail trail)
+    // The constructor of a connection uses the first ID, the first dial the next one, and so on.
+    private static FrameForge CreateForge(Random random, int option) => new(random, ConnectionSide.Listener)
     {
-        _connection.Abort(UndeliveredReason.Aborted, Now);
-        RunTimersAndPoll(trail);
-        var stats = _connection.Stats;
-        Must.Hold(_isClosed && _connection.State == OutboundState.Closed && _connection.NextTimeout is null, "an aborted connection is closed");
-        Must.Equal(_reported, stats.MessagesUndelivered, "undelivered messages are reported");
-        Must.Equal(
-            stats.MessagesAccepted,
-            stats.MessagesAcknowledged + stats.MessagesUndelivered,
-            "every accepted message is acknowledged or reported");
+        ConnectionId = FirstId + 1,
+        Channels = Settings.ChannelCount,
+        Window = (ulong)Settings.InitialWindow,
+    };
+
+    private static byte[] Forge(FrameForge forge, bool isEstablished)
+    {
+        var random = forge.Random;
+        var id = forge.ConnectionId = FirstId + 1 + (ulong)(random.OneIn(4) ? random.Next(4) : 0);
+        forge.LargestSent = (ulong)random.Next(random.OneIn(4) ? 64 : 8);
+        var uid = random.OneIn(8) ? random.OneIn(2) ? OwnUid : ListenerUid + 1 : ListenerUid;
+        return random.Next(isEstablished ? 32 : 8) switch
+        {
+            0 or 1 => HandshakeForge.Retry(id, random),
+            2 or 3 => HandshakeForge.Welcome(id, random.OneIn(4) ? random.UInt64() | 1 : ListenerId, uid, _token, random),
+            4 => HandshakeForge.Reject(id, uid, random),
+            5 => HandshakeForge.Reset(random.OneIn(8) ? random.UInt64() : ListenerId, random.OneIn(2) ? _token : new ResetToken(3, 4)),
+            _ => forge.Data(),
+        };
     }
 
-    private void Send(int channel, ReadOnlySpan<byte> content, FuzzTrail trail)
+    private void Send(int channel, ReadOnlySpan<byte> content)
     {
         var result = _connection.Send(new OutboundMessage { Channel = channel, Body = content }, out _);
-        trail.See(6, (long)result, (long)_connection.State);
+        Trail.See(6, (long)result, (long)_connection.State);
     }
 
     private void CheckTransmission(ReadOnlySpan<byte> datagram)

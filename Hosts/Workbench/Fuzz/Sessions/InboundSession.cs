@@ -1,6 +1,7 @@
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
 using ActorUdp.Simulation.Checks;
+using ActorUdp.Workbench.Fuzz.Datagrams;
 using ActorUdp.Workbench.Fuzz.Engine;
 
 namespace ActorUdp.Workbench.Fuzz.Sessions;
@@ -11,7 +12,7 @@ namespace ActorUdp.Workbench.Fuzz.Sessions;
 /// other connections must not change anything. The option of the first step is the dialer's number of lanes, that of every other
 /// step the source address.
 /// </summary>
-internal sealed class InboundTarget : SessionTarget
+internal sealed class InboundSession : Session
 {
     private const ulong LocalId = 0x1001;
     private const ulong DialerId = 0x2001;
@@ -34,73 +35,50 @@ internal sealed class InboundTarget : SessionTarget
     // The handshake has validated the first address.
     private static readonly object[] _paths = [0, 1, 2, 3];
 
+    private static readonly SessionFormat _format = new(
+        (random, option) => new FrameForge(random, ConnectionSide.Dialer) { Channels = ChannelsOf(option), Window = (ulong)_settings.InitialWindow },
+        forge => forge.Data(),
+        random => random.Next(8) switch { 0 => MostLanes, 1 or 2 => random.Next(SessionFormat.Options), _ => 0 },
+        ActsInSixteen: 1);
+
     private readonly byte[] _buffer = new byte[_settings.DatagramSize];
     private readonly long[] _bytesFrom = new long[_paths.Length];
     private readonly long[] _bytesTo = new long[_paths.Length];
-    private readonly bool[] _hasAnswered = new bool[_paths.Length];
+    private readonly bool[] _hasAnswered = [true, false, false, false];
 
-    // The path to which each token was sent. There are fewer tokens than steps.
-    private readonly int[] _challenged = new int[16 << 10];
+    // The path to which each token was sent.
+    private readonly Dictionary<ulong, int> _challenged = [];
+    private readonly InboundConnection _connection;
+    private readonly int _channels;
     private ulong _lastToken;
-    private int _lanes;
-    private InboundConnection _connection = null!;
     private ulong _largestTaken;
     private ulong _largestSent;
     private bool _isEnded;
 
-    public override string Name => "inbound";
+    private InboundSession(int option, FuzzTrail trail)
+        : base(trail)
+    {
+        _channels = ChannelsOf(option);
+        var dialer = new HelloInfo(11, DialerId, "c", "dialer", "", _channels - ChannelIds.FirstOrdinary, 1);
+        _connection = new InboundConnection(_settings, _identity, dialer, LocalId, _token, Now, _paths[0], () => ++_lastToken);
+    }
 
-    // The limit of the connection, twice, because buffers double their size.
-    public override long AllocationBound => 2 * MemoryBounds.OfReceiver(_settings, 2 + SessionStep.Options);
-
-    protected override ConnectionSide Attacker => ConnectionSide.Dialer;
+    // The memory is the limit of the connection, twice, because buffers double their size.
+    public static FuzzTarget Target { get; } = _format.Target(
+        "inbound", 2 * MemoryBounds.OfReceiver(_settings, 2 + SessionFormat.Options), (option, trail) => new InboundSession(option, trail));
 
     protected override MonotonicNanos? NextTimeout => _connection.NextTimeout;
 
     protected override bool IsOver => _isEnded;
 
-    protected override int ActsInSixteen => 1;
-
-    protected override string Describe() => $"{_connection.Stats}";
-
-    protected override int Forge(Span<byte> target, FuzzRandom random) => ForgeData(target, random);
-
-    protected override int DrawOption(FuzzRandom random) => random.Below(8) switch
-    {
-        0 => MostLanes,
-        1 or 2 => random.Below(SessionStep.Options),
-        _ => 0,
-    };
-
-    protected override void Prepare(int option)
-    {
-        _lanes = (option ^ (OwnLanes - 1)) + 1;
-        Context.Channels = ChannelIds.FirstOrdinary + _lanes;
-        Context.Window = (ulong)_settings.InitialWindow;
-    }
-
-    protected override void Begin()
-    {
-        _lastToken = 0;
-        _bytesFrom.AsSpan().Clear();
-        _bytesTo.AsSpan().Clear();
-        _hasAnswered.AsSpan().Clear();
-        _hasAnswered[0] = true;
-        var dialer = new HelloInfo(11, DialerId, "c", "dialer", "", _lanes, 1);
-        _connection = new InboundConnection(_settings, _identity, dialer, LocalId, _token, Now, _paths[0], () => ++_lastToken);
-        _largestTaken = 0;
-        _largestSent = 0;
-        _isEnded = false;
-    }
-
-    protected override Verdict Arrive(ReadOnlySpan<byte> datagram, FuzzTrail trail)
+    protected override Verdict Arrive(ReadOnlySpan<byte> datagram, int option)
     {
         var isOurs = Datagram.Open(datagram, out var header, out var body) == Verdict.Ok
             && header.Type == PacketType.Data && header.ConnectionId == LocalId;
         var answered = isOurs ? LargestToken(body) : 0;
         if (answered > _lastToken)
             return Verdict.BadToken; // nobody can know a token that was not sent yet
-        var path = Option % _paths.Length;
+        var path = option % _paths.Length;
         _bytesFrom[path] += datagram.Length;
         var before = Observable();
         var dueBefore = _connection.NextTimeout;
@@ -111,7 +89,7 @@ internal sealed class InboundTarget : SessionTarget
         {
             _largestTaken = Math.Max(_largestTaken, header.PacketNumber);
             if (answered > 0)
-                _hasAnswered[_challenged[answered]] = true;
+                _hasAnswered[_challenged.GetValueOrDefault(answered)] = true;
         }
         // Data beyond the credit is the only refused datagram with a consequence: the connection is closed.
         if (verdict is not (Verdict.Ok or Verdict.Duplicate or Verdict.FlowControlViolation))
@@ -124,11 +102,11 @@ internal sealed class InboundTarget : SessionTarget
                     "a datagram that is not of this connection has no effect");
             }
         }
-        trail.See(1, (long)verdict, FuzzTrail.Magnitude(_connection.Stats.BytesBuffered));
+        Trail.See(1, (long)verdict, FuzzTrail.Magnitude(_connection.Stats.BytesBuffered));
         return verdict;
     }
 
-    protected override void Act(ReadOnlySpan<byte> payload, FuzzTrail trail)
+    protected override void Act(ReadOnlySpan<byte> payload)
     {
         var what = payload.IsEmpty ? (byte)0 : payload[0];
         if (what < 32)
@@ -139,35 +117,35 @@ internal sealed class InboundTarget : SessionTarget
             _connection.FlushAcknowledgements(Now);
     }
 
-    protected override void RunTimersAndPoll(FuzzTrail trail)
+    protected override void RunTimersAndPoll()
     {
         _connection.OnTimeout(Now);
-        PollMessages(trail);
-        PollDatagrams(trail);
+        PollMessages();
+        PollDatagrams();
         for (var i = 0; _connection.PollEvent(out var e); i++)
         {
             Must.BeAtMost(i, 8, "events are few");
             Must.Hold(!_isEnded, "the end is the last event");
             _isEnded = e.Kind == InboundEventKind.Ended;
-            trail.See(2, (long)e.Kind, (long)e.Verdict);
+            Trail.See(2, (long)e.Kind, (long)e.Verdict);
         }
     }
 
-    private void PollMessages(FuzzTrail trail)
+    private void PollMessages()
     {
         // Each message has at least a byte, which was buffered or is in this datagram.
         for (var i = 0; _connection.PollMessage(out var message); i++)
         {
             Must.BeAtMost(i, _settings.ChannelCount * _settings.MaximumWindow, "messages come to an end");
             Must.BeAtMost(message.Payload.Length, _settings.MaximumMessageSize, "a message is not above the maximum");
-            Must.Hold(message.Kind == ChannelKinds.Of(message.Channel) && message.Channel < ChannelIds.FirstOrdinary + _lanes, "a message is of a channel that exists");
-            trail.See(3, message.Channel, FuzzTrail.Magnitude(message.Payload.Length));
+            Must.Hold(message.Kind == ChannelKinds.Of(message.Channel) && message.Channel < _channels, "a message is of a channel that exists");
+            Trail.See(3, message.Channel, FuzzTrail.Magnitude(message.Payload.Length));
         }
-        MemoryBounds.Check(_connection, _settings, Name);
-        trail.See(5, _connection.BytesHeld >> 18, FuzzTrail.Magnitude(_lanes));
+        MemoryBounds.Check(_connection, _settings, "inbound");
+        Trail.See(5, _connection.BytesHeld >> 18, FuzzTrail.Magnitude(_channels - ChannelIds.FirstOrdinary));
     }
 
-    private void PollDatagrams(FuzzTrail trail)
+    private void PollDatagrams()
     {
         int length;
         for (var i = 0; (length = _connection.PollTransmit(_buffer, Now)) > 0; i++)
@@ -194,9 +172,11 @@ internal sealed class InboundTarget : SessionTarget
                 if (frame.Type == FrameType.Ack)
                     Must.Hold(frame.Ack.Largest <= _largestTaken, "only what came is acknowledged");
             }
-            trail.See(4, FuzzTrail.Magnitude(length), FuzzTrail.Magnitude((long)header.PacketNumber));
+            Trail.See(4, FuzzTrail.Magnitude(length), FuzzTrail.Magnitude((long)header.PacketNumber));
         }
     }
+
+    private static int ChannelsOf(int option) => ChannelIds.FirstOrdinary + (option ^ (OwnLanes - 1)) + 1;
 
     private static ulong LargestToken(ReadOnlySpan<byte> body)
     {
