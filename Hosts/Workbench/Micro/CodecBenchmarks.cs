@@ -1,6 +1,5 @@
 using ActorUdp.Protocol.Wire;
 using BenchmarkDotNet.Attributes;
-using Envelope = ActorUdp.Messaging.Envelope;
 
 namespace ActorUdp.Workbench.Micro;
 
@@ -58,39 +57,4 @@ public class ChecksumBenchmarks
 
     [Benchmark]
     public uint Crc32c() => Crc32C.Compute(_data);
-}
-
-/// <summary>The envelope of a message: with a full heading, and with a heading's number as under load.</summary>
-public class EnvelopeBenchmarks
-{
-    private readonly byte[] _heading = Envelope.Heading("orders", "replies");
-    private readonly byte[] _target = new byte[Envelope.MaximumLength];
-    private readonly byte[] _full = new byte[200];
-    private readonly byte[] _numbered = new byte[200];
-
-    // Not a constant, which the compiler would evaluate.
-    private int _number = 3;
-
-    [GlobalSetup]
-    public void SetUp()
-    {
-        Envelope.Write(_full, 0, _heading);
-        Envelope.Write(_numbered, _number++, []);
-    }
-
-    [Benchmark]
-    public int Write() => Envelope.Write(_target, 0, _heading);
-
-    [Benchmark]
-    public int Read() => Read(_full);
-
-    [Benchmark]
-    public int WriteNumbered() => Envelope.Write(_target, _number, []);
-
-    [Benchmark]
-    public int ReadNumbered() => Read(_numbered);
-
-    private static int Read(byte[] message) => Envelope.TryRead(message, out var number, out _, out var payload)
-        ? payload.Length + number
-        : throw new InvalidOperationException("the envelope is invalid");
 }

@@ -26,12 +26,20 @@ public class ConnectionBenchmarks
     [GlobalSetup]
     public void SetUp()
     {
-        var settings = ProtocolSettings.Default;
-        var listener = new ListenerHandshake(
-            settings, new LocalIdentity(22, "c", "listener", ""), new byte[Cookie.KeySize], ListenerHandshake.DeriveResetKey("c", ""));
+        (var settings, var identity) = (ProtocolSettings.Default, new LocalIdentity(22, "c", "listener", ""));
+        var listener = new ListenerHandshake(settings, identity, new byte[Cookie.KeySize], ListenerHandshake.DeriveResetKey("c", ""));
         _outbound = new OutboundConnection(settings, new LocalIdentity(11, "c", "dialer", ""), () => ++_ids, 1, _now);
         _outbound.Open(_now);
-        _inbound = Handshake(settings, listener);
+
+        // Hello, Retry with a cookie, Hello with the cookie, Welcome.
+        HelloInfo? dialer = null;
+        while (dialer is null)
+        {
+            (_, var length, dialer) = listener.OnHello(_datagram[.._outbound.PollTransmit(_datagram, _now)], "source"u8, _now, _datagram);
+            _outbound.OnDatagram(new(_datagram.AsSpan(0, length), _now));
+        }
+        _inbound = new InboundConnection(settings, identity, dialer, ++_ids, listener.TokenOf(_ids), _now);
+        _outbound.OnDatagram(new(_datagram.AsSpan(0, _inbound.WriteWelcome(_datagram)), _now));
         _message = new byte[Size];
     }
 
@@ -57,26 +65,5 @@ public class ConnectionBenchmarks
                 _outbound.OnDatagram(new(_datagram.AsSpan(0, length), _now));
         }
         return received;
-    }
-
-    // Hello, Retry with a cookie, Hello with the cookie, Welcome.
-    private InboundConnection Handshake(ProtocolSettings settings, ListenerHandshake listener)
-    {
-        while (true)
-        {
-            var length = _outbound.PollTransmit(_datagram, _now);
-            var hello = _datagram[..length];
-            var result = listener.OnHello(hello, "source"u8, _now, _datagram);
-            if (result.Dialer is null)
-            {
-                _outbound.OnDatagram(new(_datagram.AsSpan(0, result.ReplyLength), _now));
-                continue;
-            }
-            var id = ++_ids;
-            var inbound = new InboundConnection(
-                settings, new LocalIdentity(22, "c", "listener", ""), result.Dialer, id, listener.TokenOf(id), _now);
-            _outbound.OnDatagram(new(_datagram.AsSpan(0, inbound.WriteWelcome(_datagram)), _now));
-            return inbound;
-        }
     }
 }

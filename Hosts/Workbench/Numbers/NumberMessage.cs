@@ -1,4 +1,4 @@
-using System.Buffers.Binary;
+using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Workbench.Numbers;
 
@@ -9,24 +9,18 @@ namespace ActorUdp.Workbench.Numbers;
 internal static class NumberMessage
 {
     /// <summary>The length of the shortest message, which has no pattern.</summary>
-    public const int MinimumLength = LengthAt + sizeof(int);
-
-    private const int SeriesAt = sizeof(ushort);
-    private const int ChannelAt = SeriesAt + sizeof(ushort);
-    private const int NumberAt = ChannelAt + 1;
-    private const int CountAt = NumberAt + sizeof(int);
-    private const int LengthAt = CountAt + sizeof(int);
+    public const int MinimumLength = (2 * sizeof(ushort)) + 1 + (3 * sizeof(int));
 
     /// <summary>Writes a message that fills <paramref name="target"/>.</summary>
     public static void Write(Span<byte> target, NumberStream stream, int number, int count)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(target.Length, MinimumLength, nameof(target));
-        BinaryPrimitives.WriteUInt16LittleEndian(target, stream.Origin);
-        BinaryPrimitives.WriteUInt16LittleEndian(target[SeriesAt..], stream.Series);
-        target[ChannelAt] = (byte)stream.Channel;
-        BinaryPrimitives.WriteInt32LittleEndian(target[NumberAt..], number);
-        BinaryPrimitives.WriteInt32LittleEndian(target[CountAt..], count);
-        BinaryPrimitives.WriteInt32LittleEndian(target[LengthAt..], target.Length);
+        var writer = new SpanWriter(target);
+        writer.WriteUInt16(stream.Origin);
+        writer.WriteUInt16(stream.Series);
+        writer.WriteByte((byte)stream.Channel);
+        foreach (var field in (ReadOnlySpan<int>)[number, count, target.Length])
+            writer.WriteUInt32((uint)field);
         var seed = Seed(stream, number);
         for (var i = MinimumLength; i < target.Length; i++)
             target[i] = PatternAt(i, seed);
@@ -35,17 +29,10 @@ internal static class NumberMessage
     /// <summary>Reads a message. Returns false if it is damaged.</summary>
     public static bool TryRead(ReadOnlySpan<byte> message, out NumberStream stream, out int number, out int count)
     {
-        stream = default;
-        number = count = 0;
-        if (message.Length < MinimumLength)
-            return false;
-        stream = new NumberStream(
-            BinaryPrimitives.ReadUInt16LittleEndian(message),
-            BinaryPrimitives.ReadUInt16LittleEndian(message[SeriesAt..]),
-            (ChannelKind)message[ChannelAt]);
-        number = BinaryPrimitives.ReadInt32LittleEndian(message[NumberAt..]);
-        count = BinaryPrimitives.ReadInt32LittleEndian(message[CountAt..]);
-        if (number < 1 || number > count || BinaryPrimitives.ReadInt32LittleEndian(message[LengthAt..]) != message.Length)
+        var reader = new SpanReader(message);
+        stream = new NumberStream(reader.ReadUInt16(), reader.ReadUInt16(), (ChannelKind)reader.ReadByte());
+        (number, count) = (reader.ReadInt32(), reader.ReadInt32());
+        if (number < 1 || number > count || reader.ReadInt32() != message.Length)
             return false;
         var seed = Seed(stream, number);
         for (var i = MinimumLength; i < message.Length; i++)

@@ -25,29 +25,15 @@ internal sealed class NumberNode : IAsyncDisposable
     private static readonly TimeSpan _retryInterval = TimeSpan.FromMilliseconds(10);
 
     private readonly NumberNodeOptions _options;
-    private readonly HostSystem _host;
     private readonly NumberLedger _ledger;
-    private readonly SteppingTime? _time;
-    private readonly ConcurrentDictionary<PeerAddress, int> _peers;
+    private readonly SteppingTime _time = new();
+    private readonly ConcurrentDictionary<PeerAddress, int> _peers = [];
     private readonly CancellationTokenSource _stop = new();
     private readonly List<Task> _sending = [];
     private readonly PeriodicTimer _samples = new(TimeSpan.FromSeconds(1));
+    private HostSystem _host = null!;
 
-    private NumberNode(NumberNodeOptions options, HostSystem host, NumberLedger ledger, SteppingTime? time, ConcurrentDictionary<PeerAddress, int> peers)
-    {
-        _options = options;
-        _host = host;
-        _ledger = ledger;
-        _time = time;
-        _peers = peers;
-        for (var recipient = 0; recipient < Recipients; recipient++)
-            host.Transport.Register(RecipientOf(recipient), (in ReceivedPayload message) => ledger.Receive(message.Payload));
-        host.Transport.Register(EchoName, (in ReceivedPayload message) => message.ReplyTo?.TrySend(message.Payload));
-        if (options.Files is { } folder)
-            host.Transport.ReceiveStreams(new StreamFolder(folder));
-        if (options.IsSampled)
-            _ = SampleAsync();
-    }
+    private NumberNode(NumberNodeOptions options) => (_options, _ledger) = (options, NumberLedger.Create(options.Ledger));
 
     /// <summary>Runs a process with such nodes. Each command contains the name of its node.</summary>
     public static async Task RunAsync()
@@ -56,26 +42,27 @@ internal sealed class NumberNode : IAsyncDisposable
         await new ProcessCommands()
             .On("start", async command =>
             {
-                var node = await StartAsync(command["options"].Deserialize<NumberNodeOptions>()!).ConfigureAwait(false);
+                var node = new NumberNode(command["options"].Deserialize<NumberNodeOptions>()!);
+                await node.StartAsync();
                 nodes.Add(node._options.Name, node);
                 var transport = node._host.Transport;
                 return new JsonObject { ["address"] = transport.LocalAddress.ToString(), ["endPoint"] = transport.Core.Listener.LocalEndPoint.ToString() };
             })
             .On("send", async command => new JsonObject
             {
-                ["accepted"] = await NodeOf(command).SendAsync(command["series"].Deserialize<NumberSeries>()!).ConfigureAwait(false),
+                ["accepted"] = await NodeOf(command).SendAsync(command["series"].Deserialize<NumberSeries>()!),
             })
             .On("stop", command => NodeOf(command).StopAsync())
             .On("flush", async command => new JsonObject
             {
-                ["all"] = await NodeOf(command).FlushAsync(TimeSpan.FromSeconds((double)command["seconds"]!)).ConfigureAwait(false),
+                ["all"] = await NodeOf(command).FlushAsync(TimeSpan.FromSeconds((double)command["seconds"]!)),
             })
             .On("report", command => NodeOf(command).Report())
             .On("stream", command => NodeOf(command).StreamAsync((string)command["peer"]!, (string)command["file"]!))
             .On("crash", command => NodeOf(command)._host.System.ActorSelection($"/system/actor-udp/{command["actor"]}").Tell(Kill.Instance))
-            .On("jump", command => NodeOf(command)._time!.Jump(TimeSpan.FromSeconds((double)command["seconds"]!)))
-            .RunAsync().ConfigureAwait(false);
-        await Task.WhenAll(nodes.Values.Select(node => node.DisposeAsync().AsTask())).ConfigureAwait(false);
+            .On("jump", command => NodeOf(command)._time.Jump(TimeSpan.FromSeconds((double)command["seconds"]!)))
+            .RunAsync();
+        await Task.WhenAll(nodes.Values.Select(node => node.DisposeAsync().AsTask()));
 
         NumberNode NodeOf(JsonObject command) => nodes[(string)command["node"]!];
     }
@@ -96,47 +83,50 @@ internal sealed class NumberNode : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _samples.Dispose();
-        await StopAsync().ConfigureAwait(false);
-        await _host.DisposeAsync().ConfigureAwait(false);
+        await StopAsync();
+        await _host.DisposeAsync();
         _ledger.Dispose();
     }
 
     private static string RecipientOf(int series) => $"numbers{series % Recipients}";
 
-    private static async Task<NumberNode> StartAsync(NumberNodeOptions options)
+    private async Task StartAsync()
     {
-        var ledger = NumberLedger.Create(options.Ledger);
-        var time = options.HasSteppingClock ? new SteppingTime() : null;
-        var peers = new ConcurrentDictionary<PeerAddress, int>();
         var hostOptions = new HostOptions
         {
-            DefaultName = options.Name,
-            Name = options.Name,
-            Listen = PeerAddress.Parse(options.Listen),
-            ConfigFile = options.ConfigFile,
-            TlsFolder = options.TlsFolder,
-            Settings = options.Settings,
+            DefaultName = _options.Name,
+            Name = _options.Name,
+            Listen = PeerAddress.Parse(_options.Listen),
+            ConfigFile = _options.ConfigFile,
+            TlsFolder = _options.TlsFolder,
+            Settings = _options.Settings,
         };
-        var host = await HostSystem.StartAsync(hostOptions, system =>
+        _host = await HostSystem.StartAsync(hostOptions, system =>
         {
-            if (time is not null)
-                TransportEnvironment.Attach(system, new TransportEnvironment { Time = time });
+            if (_options.HasSteppingClock)
+                TransportEnvironment.Attach(system, new TransportEnvironment { Time = _time });
             HostSystem.OpenEvents(system, OnEvent);
-        }).ConfigureAwait(false);
-        return new NumberNode(options, host, ledger, time, peers);
-
-        void OnEvent(object happened)
-        {
-            if (happened is MessagesUndelivered undelivered && peers.TryGetValue(undelivered.Peer, out var peer))
-                ledger.AddUndelivered(peer, undelivered.Count);
-            if (EventLog.ToJson(happened) is { } json)
-                Tell(options.Name, json);
-        }
+        });
+        for (var recipient = 0; recipient < Recipients; recipient++)
+            _host.Transport.Register(RecipientOf(recipient), (in ReceivedPayload message) => _ledger.Receive(message.Payload));
+        _host.Transport.Register(EchoName, (in ReceivedPayload message) => message.ReplyTo?.TrySend(message.Payload));
+        if (_options.Files is { } folder)
+            _host.Transport.ReceiveStreams(new StreamFolder(folder));
+        if (_options.IsSampled)
+            _ = SampleAsync();
     }
 
-    private static void Tell(string node, JsonObject happened)
+    private void OnEvent(object happened)
     {
-        happened["node"] = node;
+        if (happened is MessagesUndelivered undelivered && _peers.TryGetValue(undelivered.Peer, out var peer))
+            _ledger.AddUndelivered(peer, undelivered.Count);
+        if (EventLog.ToJson(happened) is { } json)
+            Tell(json);
+    }
+
+    private void Tell(JsonObject happened)
+    {
+        happened["node"] = _options.Name;
         ProcessCommands.Tell(happened);
     }
 
@@ -151,8 +141,8 @@ internal sealed class NumberNode : IAsyncDisposable
     /// <summary>Ends all series. Returns when no more messages are sent.</summary>
     private async Task StopAsync()
     {
-        await _stop.CancelAsync().ConfigureAwait(false);
-        await Task.WhenAll(_sending).ConfigureAwait(false);
+        await _stop.CancelAsync();
+        await Task.WhenAll(_sending);
     }
 
     private async Task<int> SendAsync(NumberSeries series, CancellationToken stop)
@@ -175,12 +165,12 @@ internal sealed class NumberNode : IAsyncDisposable
                     var message = buffer.AsMemory(0, SizeOf(series, random));
                     NumberMessage.Write(message.Span, stream, accepted + 1, series.Count);
                     _ledger.Send(series.Peer, stream, accepted + 1);
-                    while (await channel.SendAsync(message, stop).ConfigureAwait(false) != SendResult.Accepted)
-                        await Task.Delay(_retryInterval, stop).ConfigureAwait(false);
+                    while (await channel.SendAsync(message, stop) != SendResult.Accepted)
+                        await Task.Delay(_retryInterval, stop);
                     accepted++;
                 }
                 if (series.Interval > TimeSpan.Zero && accepted < series.Count)
-                    await pace.WaitForNextTickAsync(stop).ConfigureAwait(false);
+                    await pace.WaitForNextTickAsync(stop);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -196,22 +186,22 @@ internal sealed class NumberNode : IAsyncDisposable
 
     /// <summary>Waits until all peers have acknowledged the messages to them.</summary>
     private async Task<bool> FlushAsync(TimeSpan limit) =>
-        (await Task.WhenAll(_peers.Keys.Select(peer => _host.Transport.FlushAsync(peer, limit))).ConfigureAwait(false)).All(isFlushed => isFlushed);
+        (await Task.WhenAll(_peers.Keys.Select(peer => _host.Transport.FlushAsync(peer, limit)))).All(isFlushed => isFlushed);
 
     private async Task<JsonObject> StreamAsync(string peer, string path)
     {
         var file = new FileInfo(path);
-        var result = await _host.Transport.SendStreamAsync(PeerAddress.Parse(peer), file.Name, file).ConfigureAwait(false);
+        var result = await _host.Transport.SendStreamAsync(PeerAddress.Parse(peer), file.Name, file);
         return FileOutcome.Of(file.Name, file.Length, result).ToJson();
     }
 
     private async Task SampleAsync()
     {
-        while (await _samples.WaitForNextTickAsync().ConfigureAwait(false))
+        while (await _samples.WaitForNextTickAsync())
         {
             var sample = Report();
             sample["event"] = "Sample";
-            Tell(_options.Name, sample);
+            Tell(sample);
         }
     }
 

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace ActorUdp.Workbench.Soak;
 
 /// <summary>How much a quantity of a process may grow during a run.</summary>
@@ -9,17 +7,19 @@ namespace ActorUdp.Workbench.Soak;
 internal sealed record GrowthBound(string Name, double Absolute, double Relative);
 
 /// <summary>How much a quantity has grown.</summary>
-/// <param name="Name">The quantity.</param>
+/// <param name="Of">The quantity.</param>
 /// <param name="Samples">The number of samples.</param>
 /// <param name="Median">Their median.</param>
 /// <param name="Change">The slope, multiplied by the time from the first to the last sample.</param>
 /// <param name="Allowed">The limit for <paramref name="Change"/>.</param>
-internal sealed record Growth(string Name, int Samples, double Median, double Change, double Allowed)
+internal sealed record Growth(string Of, int Samples, double Median, double Change, double Allowed)
 {
-    public bool IsExcessive => Change > Allowed;
+    public string Process { get; init; } = "";
 
-    public override string ToString() => string.Create(
-        CultureInfo.InvariantCulture, $"{Name} {Change:+#,0;-#,0;0} over {Samples} samples, allowed {Allowed:#,0}, median {Median:#,0}");
+    public bool Excessive => Change > Allowed;
+
+    public override string ToString() =>
+        $"{Process}: {Of} {Change:+#,0;-#,0;0} over {Samples} samples, allowed {Allowed:#,0}, median {Median:#,0}";
 }
 
 /// <summary>
@@ -62,22 +62,8 @@ internal static class GrowthRule
         var every = (used.Count + MaximumSamples - 1) / MaximumSamples;
         var some = used.Where((_, i) => i % every == 0).ToList();
         var median = Median.Of(some.Select(s => s.Value));
-        var growth = Slope(some) * (some[^1].Seconds - some[0].Seconds);
+        var slopes = from a in some from b in some where a.Seconds < b.Seconds select (b.Value - a.Value) / (b.Seconds - a.Seconds);
+        var growth = Median.Of(slopes.DefaultIfEmpty()) * (some[^1].Seconds - some[0].Seconds);
         return new Growth(bound.Name, used.Count, median, growth, bound.Absolute + (bound.Relative * median));
-    }
-
-    private static double Slope(List<(double Seconds, double Value, bool IsQuiet)> samples)
-    {
-        var slopes = new List<double>(samples.Count * (samples.Count - 1) / 2);
-        for (var i = 0; i < samples.Count; i++)
-        {
-            for (var j = i + 1; j < samples.Count; j++)
-            {
-                if (samples[j].Seconds > samples[i].Seconds)
-                    slopes.Add((samples[j].Value - samples[i].Value) / (samples[j].Seconds - samples[i].Seconds));
-            }
-        }
-
-        return slopes.Count == 0 ? 0 : Median.Of(slopes);
     }
 }

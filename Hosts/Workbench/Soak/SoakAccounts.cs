@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using ActorUdp.Workbench.Numbers;
 
 namespace ActorUdp.Workbench.Soak;
@@ -49,19 +48,6 @@ internal sealed record SoakAccounts
         }
         return accounts;
     }
-
-    public JsonObject ToJson() => new()
-    {
-        ["accepted"] = Accepted,
-        ["delivered"] = Delivered,
-        ["doubled"] = Doubled,
-        ["outOfOrder"] = OutOfOrder,
-        ["damaged"] = Damaged,
-        ["reported"] = Reported,
-        ["reportedWithoutCause"] = ReportedWithoutCause,
-        ["lostInSilence"] = LostInSilence,
-        ["lostWithTheSender"] = LostWithTheSender,
-    };
 
     private void Add(NodeCounts sender, int peer, NodeCounts[] receivers)
     {

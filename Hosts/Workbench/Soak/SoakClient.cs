@@ -23,7 +23,7 @@ internal static class SoakClient
 
     public static Task RunAsync() => new ProcessCommands()
         .On("visit", command => Task.Run(() => VisitAsync(command)))
-        .On("leave", async command => await _hosts[(string)command["client"]!].DisposeAsync().ConfigureAwait(false))
+        .On("leave", async command => await _hosts[(string)command["client"]!].DisposeAsync())
         .RunAsync();
 
     /// <summary>Connects to a node, and waits for an answer.</summary>
@@ -35,14 +35,14 @@ internal static class SoakClient
         if ((bool)command["floods"]!)
             HandshakeFlood.Run(PeerAddress.Parse(address), tlsFolder);
         var host = await HostSystem.StartAsync(
-            new HostOptions { DefaultName = client, IsClient = !(bool)command["advertises"]!, TlsFolder = tlsFolder }).ConfigureAwait(false);
+            new HostOptions { DefaultName = client, IsClient = !(bool)command["advertises"]!, TlsFolder = tlsFolder });
         _hosts[client] = host;
         var answered = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         HostSystem.OpenEvents(host.System, happened => _ = happened is PeerRejected rejection && answered.TrySetResult(rejection.Text));
         host.Transport.Register(AnswersName, (in ReceivedPayload message) => answered.TrySetResult(Encoding.UTF8.GetString(message.Payload)));
         host.Transport.Open(address, ChannelKind.Ordinary, NumberNode.EchoName, AnswersName).TrySend(Encoding.UTF8.GetBytes(client));
         _ = Task.Delay(_answerLimit).ContinueWith(_ => answered.TrySetResult($"no answer within {Human.Duration(_answerLimit)}"), TaskScheduler.Default);
-        var answer = await answered.Task.ConfigureAwait(false);
+        var answer = await answered.Task;
         if (answer != client)
             throw new CommandException(answer);
     }

@@ -30,17 +30,9 @@ internal sealed class SoakClients(string[] names, Func<int, int, string> address
     private readonly List<Task> _due = [];
     private readonly List<string> _problems = [];
     private bool _hasFault;
-    private int _answered;
-    private int _killed;
 
-    /// <summary>How many clients were started.</summary>
-    public int Started { get; private set; }
-
-    /// <summary>How many got an answer. During a fault, some may not.</summary>
-    public int Answered => _answered;
-
-    /// <summary>How many were killed while they were connected.</summary>
-    public int Killed => _killed;
+    /// <summary>During a fault, some clients may get no answer.</summary>
+    public ClientCounts Counts { get; private set; } = new(0, 0, 0);
 
     /// <summary>Clients that got no answer although there was no fault.</summary>
     public IReadOnlyList<string> Problems => _problems;
@@ -54,13 +46,13 @@ internal sealed class SoakClients(string[] names, Func<int, int, string> address
             List<Task> visits = [];
             while (visits.Count < GroupSize && !stop.IsCancellationRequested)
             {
-                visits.Add(VisitAsync(group, Started++));
+                visits.Add(VisitAsync(group, Counts.Started));
                 await Task.Delay(interval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
-            await DueAnswersAsync().ConfigureAwait(false);
-            await Task.WhenAny(Task.WhenAll(visits), Task.Delay(_leaveLimit, CancellationToken.None)).ConfigureAwait(false);
+            await DueAnswersAsync();
+            await Task.WhenAny(Task.WhenAll(visits), Task.Delay(_leaveLimit, CancellationToken.None));
             group.Kill();
-            await Task.WhenAll(visits).ConfigureAwait(false);
+            await Task.WhenAll(visits);
         }
     }
 
@@ -99,29 +91,26 @@ internal sealed class SoakClients(string[] names, Func<int, int, string> address
             asking = AskAsync(
                 "visit", ("client", name), ("address", addressOf(through, node)), ("advertises", client / KilledEvery % 2 == 0),
                 ("floods", client % GroupSize < names.Length), ("tls", tlsFolder!));
+            Counts = Counts with { Started = client + 1 };
             isDue = !_hasFault;
             if (isDue)
                 _due.Add(asking);
         }
-        var problem = await asking.ConfigureAwait(false);
-        if (problem is null)
+        var problem = await asking;
+        var isKilled = client % KilledEvery == KilledEvery - 1 || await AskAsync("leave", ("client", name)) is not null;
+        lock (_gate)
         {
-            Interlocked.Increment(ref _answered);
-        }
-        else if (isDue)
-        {
-            lock (_gate)
+            Counts = new ClientCounts(Counts.Started, Counts.Answered + (problem is null ? 1 : 0), Counts.Killed + (isKilled ? 1 : 0));
+            if (problem is not null && isDue)
                 _problems.Add($"{name} got no answer from {names[node]} although there was no fault: {Human.Clean(problem)}");
         }
-        if (client % KilledEvery == KilledEvery - 1 || await AskAsync("leave", ("client", name)).ConfigureAwait(false) is not null)
-            Interlocked.Increment(ref _killed);
 
         // Returns the problem, or null.
         async Task<string?> AskAsync(string command, params (string, JsonNode)[] arguments)
         {
             try
             {
-                await group.AskAsync(command, _visitLimit, CancellationToken.None, arguments).ConfigureAwait(false);
+                await group.AskAsync(command, _visitLimit, CancellationToken.None, arguments);
                 return null;
             }
             catch (NodeProcessException e)

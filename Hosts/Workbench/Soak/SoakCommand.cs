@@ -49,9 +49,9 @@ internal static class SoakCommand
     {
         Output.Note($"seed {options.Seed}, writing to {options.Folder}");
         using var run = new SoakRun(options, interrupted);
-        var result = await ProgressBar.RunAsync(!json, "soaking, seconds", options.Duration.TotalSeconds, run.RunAsync).ConfigureAwait(false);
+        var result = await ProgressBar.RunAsync(!json, "soaking, seconds", options.Duration.TotalSeconds, run.RunAsync);
         if (json)
-            Output.Json(result.ToJson());
+            Output.Json(JsonResult.Of(result));
         else
             result.Print();
         return !result.IsClean ? ExitCode.Failure : result.IsInterrupted ? ExitCode.Interrupted : ExitCode.Success;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using ActorUdp.Cli.Processes;
@@ -14,7 +15,6 @@ internal sealed class SoakRecord : IDisposable
     private readonly long _started = Stopwatch.GetTimestamp();
     private readonly StreamWriter _samples;
     private readonly StreamWriter _faults;
-    private readonly List<SampleHistory> _histories = [];
     private readonly List<(FaultKind Kind, double From, double To)> _marks = [];
     private readonly SortedDictionary<string, long> _events = new(StringComparer.Ordinal);
     private readonly string[] _names;
@@ -31,14 +31,7 @@ internal sealed class SoakRecord : IDisposable
 
     public double Seconds => Stopwatch.GetElapsedTime(_started).TotalSeconds;
 
-    public IReadOnlyList<SampleHistory> Histories
-    {
-        get
-        {
-            lock (_gate)
-                return [.. _histories];
-        }
-    }
+    public ConcurrentQueue<SampleHistory> Histories { get; } = [];
 
     public IReadOnlyList<(FaultKind Kind, double From, double To)> Marks => _marks;
 
@@ -49,17 +42,15 @@ internal sealed class SoakRecord : IDisposable
     public SoakSample? Last(int node)
     {
         lock (_gate)
-            return _histories.FindLast(h => h.Node == node)?.Last;
+            return Histories.LastOrDefault(h => h.Node == node)?.Last;
     }
 
     /// <summary>Begins to record a process.</summary>
-    /// <returns>The handler of its events.</returns>
-    public Func<ProcessEvent, bool> Begin(int node, int incarnation)
+    public SampleHistory Begin(int node, int incarnation)
     {
         var history = new SampleHistory(node, incarnation);
-        lock (_gate)
-            _histories.Add(history);
-        return happened => TryTake(history, happened);
+        Histories.Enqueue(history);
+        return history;
     }
 
     /// <summary>Adds a sample.</summary>
@@ -67,8 +58,6 @@ internal sealed class SoakRecord : IDisposable
     {
         lock (_gate)
         {
-            if (!_histories.Contains(history))
-                _histories.Add(history);
             var now = Seconds;
             var sample = SoakSample.Of(figures, now, now - _quietSince >= _aftermath.TotalSeconds, history.Last, _names.Length);
             history.Add(sample);
@@ -76,8 +65,8 @@ internal sealed class SoakRecord : IDisposable
         }
     }
 
-    /// <summary>A fault begins. Samples until <see cref="EndFault"/> don't count for growth.</summary>
-    public double BeginFault()
+    /// <summary>A fault begins, or the load ends. Samples until <see cref="EndFault"/> don't count for growth.</summary>
+    public double EndQuiet()
     {
         lock (_gate)
         {
@@ -98,15 +87,9 @@ internal sealed class SoakRecord : IDisposable
         }
     }
 
-    /// <summary>The load has ended. Later samples don't count for growth.</summary>
-    public void EndLoad()
-    {
-        lock (_gate)
-            _quietSince = double.PositiveInfinity;
-    }
-
+    /// <summary>Records an event of a process.</summary>
     /// <returns>False for results of commands. The process keeps them, because the soak test waits for them.</returns>
-    private bool TryTake(SampleHistory history, ProcessEvent happened)
+    public bool TryTake(SampleHistory history, ProcessEvent happened)
     {
         var name = happened.Text("event");
         if (name.Length == 0)

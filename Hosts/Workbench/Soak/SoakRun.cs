@@ -66,12 +66,9 @@ internal sealed class SoakRun : IDisposable
     private readonly SoakRecord _record;
     private readonly NodeProcess?[] _nodes = new NodeProcess?[_names.Length];
     private readonly string[] _endPoints = new string[_names.Length];
-    private readonly int[] _incarnations = new int[_names.Length];
     private readonly UdpRelay?[,] _relays = new UdpRelay?[_names.Length, _names.Length];
-    private readonly List<(int Node, int Incarnation, string Path, bool WasKilled)> _ledgers = [];
-    private readonly SortedDictionary<string, int> _faults = new(StringComparer.Ordinal);
+    private readonly List<NodeCounts> _ledgers = [];
     private readonly List<string> _problems = [];
-    private readonly SampleHistory _self = new(_names.Length, 0);
     private readonly string _ledgerFolder;
     private readonly SoakClients _clients;
     private readonly RunCertificates? _certificates;
@@ -102,27 +99,31 @@ internal sealed class SoakRun : IDisposable
         var started = Stopwatch.GetTimestamp();
         try
         {
-            await StartAsync().ConfigureAwait(false);
+            await StartAsync();
             using var over = new CancellationTokenSource();
             var clients = _clients.RunAsync(over.Token);
             try
             {
-                await TroubleAsync(Stopwatch.GetTimestamp(), progress).ConfigureAwait(false);
+                await TroubleAsync(Stopwatch.GetTimestamp(), progress);
             }
             finally
             {
-                await over.CancelAsync().ConfigureAwait(false);
-                await clients.ConfigureAwait(false);
-                _record.EndLoad();
+                await over.CancelAsync();
+                await clients;
+                _record.EndQuiet();
             }
-            await DrainAsync().ConfigureAwait(false);
-            await CheckRemainsAsync().ConfigureAwait(false);
+            await DrainAsync();
+            await CheckRemainsAsync();
         }
         catch (NodeProcessException e)
         {
             _problems.Add(Human.Clean(e.Message));
         }
-        await EndAsync().ConfigureAwait(false);
+        foreach (var node in _nodes)
+        {
+            if (node is not null && !await node.EndAsync())
+                _problems.Add($"{node.Name} did not end by itself: {node.Errors}");
+        }
         return Result(Stopwatch.GetElapsedTime(started));
     }
 
@@ -132,6 +133,7 @@ internal sealed class SoakRun : IDisposable
             node?.Dispose();
         foreach (var relay in _relays.Cast<UdpRelay?>().Distinct())
             relay?.Dispose();
+        _ledgers.ForEach(node => node.Ledger.Dispose());
         _certificates?.Dispose();
         _record.Dispose();
         _socketFolder?.Delete(recursive: true);
@@ -143,28 +145,21 @@ internal sealed class SoakRun : IDisposable
         {
             if (to == _names.Length - 1 && _socketFolder is not null)
             {
-                await StartAsync(to, SocketAddress).ConfigureAwait(false);
+                await StartAsync(to, SocketAddress);
                 break;
             }
 
             // With TLS, a node refuses dials to an address other than its own, so it has one relay for all.
             var shared = _certificates is null ? null : new UdpRelay(seed: Seed(to, to));
-            for (var from = 0; from < _names.Length; from++)
-            {
-                if (from != to)
-                    _relays[from, to] = shared ?? new UdpRelay(seed: Seed(from, to));
-            }
-
-            await StartAsync(to, AnyPort).ConfigureAwait(false);
-            for (var from = 0; from < _names.Length; from++)
-            {
-                if (from != to)
-                    _relays[from, to]!.Node = IPEndPoint.Parse(_endPoints[to]);
-            }
+            foreach (var from in PeersOf(to))
+                _relays[from, to] = shared ?? new UdpRelay(seed: Seed(from, to));
+            await StartAsync(to, AnyPort);
+            foreach (var from in PeersOf(to))
+                _relays[from, to]!.Node = IPEndPoint.Parse(_endPoints[to]);
         }
         for (var node = 0; node < _names.Length; node++)
             Send(node);
-        if (!await IsSoonAsync(() => _names.Index().All(n => IsConnected(_record.Last(n.Index))), _startLimit).ConfigureAwait(false))
+        if (!await IsSoonAsync(() => _names.Index().All(n => IsConnected(_record.Last(n.Index))), _startLimit))
             throw new NodeProcessException($"the nodes were not connected within {Human.Duration(_startLimit)}");
         for (var node = 0; node < _names.Length; node++)
             _before[node] = _record.Last(node)!;
@@ -181,10 +176,14 @@ internal sealed class SoakRun : IDisposable
         {
             if (Stopwatch.GetElapsedTime(began) > limit)
                 return false;
-            await Task.Delay(_sampleInterval / 10).ConfigureAwait(false);
+            await Task.Delay(_sampleInterval / 10);
         }
         return true;
     }
+
+    private static IEnumerable<int> PeersOf(int node) => Enumerable.Range(0, _names.Length).Except([node]);
+
+    private int IncarnationOf(int node) => _ledgers.Count(ledger => ledger.Node == node);
 
     private string SocketAddress => $"unix:{_socketFolder}/node.sock";
 
@@ -195,7 +194,7 @@ internal sealed class SoakRun : IDisposable
 
     private async Task StartAsync(int node, string listen)
     {
-        var incarnation = ++_incarnations[node];
+        var incarnation = IncarnationOf(node) + 1;
         var ledger = Path.Combine(_ledgerFolder, $"{_names[node]}-{incarnation}");
         var advertised = _certificates is not null && _relays[(node + 1) % _names.Length, node]?.Address is { } address
             ? $"actor-udp {{ public-hostname = \"{address.Host}\", public-port = {address.Port} }}\n"
@@ -210,17 +209,18 @@ internal sealed class SoakRun : IDisposable
             Ledger = ledger,
             IsSampled = true,
         };
-        var process = NodeProcess.Start(_names[node], NodeProcess.ProgramOf<SoakRun>(NumberNode.VerbName), _record.Begin(node, incarnation));
-        _nodes[node] = process;
+        var history = _record.Begin(node, incarnation);
+        var process = _nodes[node] = NodeProcess.Start(
+            _names[node], NodeProcess.ProgramOf<SoakRun>(NumberNode.VerbName), happened => _record.TryTake(history, happened));
         var started = await process.AskAsync(
-            "start", _startLimit, CancellationToken.None, ("options", JsonSerializer.SerializeToNode(options)!)).ConfigureAwait(false);
+            "start", _startLimit, CancellationToken.None, ("options", JsonSerializer.SerializeToNode(options)!));
         _endPoints[node] = (string)started["endPoint"]!;
-        _ledgers.Add((node, incarnation, ledger, false));
+        _ledgers.Add(new NodeCounts(node, incarnation, WasKilled: false, NumberLedger.Open(ledger)));
     }
 
     private void Send(int node)
     {
-        foreach (var peer in Enumerable.Range(0, _names.Length).Where(peer => peer != node))
+        foreach (var peer in PeersOf(node))
         {
             for (var i = 0; i < _series.Length; i++)
             {
@@ -228,8 +228,8 @@ internal sealed class SoakRun : IDisposable
                 {
                     Address = AddressOf(node, peer),
                     Peer = peer,
-                    Series = (ushort)((_incarnations[node] * _series.Length) + i),
-                    Seed = Seed(node, peer) + _incarnations[node] + i,
+                    Series = (ushort)((IncarnationOf(node) * _series.Length) + i),
+                    Seed = Seed(node, peer) + IncarnationOf(node) + i,
                 };
                 _nodes[node]!.Do("send", ("node", _names[node]), ("series", JsonSerializer.SerializeToNode(series)!));
             }
@@ -239,20 +239,19 @@ internal sealed class SoakRun : IDisposable
     private async Task TroubleAsync(long started, IWorkProgress progress)
     {
         var plan = new FaultPlan(_options.Seed, _names.Length, _options.Pace, _options.UsesTls);
+        var self = _record.Begin(_names.Length, 0);
         var nextSample = DateTime.UtcNow;
         while (!IsOver())
         {
-            await PassAsync(plan.NextPause()).ConfigureAwait(false);
+            await PassAsync(plan.NextPause());
             if (IsOver())
                 return;
             var fault = plan.Next();
-            await _clients.BeginFaultAsync().ConfigureAwait(false);
-            var from = _record.BeginFault();
-            await DoAsync(fault).ConfigureAwait(false);
+            await _clients.BeginFaultAsync();
+            var from = _record.EndQuiet();
+            await DoAsync(fault);
             _record.EndFault(fault, from);
             _clients.EndFault();
-            var kind = fault.Kind.ToString().ToLowerInvariant();
-            _faults[kind] = _faults.GetValueOrDefault(kind) + 1;
         }
 
         bool IsOver()
@@ -261,8 +260,8 @@ internal sealed class SoakRun : IDisposable
             return _interrupted.IsCancellationRequested || beyond >= _longestExtension || (beyond >= TimeSpan.Zero && HasSeenEnough());
         }
 
-        bool HasSeenEnough() => _faults.ContainsKey("kill")
-            && _clients.Started >= FewestClients
+        bool HasSeenEnough() => _record.Marks.Any(mark => mark.Kind == FaultKind.Kill)
+            && _clients.Counts.Started >= FewestClients
             && _record.Histories.Sum(h => h.Last?.Messages ?? 0) >= FewestMessages;
 
         // Waits, and samples this process meanwhile.
@@ -275,12 +274,12 @@ internal sealed class SoakRun : IDisposable
                     throw new NodeProcessException($"{dead.Name} ended by itself: {dead.Errors}");
                 if (DateTime.UtcNow >= nextSample)
                 {
-                    _record.Add(_self, NumberNode.OwnFigures());
+                    _record.Add(self, NumberNode.OwnFigures());
                     nextSample = DateTime.UtcNow + _sampleInterval;
                     progress.Report(Stopwatch.GetElapsedTime(started).TotalSeconds);
                 }
                 var left = time - Stopwatch.GetElapsedTime(began);
-                await Task.Delay(left < TimeSpan.Zero ? TimeSpan.Zero : left < _sampleInterval / 4 ? left : _sampleInterval / 4).ConfigureAwait(false);
+                await Task.Delay(left < TimeSpan.Zero ? TimeSpan.Zero : left < _sampleInterval / 4 ? left : _sampleInterval / 4);
             }
         }
 
@@ -288,20 +287,19 @@ internal sealed class SoakRun : IDisposable
         {
             switch (fault.Kind)
             {
-                case FaultKind.Link:
-                case FaultKind.Cut:
+                case FaultKind.Link or FaultKind.Cut:
                     // Unix sockets lose nothing. The fault then affects connections in the other direction.
                     var relay = _relays[fault.Node, fault.Peer] ?? _relays[fault.Peer, fault.Node]!;
                     relay.ToNode.Set(fault.There);
                     relay.FromNode.Set(fault.Back);
-                    await PassAsync(fault.Duration).ConfigureAwait(false);
+                    await PassAsync(fault.Duration);
                     relay.BothWays.Reset();
                     break;
                 case FaultKind.Stop when !OperatingSystem.IsWindows():
                     _nodes[fault.Node]!.Pause();
                     try
                     {
-                        await PassAsync(fault.Duration).ConfigureAwait(false);
+                        await PassAsync(fault.Duration);
                     }
                     finally
                     {
@@ -312,12 +310,10 @@ internal sealed class SoakRun : IDisposable
                     _nodes[fault.Node]!.Do("crash", ("node", _names[fault.Node]), ("actor", fault.Actor));
                     break;
                 case FaultKind.Kill:
-                    await KillAsync(fault.Node, () => PassAsync(fault.Duration)).ConfigureAwait(false);
+                    await KillAsync(fault.Node, () => PassAsync(fault.Duration));
                     break;
                 case FaultKind.Certificates:
                     _certificates!.Replace();
-                    break;
-                default:
                     break;
             }
         }
@@ -329,10 +325,10 @@ internal sealed class SoakRun : IDisposable
         _nodes[node] = null;
         killed.Kill();
         killed.Dispose();
-        var ledger = _ledgers.FindIndex(l => l.Node == node && l.Incarnation == _incarnations[node]);
+        var ledger = _ledgers.FindLastIndex(l => l.Node == node);
         _ledgers[ledger] = _ledgers[ledger] with { WasKilled = true };
-        await pass().ConfigureAwait(false);
-        await StartAsync(node, _endPoints[node]).ConfigureAwait(false);
+        await pass();
+        await StartAsync(node, _endPoints[node]);
         Send(node);
     }
 
@@ -340,12 +336,12 @@ internal sealed class SoakRun : IDisposable
     private Task DrainAsync() => Task.WhenAll(_nodes.Select(async node =>
     {
         var name = node!.Name;
-        await node.AskAsync("stop", _drainLimit, CancellationToken.None, ("node", name)).ConfigureAwait(false);
+        await node.AskAsync("stop", _drainLimit, CancellationToken.None, ("node", name));
 
         // A flush also ends when messages are given up, for example because a restart of the peer is noticed only now.
         var started = Stopwatch.GetTimestamp();
         while (!(bool)(await node.AskAsync(
-            "flush", _drainLimit * 2, CancellationToken.None, ("node", name), ("seconds", _drainLimit.TotalSeconds)).ConfigureAwait(false))["all"]!)
+            "flush", _drainLimit * 2, CancellationToken.None, ("node", name), ("seconds", _drainLimit.TotalSeconds)))["all"]!)
         {
             if (Stopwatch.GetElapsedTime(started) < _drainLimit)
                 continue;
@@ -361,7 +357,7 @@ internal sealed class SoakRun : IDisposable
     private async Task CheckRemainsAsync()
     {
         var limit = (_options.IdleTimeout * 1.5) + TimeSpan.FromSeconds(10);
-        if (!await IsSoonAsync(() => !Remains().Any(), limit).ConfigureAwait(false))
+        if (!await IsSoonAsync(() => !Remains().Any(), limit))
             _problems.AddRange(Remains().Select(r => $"{r}, {Human.Duration(limit)} after the last client"));
     }
 
@@ -378,48 +374,26 @@ internal sealed class SoakRun : IDisposable
         }
     }
 
-    private async Task EndAsync()
-    {
-        foreach (var node in _nodes)
-        {
-            if (node is not null && !await node.EndAsync().ConfigureAwait(false))
-                _problems.Add($"{node.Name} did not end by itself: {node.Errors}");
-        }
-    }
-
     private SoakResult Result(TimeSpan duration)
     {
-        NodeCounts[] counts = [.. _ledgers.Select(l => new NodeCounts(l.Node, l.Incarnation, l.WasKilled, NumberLedger.Open(l.Path)))];
-        var result = new SoakResult
-        {
-            Seed = _options.Seed,
-            Duration = duration,
-            Folder = _options.Folder,
-            IsInterrupted = _interrupted.IsCancellationRequested,
-            Accounts = SoakAccounts.Of(counts),
-            Growths = [.. Judge()],
-            Clients = (_clients.Started, _clients.Answered, _clients.Killed),
-            Faults = _faults,
-            Events = _record.Events,
-            Problems = [.. _problems, .. _clients.Problems],
-        };
-        foreach (var node in counts)
-            node.Ledger.Dispose();
-        var accounts = result.Accounts;
+        var accounts = SoakAccounts.Of(_ledgers);
+        _ledgers.ForEach(node => node.Ledger.Dispose());
+        var faults = _record.Marks.CountBy(mark => mark.Kind.ToString().ToLowerInvariant()).OrderBy(kind => kind.Key).ToDictionary();
+        var result = new SoakResult(
+            _options.Seed, duration.TotalSeconds, _interrupted.IsCancellationRequested, accounts, _clients.Counts, faults, _record.Events,
+            _options.IsShort ? [] : [.. Judge()], [.. _problems, .. _clients.Problems], _options.Folder);
         var title = $"ActorUdp soak, seed {_options.Seed}: "
             + $"{Human.Count(accounts.Delivered)} messages delivered, {Human.Count(accounts.Doubled)} doubled, "
             + $"{Human.Count(accounts.LostInSilence)} lost without report";
         File.WriteAllText(Path.Combine(_options.Folder, PlotName), SoakPlot.Draw(_record, _names, title).ToSvg());
-        File.WriteAllText(Path.Combine(_options.Folder, "result.json"), result.ToJson().ToString());
+        File.WriteAllText(Path.Combine(_options.Folder, "result.json"), JsonResult.Of(result).ToString());
         if (result.IsClean)
             Directory.Delete(_ledgerFolder, recursive: true);
         return result;
     }
 
-    private IEnumerable<(string, Growth)> Judge()
+    private IEnumerable<Growth> Judge()
     {
-        if (_options.IsShort)
-            yield break;
         var run = _record.Histories.Max(Lived);
         foreach (var history in _record.Histories.Where(h => GrowthRule.IsLongEnough(Lived(h), run)))
         {
@@ -427,7 +401,7 @@ internal sealed class SoakRun : IDisposable
             foreach ((var bound, var value) in _bounds)
             {
                 if (GrowthRule.Judge(bound, [.. history.Samples.Select(s => (s.Seconds, value(s), s.IsQuiet))]) is { Median: > 0 } growth)
-                    yield return (name, growth);
+                    yield return growth with { Process = name };
             }
         }
 

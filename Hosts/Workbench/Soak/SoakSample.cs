@@ -1,11 +1,19 @@
-using System.Globalization;
+using System.Text.Json;
 using System.Text.Json.Nodes;
-using ActorUdp.Cli.Processes;
 
 namespace ActorUdp.Workbench.Soak;
 
-/// <summary>The figures of a process at one time.</summary>
-internal sealed record SoakSample
+/// <summary>The figures of a process at one time, as <see cref="Numbers.NumberNode"/> reports them.</summary>
+/// <param name="Rss">The memory in RAM, in bytes.</param>
+/// <param name="Heap">The size of the managed heap in bytes.</param>
+/// <param name="Threads">The number of threads.</param>
+/// <param name="Handles">The number of file descriptors.</param>
+/// <param name="Outbound">Peers that the node sends to.</param>
+/// <param name="Inbound">Connections of peers that send to the node.</param>
+/// <param name="Endpoints">Endpoint actors: one for each connection, and the listener.</param>
+/// <param name="Messages">The number of messages that the process has received.</param>
+/// <param name="Bytes">The bytes of these messages.</param>
+internal sealed record SoakSample(long Rss, long Heap, int Threads, int Handles, int Outbound, int Inbound, int Endpoints, long Messages, long Bytes)
 {
     /// <summary>The columns of <see cref="ToCsv"/>. Round trips are to the nodes in their order, and empty if unknown.</summary>
     public const string Columns = "seconds,node,incarnation,quiet,rss,heap,threads,handles,outbound,inbound,endpoints,messages,bytes,messages_per_second,bytes_per_second,rtt0_us,rtt1_us,rtt2_us";
@@ -14,33 +22,10 @@ internal sealed record SoakSample
     private const double ShortestInterval = 0.5;
 
     /// <summary>The time since the start of the soak test.</summary>
-    public required double Seconds { get; init; }
+    public double Seconds { get; init; }
 
     /// <summary>Whether there was no fault, and the last one had ended a while ago.</summary>
-    public required bool IsQuiet { get; init; }
-
-    public required long Rss { get; init; }
-
-    public required long Heap { get; init; }
-
-    public required int Threads { get; init; }
-
-    public required int Handles { get; init; }
-
-    /// <summary>Peers that the node sends to.</summary>
-    public int Outbound { get; init; }
-
-    /// <summary>Connections of peers that send to the node.</summary>
-    public int Inbound { get; init; }
-
-    /// <summary>Endpoint actors: one for each connection, and the listener.</summary>
-    public int Endpoints { get; init; }
-
-    /// <summary>The number of messages that the process has received.</summary>
-    public long Messages { get; init; }
-
-    /// <summary>The bytes of these messages.</summary>
-    public long Bytes { get; init; }
+    public bool IsQuiet { get; init; }
 
     public double MessagesPerSecond { get; init; }
 
@@ -51,44 +36,26 @@ internal sealed record SoakSample
 
     public static SoakSample Of(JsonObject json, double seconds, bool isQuiet, SoakSample? before, int nodes)
     {
-        long messages = (long?)json["messages"] ?? 0, bytes = (long?)json["bytes"] ?? 0;
+        var sample = json.Deserialize<SoakSample>(JsonSerializerOptions.Web)!;
         double[] rtt = [.. Enumerable.Repeat(double.NaN, nodes)];
-        if (json["peers"] is JsonArray)
-        {
-            foreach (var peer in new ProcessEvent(json, 0).Items("peers"))
-                rtt[(int)peer["peer"]!] = (double)peer["rttMicroseconds"]! is > 0 and double known ? known : double.NaN;
-        }
-
-        var passed = before is null ? double.NaN : seconds - before.Seconds;
-        return new SoakSample
+        foreach (var peer in json["peers"]?.AsArray() ?? [])
+            rtt[(int)peer!["peer"]!] = (double)peer["rttMicroseconds"]! is > 0 and double known ? known : double.NaN;
+        var passed = seconds - before?.Seconds is > ShortestInterval and double time ? time : double.NaN;
+        return sample with
         {
             Seconds = seconds,
             IsQuiet = isQuiet,
-            Rss = (long)json["rss"]!,
-            Heap = (long)json["heap"]!,
-            Threads = (int)json["threads"]!,
-            Handles = (int)json["handles"]!,
-            Outbound = (int?)json["outbound"] ?? 0,
-            Inbound = (int?)json["inbound"] ?? 0,
-            Endpoints = (int?)json["endpoints"] ?? 0,
-            Messages = messages,
-            Bytes = bytes,
-            MessagesPerSecond = passed > ShortestInterval ? (messages - before!.Messages) / passed : double.NaN,
-            BytesPerSecond = passed > ShortestInterval ? (bytes - before!.Bytes) / passed : double.NaN,
+            MessagesPerSecond = (sample.Messages - before?.Messages ?? 0) / passed,
+            BytesPerSecond = (sample.Bytes - before?.Bytes ?? 0) / passed,
             Rtt = rtt,
         };
     }
 
-    public string ToCsv(string node, int incarnation)
-    {
-        var rtt = string.Join(',', Rtt.Select(r => double.IsNaN(r) ? "" : r.ToString("0", CultureInfo.InvariantCulture)));
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"{Seconds:0.000},{node},{incarnation},{(IsQuiet ? 1 : 0)},{Rss},{Heap},{Threads},{Handles},"
-            + $"{Outbound},{Inbound},{Endpoints},{Messages},{Bytes},{Rate(MessagesPerSecond)},{Rate(BytesPerSecond)},{rtt}");
-    }
+    public string ToCsv(string node, int incarnation) =>
+        $"{Seconds:0.000},{node},{incarnation},{(IsQuiet ? 1 : 0)},{Rss},{Heap},{Threads},{Handles},{Outbound},{Inbound},{Endpoints},"
+        + $"{Messages},{Bytes},{Text(MessagesPerSecond)},{Text(BytesPerSecond)},{string.Join(',', Rtt.Select(Text))}";
 
-    private static string Rate(double rate) => double.IsNaN(rate) ? "" : rate.ToString("0.#", CultureInfo.InvariantCulture);
+    private static string Text(double value) => double.IsNaN(value) ? "" : $"{value:0.#}";
 }
 
 /// <summary>The samples of a process. If there are too many, every second one is removed.</summary>

@@ -17,7 +17,7 @@ public sealed class GrowthRuleSpec
         var random = new Random(seed);
         var growth = Judge(1_200, i => Value(i, random) + (random.Next(5) == 0 ? 200 * MiB * random.NextDouble() : 0));
 
-        Assert.False(growth!.IsExcessive, growth.ToString());
+        Assert.False(growth!.Excessive, growth.ToString());
 
         // The saw-tooth curve of a heap, after a start that takes a tenth of the run.
         static double Value(int i, Random random) => (Math.Min(i, 120) / 2.0 * MiB) + (i % 40 / 10.0 * MiB) + (random.NextDouble() * 8 * MiB);
@@ -33,7 +33,7 @@ public sealed class GrowthRuleSpec
         var growth = Judge(1_200, i =>
             ((60 + (i * mibPerSecond)) * MiB) + (i % 40 / 10.0 * MiB) + (random.NextDouble() * 8 * MiB) + (random.Next(5) == 0 ? 200 * MiB * random.NextDouble() : 0));
 
-        Assert.True(growth!.IsExcessive, growth.ToString());
+        Assert.True(growth!.Excessive, growth.ToString());
     }
 
     [Theory]
@@ -61,7 +61,7 @@ public sealed class GrowthRuleSpec
     {
         var growth = GrowthRule.Judge(new GrowthBound("handles", 10, 0.1), [.. Enumerable.Range(0, 600).Select(i => ((double)i, 100.0 + (i / 12), true))]);
 
-        Assert.True(growth!.IsExcessive, growth.ToString());
+        Assert.True(growth!.Excessive, growth.ToString());
     }
 
     [Fact]
