@@ -12,12 +12,15 @@ internal static class JsonResult
     /// <summary>Keys begin with a small letter. Fractions are rounded to six digits.</summary>
     public static JsonObject Of(object result) => JsonSerializer.SerializeToNode(result, _options)!.AsObject();
 
+    /// <summary>Splits a key into words, for people.</summary>
+    public static string WordsOf(string key) => JsonNamingPolicy.SnakeCaseLower.ConvertName(key).Replace('_', ' ');
+
     private sealed class Rounding : JsonConverter<double>
     {
         public override double Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
             reader.GetDouble();
 
         public override void Write(Utf8JsonWriter writer, double value, JsonSerializerOptions options) => writer.WriteNumberValue(
-            value == 0 || !double.IsFinite(value) ? 0 : Math.Round(value, Math.Clamp(5 - (int)Math.Floor(Math.Log10(Math.Abs(value))), 0, 12)));
+            double.IsFinite(value) ? Math.Round(value, (int)Math.Clamp(6 - Math.Log10(Math.Abs(value)), 0, 12)) : 0);
     }
 }

@@ -5,6 +5,10 @@ namespace ActorUdp.Workbench;
 /// <summary>Options that take one or more of several names, separated by commas.</summary>
 internal static class ListOption
 {
+    /// <summary>Creates an option that takes only one name.</summary>
+    public static Option<string?> OneOf(string name, string description, string helpName, params string[] values) =>
+        new Option<string?>(name) { Description = description, HelpName = helpName }.AcceptOnlyFromAmong(values);
+
     /// <param name="name">The name of the option.</param>
     /// <param name="description">Its description, without the names and the default.</param>
     /// <param name="defaultText">The default, for the help.</param>

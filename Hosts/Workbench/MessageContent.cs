@@ -12,31 +12,13 @@ internal static class MessageContent
     private static readonly string[] _cities = ["London", "Paris", "New York", "Tokyo", "São Paulo", "Nairobi", "Sydney", "Toronto"];
     private static readonly string[] _states = ["created", "paid", "packed", "shipped", "delivered", "returned"];
 
-    public static Option<string?> Option(string defaultText)
-    {
-        var content = new Option<string?>("--content")
-        {
-            Description = $"The content of the messages: {Json} (orders) or {Random} (bytes). Default: {defaultText}.",
-            HelpName = "KIND",
-        };
-        content.AcceptOnlyFromAmong(Json, Random);
-        return content;
-    }
+    public static Option<string?> Option(string defaultText) => ListOption.OneOf(
+        "--content", $"The content of the messages: {Json} (orders) or {Random} (bytes). Default: {defaultText}.",
+        "KIND", Json, Random);
 
-    public static Option<string?> Compression()
-    {
-        var compression = new Option<string?>("--compression")
-        {
-            Description = "The compression of ActorUdp: off or lz4. Also applies with TLS. Default: as configured.",
-            HelpName = "KIND",
-        };
-        compression.AcceptOnlyFromAmong("off", "lz4");
-        return compression;
-    }
-
-    /// <summary>Returns HOCON for a value of <see cref="Compression"/>.</summary>
-    public static string SettingsFor(string? compression) =>
-        compression is null ? "" : $"actor-udp {{ compression = {compression}, tls.allow-compression = on }}\n";
+    public static Option<string?> Compression() => ListOption.OneOf(
+        "--compression", "The compression of ActorUdp: off or lz4. Also applies with TLS. Default: as configured.",
+        "KIND", "off", "lz4");
 
     /// <summary>Returns the same bytes for the same arguments.</summary>
     /// <param name="content">One of the constants. Null: zeros.</param>
@@ -47,13 +29,8 @@ internal static class MessageContent
         var random = new Random(1);
         if (content == Random)
             random.NextBytes(bytes);
-        for (var at = 0; content == Json && at < length;)
-        {
-            var order = Encoding.UTF8.GetBytes(Order(random));
-            var part = Math.Min(order.Length, length - at);
-            order.AsSpan(0, part).CopyTo(bytes.AsSpan(at));
-            at += part;
-        }
+        for (var at = 0; content == Json && Encoding.UTF8.GetBytes(Order(random)) is var order && at < length; at += order.Length)
+            order.AsSpan(0, Math.Min(order.Length, length - at)).CopyTo(bytes.AsSpan(at));
         return bytes;
     }
 

@@ -1,10 +1,11 @@
 using System.CommandLine;
+using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench;
 using ActorUdp.Workbench.Bench.Failover;
 using ActorUdp.Workbench.Compare;
 using ActorUdp.Workbench.Fuzz;
 using ActorUdp.Workbench.Lab;
-using ActorUdp.Workbench.Lab.Subjects;
+using ActorUdp.Workbench.Lab.Forwarding;
 using ActorUdp.Workbench.Numbers;
 using ActorUdp.Workbench.Parity;
 using ActorUdp.Workbench.Parity.Nodes;
@@ -12,6 +13,23 @@ using ActorUdp.Workbench.Simulate;
 using ActorUdp.Workbench.Soak;
 
 namespace ActorUdp.Workbench;
+
+/// <summary>Hidden verbs, which run the processes of other verbs.</summary>
+internal static class ProcessVerb
+{
+    /// <param name="name">The name of the verb.</param>
+    /// <param name="run">Runs the process to its end.</param>
+    public static Command Create(string name, Func<Task> run)
+    {
+        var command = new Command(name) { Hidden = true };
+        command.SetAction(_ => Verb.RunAsync(json: false, async _ =>
+        {
+            await run().ConfigureAwait(false);
+            return ExitCode.Success;
+        }));
+        return command;
+    }
+}
 
 /// <summary>
 /// The verbs for contributors. The scripts <c>actorudp</c> and <c>actorudp.cmd</c> find them by the names of their files:
@@ -35,8 +53,7 @@ internal static class WorkbenchVerbs
     [
         ProcessVerb.Create(BenchNode.VerbName, () => new BenchNode().RunAsync()),
         ProcessVerb.Create(FailoverNode.VerbName, () => new FailoverNode().RunAsync()),
-        ProcessVerb.Create(LabHost.VerbName, () => new LabHost().RunAsync()),
-        LabCommand.CreateForwarder(),
+        TunForwarder.Create(),
         ProcessVerb.Create(NumberNode.VerbName, NumberNode.RunAsync),
         ProcessVerb.Create(ParityNode.VerbName, ParityNode.RunAsync),
         ProcessVerb.Create(SoakClient.VerbName, SoakClient.RunAsync),

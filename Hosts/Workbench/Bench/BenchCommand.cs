@@ -1,12 +1,9 @@
 using System.CommandLine;
-using ActorUdp.Workbench.Bench.Connected;
 using ActorUdp.Workbench.Bench.Failover;
 using ActorUdp.Workbench.Bench.Flood;
 using ActorUdp.Workbench.Bench.Nodes;
-using ActorUdp.Workbench.Bench.Peers;
 using ActorUdp.Workbench.Bench.Remote;
 using ActorUdp.Workbench.Bench.Report;
-using ActorUdp.Workbench.Bench.Streams;
 using ActorUdp.Workbench.Bench.Subjects;
 using ActorUdp.Workbench.Bench.Subjects.Actors;
 using ActorUdp.Workbench.Micro;
@@ -40,12 +37,9 @@ internal static class BenchCommand
 
     private static BenchVerb Throughput()
     {
-        var path = new Option<string?>("--path")
-        {
-            Description = "The recipient: bytes (a handler), batches (a handler, sent and received in batches) or tell (an actor). Default: bytes.",
-            HelpName = "PATH",
-        };
-        path.AcceptOnlyFromAmong("bytes", "batches", "tell");
+        var path = ListOption.OneOf(
+            "--path", "The recipient: bytes (a handler), batches (a handler of batches) or tell (an actor). Default: bytes.",
+            "PATH", "bytes", "batches", "tell");
         var window = Verb.Number(
             "--window", "With --path tell: the maximum number of messages on their way. "
                 + "Default: as many as fit into 4 MiB, from 16 to 32768.", "N", 1, MaximumWindow);
@@ -108,17 +102,10 @@ internal static class BenchCommand
                 + "also over TCP with the design of Dragonboat's transport.", RaftMessage.FieldsLength, defaults, batches);
     }
 
-    private static Option<string?> PingDispatcher()
-    {
-        var dispatcher = new Option<string?>("--dispatcher")
-        {
-            Description = "The dispatcher of the actors that ping and answer over ActorUdp: transport "
-                + "(UdpTransport.Dispatcher) or default (Akka's default dispatcher). Default: transport.",
-            HelpName = "WHERE",
-        };
-        dispatcher.AcceptOnlyFromAmong("transport", "default");
-        return dispatcher;
-    }
+    private static Option<string?> PingDispatcher() => ListOption.OneOf(
+        "--dispatcher", "The dispatcher of the actors that ping and answer over ActorUdp: transport "
+            + "(UdpTransport.Dispatcher) or default (Akka's default dispatcher). Default: transport.",
+        "WHERE", "transport", "default");
 
     /// <summary>A verb that compares ActorUdp with any of several transports.</summary>
     private static BenchVerb Comparison(string name, string description, int minimumSize, BenchOptions defaults, params Option[] own)
@@ -144,16 +131,16 @@ internal static class BenchCommand
             verb.Add(option);
         verb.Validators.Add(result =>
         {
-            string[] needTls = [SubjectNames.NameOf(Subject.Plain), SubjectNames.NameOf(Subject.TcpTls)];
-            var chosen = result.GetResult(rivals)?.Tokens.SelectMany(token => token.Value.Split(',', StringSplitOptions.TrimEntries)) ?? [];
-            if (!result.GetValue<bool>("--tls") && chosen.FirstOrDefault(needTls.Contains) is { } first)
+            var chosen = result.GetResult(rivals)?.Tokens.SelectMany(
+                token => token.Value.Split(',', StringSplitOptions.TrimEntries));
+            if (!result.GetValue<bool>("--tls") && chosen?.FirstOrDefault(name => name is "plain" or "tcp-tls") is { } first)
                 result.AddError($"--vs {first} needs --tls");
         });
         return verb.Runs(async session =>
         {
             var options = session.Options;
             var report = await session.MeasureAsync(
-                options.Runs * options.Subjects.Count(), progress => BenchRun.RunAsync(options, progress, session.Cancelled)).ConfigureAwait(false);
+                options.Runs * options.Subjects.Count(), progress => BenchRun.RunAsync(options, progress, session.Cancelled));
             if (session.Parsed.GetValue(plot) is { } file)
                 BenchPlot.Draw(report).Write(file);
             return report.ToJson();
@@ -163,18 +150,14 @@ internal static class BenchCommand
     private static BenchVerb Peers()
     {
         var defaults = new BenchOptions { Kind = BenchKind.Peers, Runs = 1, Time = TimeSpan.FromSeconds(20) };
-        var count = Verb.Number("--count", "The number of peers. Default: 1000.", "N", 2, LoopbackNames.Count);
+        var count = Verb.Number("--count", "The number of peers. Default: 1000.", "N", 2, LoopbackNames.All.Length);
         var messages = Verb.Number(
             "--messages", "The number of messages of 1 KiB that each peer first receives. Default: 1.", "N", 0, 100_000);
         var seconds = Verb.Duration("--seconds", $"How long the peers are idle. Default: {defaults.Time.TotalSeconds}s.");
         return new BenchVerb(
             "peers", "Measures what idle peers cost. One node connects to another one under many names; each name is a peer.",
-            defaults, "--config", "--set", "--tls") { count, messages, seconds }.Runs(async session =>
-        {
-            var report = await session.MeasureAsync(1, _ => PeersRun.RunAsync(
-                session.Options, session.Parsed.GetValue(count) ?? 1_000, session.Parsed.GetValue(messages) ?? 1, session.Cancelled)).ConfigureAwait(false);
-            return report.ToJson();
-        });
+            defaults, "--config", "--set", "--tls") { count, messages, seconds }.Reports((session, _) => PeersBench.RunAsync(
+                session.Options, session.Parsed.GetValue(count) ?? 1_000, session.Parsed.GetValue(messages) ?? 1, session.Cancelled));
     }
 
     private static BenchVerb Connected()
@@ -183,12 +166,9 @@ internal static class BenchCommand
         var size = Verb.Number("--size", "The size of a datagram in bytes. Default: 100.", "BYTES", 1, 1_400);
         return new BenchVerb(
             "connected", "Compares connected with unconnected UDP sockets: for single datagrams, for batches of them, and for ActorUdp.",
-            new BenchOptions { Kind = BenchKind.Connected }, "--runs", "--seconds", "--config", "--set", "--tls") { count, size }.Runs(async session =>
-        {
-            var report = await session.MeasureAsync(session.Options.Runs, progress => ConnectedRun.RunAsync(
-                session.Options, session.Parsed.GetValue(count) ?? 1_000_000, progress, session.Cancelled)).ConfigureAwait(false);
-            return report.ToJson();
-        });
+            new BenchOptions { Kind = BenchKind.Throughput }, "--runs", "--seconds", "--config", "--set", "--tls") { count, size }
+            .Reports((session, progress) => ConnectedBench.RunAsync(
+                session.Options, session.Parsed.GetValue(count) ?? 1_000_000, progress, session.Cancelled));
     }
 
     private static BenchVerb Flood()
@@ -206,13 +186,11 @@ internal static class BenchCommand
         var rate = Verb.Number("--rate", "The number of handshakes that begin per second. Default: 500.", "N", 1, 100_000);
         return new BenchVerb(
             "flood", "Measures round trips between two nodes with TLS: undisturbed, and while one of them receives many handshakes that fail.",
-            defaults, "--runs", "--seconds", "--warm-up", "--config", "--set") { rate }.Runs(async session =>
+            defaults, "--runs", "--seconds", "--warm-up", "--config", "--set") { rate }.Reports(async (session, progress) =>
         {
             using var certificates = new RunCertificates();
             var options = session.Options with { TlsFolder = certificates.NodeFolder };
-            var report = await session.MeasureAsync(2 * options.Runs, progress => FloodRun.RunAsync(
-                options, session.Parsed.GetValue(rate) ?? 500, progress, session.Cancelled)).ConfigureAwait(false);
-            return report.ToJson();
+            return await FloodBench.RunAsync(options, session.Parsed.GetValue(rate) ?? 500, progress, session.Cancelled);
         });
     }
 
@@ -238,7 +216,7 @@ internal static class BenchCommand
             defaults, "--runs", "--set") { rivals }.Runs(async session =>
         {
             var bench = new FailoverBench(session.Options, session.Cancelled);
-            return (await session.MeasureAsync(bench.Runs, bench.RunAsync).ConfigureAwait(false)).ToJson();
+            return (await session.MeasureAsync(bench.Runs, bench.RunAsync)).ToJson();
         });
     }
 
@@ -254,19 +232,13 @@ internal static class BenchCommand
         var defaults = new BenchOptions { Kind = BenchKind.Latency, Interval = TimeSpan.FromMilliseconds(1), Time = TimeSpan.FromSeconds(5) };
         return new BenchVerb(
             "stream", "Compares a stream with a TCP connection. Both copy a file between two processes, calculate its SHA-256, and flush it to the disk.",
-            defaults, "--runs", "--set", "--tls") { size, rate, replicas }.Runs(async session =>
-        {
-            var options = session.Options with
-            {
-                Kind = session.Parsed.GetValue(replicas) ? BenchKind.Replicas : BenchKind.Latency,
-                Size = defaults.Size,
-            };
-            var bytes = (session.Parsed.GetValue(size) ?? 1024) * 1024L * 1024;
-            var bytesPerSecond = (session.Parsed.GetValue(rate) ?? 0) * 1_000_000L;
-            var report = await session.MeasureAsync(
-                2 * (options.Runs + 1), progress => StreamBench.RunAsync(options, bytes, bytesPerSecond, progress, session.Cancelled),
-                "copying, runs").ConfigureAwait(false);
-            return report.ToJson();
-        });
+            defaults, "--runs", "--set", "--tls") { size, rate, replicas }.Reports((session, progress) => StreamBench.RunAsync(
+                session.Options with
+                {
+                    Kind = session.Parsed.GetValue(replicas) ? BenchKind.Replicas : defaults.Kind,
+                    Size = defaults.Size,
+                },
+                session.Parsed.GetValue(size) ?? 1024, (session.Parsed.GetValue(rate) ?? 0) * 1_000_000L,
+                progress, session.Cancelled));
     }
 }

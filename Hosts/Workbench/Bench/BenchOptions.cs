@@ -1,7 +1,39 @@
 using ActorUdp.Cli.Node;
 using ActorUdp.Workbench.Bench.Records;
+using ActorUdp.Workbench.Lab.Topology;
 
 namespace ActorUdp.Workbench.Bench;
+
+/// <summary>What is measured.</summary>
+internal enum BenchKind
+{
+    /// <summary>One-way messages.</summary>
+    Throughput,
+
+    /// <summary>Round trips.</summary>
+    Latency,
+
+    /// <summary>Round trips beside large messages (head-of-line blocking).</summary>
+    Hol,
+
+    /// <summary>Large one-way messages.</summary>
+    Bulk,
+
+    /// <summary>Many idle peers.</summary>
+    Peers,
+
+    /// <summary>TLS handshakes that fail.</summary>
+    Flood,
+
+    /// <summary>Short messages back and forth between many pairs of actors.</summary>
+    PingPong,
+
+    /// <summary>One-way messages through a shard region.</summary>
+    Region,
+
+    /// <summary>One-way messages between replicas of a consensus engine.</summary>
+    Replicas,
+}
 
 /// <summary>
 /// What is measured, and how. The processes of a transport get it as JSON, with this transport as <see cref="Main"/>.
@@ -86,6 +118,20 @@ internal sealed record BenchOptions
     /// <summary>The folder with the certificate of all processes. Null: no TLS.</summary>
     public string? TlsFolder { get; init; }
 
+    /// <summary>The folder in which the receiver stores files.</summary>
+    public string? Folder { get; init; }
+
+    /// <summary>Whether the processes run on the hosts of a lab.</summary>
+    public bool IsInLab { get; init; }
+
+    /// <summary>Large messages are numbered, and all belong to this shard. So the receiver can check their order.</summary>
+    public ulong? OnlyShard { get; init; }
+
+    /// <summary>Whether messages are those of a <see cref="Replicas.RaftLoad"/>.</summary>
+    public bool IsNumbered => Kind == BenchKind.Replicas || OnlyShard is not null;
+
+    public string ReceiverHost => IsInLab ? LabPlan.ServerAddress : "127.0.0.1";
+
     public IEnumerable<Subject> Subjects => [Main, .. Rivals];
 
     /// <summary>Whether results are in bytes, not in messages. Such messages take the bulk channel.</summary>
@@ -105,10 +151,13 @@ internal sealed record BenchOptions
     public MessageFormat GetFormat() => Format is null ? MessageFormat.Bytes(Size) : MessageFormat.Of(Format);
 
     /// <summary>Returns the options of a node with ActorUdp.</summary>
-    public HostOptions GetHostOptions() => new()
+    public HostOptions GetHostOptions(bool isSender) => new()
     {
         DefaultName = "bench",
-        Listen = PeerAddress.Parse(Main == Subject.Unix ? $"unix:{Path.Combine(Path.GetTempPath(), $"bench-{Guid.NewGuid():N}")}" : "127.0.0.1:0"),
+        IsClient = IsInLab && isSender,
+        Listen = IsInLab && isSender ? null : PeerAddress.Parse(Main == Subject.Unix
+            ? $"unix:{Path.Combine(Path.GetTempPath(), $"bench-{Guid.NewGuid():N}")}"
+            : $"{ReceiverHost}:0"),
         ConfigFile = ConfigFile,
         TlsFolder = Main == Subject.Plain ? null : TlsFolder,
         Settings = Settings,

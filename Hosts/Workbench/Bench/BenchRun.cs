@@ -20,13 +20,13 @@ internal sealed class BenchRun(IWorkProgress progress, CancellationToken cancell
     public static async Task<BenchReport> RunAsync(BenchOptions options, IWorkProgress progress, CancellationToken cancelled)
     {
         await using var run = new BenchRun(progress, cancelled);
-        return await run.MeasureAsync(options).ConfigureAwait(false);
+        return await run.MeasureAsync(options);
     }
 
     /// <summary>Measures all transports of the options.</summary>
     /// <exception cref="CommandException">A transport failed.</exception>
     public async Task<BenchReport> MeasureAsync(BenchOptions options) =>
-        new(options, await MeasureAsync([.. options.Subjects.Select(subject => options with { Main = subject })]).ConfigureAwait(false));
+        new(options, await MeasureAsync([.. options.Subjects.Select(subject => options with { Main = subject })]));
 
     /// <summary>Measures transports, each with its own options.</summary>
     /// <exception cref="CommandException">A transport failed.</exception>
@@ -35,15 +35,15 @@ internal sealed class BenchRun(IWorkProgress progress, CancellationToken cancell
         var measured = new List<(BenchOptions Options, SubjectPair Pair, List<RunFigures> Runs)>();
         foreach (var options in transports)
         {
-            var pair = await ConnectAsync(options).ConfigureAwait(false);
-            await pair.WarmUpAsync().ConfigureAwait(false);
+            var pair = await ConnectAsync(options);
+            await pair.WarmUpAsync();
             measured.Add((options, pair, []));
         }
         for (var run = 0; run < transports[0].Runs; run++)
         {
             foreach ((_, var pair, var runs) in measured)
             {
-                runs.Add(await pair.RunAsync().ConfigureAwait(false));
+                runs.Add(await pair.RunAsync());
                 EndRun();
             }
         }
@@ -55,7 +55,7 @@ internal sealed class BenchRun(IWorkProgress progress, CancellationToken cancell
     {
         if (!_pairs.TryGetValue((options.Main, options.Format), out var pair))
             _pairs[(options.Main, options.Format)] = pair = new SubjectPair(options.Main, cancelled);
-        await pair.ConnectAsync(options).ConfigureAwait(false);
+        await pair.ConnectAsync(options);
         return pair;
     }
 
@@ -66,5 +66,5 @@ internal sealed class BenchRun(IWorkProgress progress, CancellationToken cancell
     public void EndRun() => progress.Report(++_finished);
 
     public async ValueTask DisposeAsync() =>
-        await Task.WhenAll(_pairs.Values.Select(pair => pair.DisposeAsync().AsTask())).ConfigureAwait(false);
+        await Task.WhenAll(_pairs.Values.Select(pair => pair.DisposeAsync().AsTask()));
 }

@@ -4,6 +4,36 @@ using ActorUdp.Cli.Console;
 
 namespace ActorUdp.Workbench.Bench;
 
+/// <summary>The result of a measurement.</summary>
+internal interface IBenchReport
+{
+    JsonObject ToJson();
+
+    /// <summary>Prints it as tables.</summary>
+    void Print();
+}
+
+/// <summary>A run of a <see cref="BenchVerb"/>.</summary>
+/// <param name="Parsed">The command line.</param>
+/// <param name="Options">What the common options say.</param>
+/// <param name="IsJson">Whether the result is printed as JSON.</param>
+/// <param name="Cancelled">Ends the run early.</param>
+internal sealed record BenchSession(ParseResult Parsed, BenchOptions Options, bool IsJson, CancellationToken Cancelled)
+{
+    /// <summary>Measures with a progress bar, and prints the result unless it is wanted as JSON.</summary>
+    /// <param name="runs">The number of runs.</param>
+    /// <param name="measure">Measures, and reports the number of finished runs.</param>
+    /// <param name="title">The text beside the progress bar.</param>
+    public async Task<T> MeasureAsync<T>(int runs, Func<IWorkProgress, Task<T>> measure, string title = "measuring, runs")
+        where T : IBenchReport
+    {
+        var report = await ProgressBar.RunAsync(!IsJson, title, runs, measure, isBytes: false);
+        if (!IsJson)
+            report.Print();
+        return report;
+    }
+}
+
 /// <summary>A verb of <c>actorudp bench</c>. Options that several verbs have are declared and read here.</summary>
 internal sealed class BenchVerb : Command
 {
@@ -27,16 +57,27 @@ internal sealed class BenchVerb : Command
 
     /// <summary>Sets what the verb does.</summary>
     /// <param name="measure">Measures, and returns the result for <c>--json</c>.</param>
-    public BenchVerb Runs(Func<BenchSession, Task<JsonObject>> measure)
+    public BenchVerb Runs(Func<BenchSession, Task<JsonObject>> measure) => Does(async session =>
+    {
+        var result = await measure(session);
+        if (session.IsJson)
+            Output.Json(result);
+        return ExitCode.Success;
+    });
+
+    /// <summary>Sets a single measurement, which reports how many of the runs have finished.</summary>
+    public BenchVerb Reports(Func<BenchSession, IWorkProgress, Task<IBenchReport>> measure) =>
+        Runs(async session => (await session.MeasureAsync(session.Options.Runs, progress => measure(session, progress)))
+            .ToJson());
+
+    /// <summary>Sets what the verb does, if it prints its result itself and returns the exit code.</summary>
+    public BenchVerb Does(Func<BenchSession, Task<int>> run)
     {
         SetAction(parsed => Verb.RunAsync(parsed.GetValue(_json), async interrupt =>
         {
             using var certificates = RunCertificates.If(Read<bool>(parsed, "--tls"));
             var options = Read(parsed) with { TlsFolder = certificates?.NodeFolder };
-            var result = await measure(new BenchSession(parsed, options, parsed.GetValue(_json), interrupt.Token)).ConfigureAwait(false);
-            if (parsed.GetValue(_json))
-                Output.Json(result);
-            return ExitCode.Success;
+            return await run(new BenchSession(parsed, options, parsed.GetValue(_json), interrupt.Token));
         }));
         return this;
     }
@@ -63,6 +104,9 @@ internal sealed class BenchVerb : Command
     private BenchOptions Read(ParseResult parsed)
     {
         var path = Read<string>(parsed, "--path");
+        var compression = Read<string>(parsed, "--compression") is { } kind
+            ? $"actor-udp {{ compression = {kind}, tls.allow-compression = on }}\n"
+            : "";
         var managed = Read<bool>(parsed, "--managed") ? "actor-udp.batch-io = off\n" : "";
         return _defaults with
         {
@@ -79,7 +123,7 @@ internal sealed class BenchVerb : Command
             Time = Read<TimeSpan?>(parsed, "--seconds") ?? _defaults.Time,
             WarmUp = Read<TimeSpan?>(parsed, "--warm-up") ?? _defaults.WarmUp,
             ConfigFile = Read<string>(parsed, "--config") is { } file ? Path.GetFullPath(file) : null,
-            Settings = $"{_defaults.Settings}{MessageContent.SettingsFor(Read<string>(parsed, "--compression"))}{Read<string>(parsed, "--set")}\n{managed}",
+            Settings = $"{_defaults.Settings}{compression}{Read<string>(parsed, "--set")}\n{managed}",
         };
     }
 }

@@ -6,6 +6,7 @@ using ActorUdp.Cli.Processes;
 using ActorUdp.Workbench.Bench.Figures;
 using ActorUdp.Workbench.Bench.Records;
 using ActorUdp.Workbench.Bench.Subjects;
+using ActorUdp.Workbench.Lab.Topology;
 
 namespace ActorUdp.Workbench.Bench;
 
@@ -16,19 +17,15 @@ internal sealed class SubjectPair : IAsyncDisposable
     private static readonly TimeSpan _margin = TimeSpan.FromMinutes(2);
 
     private readonly CancellationToken _cancelled;
+    private readonly List<NodeProcess> _processes = [];
+    private string _address = "";
     private BenchOptions _options = new() { Kind = BenchKind.Throughput };
 
-    /// <summary>Starts the processes.</summary>
-    public SubjectPair(Subject subject, CancellationToken cancelled)
+    /// <summary>Starts the processes: on the hosts of a lab, or beside this one.</summary>
+    public SubjectPair(Subject subject, CancellationToken cancelled, LabPlan? lab = null)
     {
-        Subject = subject;
-        _cancelled = cancelled;
-        Receiver = Start("receiver");
-        Sender = Start("sender");
-
-        NodeProcess Start(string end) => NodeProcess.Start(
-            $"the {end} of {SubjectNames.NameOf(subject)}",
-            subject == Subject.Orleans ? OrleansProgram.Start() : NodeProcess.ProgramOf<SubjectPair>(BenchNode.VerbName));
+        (Subject, _cancelled) = (subject, cancelled);
+        (Receiver, Sender) = (Start("receiver", lab?.HostB), Start("sender", lab?.HostA));
     }
 
     public Subject Subject { get; }
@@ -37,19 +34,23 @@ internal sealed class SubjectPair : IAsyncDisposable
 
     public NodeProcess Sender { get; }
 
-    /// <summary>The address of the receiver.</summary>
-    public string Address { get; private set; } = "";
-
     /// <summary>Connects the processes for a measurement. This ends the previous one.</summary>
     /// <param name="options">What is measured, with this transport as <see cref="BenchOptions.Main"/>.</param>
     /// <exception cref="CommandException">The receiver can't listen, or the sender can't connect.</exception>
     public async Task ConnectAsync(BenchOptions options)
     {
         _options = options;
-        await AskBothAsync("disconnect").ConfigureAwait(false);
-        var json = JsonSerializer.SerializeToNode(options)!;
-        Address = (string)(await AskAsync(Receiver, "listen", ("options", json)).ConfigureAwait(false))["address"]!;
-        await AskAsync(Sender, "connect", ("options", json.DeepClone()), ("address", Address)).ConfigureAwait(false);
+        await AskBothAsync("disconnect");
+        _address = (string)(await AskAsync(Receiver, "listen", ("options", Json(options))))["address"]!;
+        await AskAsync(Sender, "connect", ("options", Json(options)), ("address", _address));
+    }
+
+    /// <summary>Starts a further process that connects to the receiver, in a network namespace or beside this one.</summary>
+    public async Task<NodeProcess> AddSenderAsync(string name, BenchOptions options, string? host = null)
+    {
+        var sender = Start(name, host);
+        await AskAsync(sender, "connect", ("options", Json(options)), ("address", _address));
+        return sender;
     }
 
     /// <summary>Works without measuring, so that code is compiled and buffers have their size.</summary>
@@ -58,43 +59,43 @@ internal sealed class SubjectPair : IAsyncDisposable
         // Each run of pings has its own warm-up.
         if (_options.WarmUp <= TimeSpan.Zero || _options.Kind == BenchKind.Latency)
             return;
-        await AskBothAsync("begin").ConfigureAwait(false);
-        await SendAsync(_options.WarmUp).ConfigureAwait(false);
+        await AskBothAsync("begin");
+        await SendAsync(_options.WarmUp);
     }
 
     /// <summary>Measures once.</summary>
     public async Task<RunFigures> RunAsync()
     {
-        await AskBothAsync("begin").ConfigureAwait(false);
-        var pinging = _options.Kind is BenchKind.Latency or BenchKind.Hol ? AskAsync(Sender, "ping") : null;
+        await AskBothAsync("begin");
+        var pinging = _options.Kind is BenchKind.Latency or BenchKind.Hol ? AskAsync<PingResult>(Sender, "ping") : null;
 
         // Large messages are sent as long as the pings, including their warm-up.
         var time = _options.Kind == BenchKind.Hol ? _options.WarmUp + _options.Time : _options.Time;
-        var traffic = _options.Kind is BenchKind.Latency ? null : await SendAsync(time).ConfigureAwait(false);
-        var pinged = pinging is null ? null : (await pinging.ConfigureAwait(false)).Deserialize<PingResult>();
-        (var sender, var receiver) = await AskBothAsync("end").ConfigureAwait(false);
-        return new RunFigures
-        {
-            Traffic = traffic,
-            Latency = pinged?.Corrected,
-            Uncorrected = pinged?.Uncorrected,
-            Curve = pinged?.Curve ?? [],
-            Messages = traffic?.Received ?? pinged!.Sent,
-            Sender = sender.Deserialize<ProcessUse>(),
-            Receiver = receiver.Deserialize<ProcessUse>(),
-        };
+        var traffic = _options.Kind is BenchKind.Latency ? null : await SendAsync(time);
+        var pinged = pinging is null ? null : await pinging;
+        var used = await EndRunAsync();
+        return new RunFigures(traffic, pinged, used[0], used[1]);
     }
+
+    /// <summary>Returns what sender and receiver have used since the command <c>begin</c>.</summary>
+    public async Task<ProcessUse[]> EndRunAsync() =>
+        [.. (await AskBothAsync("end")).Select(used => used.Deserialize<ProcessUse>())];
 
     /// <summary>Sends a command of <see cref="BenchNode"/> to one of the processes.</summary>
     public Task<JsonObject> AskAsync(NodeProcess process, string command, params (string Key, JsonNode Value)[] arguments) =>
         process.AskAsync(command, _options.WarmUp + _options.Time + _margin, _cancelled, arguments);
 
-    /// <summary>Sends a command to both processes.</summary>
-    public async Task<(JsonObject Sender, JsonObject Receiver)> AskBothAsync(string command)
-    {
-        var sender = await AskAsync(Sender, command).ConfigureAwait(false);
-        return (sender, await AskAsync(Receiver, command).ConfigureAwait(false));
-    }
+    /// <summary>Sends a command whose result is a single value.</summary>
+    public async Task<T> AskAsync<T>(NodeProcess process, string command, params (string Key, JsonNode Value)[] arguments) =>
+        (await AskAsync(process, command, arguments))["value"].Deserialize<T>()!;
+
+    /// <summary>Sends a command to the sender, and then to the receiver.</summary>
+    public async Task<JsonObject[]> AskBothAsync(string command) =>
+        [await AskAsync(Sender, command), await AskAsync(Receiver, command)];
+
+    /// <inheritdoc cref="AskBothAsync(string)"/>
+    public async Task<T[]> AskBothAsync<T>(string command) =>
+        [await AskAsync<T>(Sender, command), await AskAsync<T>(Receiver, command)];
 
     /// <summary>Clients send messages back and forth.</summary>
     /// <returns>The number of answered messages, and the time.</returns>
@@ -102,43 +103,53 @@ internal sealed class SubjectPair : IAsyncDisposable
     {
         var done = await AskAsync(
             Sender, "ping-pong", ("clients", clients), ("underWay", underWay), ("seconds", time.TotalSeconds),
-            ("text", _options.Size == MessageFormat.RecordSize ? "" : (string)MessageFormat.Text.Create(0))).ConfigureAwait(false);
+            ("text", _options.Size == MessageFormat.RecordSize ? "" : (string)MessageFormat.Text.Create(0)));
         return ((long)done["answered"]!, TimeSpan.FromSeconds((double)done["seconds"]!));
     }
 
     /// <summary>Sends records at a fixed rate, and measures how long after their due time they arrive.</summary>
     public async Task<LatencyFigures> PaceAsync(int rate, TimeSpan time)
     {
-        await AskBothAsync("begin").ConfigureAwait(false);
+        await AskBothAsync("begin");
 
         // Both processes need a moment to read the command.
         var start = Stopwatch.GetTimestamp() + (Stopwatch.Frequency / 10);
         var count = Math.Max((long)(rate * time.TotalSeconds), 1);
         var arrived = AskAsync(Receiver, "expect", ("start", start), ("rate", rate), ("count", count));
-        await AskAsync(Sender, "pace", ("start", start), ("rate", rate), ("count", count)).ConfigureAwait(false);
-        var figures = (await arrived.ConfigureAwait(false)).Deserialize<LatencyFigures>()!;
-        await AskBothAsync("end").ConfigureAwait(false);
+        await AskAsync(Sender, "pace", ("start", start), ("rate", rate), ("count", count));
+        var figures = (await arrived).Deserialize<LatencyFigures>()!;
+        await AskBothAsync("end");
         return figures;
     }
 
     public async ValueTask DisposeAsync()
     {
         if (!_cancelled.IsCancellationRequested)
-            await Task.WhenAll(Sender.EndAsync(), Receiver.EndAsync()).ConfigureAwait(false);
-        Sender.Dispose();
-        Receiver.Dispose();
+            await Task.WhenAll(_processes.Select(process => process.EndAsync()));
+        _processes.ForEach(process => process.Dispose());
+    }
+
+    private static JsonNode Json(BenchOptions options) => JsonSerializer.SerializeToNode(options)!;
+
+    private NodeProcess Start(string name, string? host)
+    {
+        var program = Subject == Subject.Orleans ? OrleansProgram.Start()
+            : host is null ? NodeProcess.ProgramOf<SubjectPair>(BenchNode.VerbName)
+            : LabNetwork.ProgramOn(host, BenchNode.VerbName);
+        _processes.Add(NodeProcess.Start($"the {name} of {SubjectNames.NameOf(Subject)}", program));
+        return _processes[^1];
     }
 
     private async Task<Traffic> SendAsync(TimeSpan time)
     {
         if (_options.Kind == BenchKind.PingPong)
         {
-            (var answered, var taken) = await PingPongAsync(_options.Clients, _options.UnderWay, time).ConfigureAwait(false);
+            (var answered, var taken) = await PingPongAsync(_options.Clients, _options.UnderWay, time);
             return new Traffic(answered, answered, 0, (long)(taken.TotalSeconds * Stopwatch.Frequency), _options.Size);
         }
-        var sent = await AskAsync(Sender, "send", ("seconds", time.TotalSeconds)).ConfigureAwait(false);
+        var sent = await AskAsync(Sender, "send", ("seconds", time.TotalSeconds));
         var messages = (long)sent["messages"]!;
-        var counted = await AskAsync(Receiver, "count", ("sent", messages)).ConfigureAwait(false);
+        var counted = await AskAsync(Receiver, "count", ("sent", messages));
         var traffic = new Traffic(messages, (long)counted["messages"]!, (long)sent["startedAt"]!, (long)counted["lastAt"]!, _options.Size);
         return Subject == Subject.Raw || traffic.Sent == traffic.Received
             ? traffic

@@ -20,13 +20,12 @@ internal static class Corpus
             return [.. File.ReadLines(file).Select(line => line.Split(' ', 2)).Select(parts => new CorpusInput(
                 parts[0], parts.Length == 1 ? [] : Convert.FromBase64String(parts[1])))];
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException)
         {
-            throw new CommandException($"{file}: {e.Message}", ExitCode.Failure, e);
-        }
-        catch (FormatException e)
-        {
-            throw new CommandException($"{file}: each line must be the name of a target, a space and an input in base64", ExitCode.Failure, e);
+            var problem = e is FormatException
+                ? "each line must be the name of a target, a space and an input in base64"
+                : e.Message;
+            throw new CommandException($"{file}: {problem}", ExitCode.Failure, e);
         }
     }
 

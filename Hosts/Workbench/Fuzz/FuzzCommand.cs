@@ -44,11 +44,13 @@ internal static class FuzzCommand
         });
         command.SetAction(parsed => Verb.RunAsync(parsed.GetValue(json), async interrupt =>
         {
-            FuzzTarget[] chosen = [.. FuzzTargets.All.Where(t => parsed.GetValue(targets) is [] || parsed.GetValue(targets)!.Contains(t.Name))];
+            FuzzTarget[] chosen =
+                [.. FuzzTargets.All.Where(t => parsed.GetValue(targets) is [] || parsed.GetValue(targets)!.Contains(t.Name))];
             if (parsed.GetValue(replay) is { } file)
                 return Replay(chosen, file, parsed.GetValue(json));
             var run = new FuzzRun(
-                parsed.GetValue(seed) ?? (ulong)Random.Shared.Next(), parsed.GetValue(seconds) ?? TimeSpan.FromSeconds(60), chosen,
+                parsed.GetValue(seed) ?? (ulong)Random.Shared.Next(),
+                parsed.GetValue(seconds) ?? TimeSpan.FromSeconds(60), chosen,
                 parsed.GetValue(output) ?? "fuzz-failures");
             return await RunAsync(run with { CorpusFile = parsed.GetValue(corpus) }, parsed.GetValue(json), interrupt.Token);
         }));
@@ -75,7 +77,7 @@ internal static class FuzzCommand
             var trail = new FuzzTrail();
             var finding = target.Check(input.Bytes, trail);
             if (!json)
-                Output.Line($"{target.Name}: {input.Bytes.Length} bytes: {string.Join(", ", trail.Outcomes.Select(o => $"{o.Key} {o.Value}"))}");
+                Output.Line($"{target.Name}: {input.Bytes.Length} bytes: {FuzzResult.Text(trail.Outcomes)}");
             if (!json && finding is not null)
                 Output.Line($"FAILED: {finding.Invariant}\n{finding.Detail}");
             return new { input.Target, Bytes = input.Bytes.Length, trail.Outcomes, finding?.Invariant, finding?.Detail };

@@ -10,13 +10,15 @@ internal sealed record FuzzFailure(string Target, string Invariant, string Detai
 }
 
 /// <summary>The figures of all workers for a target.</summary>
-internal sealed record TargetResult(string Name, long Cases, int Behaviours, int Discovered, int Written, Dictionary<string, long> Outcomes)
+internal sealed record TargetResult(
+    string Name, long Cases, int Behaviours, int Discovered, int Written, Dictionary<string, long> Outcomes)
 {
     public long Inputs => Outcomes.Values.Sum();
 }
 
 /// <summary>The result of a run of the fuzzer. Its properties are the keys of <c>--json</c>.</summary>
-internal sealed record FuzzResult(ulong Seed, int Workers, double Seconds, bool IsInterrupted, TargetResult[] Targets, FuzzFailure? Failure)
+internal sealed record FuzzResult(
+    ulong Seed, int Workers, double Seconds, bool IsInterrupted, TargetResult[] Targets, FuzzFailure? Failure)
 {
     public string Status => Failure is not null ? "Failed" : IsInterrupted ? "Interrupted" : "Clean";
 
@@ -26,13 +28,14 @@ internal sealed record FuzzResult(ulong Seed, int Workers, double Seconds, bool 
 
     public long InputsPerSecond => (long)(Inputs / Seconds);
 
+    /// <summary>Lists the most frequent outcomes.</summary>
+    public static string Text(Dictionary<string, long> outcomes) =>
+        string.Join(", ", outcomes.OrderByDescending(o => o.Value).Take(4).Select(o => $"{o.Key} {Human.Count(o.Value)}"));
+
     public void Print()
     {
-        foreach (var target in Targets)
-        {
-            var outcomes = target.Outcomes.OrderByDescending(o => o.Value).Take(4).Select(o => $"{o.Key} {Human.Count(o.Value)}");
-            Output.Line($"{target.Name,-18} {Human.Count(target.Inputs),14} inputs {target.Behaviours,6} behaviours  {string.Join(", ", outcomes)}");
-        }
+        foreach (var t in Targets)
+            Output.Line($"{t.Name,-18} {Human.Count(t.Inputs),14} inputs {t.Behaviours,6} behaviours  {Text(t.Outcomes)}");
         if (Failure is { } failure)
         {
             Output.Line($"FAILED: {failure.Target}, seed {Seed}, worker {failure.Worker}, case {Human.Count(failure.Case)}: {failure.Invariant}");
@@ -41,7 +44,7 @@ internal sealed record FuzzResult(ulong Seed, int Workers, double Seconds, bool 
             Output.Line($"replay: {failure.Replay}");
         }
         var ended = Failure is not null ? "failed" : IsInterrupted ? "interrupted, clean so far" : "clean";
-        Output.Line($"{Human.Count(Inputs)} inputs in {Human.Duration(TimeSpan.FromSeconds(Seconds))} ({Human.Count(InputsPerSecond)} a second)"
+        Output.Line($"{Human.Count(Inputs)} inputs in {Seconds:0.0} s ({Human.Count(InputsPerSecond)} a second)"
             + $" on {Workers} threads, seed {Seed}: {ended}");
     }
 }

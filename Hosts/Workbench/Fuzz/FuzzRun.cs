@@ -5,7 +5,9 @@ using ActorUdp.Workbench.Fuzz.Engine;
 
 namespace ActorUdp.Workbench.Fuzz;
 
-/// <summary>A run of the fuzzer. Each worker has a thread, and runs the targets in turn. A watcher notices if one hangs.</summary>
+/// <summary>
+/// A run of the fuzzer. Each worker has a thread, and runs the targets in turn. A watcher notices if one hangs.
+/// </summary>
 /// <param name="Seed">Determines all inputs.</param>
 /// <param name="Duration">How long to run.</param>
 /// <param name="Targets">What to fuzz.</param>
@@ -33,7 +35,7 @@ internal sealed record FuzzRun(ulong Seed, TimeSpan Duration, IReadOnlyList<Fuzz
     {
         var corpus = (File.Exists(CorpusFile) ? Corpus.Read(CorpusFile) : []).ToLookup(i => i.Target, i => i.Bytes);
         FuzzStream[][] workers = [.. Enumerable.Range(0, Workers).Select(worker => Targets.Select(
-            target => new FuzzStream(target, new Random(Seed.GetHashCode() ^ (worker << 24)), [.. corpus[target.Name]])).ToArray())];
+            t => new FuzzStream(t, new Random(Seed.GetHashCode() ^ (worker << 24)), [.. corpus[t.Name]])).ToArray())];
         FuzzStream[] streams = [.. workers.SelectMany(worker => worker)];
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
         stop.CancelAfter(Duration);
@@ -51,7 +53,8 @@ internal sealed record FuzzRun(ulong Seed, TimeSpan Duration, IReadOnlyList<Fuzz
         var seconds = clock.Elapsed.TotalSeconds;
         var failed = hanging ?? streams.FirstOrDefault(stream => stream.Finding is not null);
         var failure = failed is null ? null : Report(failed, Array.IndexOf(streams, failed) / Targets.Count);
-        TargetResult[] targets = [.. streams.GroupBy(stream => stream.Target).Select(same => Sum([.. same], corpus[same.Key.Name]))];
+        TargetResult[] targets =
+            [.. streams.GroupBy(stream => stream.Target).Select(same => Sum([.. same], corpus[same.Key.Name]))];
         return new FuzzResult(Seed, Workers, seconds, interrupted.IsCancellationRequested, targets, failure);
     }
 
@@ -69,7 +72,8 @@ internal sealed record FuzzRun(ulong Seed, TimeSpan Duration, IReadOnlyList<Fuzz
     private FuzzFailure Report(FuzzStream stream, int worker)
     {
         (var target, var input) = (stream.Target, stream.Current ?? []);
-        var finding = new Finding("every input comes to an end", $"nothing happened for {Human.Duration(LooksUntilHang * _look)}");
+        var finding = new Finding(
+            "every input comes to an end", $"nothing happened for {Human.Duration(LooksUntilHang * _look)}");
         if (stream.Finding is { } found)
         {
             input = Minimiser.Minimise(target, input, found.Invariant);
@@ -86,7 +90,8 @@ internal sealed record FuzzRun(ulong Seed, TimeSpan Duration, IReadOnlyList<Fuzz
         var added = CorpusFile is null ? [] : Corpus.ChooseNew(streams[0].Target, known, discovered);
         if (CorpusFile is not null)
             Corpus.Write(CorpusFile, FileMode.Append, added);
-        var outcomes = streams.SelectMany(stream => stream.Trail.Outcomes).GroupBy(outcome => outcome.Key, outcome => outcome.Value);
+        var outcomes = streams.SelectMany(stream => stream.Trail.Outcomes)
+            .GroupBy(outcome => outcome.Key, outcome => outcome.Value);
         return new TargetResult(
             streams[0].Target.Name, streams.Sum(stream => stream.Cases), streams.Max(stream => stream.Trail.Behaviours),
             discovered.Length, added.Count, outcomes.ToDictionary(counts => counts.Key, counts => counts.Sum()));

@@ -4,7 +4,9 @@ using ActorUdp.Workbench.Fuzz.Targets;
 
 namespace ActorUdp.Workbench.Fuzz;
 
-/// <summary>All targets. The simulator checks what links do to valid datagrams: loss, duplication, reordering and damage.</summary>
+/// <summary>
+/// All targets. The simulator checks what links do to valid datagrams: loss, duplication, reordering and damage.
+/// </summary>
 internal static class FuzzTargets
 {
     public static IReadOnlyList<FuzzTarget> All { get; } =

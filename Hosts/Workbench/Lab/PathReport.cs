@@ -1,73 +1,73 @@
 using System.Text.Json.Nodes;
 using ActorUdp.Cli.Console;
-using ActorUdp.Workbench.Lab.Figures;
-using HdrHistogram;
+using ActorUdp.Workbench.Tcp;
 
 namespace ActorUdp.Workbench.Lab;
 
-/// <summary>The results for a path. Immutable.</summary>
-/// <param name="Path">The path.</param>
-/// <param name="Options">The options of the measurement.</param>
-/// <param name="Probe">Round trips of the path without traffic.</param>
-/// <param name="Forwarder">How exact the delays of the forwarder were. Null: the path has none.</param>
-/// <param name="ActorUdp">The figures of ActorUdp.</param>
-/// <param name="Tcp">The figures of TCP. Null: it wasn't measured.</param>
+/// <summary>Round trips of the path without traffic, and how exact the delays of its forwarder were.</summary>
+internal sealed record PathProbe(long Answered, double P50Ms, double P99Ms, double MaxMs, JsonObject? Forwarder);
+
+/// <summary>
+/// The conditions of a measurement. If the load is above the number of processors, the figures are not reliable.
+/// </summary>
+internal sealed record LabConditions(
+    int Processors, double LoadAverage, int Runs, double WarmUpSeconds, double Seconds, double CutSeconds);
+
+/// <summary>The results for a path. The properties are the keys of <c>--json</c>.</summary>
 internal sealed record PathReport(
-    LabPath Path, LabOptions Options, LongHistogram Probe, JsonObject? Forwarder, TransportFigures ActorUdp, TransportFigures? Tcp)
+    LabPath Path, PathProbe Probe, LabConditions Measured, TransportFigures ActorUdp, TransportFigures? Tcp)
 {
     // The allowed ratio of pings beside a bulk transfer to idle ones (99th percentiles). A packet that is already being sent adds
     // its time.
     private const double PingBound = 1.5;
+    private const string TcpName = $"TCP ({TcpStreams.Congestion})";
 
-    /// <summary>
-    /// The load of the machine over the last minute. If it is above the number of processors, the figures are not reliable.
-    /// </summary>
-    public double LoadAverage { get; init; }
+    private static readonly string[] _columns =
+    [
+        "loss", "RTT", "transport", "goodput", "pings on", "idle p50", "idle p99", "idle max",
+        "bulk p50", "bulk p99", "bulk max", "first ping", "goodput back", "delivered",
+    ];
 
-    /// <summary>The ratio of goodput to that of TCP. Null: TCP wasn't measured.</summary>
-    public double? GoodputRatio => Tcp is { Goodput: > 0 } tcp ? ActorUdp.Goodput / tcp.Goodput : null;
+    public string Status => ActorUdp.Delivery.IsRight ? "Ok" : "Failed";
 
-    /// <summary>The limit for the 99th percentile of ActorUdp's pings beside a bulk transfer.</summary>
-    public TimeSpan LoadedPingBound => PingBound * ActorUdp.Pings[0].Idle.P99 + Path.SerialisationTime;
+    public double? GoodputRatio => Tcp is { GoodputBitsPerSecond: > 0 and var tcp } ? ActorUdp.GoodputBitsPerSecond / tcp : null;
 
-    /// <summary>Whether ActorUdp has delivered all messages once, in order and undamaged.</summary>
-    public bool IsRight => ActorUdp.Delivery.IsRight;
+    public double PingBesideBulkBoundMs => (PingBound * ActorUdp.Pings[0].Idle.P99Ms) + Path.SerialisationMs;
 
-    public JsonObject ToJson() => new()
+    public bool PingBesideBulkHolds => ActorUdp.Pings[0].BesideBulk.P99Ms <= PingBesideBulkBoundMs;
+
+    /// <summary>Prints a row for each path, transport and kind of pings.</summary>
+    public static void Print(IReadOnlyList<PathReport> reports, bool isMarkdown)
     {
-        ["status"] = IsRight ? "Ok" : "Failed",
-        ["path"] = new JsonObject
-        {
-            ["lossPercent"] = Path.LossPercent,
-            ["rttMs"] = Path.Rtt.TotalMilliseconds,
-            ["jitterMs"] = Path.Jitter.TotalMilliseconds,
-            ["bitsPerSecond"] = Path.BitsPerSecond,
-            ["queueBytes"] = Path.QueueBytes,
-            ["serialisationMs"] = Math.Round(Path.SerialisationTime.TotalMilliseconds, 4),
-            ["hosts"] = Options.Hosts,
-        },
-        ["probe"] = new JsonObject
-        {
-            ["answered"] = Probe.TotalCount,
-            ["p50Ms"] = Math.Round(Probe.At(50).TotalMilliseconds, 3),
-            ["p99Ms"] = Math.Round(Probe.At(99).TotalMilliseconds, 3),
-            ["maxMs"] = Math.Round(Probe.At(100).TotalMilliseconds, 3),
-            ["addedP50Ms"] = Math.Round((Probe.At(50) - Path.Rtt).TotalMilliseconds, 3),
-            ["forwarder"] = Forwarder?.DeepClone(),
-        },
-        ["measured"] = new JsonObject
-        {
-            ["processors"] = Environment.ProcessorCount,
-            ["loadAverage"] = LoadAverage,
-            ["runs"] = Options.Runs,
-            ["warmUpSeconds"] = SubjectMeasurement.WarmUp(Path).TotalSeconds,
-            ["seconds"] = Options.Time.TotalSeconds,
-            ["cutSeconds"] = Options.Cut.TotalSeconds,
-        },
-        ["actorUdp"] = ActorUdp.ToJson(),
-        ["tcp"] = Tcp?.ToJson(),
-        ["goodputRatio"] = GoodputRatio is { } ratio ? Math.Round(ratio, 2) : null,
-        ["pingBesideBulkBoundMs"] = Math.Round(LoadedPingBound.TotalMilliseconds, 3),
-        ["pingBesideBulkHolds"] = ActorUdp.Pings[0].Loaded.P99 <= LoadedPingBound,
-    };
+        var rows = reports.SelectMany(r => r.Rows("ActorUdp", r.ActorUdp).Concat(r.Rows(TcpName, r.Tcp)));
+        ResultTable.Print(_columns, rows, isMarkdown);
+        foreach (var report in reports)
+            Output.Line((isMarkdown ? "- " : "") + report.Note());
+    }
+
+    private static string Time(double milliseconds) => Human.Duration(TimeSpan.FromMilliseconds(milliseconds));
+
+    private static string Rate(double bitsPerSecond) => $"{bitsPerSecond / 1e6:0.00} Mbit/s";
+
+    private static string Goodput(TransportFigures of) =>
+        Rate(of.GoodputBitsPerSecond) + (of.ThirdHostGoodputBitsPerSecond is { } third ? $" (third host {Rate(third)})" : "");
+
+    private IEnumerable<string[]> Rows(string name, TransportFigures? of) => (of?.Pings ?? []).Select((pings, i) => (string[])
+    [
+        $"{Path.LossPercent:0.##} %", Time(Path.RttMs), name, i > 0 ? "" : Goodput(of!),
+        pings.On, Time(pings.Idle.P50Ms), Time(pings.Idle.P99Ms), Time(pings.Idle.MaxMs),
+        Time(pings.BesideBulk.P50Ms), Time(pings.BesideBulk.P99Ms), Time(pings.BesideBulk.MaxMs),
+        i > 0 ? "" : AfterCut(of!.FirstPingAfterCutMs), i > 0 ? "" : AfterCut(of!.RecoveryAfterCutMs),
+        i > 0 ? "" : $"{of!.Delivery}",
+    ]);
+
+    private string AfterCut(double? milliseconds) =>
+        Measured.CutSeconds == 0 ? "not cut" : milliseconds is { } time ? Time(time) : "not in time";
+
+    private string Note() => $"{Path.LossPercent:0.##} % and {Time(Path.RttMs)}, "
+        + (Path.BitsPerSecond == 0 ? "no rate limit" : $"{Rate(Path.BitsPerSecond)}, queue {Human.Bytes(Path.QueueBytes)}")
+        + $": the idle path itself {(Probe.Answered == 0 ? "no answer" : $"p50 {Time(Probe.P50Ms)}, p99 {Time(Probe.P99Ms)}")}"
+        + (GoodputRatio is { } ratio ? $"; goodput {ratio:0.0} × TCP" : "")
+        + $"; ActorUdp's ping p99 beside bulk {Time(ActorUdp.Pings[0].BesideBulk.P99Ms)}, bound {Time(PingBesideBulkBoundMs)}"
+        + (PingBesideBulkHolds ? "" : " (NOT held)");
 }

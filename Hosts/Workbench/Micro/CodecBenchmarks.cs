@@ -9,7 +9,7 @@ public class CodecBenchmarks
     private byte[] _datagram = [];
     private byte[] _written = [];
 
-    [Params(1_200, 65_507)]
+    [Params(100, 1_200, 65_507)]
     public int Size { get; set; }
 
     [GlobalSetup]
@@ -20,6 +20,9 @@ public class CodecBenchmarks
         if (Write(_written) != Size)
             throw new InvalidOperationException("the datagram is not as large as it may be");
     }
+
+    [Benchmark]
+    public uint Checksum() => Crc32C.Compute(_written);
 
     [Benchmark]
     public int Write() => Write(_datagram);
@@ -42,19 +45,4 @@ public class CodecBenchmarks
         writer.TryStream(ChannelIds.FirstOrdinary, 1 << 20, writer.Remaining, out _);
         return writer.Finish();
     }
-}
-
-/// <summary>The checksum alone.</summary>
-public class ChecksumBenchmarks
-{
-    private byte[] _data = [];
-
-    [Params(100, 1_200, 65_507)]
-    public int Size { get; set; }
-
-    [GlobalSetup]
-    public void SetUp() => _data = new byte[Size];
-
-    [Benchmark]
-    public uint Crc32c() => Crc32C.Compute(_data);
 }

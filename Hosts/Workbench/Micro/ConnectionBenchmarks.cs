@@ -27,7 +27,8 @@ public class ConnectionBenchmarks
     public void SetUp()
     {
         (var settings, var identity) = (ProtocolSettings.Default, new LocalIdentity(22, "c", "listener", ""));
-        var listener = new ListenerHandshake(settings, identity, new byte[Cookie.KeySize], ListenerHandshake.DeriveResetKey("c", ""));
+        var listener = new ListenerHandshake(
+            settings, identity, new byte[Cookie.KeySize], ListenerHandshake.DeriveResetKey("c", ""));
         _outbound = new OutboundConnection(settings, new LocalIdentity(11, "c", "dialer", ""), () => ++_ids, 1, _now);
         _outbound.Open(_now);
 
@@ -35,7 +36,8 @@ public class ConnectionBenchmarks
         HelloInfo? dialer = null;
         while (dialer is null)
         {
-            (_, var length, dialer) = listener.OnHello(_datagram[.._outbound.PollTransmit(_datagram, _now)], "source"u8, _now, _datagram);
+            (_, var length, dialer) = listener.OnHello(
+                _datagram[.._outbound.PollTransmit(_datagram, _now)], "source"u8, _now, _datagram);
             _outbound.OnDatagram(new(_datagram.AsSpan(0, length), _now));
         }
         _inbound = new InboundConnection(settings, identity, dialer, ++_ids, listener.TokenOf(_ids), _now);

@@ -1,154 +1,88 @@
 using System.Buffers.Binary;
-using System.Net;
-using System.Net.Sockets;
-using System.Security.Cryptography.X509Certificates;
+using ActorUdp.Protocol.Wire;
 using ActorUdp.Workbench.Tcp;
 
 namespace ActorUdp.Workbench.Replicas;
 
 /// <summary>
-/// The baseline for messages between replicas: a TCP transport of Dragonboat's design. A peer has four connections, and the shard
-/// determines which one a message takes. Each has a thread that sends whatever is in its queue, without waiting for more.
+/// One connection of the baseline for messages between replicas: a TCP transport of Dragonboat's design. It has a thread that
+/// sends whatever is in its queue as one batch, without waiting for more. A batch is a message of <see cref="TcpConnection"/>: a
+/// checksum, and then each message after its length.
 /// </summary>
-internal sealed class BatchTcpSender : IReplicaSender
+internal sealed class BatchTcpSender : IDisposable
 {
-    private const int Connections = 4;
+    /// <summary>The number of connections to a peer. The shard determines which one a message takes.</summary>
+    public const int Connections = 4;
 
-    private readonly Connection[] _connections = new Connection[Connections];
+    // Dragonboat's queue has 2048 messages. This is as much with 100 bytes each.
+    private const int QueueLength = 256 * 1024;
+    private const int HeaderLength = TcpConnection.HeaderLength + sizeof(uint);
 
-    /// <param name="peer">The address of a <see cref="TcpServer"/> that reads with <see cref="BatchTcpReader"/>.</param>
-    /// <param name="configure">Sets further socket options.</param>
-    /// <param name="certificate">The certificate of both ends; null: no TLS.</param>
-    public BatchTcpSender(IPEndPoint peer, Action<Socket>? configure, X509Certificate2? certificate)
+    private readonly Lock _lock = new();
+    private readonly AutoResetEvent _filled = new(false);
+    private readonly AutoResetEvent _emptied = new(false);
+    private readonly Stream _stream;
+    private byte[] _queue;
+    private int _length = HeaderLength;
+
+    /// <param name="stream">The connection.</param>
+    /// <param name="size">The size of a message in bytes.</param>
+    public BatchTcpSender(Stream stream, int size)
     {
-        for (var i = 0; i < Connections; i++)
-            _connections[i] = new Connection(peer, configure, certificate);
+        _stream = stream;
+        _queue = new byte[Math.Max(QueueLength, HeaderLength + sizeof(int) + size)];
+        Background.Serve(Run);
     }
 
-    public bool Send(in RaftMessage message) => _connections[message.Shard % Connections].Send(message);
-
-    public ValueTask DisposeAsync()
+    /// <exception cref="InvalidDataException">The batch is damaged.</exception>
+    public static void Receive(ReadOnlySpan<byte> batch, RaftInbox inbox)
     {
-        foreach (var connection in _connections)
-            connection.Close();
-        return ValueTask.CompletedTask;
+        if (BinaryPrimitives.ReadUInt32LittleEndian(batch) != Crc32C.Compute(batch[sizeof(uint)..]))
+            throw new InvalidDataException("A batch is damaged.");
+        for (var reader = new SpanReader(batch[sizeof(uint)..]); !reader.Rest.IsEmpty;)
+            inbox.Add(reader.ReadBytes(reader.ReadUInt32()));
+        inbox.EndBatch();
     }
 
-    private sealed class Connection
+    /// <summary>Serializes a message into the queue. Waits while that is full.</summary>
+    public void Send(in RaftMessage message)
     {
-        // Dragonboat's queue has 2048 messages. This is as much with 100 bytes each.
-        private const int QueueLength = 256 * 1024;
-
-        private readonly Lock _lock = new();
-        private readonly AutoResetEvent _filled = new(false);
-        private readonly AutoResetEvent _emptied = new(false);
-        private readonly Socket _socket;
-        private readonly Stream _stream;
-        private byte[] _queue = new byte[QueueLength];
-        private byte[] _sending = new byte[QueueLength];
-        private int _length = BatchFrame.HeaderLength;
-        private bool _isFull;
-        private bool _isIdle;
-        private volatile bool _isClosed;
-
-        public Connection(IPEndPoint peer, Action<Socket>? configure, X509Certificate2? certificate)
-        {
-            _socket = new Socket(peer.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-            configure?.Invoke(_socket);
-            _socket.Connect(peer);
-            _stream = TcpStream.Open(_socket, certificate, isServer: false);
-            new Thread(Run) { IsBackground = true, Name = "batches over TCP" }.Start();
-        }
-
-        public bool Send(in RaftMessage message)
-        {
-            while (!TrySend(message))
-            {
-                if (_isClosed)
-                    return false;
-                _emptied.WaitOne();
-            }
-            return true;
-        }
-
-        public void Close()
-        {
-            _isClosed = true;
-            _socket.Close(0);
+        int start;
+        while ((start = TryAdd(message)) < 0)
+            _emptied.WaitOne();
+        if (start == HeaderLength)
             _filled.Set();
-            _emptied.Set();
-        }
+    }
 
-        private bool TrySend(in RaftMessage message)
-        {
-            bool wake;
-            lock (_lock)
-            {
-                var size = message.Size;
-                var length = _length + sizeof(uint) + size;
-                if (length > _queue.Length && _length > BatchFrame.HeaderLength)
-                {
-                    _isFull = true;
-                    return false;
-                }
-                if (length > _queue.Length)
-                    Array.Resize(ref _queue, length);
-                var target = _queue.AsSpan(_length);
-                BinaryPrimitives.WriteUInt32LittleEndian(target, (uint)size);
-                message.Write(target.Slice(sizeof(uint), size));
-                _length = length;
-                wake = _isIdle;
-                _isIdle = false;
-            }
-            if (wake)
-                _filled.Set();
-            return true;
-        }
+    public void Dispose() => _stream.Dispose();
 
-        private void Run()
+    // Returns the position in the queue; -1: it is full.
+    private int TryAdd(in RaftMessage message)
+    {
+        lock (_lock)
         {
-            try
-            {
-                while (!_isClosed)
-                {
-                    var batch = TakeQueue();
-                    if (batch.IsEmpty)
-                    {
-                        _filled.WaitOne();
-                    }
-                    else
-                    {
-                        BatchFrame.Seal(batch);
-                        _stream.Write(batch);
-                    }
-                }
-            }
-            catch (Exception e) when (e is IOException or ObjectDisposedException)
-            {
-                // Either end closed the connection.
-            }
-            _isClosed = true;
-            _emptied.Set();
+            var start = _length;
+            if (start + sizeof(int) + message.Size > _queue.Length)
+                return -1;
+            BinaryPrimitives.WriteInt32LittleEndian(_queue.AsSpan(start), message.Size);
+            message.Write(_queue.AsSpan(start + sizeof(int), message.Size));
+            _length += sizeof(int) + message.Size;
+            return start;
         }
+    }
 
-        private Span<byte> TakeQueue()
+    private void Run()
+    {
+        for (var batch = new byte[_queue.Length]; _filled.WaitOne();)
         {
-            bool wake;
             int length;
             lock (_lock)
-            {
-                _isIdle = _length == BatchFrame.HeaderLength;
-                if (_isIdle)
-                    return default;
-                (_queue, _sending) = (_sending, _queue);
-                length = _length;
-                _length = BatchFrame.HeaderLength;
-                wake = _isFull;
-                _isFull = false;
-            }
-            if (wake)
-                _emptied.Set();
-            return _sending.AsSpan(0, length);
+                (_queue, batch, length, _length) = (batch, _queue, _length, HeaderLength);
+            _emptied.Set();
+            BinaryPrimitives.WriteInt32LittleEndian(batch, length - TcpConnection.HeaderLength);
+            BinaryPrimitives.WriteUInt32LittleEndian(
+                batch.AsSpan(TcpConnection.HeaderLength), Crc32C.Compute(batch.AsSpan(HeaderLength..length)));
+            _stream.Write(batch, 0, length);
         }
     }
 }

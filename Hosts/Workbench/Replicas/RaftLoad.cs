@@ -1,54 +1,47 @@
 using System.Diagnostics;
+using ActorUdp.Workbench.Bench;
 
 namespace ActorUdp.Workbench.Replicas;
 
-/// <summary>Sends messages of several shards as fast as a transport accepts them.</summary>
-/// <param name="sender">The transport.</param>
-/// <param name="size">The size of a message in bytes.</param>
-internal sealed class RaftLoad(IReplicaSender sender, int size)
-{
-    private const int SendsBetweenLooks = 64;
+/// <summary>Gives a message to a transport. Waits while its queue is full.</summary>
+internal delegate void RaftSender(in RaftMessage message);
 
-    private readonly RaftLog _log = new(size);
+/// <summary>
+/// Numbered messages of several shards. Their entries follow from their index, so that the receiver can check them.
+/// </summary>
+internal sealed class RaftLoad(BenchOptions options)
+{
+    /// <summary>The number of shards, which send in turn.</summary>
+    public const int Shards = 16;
+
+    /// <summary>The shard whose messages are returned.</summary>
+    public const int PingShard = Shards;
+
+    /// <summary>The shard of the lab's third host.</summary>
+    public const int ThirdHostShard = Shards + 1;
+
+    /// <summary>The clock is read after so many messages.</summary>
+    public const int BatchLength = 64;
+
+    private const int Offsets = 256;
+
+    private readonly byte[] _pattern = MessageContent.Create(
+        options.Content ?? MessageContent.Random, options.Size - RaftMessage.FieldsLength + Offsets);
     private ulong _sent;
 
-    /// <summary>Sends until the time is over, the token is cancelled, or the connection ends.</summary>
-    /// <returns>How many messages were accepted.</returns>
-    public Task<long> SendAsync(TimeSpan time, CancellationToken cancellationToken) => Task.Factory.StartNew(
-        () => Send(time, cancellationToken), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+    public ReadOnlySpan<byte> Entry(ulong shard, ulong index) =>
+        _pattern.AsSpan((int)((index + (shard * 37)) % Offsets), _pattern.Length - Offsets);
 
-    /// <summary>Sends until the token is cancelled, or the connection ends.</summary>
+    /// <summary>Sends as fast as a transport accepts messages, until the time is over or the token is cancelled.</summary>
     /// <returns>How many messages were accepted.</returns>
-    public async Task<ulong> SendAsync(CancellationToken cancellationToken) =>
-        (ulong)await SendAsync(TimeSpan.MaxValue, cancellationToken).ConfigureAwait(false);
-
-    private long Send(TimeSpan time, CancellationToken cancellationToken)
+    public Task<long> SendAsync(RaftSender send, TimeSpan time, CancellationToken stop) => Background.RunAsync(() =>
     {
-        var before = _sent;
-        var started = Stopwatch.GetTimestamp();
-        while (Stopwatch.GetElapsedTime(started) < time && !cancellationToken.IsCancellationRequested)
+        (var before, var started, var only) = (_sent, Stopwatch.GetTimestamp(), options.OnlyShard);
+        for (; !stop.IsCancellationRequested && (_sent % BatchLength != 0 || Stopwatch.GetElapsedTime(started) < time); _sent++)
         {
-            for (var i = 0; i < SendsBetweenLooks; i++)
-            {
-                var shard = _sent % RaftLog.Shards;
-                var index = _sent / RaftLog.Shards;
-                var message = new RaftMessage
-                {
-                    Shard = shard,
-                    From = 1,
-                    To = 2,
-                    Term = 3,
-                    Index = index,
-                    Commit = index,
-                    Entry = _log.Entry(shard, index),
-                };
-                if (!sender.Send(message))
-                    return (long)(_sent - before);
-                _sent++;
-            }
-            if (!sender.EndBatch())
-                break;
+            (var index, var shard) = only is null ? Math.DivRem(_sent, Shards) : (_sent, only.Value);
+            send(new RaftMessage(new RaftFields(shard, From: 1, To: 2, Term: 3, index, Commit: index), Entry(shard, index)));
         }
         return (long)(_sent - before);
-    }
+    });
 }

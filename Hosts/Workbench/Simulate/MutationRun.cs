@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using ActorUdp.Cli.Console;
 using ActorUdp.Simulation.Runs;
 
@@ -17,23 +16,24 @@ internal static class MutationRun
     public static async Task<int> RunAsync(string name, int seeds, int jobs, bool json, CancellationToken interrupted)
     {
         var names = name == All ? Mutation.Names : [name];
-        var results = new JsonArray();
+        List<object> mutations = [];
         var missed = 0;
         foreach (var each in names)
         {
             Mutation.Active = each;
             var summary = await Task.Run(
-                () => SimulationBatch.Run(0, seeds, jobs, cancelled: interrupted), CancellationToken.None).ConfigureAwait(false);
+                () => SimulationBatch.Run(0, seeds, jobs, cancelled: interrupted), CancellationToken.None);
             Mutation.Active = null;
             interrupted.ThrowIfCancellationRequested();
             if (summary.Failure is null)
                 missed++;
-            results.Add(ToJson(each, summary.Failure));
+            var failure = summary.Failure;
+            mutations.Add(new { Name = each, Caught = failure is not null, failure?.Seed, Promise = failure?.Failure });
             if (!json)
                 Output.Line($"{each,-NameWidth}{Describe(summary.Failure, seeds)}");
         }
         if (json)
-            Output.Json(new JsonObject { ["status"] = missed == 0 ? "Ok" : "Failed", ["seeds"] = seeds, ["mutations"] = results });
+            Output.Json(JsonResult.Of(new { Status = missed == 0 ? "Ok" : "Failed", seeds, mutations }));
         else
             Output.Line($"{names.Count - missed} of {names.Count} mistakes were caught");
         return missed == 0 ? ExitCode.Success : ExitCode.Failure;
@@ -44,17 +44,5 @@ internal static class MutationRun
         : $"seed {caught.Seed,-6}{Shorten(caught.Failure!)}";
 
     // Details after a semicolon or a record are only useful with a trace.
-    private static string Shorten(string promise)
-    {
-        var end = promise.IndexOf("OutboundStats {", StringComparison.Ordinal) - 2;
-        return end < 0 ? promise : promise[..end];
-    }
-
-    private static JsonObject ToJson(string name, RunResult? caught) => new()
-    {
-        ["name"] = name,
-        ["caught"] = caught is not null,
-        ["seed"] = caught?.Seed,
-        ["promise"] = caught?.Failure,
-    };
+    private static string Shorten(string promise) => promise.Split("OutboundStats {")[0].TrimEnd(' ', ';', ':');
 }

@@ -12,9 +12,7 @@ internal static class SeedReplay
     public static RunResult Print(int seed)
     {
         using var buffered = new StreamWriter(System.Console.OpenStandardOutput(), bufferSize: 1 << 16);
-        var result = SimulationRun.Execute(seed, buffered.WriteLine);
-        buffered.Flush();
-        return result;
+        return SimulationRun.Execute(seed, buffered.WriteLine);
     }
 
     /// <summary>Prints a failure: the seed, the failed check, the last events, and the command that prints all of them.</summary>
@@ -27,11 +25,7 @@ internal static class SeedReplay
                 tail.Dequeue();
             tail.Enqueue(line);
         });
-        Output.Note("");
-        Output.Note($"the last {tail.Count} lines of the trace of seed {failure.Seed}:");
-        foreach (var line in tail)
-            Output.Note(line);
-        Output.Note("");
+        Output.Note($"\nthe last {tail.Count} lines of the trace of seed {failure.Seed}:\n{string.Join('\n', tail)}\n");
         Output.Error($"seed {failure.Seed} failed: {failure.Failure}");
         // An exception that isn't a failed check of the simulator needs its stack trace.
         if (failure.Exception is not Simulation.SimulationException)

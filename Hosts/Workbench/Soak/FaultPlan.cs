@@ -1,31 +1,59 @@
-using System.Globalization;
 using ActorUdp.Simulation.Network;
 
 namespace ActorUdp.Workbench.Soak;
+
+/// <summary>The kind of a fault. It determines the colour in the plot.</summary>
+internal enum FaultKind
+{
+    /// <summary>A link loses, duplicates, delays or damages datagrams.</summary>
+    Link,
+
+    /// <summary>A link drops all datagrams in one or both directions, or all large ones.</summary>
+    Cut,
+
+    /// <summary>A process is stopped and continued.</summary>
+    Stop,
+
+    /// <summary>An endpoint actor fails.</summary>
+    Crash,
+
+    /// <summary>A process is killed and started again.</summary>
+    Kill,
+
+    /// <summary>The certificate of all nodes, and its authority, are replaced.</summary>
+    Certificates,
+}
+
+/// <summary>One fault.</summary>
+/// <param name="Kind">Its kind.</param>
+/// <param name="Text">Its description.</param>
+/// <param name="Node">The affected node. For a link: the sender.</param>
+/// <param name="Peer">For a link: the receiver.</param>
+/// <param name="Duration">How long it lasts. Zero: it is a single event.</param>
+internal sealed record Fault(FaultKind Kind, string Text, int Node, int Peer, TimeSpan Duration)
+{
+    /// <summary>The conditions of a link from the sender to the receiver.</summary>
+    public LinkConditions There { get; init; } = LinkConditions.Perfect;
+
+    /// <summary>The conditions in the other direction.</summary>
+    public LinkConditions Back { get; init; } = LinkConditions.Perfect;
+
+    /// <summary>The path of the actor that fails, below the transport's supervisor.</summary>
+    public string Actor { get; init; } = "";
+}
 
 /// <summary>
 /// Determines the faults of a soak test by a seed. All kinds occur before one is repeated. No fault lasts as long as the give-up
 /// timeout. Not thread-safe.
 /// </summary>
-internal sealed class FaultPlan
+/// <param name="seed">Determines all faults.</param>
+/// <param name="nodes">The number of nodes. Only the last one is killed.</param>
+/// <param name="pace">All times are multiplied by this.</param>
+/// <param name="usesTls">Whether the nodes have certificates.</param>
+internal sealed class FaultPlan(int seed, int nodes, double pace, bool usesTls)
 {
-    private readonly Random _random;
-    private readonly int _nodes;
-    private readonly double _pace;
-    private readonly bool _usesTls;
-    private readonly Queue<Func<Fault>> _deck = [];
-
-    /// <param name="seed">Determines all faults.</param>
-    /// <param name="nodes">The number of nodes. Only the last one is killed.</param>
-    /// <param name="pace">All times are multiplied by this.</param>
-    /// <param name="usesTls">Whether the nodes have certificates.</param>
-    public FaultPlan(int seed, int nodes, double pace, bool usesTls)
-    {
-        _random = new Random(seed);
-        _nodes = nodes;
-        _pace = pace;
-        _usesTls = usesTls;
-    }
+    private readonly Random _random = new(seed);
+    private Queue<Func<Fault>> _deck = [];
 
     /// <summary>Returns the time until the next fault.</summary>
     public TimeSpan NextPause() => Seconds(3, 6);
@@ -38,23 +66,23 @@ internal sealed class FaultPlan
             [
                 Loss, Bursts, DoublesAndDisorder, Damage, Delay, Bandwidth, Partition, OneWay, OneWay, Mtu, Everything, Everything, Stop,
                 () => Crash("sender-*", "senders"), () => Crash("receiver-*", "receivers"), () => Crash("listener", "listener"), Kill,
-                .. _usesTls ? (Func<Fault>[])[Certificates] : [],
+                .. usesTls ? (Func<Fault>[])[Certificates] : [],
             ];
             _random.Shuffle(cards);
-            foreach (var card in cards)
-                _deck.Enqueue(card);
+            _deck = new(cards);
         }
         return _deck.Dequeue()();
     }
 
-    private TimeSpan Seconds(double low, double high) => TimeSpan.FromSeconds(_pace * (low + (_random.NextDouble() * (high - low))));
+    private TimeSpan Seconds(double low, double high) =>
+        TimeSpan.FromSeconds(pace * (low + (_random.NextDouble() * (high - low))));
 
     private double Share(double low, double high) => low + (_random.NextDouble() * (high - low));
 
     private Fault Loss()
     {
         var share = Share(0.02, 0.2);
-        return OnLink($"loss of {share.ToString("0.#%", CultureInfo.InvariantCulture)}", new LinkConditions { Loss = LossModel.Random(share) });
+        return OnLink($"loss of {share:0.#%}", new LinkConditions { Loss = LossModel.Random(share) });
     }
 
     private Fault Bursts() => OnLink("bursts of loss", new LinkConditions { Loss = LossModel.Bursts(0.01, 0.2) });
@@ -70,19 +98,15 @@ internal sealed class FaultPlan
 
     private Fault Bandwidth() => OnLink("a narrow link", new LinkConditions { Bandwidth = (long)Share(200_000, 3_000_000), Latency = TimeSpan.FromMilliseconds(10) });
 
-    private Fault Everything()
+    private Fault Everything() => OnLink("a bit of everything", new LinkConditions
     {
-        var conditions = new LinkConditions
-        {
-            Loss = LossModel.Random(Share(0, 0.1)),
-            Duplication = Share(0, 0.05),
-            Reordering = Share(0, 0.1),
-            Corruption = Share(0, 0.03),
-            Latency = TimeSpan.FromMilliseconds(Share(0.1, 40)),
-            Jitter = TimeSpan.FromMilliseconds(Share(0, 10)),
-        };
-        return OnLink("a bit of everything", conditions);
-    }
+        Loss = LossModel.Random(Share(0, 0.1)),
+        Duplication = Share(0, 0.05),
+        Reordering = Share(0, 0.1),
+        Corruption = Share(0, 0.03),
+        Latency = TimeSpan.FromMilliseconds(Share(0.1, 40)),
+        Jitter = TimeSpan.FromMilliseconds(Share(0, 10)),
+    });
 
     private Fault Partition() => OnLink("a partition", LinkConditions.Cut) with { Kind = FaultKind.Cut };
 
@@ -96,16 +120,17 @@ internal sealed class FaultPlan
 
     private Fault OnLink(string text, LinkConditions conditions)
     {
-        var node = _random.Next(_nodes);
-        var peer = (node + 1 + _random.Next(_nodes - 1)) % _nodes;
+        var node = _random.Next(nodes);
+        var peer = (node + 1 + _random.Next(nodes - 1)) % nodes;
         return new Fault(FaultKind.Link, text, node, peer, Seconds(2, 6)) { There = conditions, Back = conditions };
     }
 
-    private Fault Stop() => new(FaultKind.Stop, "stopped", _random.Next(_nodes), 0, Seconds(1, 8));
+    private Fault Stop() => new(FaultKind.Stop, "stopped", _random.Next(nodes), 0, Seconds(1, 8));
 
-    private Fault Crash(string actor, string text) => new(FaultKind.Crash, $"crash of its {text}", _random.Next(_nodes), 0, TimeSpan.Zero) { Actor = actor };
+    private Fault Crash(string actor, string text) =>
+        new(FaultKind.Crash, $"crash of its {text}", _random.Next(nodes), 0, TimeSpan.Zero) { Actor = actor };
 
-    private Fault Kill() => new(FaultKind.Kill, "killed", _nodes - 1, 0, Seconds(0.5, 2));
+    private Fault Kill() => new(FaultKind.Kill, "killed", nodes - 1, 0, Seconds(0.5, 2));
 
-    private Fault Certificates() => new(FaultKind.Certificates, "new certificates", _random.Next(_nodes), 0, TimeSpan.Zero);
+    private Fault Certificates() => new(FaultKind.Certificates, "new certificates", _random.Next(nodes), 0, TimeSpan.Zero);
 }

@@ -62,7 +62,8 @@ internal static class GrowthRule
         var every = (used.Count + MaximumSamples - 1) / MaximumSamples;
         var some = used.Where((_, i) => i % every == 0).ToList();
         var median = Median.Of(some.Select(s => s.Value));
-        var slopes = from a in some from b in some where a.Seconds < b.Seconds select (b.Value - a.Value) / (b.Seconds - a.Seconds);
+        var slopes =
+            from a in some from b in some where a.Seconds < b.Seconds select (b.Value - a.Value) / (b.Seconds - a.Seconds);
         var growth = Median.Of(slopes.DefaultIfEmpty()) * (some[^1].Seconds - some[0].Seconds);
         return new Growth(bound.Name, used.Count, median, growth, bound.Absolute + (bound.Relative * median));
     }

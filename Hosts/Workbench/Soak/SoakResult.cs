@@ -17,8 +17,9 @@ internal sealed record ClientCounts(int Started, int Answered, int Killed);
 /// <param name="Problems">All other problems.</param>
 /// <param name="Folder">The folder with the plot and the samples.</param>
 internal sealed record SoakResult(
-    int Seed, double Seconds, bool IsInterrupted, SoakAccounts Messages, ClientCounts Clients, IReadOnlyDictionary<string, int> Faults,
-    IReadOnlyDictionary<string, long> Events, Growth[] Growth, string[] Problems, string Folder)
+    int Seed, double Seconds, bool IsInterrupted, SoakAccounts Messages, ClientCounts Clients,
+    IReadOnlyDictionary<string, int> Faults, IReadOnlyDictionary<string, long> Events,
+    Growth[] Growth, string[] Problems, string Folder)
 {
     public bool IsClean => Messages.IsClean && Problems.Length == 0 && !Growth.Any(g => g.Excessive);
 
@@ -40,6 +41,6 @@ internal sealed record SoakResult(
         foreach (var problem in Problems)
             Output.Line($"PROBLEM: {problem}");
         var ended = !IsClean ? "NOT clean" : IsInterrupted ? "interrupted, clean so far" : "clean";
-        Output.Line($"{Human.Duration(TimeSpan.FromSeconds(Seconds))}, seed {Seed}: {ended}; see {Path.Combine(Folder, SoakRun.PlotName)}");
+        Output.Line($"{Seconds / 60:0.0} min, seed {Seed}: {ended}; see {Path.Combine(Folder, SoakRun.PlotName)}");
     }
 }

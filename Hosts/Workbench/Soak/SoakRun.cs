@@ -378,10 +378,10 @@ internal sealed class SoakRun : IDisposable
     {
         var accounts = SoakAccounts.Of(_ledgers);
         _ledgers.ForEach(node => node.Ledger.Dispose());
-        var faults = _record.Marks.CountBy(mark => mark.Kind.ToString().ToLowerInvariant()).OrderBy(kind => kind.Key).ToDictionary();
+        var faults = _record.Marks.CountBy(mark => $"{mark.Kind}".ToLowerInvariant()).OrderBy(kind => kind.Key).ToDictionary();
         var result = new SoakResult(
-            _options.Seed, duration.TotalSeconds, _interrupted.IsCancellationRequested, accounts, _clients.Counts, faults, _record.Events,
-            _options.IsShort ? [] : [.. Judge()], [.. _problems, .. _clients.Problems], _options.Folder);
+            _options.Seed, duration.TotalSeconds, _interrupted.IsCancellationRequested, accounts, _clients.Counts, faults,
+            _record.Events, _options.IsShort ? [] : [.. Judge()], [.. _problems, .. _clients.Problems], _options.Folder);
         var title = $"ActorUdp soak, seed {_options.Seed}: "
             + $"{Human.Count(accounts.Delivered)} messages delivered, {Human.Count(accounts.Doubled)} doubled, "
             + $"{Human.Count(accounts.LostInSilence)} lost without report";

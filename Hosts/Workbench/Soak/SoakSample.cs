@@ -13,7 +13,8 @@ namespace ActorUdp.Workbench.Soak;
 /// <param name="Endpoints">Endpoint actors: one for each connection, and the listener.</param>
 /// <param name="Messages">The number of messages that the process has received.</param>
 /// <param name="Bytes">The bytes of these messages.</param>
-internal sealed record SoakSample(long Rss, long Heap, int Threads, int Handles, int Outbound, int Inbound, int Endpoints, long Messages, long Bytes)
+internal sealed record SoakSample(
+    long Rss, long Heap, int Threads, int Handles, int Outbound, int Inbound, int Endpoints, long Messages, long Bytes)
 {
     /// <summary>The columns of <see cref="ToCsv"/>. Round trips are to the nodes in their order, and empty if unknown.</summary>
     public const string Columns = "seconds,node,incarnation,quiet,rss,heap,threads,handles,outbound,inbound,endpoints,messages,bytes,messages_per_second,bytes_per_second,rtt0_us,rtt1_us,rtt2_us";
@@ -52,8 +53,8 @@ internal sealed record SoakSample(long Rss, long Heap, int Threads, int Handles,
     }
 
     public string ToCsv(string node, int incarnation) =>
-        $"{Seconds:0.000},{node},{incarnation},{(IsQuiet ? 1 : 0)},{Rss},{Heap},{Threads},{Handles},{Outbound},{Inbound},{Endpoints},"
-        + $"{Messages},{Bytes},{Text(MessagesPerSecond)},{Text(BytesPerSecond)},{string.Join(',', Rtt.Select(Text))}";
+        $"{Seconds:0.000},{node},{incarnation},{(IsQuiet ? 1 : 0)},{Rss},{Heap},{Threads},{Handles},{Outbound},{Inbound},"
+        + $"{Endpoints},{Messages},{Bytes},{Text(MessagesPerSecond)},{Text(BytesPerSecond)},{string.Join(',', Rtt.Select(Text))}";
 
     private static string Text(double value) => double.IsNaN(value) ? "" : $"{value:0.#}";
 }

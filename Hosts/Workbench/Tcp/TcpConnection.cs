@@ -1,8 +1,5 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
-using System.Net;
-using System.Net.Sockets;
-using System.Security.Cryptography.X509Certificates;
 
 namespace ActorUdp.Workbench.Tcp;
 
@@ -22,26 +19,23 @@ internal sealed class TcpConnection : IDisposable
     public const int WriteLength = 64 * 1024;
 
     private const int ReadLength = 256 * 1024;
-    private const uint PingFlag = 1u << 31;
+    private const byte PingFlag = 0x80;
 
-    private readonly Socket _socket;
     private readonly Stream _stream;
     private readonly Lock _writing = new();
     private readonly ConcurrentQueue<byte[]> _pings = new();
 
-    /// <summary>Connects.</summary>
-    /// <param name="peer">The address of a <see cref="TcpServer"/>.</param>
-    /// <param name="received">Called for each message, on a thread of this connection.</param>
-    /// <param name="configure">Sets further socket options.</param>
-    /// <param name="certificate">The certificate of both ends; null: no TLS.</param>
-    public TcpConnection(IPEndPoint peer, MessageHandler received, Action<Socket>? configure = null, X509Certificate2? certificate = null)
+    public TcpConnection(Stream stream)
     {
-        _socket = new Socket(peer.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        configure?.Invoke(_socket);
-        _socket.Connect(peer);
-        _stream = TcpStream.Open(_socket, certificate, isServer: false);
-        new Thread(() => ReadAll(_stream, received)) { IsBackground = true, Name = "TCP connection" }.Start();
+        _stream = stream;
+        Background.Serve(() => ReadAll(stream, message => Received?.Invoke(message)));
     }
+
+    /// <summary>Called for each message, on a thread of this connection.</summary>
+    public MessageHandler? Received { get; set; }
+
+    /// <summary>Returns a message after its length.</summary>
+    public static byte[] Frame(ReadOnlySpan<byte> message) => [.. BitConverter.GetBytes(message.Length), .. message];
 
     /// <summary>Writes a message with its length.</summary>
     public static void WriteFrame(Span<byte> target, ReadOnlySpan<byte> message)
@@ -50,53 +44,27 @@ internal sealed class TcpConnection : IDisposable
         message.CopyTo(target[HeaderLength..]);
     }
 
-    /// <summary>Reads messages until the connection ends for any reason, and returns pings.</summary>
+    /// <summary>Reads messages until the connection ends, and returns pings.</summary>
     public static void ReadAll(Stream stream, MessageHandler received)
     {
         var buffer = new byte[ReadLength];
-        var filled = 0;
-        var needed = 0;
-        try
+        (var filled, var needed) = (0, 0);
+
+        // A message that is longer than the buffer is read alone, so that its bytes aren't moved.
+        while (stream.Read(buffer.AsSpan(filled, Math.Max(needed, ReadLength) - filled)) is > 0 and int count)
         {
-            // A message that is longer than the buffer is read alone, so that its bytes aren't moved.
-            while (stream.Read(buffer.AsSpan(filled, Math.Max(needed, ReadLength) - filled)) is > 0 and int count)
+            var rest = buffer.AsSpan(0, filled + count);
+            for (; rest.Length >= (needed = FrameLength(rest)); rest = rest[needed..])
             {
-                filled += count;
-                needed = 0;
-                var at = 0;
-                while (filled - at >= HeaderLength)
-                {
-                    var header = BinaryPrimitives.ReadUInt32LittleEndian(buffer.AsSpan(at));
-                    var length = HeaderLength + (int)(header & ~PingFlag);
-                    if (filled - at < length)
-                    {
-                        needed = length;
-                        break;
-                    }
-                    var frame = buffer.AsSpan(at, length);
-                    if ((header & PingFlag) == 0)
-                    {
-                        received(frame[HeaderLength..]);
-                    }
-                    else
-                    {
-                        BinaryPrimitives.WriteUInt32LittleEndian(frame, header & ~PingFlag);
-                        Write(stream, frame);
-                    }
-                    at += length;
-                }
-                if (at > 0)
-                {
-                    buffer.AsSpan(at, filled - at).CopyTo(buffer);
-                    filled -= at;
-                }
-                if (needed > buffer.Length)
-                    Array.Resize(ref buffer, needed);
+                if ((rest[HeaderLength - 1] & PingFlag) == 0)
+                    received(rest[HeaderLength..needed]);
+                else
+                    Write(stream, Frame(rest[HeaderLength..needed]));
             }
-        }
-        catch (Exception e) when (e is IOException or ObjectDisposedException)
-        {
-            // Either end closed the connection.
+            if (needed > buffer.Length)
+                buffer = new byte[needed];
+            rest.CopyTo(buffer);
+            filled = rest.Length;
         }
     }
 
@@ -109,30 +77,23 @@ internal sealed class TcpConnection : IDisposable
     }
 
     /// <summary>Sends a ping. Any thread may call this.</summary>
-    public void Ping(ReadOnlySpan<byte> message)
+    public void Ping(byte[] message)
     {
-        var frame = new byte[HeaderLength + message.Length];
-        WriteFrame(frame, message);
-        BinaryPrimitives.WriteUInt32LittleEndian(frame, (uint)message.Length | PingFlag);
+        var frame = Frame(message);
+        frame[HeaderLength - 1] |= PingFlag;
         _pings.Enqueue(frame);
         SendPings();
     }
 
-    /// <summary>Closes the connection without waiting for data in flight.</summary>
-    public void Dispose()
-    {
-        _socket.Close(0);
-        _stream.Dispose();
-    }
+    public void Dispose() => _stream.Dispose();
+
+    private static int FrameLength(ReadOnlySpan<byte> bytes) =>
+        HeaderLength + (BinaryPrimitives.TryReadInt32LittleEndian(bytes, out var header) ? header & int.MaxValue : 0);
 
     private static void Write(Stream stream, ReadOnlySpan<byte> bytes)
     {
-        while (!bytes.IsEmpty)
-        {
-            var length = Math.Min(bytes.Length, WriteLength);
-            stream.Write(bytes[..length]);
-            bytes = bytes[length..];
-        }
+        for (var at = 0; at < bytes.Length; at += WriteLength)
+            stream.Write(bytes.Slice(at, Math.Min(bytes.Length - at, WriteLength)));
     }
 
     // If another thread has the lock, it sends the ping after releasing it.

@@ -14,7 +14,7 @@ public sealed class BlockedPathSpec
     [LabFact]
     public async Task Messages_arrive_once_and_in_order_while_a_firewall_blocks_UDP_TCP_or_one_direction()
     {
-        await using var network = await LabNetwork.BuildAsync(new LabPlan(new(), Environment.ProcessId, hosts: 2), new(), CancellationToken.None);
+        await using var network = await LabNetwork.BuildAsync(new LabPlan(new(), Environment.ProcessId), CancellationToken.None);
         await using var scene = new Scene();
         var plan = network.Plan;
         var receiver = await scene.Start(scene.Plan(2, listen: LabPlan.ServerAddress + ":0"), host: plan.HostB);

@@ -16,8 +16,7 @@ public sealed class FailoverSpec
     [LabFact]
     public async Task A_firewall_that_rejects_everything_removes_nobody_and_a_crash_afterwards_is_noticed()
     {
-        await using var network = await LabNetwork.BuildAsync(
-            new LabPlan(new(), Environment.ProcessId, hosts: 2), new(), CancellationToken.None);
+        await using var network = await LabNetwork.BuildAsync(new LabPlan(new(), Environment.ProcessId), CancellationToken.None);
         var plan = network.Plan;
         using FailoverMember a = new(default, plan.HostA), b = new(default, plan.HostA), c = new(default, plan.HostB);
         FailoverMember[] witnesses = [a, b];

@@ -28,7 +28,7 @@ public sealed class LabSpec
     public async Task Both_transports_cross_the_same_path_and_nothing_stays_behind()
     {
         await using var lab = CommandProcess.Run(
-            "lab", "--loss", "1", "--rtt", "10", "--rate", "20mbit", "--seconds", "3", "--cut", "0", "--hosts", "3", "--json");
+            "lab", "--loss", "1", "--rtt", "10", "--rate", "20mbit", "--seconds", "2", "--cut", "0", "--hosts", "3", "--json");
         (var exitCode, var output) = await lab.End();
 
         Assert.True(exitCode == 0, lab.Errors);
@@ -69,20 +69,9 @@ public sealed class LabSpec
     }
 
     [LabFact]
-    public async Task A_failure_leaves_nothing_behind()
-    {
-        await using var lab = CommandProcess.Run("lab", "--rtt", "10", "--congestion", "wishful");
-        (var exitCode, var _) = await lab.End();
-
-        Assert.Equal(1, exitCode);
-        Assert.Contains("congestion-control", lab.Errors, StringComparison.Ordinal);
-        Assert.Empty(Namespaces(lab.Id));
-    }
-
-    [LabFact]
     public async Task Interrupted_it_leaves_nothing_behind()
     {
-        await using var lab = CommandProcess.Run("lab", "--rtt", "10");
+        await using var lab = CommandProcess.Run("lab", "--rtt", "1", "--loss", "0");
         await lab.Line(l => l.Contains("ActorUdp, run 1", StringComparison.Ordinal));
         Assert.NotEmpty(Namespaces(lab.Id));
 
@@ -93,34 +82,20 @@ public sealed class LabSpec
     }
 
     [LabFact]
-    public async Task What_a_killed_lab_left_behind_the_next_one_removes()
+    public async Task A_lab_removes_what_a_killed_one_left_behind_and_leaves_nothing_if_it_fails()
     {
-        await using var killed = CommandProcess.Run("lab", "--rtt", "10");
+        await using var killed = CommandProcess.Run("lab", "--rtt", "1", "--loss", "0");
         await killed.Line(l => l.Contains("ActorUdp, run 1", StringComparison.Ordinal));
         var id = killed.Id;
         await killed.Kill();
         Assert.NotEmpty(Namespaces(id));
 
-        await using var next = CommandProcess.Run("lab", "--rtt", "10", "--congestion", "wishful");
-        await next.End();
+        await using var next = CommandProcess.Run("lab", "--rtt", "1", "--loss", "0", "--congestion", "wishful");
+        (var exitCode, _) = await next.End();
 
-        Assert.Empty(Namespaces(id));
-    }
-
-    [Theory]
-    [InlineData("--rate", "fast")]
-    [InlineData("--queue", "long")]
-    [InlineData("--matrix", "1,2")]
-    [InlineData("--loss", "51")]
-    [InlineData("--hosts", "4")]
-    [InlineData("--vs", "quic")]
-    public async Task A_wrong_option_is_refused_by_name(string option, string value)
-    {
-        await using var lab = CommandProcess.Run("lab", option, value);
-        (var exitCode, var _) = await lab.End();
-
-        Assert.Equal(2, exitCode);
-        Assert.Contains(lab.Errors.Split('\n'), l => l.Contains(option, StringComparison.Ordinal) || l.Contains(value, StringComparison.Ordinal));
+        Assert.Equal(1, exitCode);
+        Assert.Contains("congestion-control", next.Errors, StringComparison.Ordinal);
+        Assert.Empty(Namespaces(id).Concat(Namespaces(next.Id)));
     }
 
     private static string[] Namespaces(int lab)

@@ -1,6 +1,5 @@
 using System.Globalization;
 using ActorUdp.Specs.MultiProcess.Support;
-using ActorUdp.Workbench.Lab;
 using ActorUdp.Workbench.Lab.Topology;
 
 namespace ActorUdp.Specs.MultiProcess.Lab;
@@ -15,8 +14,6 @@ public sealed class PathMtuSpec
 
     private const int Size = 10_000;
     private const string SenderAddress = "198.18.1.2";
-
-    private static readonly LabPath _path = new();
 
     [LabFact]
     public async Task Ethernet_is_filled_to_the_byte()
@@ -55,8 +52,7 @@ public sealed class PathMtuSpec
 
         public static async Task<Hop> Build(int mtu, string settings = "")
         {
-            var network = await LabNetwork.BuildAsync(
-                new LabPlan(_path, Environment.ProcessId, hosts: 2), _path, CancellationToken.None);
+            var network = await LabNetwork.BuildAsync(new LabPlan(new(), Environment.ProcessId), CancellationToken.None);
             var scene = new Scene();
             try
             {

@@ -7,7 +7,7 @@ public class BenchCommandSpec
 {
     [Theory]
     [InlineData("throughput")]
-    [InlineData("throughput --vs akka")]
+    [InlineData("throughput --vs akka --path batches")]
     [InlineData("throughput --path tell --vs raw,tcp --runs 3 --seconds 0.2 --size 1 --json")]
     [InlineData("latency --vs none --interval 1ms --warm-up 100ms")]
     [InlineData("latency --dispatcher default")]
@@ -18,7 +18,7 @@ public class BenchCommandSpec
     [InlineData("throughput --tls --vs plain,tcp-tls")]
     [InlineData("remote --tls")]
     [InlineData("remote --format default,memorypack --part one-way,region,envelope,ping-pong --json")]
-    [InlineData("replicas --vs tcp --runs 3 --json")]
+    [InlineData("replicas --batches --vs tcp --runs 3 --json")]
     [InlineData("replicas --tls --vs plain,tcp-tls")]
     [InlineData("stream --replicas")]
     [InlineData("flood --rate 500 --seconds 10 --runs 3")]

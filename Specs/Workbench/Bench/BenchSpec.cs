@@ -7,7 +7,10 @@ using ActorUdp.Workbench.Bench.Report;
 
 namespace ActorUdp.Specs.Workbench.Bench;
 
-/// <summary>Tiny runs of the comparisons, with real processes. The figures aren't checked.</summary>
+/// <summary>
+/// Tiny runs of the comparisons, with real processes. The figures aren't checked. <see cref="RemoteBenchSpec"/> runs Akka's
+/// actors.
+/// </summary>
 public class BenchSpec(BenchSpec.Processes processes) : IClassFixture<BenchSpec.Processes>
 {
     private static readonly BenchOptions _tiny = new()
@@ -39,9 +42,12 @@ public class BenchSpec(BenchSpec.Processes processes) : IClassFixture<BenchSpec.
     }
 
     [Fact]
+    public async Task Batches_lose_nothing() => AssertRates(await Run(_tiny with { Rivals = [], InBatches = true }), "msg/s");
+
+    [Fact]
     public async Task Throughput_from_actor_to_actor_loses_nothing()
     {
-        var json = await Run(_tiny with { Rivals = Rivals(Subject.Tcp), Tells = true });
+        var json = await Run(_tiny with { Rivals = [], Tells = true });
 
         Assert.Equal("tell", (string?)json["path"]);
         AssertRates(json, "msg/s");
@@ -55,7 +61,7 @@ public class BenchSpec(BenchSpec.Processes processes) : IClassFixture<BenchSpec.
         var json = await Run(_tiny with
         {
             Kind = BenchKind.Latency,
-            Rivals = Rivals(Subject.Raw, Subject.Tcp),
+            Rivals = [Subject.Raw, Subject.Tcp],
             Interval = TimeSpan.FromMilliseconds(intervalMilliseconds),
         });
 
@@ -65,11 +71,13 @@ public class BenchSpec(BenchSpec.Processes processes) : IClassFixture<BenchSpec.
     }
 
     [Theory]
-    [InlineData(100)]
-    [InlineData(300_000)]
-    public async Task Messages_between_replicas_arrive_once_and_in_order(int size)
+    [InlineData(100, false)]
+    [InlineData(100, true)]
+    [InlineData(300_000, false)]
+    public async Task Messages_between_replicas_arrive_once_and_in_order(int size, bool inBatches)
     {
-        var json = await Run(_tiny with { Kind = BenchKind.Replicas, Rivals = [Subject.Tcp], Size = size });
+        var json = await Run(
+            _tiny with { Kind = BenchKind.Replicas, Rivals = [Subject.Tcp], Size = size, InBatches = inBatches });
 
         AssertRates(json, "msg/s");
         AssertRatio(json, "actorudp/tcp");
@@ -81,7 +89,7 @@ public class BenchSpec(BenchSpec.Processes processes) : IClassFixture<BenchSpec.
         var json = await Run(_tiny with
         {
             Kind = BenchKind.Hol,
-            Rivals = Rivals(Subject.Tcp),
+            Rivals = [Subject.Tcp],
             Size = 2_000_000,
             Interval = TimeSpan.FromMilliseconds(5),
         });
@@ -141,9 +149,6 @@ public class BenchSpec(BenchSpec.Processes processes) : IClassFixture<BenchSpec.
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
             () => BenchRun.RunAsync(_tiny with { Time = TimeSpan.FromMinutes(5) }, SilentProgress.Instance, ended.Token));
     }
-
-    private static IReadOnlyList<Subject> Rivals(params Subject[] rivals) =>
-        rivals.Contains(Subject.Tcp) ? [.. rivals, Subject.Akka] : rivals;
 
     private async Task<JsonObject> Run(BenchOptions options)
     {

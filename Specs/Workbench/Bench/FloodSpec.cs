@@ -49,7 +49,7 @@ public sealed class FloodSpec : IDisposable
             TlsFolder = _certificates.NodeFolder,
         };
 
-        var json = (await FloodRun.RunAsync(options, 100, SilentProgress.Instance, CancellationToken.None)).ToJson();
+        var json = (await FloodBench.RunAsync(options, 100, SilentProgress.Instance, CancellationToken.None)).ToJson();
 
         Assert.True((long)json["handshakes"]! > 0);
         Assert.True((double)json["attackerCpuPercent"]! > 0);

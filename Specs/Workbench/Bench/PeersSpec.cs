@@ -1,8 +1,6 @@
 using System.Net;
 using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench;
-using ActorUdp.Workbench.Bench.Connected;
-using ActorUdp.Workbench.Bench.Peers;
 using ActorUdp.Workbench.Bench.Subjects.Actors;
 
 namespace ActorUdp.Specs.Workbench.Bench;
@@ -20,10 +18,10 @@ public class PeersSpec
     [Fact]
     public void All_names_are_different_and_mean_the_loopback_address()
     {
-        string[] names = [.. Enumerable.Range(0, LoopbackNames.Count).Select(LoopbackNames.Of)];
+        var names = LoopbackNames.All;
 
         Assert.Equal("127.0.0.1", names[0]);
-        Assert.Equal(LoopbackNames.Count, names.Distinct().Count());
+        Assert.Equal(names.Length, names.Distinct().Count());
         Assert.True(names.Length >= 1_000);
         Assert.All(names, name => Assert.Equal(IPAddress.Loopback, IPAddress.Parse(name)));
     }
@@ -31,7 +29,7 @@ public class PeersSpec
     [Fact]
     public async Task Both_sides_tell_what_idle_peers_cost()
     {
-        var json = (await PeersRun.RunAsync(_tiny, 20, 2, CancellationToken.None)).ToJson();
+        var json = (await PeersBench.RunAsync(_tiny, 20, 2, CancellationToken.None)).ToJson();
 
         Assert.Equal("peers", (string?)json["bench"]);
         Assert.Equal(20, (int)json["count"]!);
@@ -47,11 +45,22 @@ public class PeersSpec
     }
 
     [Fact]
+    public async Task A_file_is_copied_with_a_stream_and_over_TCP()
+    {
+        var options = _tiny with { Kind = BenchKind.Replicas, Runs = 1, Interval = TimeSpan.FromMilliseconds(5) };
+
+        var json = (await StreamBench.RunAsync(options, 1, 0, SilentProgress.Instance, CancellationToken.None)).ToJson();
+
+        Assert.All(json["subjects"]!.AsArray(), subject => Assert.True((double)subject!["megabytesPerSecond"]! > 0));
+        Assert.True((double)json["pingBesideStream"]!["p99"]! > 0);
+    }
+
+    [Fact]
     public async Task Connected_and_unconnected_sockets_are_compared()
     {
-        var options = _tiny with { Kind = BenchKind.Connected };
+        var options = _tiny with { Kind = BenchKind.Throughput };
 
-        var json = (await ConnectedRun.RunAsync(options, 1_000, SilentProgress.Instance, CancellationToken.None)).ToJson();
+        var json = (await ConnectedBench.RunAsync(options, 1_000, SilentProgress.Instance, CancellationToken.None)).ToJson();
 
         Assert.Equal("connected", (string?)json["bench"]);
         Assert.Equal(6, json["subjects"]!.AsObject().Count);

@@ -13,8 +13,7 @@ public class RawLayoutSpec
         {
             var layout = new RawLayout(size);
             var train = new byte[layout.TrainLength];
-            layout.Fill(train, new byte[size]);
-            var perTrain = layout.TrainLength / (RawLayout.HeaderLength + size);
+            var perTrain = layout.Fill(train, new byte[size]);
             return layout.TrainLength is > 0 and <= 65_507
                 && layout.TrainLength % layout.DatagramLength == 0
                 && RawLayout.Count(train) == perTrain

@@ -71,7 +71,8 @@ public sealed class FuzzRunSpec : IDisposable
     {
         using var interrupt = new CancellationTokenSource();
 
-        var result = await Fuzzing(Broken(interrupt.Cancel) with { AllocationBound = long.MaxValue }).RunAsync(SilentProgress.Instance, interrupt.Token);
+        var result = await Fuzzing(Broken(interrupt.Cancel) with { AllocationBound = long.MaxValue })
+            .RunAsync(SilentProgress.Instance, interrupt.Token);
 
         Assert.Equal("Interrupted", result.Status);
         Assert.True(result.Inputs > 0);
@@ -89,5 +90,6 @@ public sealed class FuzzRunSpec : IDisposable
 
     private static Task<FuzzResult> Run(FuzzRun run) => run.RunAsync(SilentProgress.Instance, CancellationToken.None);
 
-    private FuzzRun Fuzzing(params FuzzTarget[] targets) => new(Seed: 1, TimeSpan.FromMinutes(10), targets, _folder["failures"]) { Workers = 2 };
+    private FuzzRun Fuzzing(params FuzzTarget[] targets) =>
+        new(Seed: 1, TimeSpan.FromMinutes(10), targets, _folder["failures"]) { Workers = 2 };
 }

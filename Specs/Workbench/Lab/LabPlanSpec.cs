@@ -7,14 +7,14 @@ public class LabPlanSpec
 {
     private const int ProcessId = 4711;
 
-    private static readonly LabPath _path = new() { LossPercent = 1, Rtt = TimeSpan.FromMilliseconds(50), BitsPerSecond = 100_000_000 };
+    private static readonly LabPath _path = new(LossPercent: 1, RttMs: 50, BitsPerSecond: 100_000_000, Hosts: 3);
 
     [Theory]
-    [InlineData(2)]
-    [InlineData(3)]
-    public void Every_call_stays_inside_the_labs_own_namespaces(int hosts)
+    [InlineData(0)]
+    [InlineData(50)]
+    public void Every_call_stays_inside_the_labs_own_namespaces(int rtt)
     {
-        var plan = new LabPlan(_path, ProcessId, hosts);
+        var plan = new LabPlan(_path with { RttMs = rtt }, ProcessId);
 
         IEnumerable<LabTool> all = [.. plan.Build(), .. plan.Join(), plan.Cut(), plan.Heal(), .. plan.Remove()];
 
@@ -25,7 +25,7 @@ public class LabPlanSpec
     [Fact]
     public void What_is_made_is_removed()
     {
-        var plan = new LabPlan(_path, ProcessId, 3);
+        var plan = new LabPlan(_path, ProcessId);
 
         string[] made = [.. plan.Build().Where(t => t.Arguments is ["netns", "add", _]).Select(t => t.Arguments[2])];
 
@@ -36,32 +36,14 @@ public class LabPlanSpec
     [Fact]
     public void A_namespace_tells_whose_it_is()
     {
-        Assert.All(new LabPlan(_path, ProcessId, 3).Namespaces, name => Assert.Equal(ProcessId, LabPlan.OwnerOf(name)));
+        Assert.All(new LabPlan(_path, ProcessId).Namespaces, name => Assert.Equal(ProcessId, LabPlan.OwnerOf(name)));
         Assert.All((string[])["", "default", "aulab-", "aulab-x-a", "aulab-12", "other-4711-a"], name => Assert.Null(LabPlan.OwnerOf(name)));
-    }
-
-    [Fact]
-    public void A_delayed_path_goes_through_the_forwarders_devices()
-    {
-        var plan = new LabPlan(_path, ProcessId, 2);
-
-        Assert.DoesNotContain(plan.Build(), t => t.ToString().Contains("peer name wan", StringComparison.Ordinal));
-        Assert.Equal("ip -n aulab-4711-left link set dev wan-far netns aulab-4711-right name wan", plan.Join().First().ToString());
-    }
-
-    [Fact]
-    public void A_path_without_delay_is_one_more_pair_of_devices()
-    {
-        var plan = new LabPlan(_path with { Rtt = TimeSpan.Zero }, ProcessId, 2);
-
-        Assert.Contains(plan.Build(), t => t.ToString().EndsWith("type veth peer name wan netns aulab-4711-right", StringComparison.Ordinal));
-        Assert.DoesNotContain(plan.Join(), t => t.ToString().Contains(LabPlan.FarWan, StringComparison.Ordinal));
     }
 
     [Fact]
     public void Loss_and_rate_are_made_at_both_ends_of_the_way_between_the_routers()
     {
-        string[] calls = [.. new LabPlan(_path, ProcessId, 2).Join().Select(t => t.ToString())];
+        string[] calls = [.. new LabPlan(_path, ProcessId).Join().Select(t => t.ToString())];
 
         foreach (var router in (string[])["aulab-4711-left", "aulab-4711-right"])
         {
@@ -71,28 +53,12 @@ public class LabPlanSpec
         }
     }
 
-    [Fact]
-    public void Without_loss_and_rate_there_is_neither_rule_nor_shaper()
-    {
-        var plan = new LabPlan(_path with { LossPercent = 0, BitsPerSecond = 0 }, ProcessId, 2);
-
-        Assert.All(plan.Join(), t => Assert.Equal("ip", t.Program));
-        Assert.DoesNotContain(plan.Join(), t => t.Arguments.Contains("nft"));
-    }
-
     [Theory]
-    [InlineData(100_000_000, 50, 625_000)]
-    [InlineData(100_000_000, 1, 24_224)]
-    [InlineData(0, 50, 0)]
-    public void The_queue_is_one_bandwidth_delay_product_and_at_least_16_packets(long rate, int rtt, long expected) =>
-        Assert.Equal(expected, new LabPath { BitsPerSecond = rate, Rtt = TimeSpan.FromMilliseconds(rtt) }.QueueBytes);
-
-    [Fact]
-    public void A_packet_takes_its_bytes_at_the_bottlenecks_rate()
-    {
-        Assert.Equal(TimeSpan.FromMicroseconds(121.1), new LabPath { BitsPerSecond = 100_000_000 }.SerialisationTime);
-        Assert.Equal(TimeSpan.Zero, new LabPath().SerialisationTime);
-    }
+    [InlineData(100_000_000, 50, 5_000_000)]
+    [InlineData(100_000_000, 1, 1_048_576)]
+    [InlineData(0, 100, 16_777_216)]
+    public void Send_queues_are_no_longer_than_the_path_needs(long rate, int rtt, long expected) =>
+        Assert.Equal(expected, new LabPath(RttMs: rtt, BitsPerSecond: rate).SendQueueBytes);
 
     // Finds the namespaces in the arguments: `ip netns add|del NS`, `ip netns exec NS …`, `ip|tc -n NS …`, `ip link add … netns
     // NS … netns NS`.

@@ -1,70 +1,44 @@
 using System.Diagnostics;
-using System.Text.Json.Nodes;
-using ActorUdp.Workbench.Lab.Subjects;
+using ActorUdp.Workbench.Lab;
 
 namespace ActorUdp.Specs.Workbench.Lab;
 
-/// <summary>A fact about code that calls Linux.</summary>
-public sealed class LinuxFactAttribute : FactAttribute
-{
-    public LinuxFactAttribute()
-    {
-        if (!OperatingSystem.IsLinux())
-            Skip = "the lab is for Linux";
-    }
-}
-
 public class PingSeriesSpec
 {
-    private const long Interval = 10_000_000;
+    private static readonly long _millisecond = Stopwatch.Frequency / 1_000;
 
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
-
-    [LinuxFact]
+    [Fact]
     public async Task Pings_that_were_held_up_count_from_when_they_were_due()
     {
-        var done = new TaskCompletionSource();
-        using var pings = new PingSeries("a blocked line", number =>
-        {
-            // The first blocks for more than five intervals.
-            var from = Stopwatch.GetTimestamp();
-            while (number == 0 && Stopwatch.GetTimestamp() < from + 6 * Interval)
-                Thread.SpinWait(10);
-            if (number == 5)
-                done.TrySetResult();
-            return true;
-        });
+        using var ended = new CancellationTokenSource();
 
-        pings.Start();
-        await done.Task.WaitAsync(_patience);
+        // The first one blocks for more than five intervals.
+        var pings = new PingSeries(_ => ping => Thread.Sleep(ping[0] == 0 ? 70 : 0), ended.Token);
+        await Eventually.Holds(() => pings.Log().Sent.Count > 5, () => "too few pings");
+        await ended.CancelAsync();
 
-        long[] sent = [.. ((JsonArray)pings.ToJson()["sent"]!).Select(t => (long)t!)];
-        Assert.All(Enumerable.Range(2, 4), i => Assert.Equal(Interval, sent[i] - sent[i - 1]));
+        var sent = pings.Log().Sent;
+        Assert.All(Enumerable.Range(2, 4), i => Assert.Equal(10 * _millisecond, sent[i] - sent[i - 1]));
     }
 
-    [LinuxFact]
-    public async Task Answers_and_refusals_are_counted()
+    [Fact]
+    public void Only_pings_that_were_sent_in_the_time_asked_for_count_and_those_without_an_answer_have_no_time()
     {
-        var done = new TaskCompletionSource();
-        PingSeries? pings = null;
-        pings = new PingSeries("a line", number =>
-        {
-            if (number == 0)
-                pings!.Answered(0);
-            pings!.Answered(number + 1000); // of no ping that there is
-            if (number == 3)
-                done.TrySetResult();
-            return number != 1;
-        });
-        using var _ = pings;
+        var figures = Log((1, 900), (10, 12), (15, 0), (20, 24), (30, 39), (40, 900))
+            .Between(10 * _millisecond, 40 * _millisecond);
 
-        pings.Start();
-        await done.Task.WaitAsync(_patience);
-
-        var told = pings.ToJson();
-        long[] answered = [.. ((JsonArray)told["answered"]!).Select(t => (long)t!)];
-        Assert.True(answered[0] >= (long)told["sent"]![0]!);
-        Assert.All(answered[1..], time => Assert.Equal(0, time));
-        Assert.Equal(1, (int)(long)told["refused"]!);
+        Assert.Equal((3, 1, 4, 9), (figures.Answered, figures.Unanswered, Math.Round(figures.P50Ms), Math.Round(figures.MaxMs)));
     }
+
+    [Fact]
+    public void The_first_answer_after_a_time_may_be_to_an_earlier_ping()
+    {
+        var log = Log((10, 55), (20, 54), (30, 31), (60, 61));
+
+        Assert.Equal(54 * _millisecond, log.FirstAnswerAfter(40 * _millisecond));
+        Assert.Null(log.FirstAnswerAfter(62 * _millisecond));
+    }
+
+    private static PingLog Log(params (long Sent, long Answered)[] pings) =>
+        new([.. pings.Select(p => p.Sent * _millisecond)], [.. pings.Select(p => p.Answered * _millisecond)]);
 }

@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace ActorUdp.Workbench.Bench.Figures;
 
 /// <summary>The work of a process's garbage collector since its start, or during a measurement.</summary>
@@ -9,6 +7,8 @@ namespace ActorUdp.Workbench.Bench.Figures;
 /// <param name="Pause">How long they have stopped all threads.</param>
 internal readonly record struct CollectorUse(double Gen0, double Gen1, double Gen2, TimeSpan Pause)
 {
+    public double PauseMs => Pause.TotalMilliseconds;
+
     /// <summary>Returns the values of this process.</summary>
     public static CollectorUse Now() => new(GC.CollectionCount(0), GC.CollectionCount(1), GC.CollectionCount(2), GC.GetTotalPauseDuration());
 
@@ -19,12 +19,4 @@ internal readonly record struct CollectorUse(double Gen0, double Gen1, double Ge
 
     public static CollectorUse operator -(CollectorUse after, CollectorUse before) =>
         new(after.Gen0 - before.Gen0, after.Gen1 - before.Gen1, after.Gen2 - before.Gen2, after.Pause - before.Pause);
-
-    public JsonObject ToJson() => new()
-    {
-        ["gen0"] = Gen0,
-        ["gen1"] = Gen1,
-        ["gen2"] = Gen2,
-        ["pauseMs"] = Math.Round(Pause.TotalMilliseconds, 3),
-    };
 }

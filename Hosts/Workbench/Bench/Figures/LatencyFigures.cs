@@ -1,55 +1,23 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using ActorUdp.Cli.Console;
 using HdrHistogram;
 
 namespace ActorUdp.Workbench.Bench.Figures;
 
-/// <summary>Percentiles of round trips in microseconds.</summary>
-internal sealed record LatencyFigures
+/// <summary>Percentiles of round trips in microseconds, and their number without those that a correction has added.</summary>
+internal sealed record LatencyFigures(
+    double P50, double P90, double P99, double P999, [property: JsonPropertyName("max")] double Maximum, long Count)
 {
-    private const double NanosInMicro = 1_000;
-
-    public required double P50 { get; init; }
-
-    public required double P90 { get; init; }
-
-    public required double P99 { get; init; }
-
-    public required double P999 { get; init; }
-
-    public required double Maximum { get; init; }
-
-    /// <summary>The number of round trips, without those that a correction has added.</summary>
-    public required long Count { get; init; }
-
-    public static LatencyFigures Of(LongHistogram histogram, long count) => new()
-    {
-        P50 = histogram.NanosAt(50) / NanosInMicro,
-        P90 = histogram.NanosAt(90) / NanosInMicro,
-        P99 = histogram.NanosAt(99) / NanosInMicro,
-        P999 = histogram.NanosAt(99.9) / NanosInMicro,
-        Maximum = histogram.NanosAt(100) / NanosInMicro,
-        Count = count,
-    };
+    public static LatencyFigures Of(LongHistogram times, long count) => new(
+        times.NanosAt(50) / 1e3, times.NanosAt(90) / 1e3, times.NanosAt(99) / 1e3, times.NanosAt(99.9) / 1e3,
+        times.NanosAt(100) / 1e3, count);
 
     /// <summary>Returns the median of each percentile, and the sum of the counts.</summary>
-    public static LatencyFigures MedianOf(IReadOnlyList<LatencyFigures> runs) => new()
-    {
-        P50 = Median.Of(runs.Select(r => r.P50)),
-        P90 = Median.Of(runs.Select(r => r.P90)),
-        P99 = Median.Of(runs.Select(r => r.P99)),
-        P999 = Median.Of(runs.Select(r => r.P999)),
-        Maximum = Median.Of(runs.Select(r => r.Maximum)),
-        Count = runs.Sum(r => r.Count),
-    };
+    public static LatencyFigures MedianOf(IReadOnlyList<LatencyFigures> runs) => new(
+        Median.Of(runs.Select(r => r.P50)), Median.Of(runs.Select(r => r.P90)), Median.Of(runs.Select(r => r.P99)),
+        Median.Of(runs.Select(r => r.P999)), Median.Of(runs.Select(r => r.Maximum)), runs.Sum(r => r.Count));
 
-    public JsonObject ToJson() => new()
-    {
-        ["p50"] = P50,
-        ["p90"] = P90,
-        ["p99"] = P99,
-        ["p999"] = P999,
-        ["max"] = Maximum,
-        ["count"] = Count,
-    };
+    public JsonObject ToJson() => JsonSerializer.SerializeToNode(this, JsonSerializerOptions.Web)!.AsObject();
 }

@@ -22,14 +22,4 @@ internal readonly record struct MemoryUse(long Heap, long Resident, int Threads)
         using var self = Process.GetCurrentProcess();
         return new MemoryUse(GC.GetTotalMemory(forceFullCollection: false), Environment.WorkingSet, self.Threads.Count);
     }
-
-    /// <summary>The maximum memory of this process in RAM so far, in bytes.</summary>
-    public static long Peak
-    {
-        get
-        {
-            using var self = Process.GetCurrentProcess();
-            return self.PeakWorkingSet64;
-        }
-    }
 }

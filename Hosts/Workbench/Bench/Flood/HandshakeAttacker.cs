@@ -35,9 +35,10 @@ internal sealed class HandshakeAttacker : ISendingEnd
     private readonly X509Certificate2 _certificate;
     private readonly TlsContext _tls;
     private readonly byte[] _clientHello;
-    private readonly byte[] _randomBytes = new byte[600];
+    private readonly byte[] _randomBytes = MessageContent.Create(MessageContent.Random, 600);
     private readonly ulong _uid = NewNumber();
     private readonly byte[] _buffer = new byte[ushort.MaxValue];
+    private readonly byte[] _sent = new byte[Datagram.HelloMinimumSize];
     private readonly Dictionary<ulong, HandshakeStream> _dials = [];
     private readonly Queue<ulong> _dialsByAge = new();
     private readonly ConcurrentQueue<ulong> _ready = new();
@@ -51,7 +52,6 @@ internal sealed class HandshakeAttacker : ISendingEnd
         var options = new TlsOptions { Certificate = () => _certificate, Validator = (_, _, _, _) => true };
         _tls = TlsContext.Create(new UdpSettings { TlsEnabled = true, TlsRefreshInterval = TimeSpan.FromDays(1) }, options, NoLogger.Instance, TimeProvider.System)!;
         _clientHello = ClientHello();
-        Random.Shared.NextBytes(_randomBytes);
     }
 
     private enum Kind
@@ -69,10 +69,10 @@ internal sealed class HandshakeAttacker : ISendingEnd
     /// <param name="rate">How many handshakes begin in a second.</param>
     /// <param name="cancellationToken">Ends it early.</param>
     /// <returns>How many handshakes began.</returns>
-    public Task<long> FloodAsync(TimeSpan time, int rate, CancellationToken cancellationToken) => Task.Factory.StartNew(
-        () => Flood(time, rate, cancellationToken), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+    public Task<long> FloodAsync(TimeSpan time, int rate, CancellationToken cancellationToken) =>
+        Background.RunAsync(() => Flood(time, rate, cancellationToken));
 
-    public ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _socket.Dispose();
         foreach (var dial in _dials.Values)
@@ -80,12 +80,9 @@ internal sealed class HandshakeAttacker : ISendingEnd
         _tls.Dispose();
         _certificate.Dispose();
         _authority.Dispose();
-        return ValueTask.CompletedTask;
     }
 
     private static ulong NewNumber() => (ulong)Random.Shared.NextInt64(1, long.MaxValue);
-
-    private static Kind KindOf(ulong id) => (Kind)(id % Cycle / OfEachKind);
 
     private byte[] ClientHello()
     {
@@ -123,7 +120,6 @@ internal sealed class HandshakeAttacker : ISendingEnd
 
     private void SendHello(ulong id, ReadOnlySpan<byte> cookie)
     {
-        Span<byte> datagram = stackalloc byte[Datagram.HelloMinimumSize];
         var hello = new HelloMessage
         {
             MinimumVersion = PacketHeader.Version,
@@ -133,39 +129,27 @@ internal sealed class HandshakeAttacker : ISendingEnd
             Uid = _uid,
             Cookie = cookie,
         };
-        _socket.Send(datagram[..hello.Write(datagram, id, 0)]);
+        _socket.Send(_sent.AsSpan(0, hello.Write(_sent, id, 0)));
     }
 
     private void OnHandshake(ulong id, in HandshakeMessage message)
     {
         var isFirst = message is { Start: 0, Acknowledged: 0, Bytes.IsEmpty: true };
-        switch (KindOf(id))
-        {
-            case Kind.StopsAfterClientHello when isFirst:
-                SendBytes(id, message.SourceId, _clientHello);
-                break;
-            case Kind.SendsRandomBytes when isFirst:
-                SendBytes(id, message.SourceId, _randomBytes);
-                break;
-            case Kind.IsUntrusted:
-                if (isFirst && !_dials.ContainsKey(id))
-                    Dial(id, message.SourceId);
-                if (_dials.TryGetValue(id, out var dial))
-                {
-                    dial.OnMessage(message, Now.Value);
-                    Continue(id);
-                }
-                break;
-        }
+        var kind = (Kind)(id % Cycle / OfEachKind);
+        if (isFirst && kind is Kind.StopsAfterClientHello or Kind.SendsRandomBytes)
+            SendBytes(id, message.SourceId, kind == Kind.SendsRandomBytes ? _randomBytes : _clientHello);
+        if (isFirst && kind == Kind.IsUntrusted && !_dials.ContainsKey(id))
+            Dial(id, message.SourceId);
+        _dials.GetValueOrDefault(id)?.OnMessage(message, Now.Value);
+        Continue(id);
     }
 
     private void SendBytes(ulong id, ulong nodeId, byte[] bytes)
     {
-        Span<byte> datagram = stackalloc byte[Datagram.HelloMinimumSize];
         for (var start = 0; start < bytes.Length; start += PartSize)
         {
             var part = new HandshakeMessage { SourceId = id, Start = (uint)start, Bytes = bytes.AsSpan(start, Math.Min(PartSize, bytes.Length - start)) };
-            _socket.Send(datagram[..part.Write(datagram, nodeId)]);
+            _socket.Send(_sent.AsSpan(0, part.Write(_sent, nodeId)));
         }
     }
 
@@ -183,10 +167,8 @@ internal sealed class HandshakeAttacker : ISendingEnd
     {
         if (!_dials.TryGetValue(id, out var dial))
             return;
-        Span<byte> datagram = stackalloc byte[Datagram.HelloMinimumSize];
-        int length;
-        while ((length = dial.PollTransmit(datagram, Now.Value)) > 0)
-            _socket.Send(datagram[..length]);
+        while (dial.PollTransmit(_sent, Now.Value) is > 0 and var length)
+            _socket.Send(_sent.AsSpan(0, length));
         if (dial.Exchange!.Failure is not null)
             End(id);
     }

@@ -34,6 +34,6 @@ internal static class BenchPlot
         }
     }
 
-    private static IEnumerable<Coordinates> Distribution(SubjectFigures s) => Enumerable.Range(0, s.Runs[0].Curve.Count)
-        .Select(i => new Coordinates((double)i / PingDriver.PointsPerNine, Median.Of(s.Runs.Select(r => r.Curve[i]))));
+    private static IEnumerable<Coordinates> Distribution(SubjectFigures s) => Enumerable.Range(0, s.Runs[0].Pings!.Curve.Count)
+        .Select(i => new Coordinates((double)i / PingDriver.PointsPerNine, Median.Of(s.Runs.Select(r => r.Pings!.Curve[i]))));
 }

@@ -72,13 +72,6 @@ internal sealed class ArrivalTally
     /// <summary>Checks the content of an order. Thread-safe.</summary>
     public void Check(IOrder order) => _problem ??= OrderNumber.Check(order);
 
-    /// <summary>Sets the count of messages without a mark.</summary>
-    public void AddUnmarked(long total)
-    {
-        Volatile.Write(ref _messages, total);
-        Volatile.Write(ref _lastAt, Stopwatch.GetTimestamp());
-    }
-
     /// <summary>Counts messages of a batch. Thread-safe.</summary>
     public void AddBatch(int messages)
     {

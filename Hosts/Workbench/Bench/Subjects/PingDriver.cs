@@ -6,12 +6,21 @@ using HdrHistogram;
 
 namespace ActorUdp.Workbench.Bench.Subjects;
 
+/// <summary>The result of a series of pings.</summary>
+/// <param name="Corrected">Without coordinated omission.</param>
+/// <param name="Uncorrected">As measured.</param>
+/// <param name="Sent">The number of pings, including those of the warm-up.</param>
+/// <param name="Curve">The corrected distribution for a plot, in microseconds: at 0, ¼, ½ … nines.</param>
+internal sealed record PingResult(LatencyFigures Corrected, LatencyFigures Uncorrected, long Sent, IReadOnlyList<double> Curve);
+
 /// <summary>
 /// Measures round trips over any transport, without coordinated omission. With an interval, the time of a ping counts from when
 /// it was due. Without one, each ping follows the previous answer, and HdrHistogram adds the pings that were not sent during a
 /// slow round trip.
 /// </summary>
-internal sealed class PingDriver
+/// <param name="options">The size of pings, and the times.</param>
+/// <param name="send">Sends a ping. It may keep the array.</param>
+internal sealed class PingDriver(BenchOptions options, Action<byte[]> send)
 {
     /// <summary>A ping contains its number.</summary>
     public const int MinimumSize = sizeof(long);
@@ -24,8 +33,6 @@ internal sealed class PingDriver
     // Answers don't take longer, even on a busy machine.
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(15);
 
-    private readonly BenchOptions _options;
-    private readonly Action<byte[]> _send;
     private readonly LongHistogram _warmUp = Latencies.NewHistogram();
     private readonly LongHistogram _measured = Latencies.NewHistogram();
     private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -35,35 +42,21 @@ internal sealed class PingDriver
     private long _sentAt;
     private long _sent;
     private long _answered;
-    private long _last = long.MaxValue;
 
-    /// <param name="options">The size of pings, and the times.</param>
-    /// <param name="send">Sends a ping. It may keep the array.</param>
-    public PingDriver(BenchOptions options, Action<byte[]> send)
-    {
-        _options = options;
-        _send = send;
-    }
-
-    private bool IsPaced => _options.Interval > TimeSpan.Zero;
+    private bool IsPaced => options.Interval > TimeSpan.Zero;
 
     public async Task<PingResult> RunAsync(CancellationToken cancellationToken)
     {
         _started = Stopwatch.GetTimestamp();
-        _begin = _started + Ticks(_options.WarmUp);
-        _end = _begin + Ticks(_options.Time);
+        _begin = _started + Ticks(options.WarmUp);
+        _end = _begin + Ticks(options.Time);
         if (IsPaced)
-            await Task.Factory.StartNew(() => SendPaced(cancellationToken), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default).ConfigureAwait(false);
+            await Background.RunAsync(() => SendPaced(cancellationToken));
         else
             SendNext(_started);
-        try
-        {
-            await _done.Task.WaitAsync(IsPaced ? _patience : _options.WarmUp + _options.Time + _patience, cancellationToken).ConfigureAwait(false);
-        }
-        catch (TimeoutException e)
-        {
-            throw new CommandException($"a ping was not answered within {Human.Duration(_patience)}", ExitCode.Failure, e);
-        }
+        var limit = Task.Delay(IsPaced ? _patience : options.WarmUp + options.Time + _patience, cancellationToken);
+        if (await Task.WhenAny(_done.Task, limit) == limit)
+            throw new CommandException($"a ping was not answered within {Human.Duration(_patience)}");
         var corrected = IsPaced ? _measured : Correct(_measured, _warmUp.NanosAt(50));
         double[] curve = [.. Enumerable.Range(0, (Nines * PointsPerNine) + 1)
             .Select(i => corrected.NanosAt(100 * (1 - Math.Pow(10, -(double)i / PointsPerNine))) / 1_000.0)];
@@ -77,21 +70,13 @@ internal sealed class PingDriver
         var now = Stopwatch.GetTimestamp();
         var number = BinaryPrimitives.ReadInt64LittleEndian(answer);
         var from = IsPaced ? DueAt(number) : _sentAt;
-        (from < _begin ? _warmUp : _measured).Record(Nanos(now - from));
-        var answered = Interlocked.Increment(ref _answered);
-        if (IsPaced)
-        {
-            if (answered >= Volatile.Read(ref _last))
-                _done.TrySetResult();
-        }
-        else if (now < _end)
-        {
-            SendNext(now);
-        }
-        else
-        {
+        (from < _begin ? _warmUp : _measured).Record((long)((now - from) * (1e9 / Stopwatch.Frequency)));
+
+        // With an interval, all are answered when the one after so many pings would be due after the end.
+        if ((IsPaced ? DueAt(Interlocked.Increment(ref _answered)) : now) >= _end)
             _done.TrySetResult();
-        }
+        else if (!IsPaced)
+            SendNext(now);
     }
 
     /// <summary>Corrects coordinated omission. This happens after measuring because it takes time.</summary>
@@ -110,34 +95,20 @@ internal sealed class PingDriver
 
     private static long Ticks(TimeSpan time) => (long)(time.TotalSeconds * Stopwatch.Frequency);
 
-    private static long Nanos(long ticks) => (long)(ticks * (1e9 / Stopwatch.Frequency));
-
-    private long DueAt(long number) => _started + (number * Ticks(_options.Interval));
+    private long DueAt(long number) => _started + (number * Ticks(options.Interval));
 
     private void SendNext(long now)
     {
         _sentAt = now;
-        _send(Ping(_sent++));
+        var ping = new byte[Math.Max(options.PingSize, MinimumSize)];
+        BinaryPrimitives.WriteInt64LittleEndian(ping, _sent++);
+        send(ping);
     }
 
-    private void SendPaced(CancellationToken cancellationToken)
+    private long SendPaced(CancellationToken cancellationToken)
     {
-        for (; DueAt(_sent) < _end; _sent++)
-        {
+        for (; DueAt(_sent) < _end && !cancellationToken.IsCancellationRequested; SendNext(DueAt(_sent)))
             PreciseSleep.Until(DueAt(_sent));
-            if (cancellationToken.IsCancellationRequested)
-                return;
-            _send(Ping(_sent));
-        }
-        Volatile.Write(ref _last, _sent);
-        if (Volatile.Read(ref _answered) >= _sent)
-            _done.TrySetResult();
-    }
-
-    private byte[] Ping(long number)
-    {
-        var ping = new byte[Math.Max(_options.PingSize, MinimumSize)];
-        BinaryPrimitives.WriteInt64LittleEndian(ping, number);
-        return ping;
+        return _sent;
     }
 }

@@ -1,21 +1,28 @@
-using System.Net;
-using System.Security.Cryptography.X509Certificates;
+using System.Net.Sockets;
+using ActorUdp.Workbench.Replicas;
 using ActorUdp.Workbench.Tcp;
 
 namespace ActorUdp.Workbench.Bench.Subjects;
 
-/// <summary>Counts messages that arrive over kernel TCP.</summary>
-internal sealed class TcpReceiver : IReceivingEnd
+/// <summary>Counts messages that arrive over kernel TCP, or stores files.</summary>
+internal sealed class TcpReceiver : CheckingEnd
 {
-    private readonly TcpServer _server;
+    private readonly Socket _listener;
 
-    /// <param name="certificate">The certificate of both ends; null: no TLS.</param>
-    public TcpReceiver(X509Certificate2? certificate) => _server =
-        new TcpServer(IPAddress.Loopback, stream => TcpConnection.ReadAll(stream, Arrivals.Add), certificate: certificate);
+    public TcpReceiver(BenchOptions options)
+        : base(options) => _listener = new TcpStreams(options).Listen(Serve);
 
-    public string Address => _server.Address;
+    public override string Address => _listener.LocalEndPoint!.ToString()!;
 
-    public ArrivalTally Arrivals { get; } = new();
+    public override async ValueTask DisposeAsync() => _listener.Dispose();
 
-    public ValueTask DisposeAsync() => _server.DisposeAsync();
+    private void Serve(Stream stream)
+    {
+        if (Options.Folder is { } folder)
+            TcpCopy.Receive(stream, folder);
+        else if (Options.Kind == BenchKind.Replicas && NewInbox() is { } inbox)
+            TcpConnection.ReadAll(stream, batch => BatchTcpSender.Receive(batch, inbox));
+        else
+            TcpConnection.ReadAll(stream, Options.IsNumbered ? NewInbox().AddAlone : Arrivals.Add);
+    }
 }

@@ -1,67 +1,77 @@
 using System.Diagnostics;
-using System.Net;
-using System.Security.Cryptography.X509Certificates;
+using ActorUdp.Workbench.Replicas;
 using ActorUdp.Workbench.Tcp;
 
 namespace ActorUdp.Workbench.Bench.Subjects;
 
-/// <summary>Sends messages and pings over one kernel TCP connection.</summary>
-internal sealed class TcpSender : ISendingEnd
+/// <summary>Sends messages and pings over kernel TCP. They share a connection, as in remoting over TCP.</summary>
+internal sealed class TcpSender : PingingEnd
 {
+    private readonly Func<Stream> _connect;
     private readonly TcpConnection _connection;
-    private readonly BenchOptions _options;
-    private PingDriver? _driver;
+    private readonly BatchTcpSender[] _replicas;
+    private readonly RaftLoad? _load;
+    private TcpConnection? _urgent;
 
-    /// <param name="address">The receiver.</param>
-    /// <param name="options">What to send.</param>
-    /// <param name="certificate">The certificate of both ends; null: no TLS.</param>
-    public TcpSender(string address, BenchOptions options, X509Certificate2? certificate)
+    public TcpSender(string address, BenchOptions options)
+        : base(options)
     {
-        _options = options;
-        _connection = new TcpConnection(IPEndPoint.Parse(address), answer => _driver!.Answered(answer), certificate: certificate);
+        var streams = new TcpStreams(options);
+        _connect = () => streams.Connect(address);
+        _connection = new TcpConnection(_connect());
+        _replicas = [.. Enumerable.Range(0, options.Kind == BenchKind.Replicas ? BatchTcpSender.Connections : 0)
+            .Select(_ => new BatchTcpSender(_connect(), options.Size))];
+        _load = options.IsNumbered ? new RaftLoad(options) : null;
     }
 
-    public Task<long> SendAsync(TimeSpan time, CancellationToken cancellationToken) => Task.Factory.StartNew(
-        () => Send(time, cancellationToken), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-
-    public Task<PingResult> PingAsync(CancellationToken cancellationToken)
+    public override Task<long> SendAsync(TimeSpan time, CancellationToken cancellationToken)
     {
-        _driver = new PingDriver(_options, ping => _connection.Ping(ping));
-        return _driver.RunAsync(cancellationToken);
+        var frame = TcpConnection.Frame(ArrivalTally.CreateMessage(Options));
+        return _load?.SendAsync(_replicas is [] ? SendNumbered : SendInBatch, time, cancellationToken)
+            ?? Background.RunAsync(() => Send(frame, time, cancellationToken));
+
+        void SendInBatch(in RaftMessage message) => _replicas[message.Fields.Shard % BatchTcpSender.Connections].Send(message);
+
+        void SendNumbered(in RaftMessage message)
+        {
+            message.Write(frame.AsSpan(TcpConnection.HeaderLength));
+            _connection.Send(frame);
+        }
     }
 
-    public ValueTask DisposeAsync()
+    public override Action<byte[]> OpenPings(MessageHandler answered, bool isUrgent)
     {
-        _connection.Dispose();
-        return ValueTask.CompletedTask;
+        var connection = isUrgent ? _urgent ??= new TcpConnection(_connect()) : _connection;
+        connection.Received = answered;
+        return connection.Ping;
     }
 
-    private long Send(TimeSpan time, CancellationToken cancellationToken)
+    public void Copy(string path)
     {
-        var message = ArrivalTally.CreateMessage(_options);
-        var frame = TcpConnection.HeaderLength + _options.Size;
-        var messages = Math.Max(1, TcpConnection.WriteLength / frame);
-        var block = new byte[messages * frame];
-        Fill();
-        long sent = 0;
-        var started = Stopwatch.GetTimestamp();
-        while (Stopwatch.GetElapsedTime(started) < time && !cancellationToken.IsCancellationRequested)
+        using var connection = _connect();
+        TcpCopy.Send(connection, path);
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        foreach (var connection in (IDisposable?[])[_connection, _urgent, .. _replicas])
+            connection?.Dispose();
+    }
+
+    private long Send(byte[] frame, TimeSpan time, CancellationToken cancellationToken)
+    {
+        var messages = Math.Max(1, TcpConnection.WriteLength / frame.Length);
+        var block = messages == 1 ? frame : new byte[messages * frame.Length];
+        (var sent, var started) = (0L, Stopwatch.GetTimestamp());
+        for (; Stopwatch.GetElapsedTime(started) < time && !cancellationToken.IsCancellationRequested; sent += messages)
         {
             // A program has to copy small messages together, but can send a large one from its own memory.
-            if (messages > 1)
-                Fill();
+            for (var at = 0; messages > 1 && at < block.Length; at += frame.Length)
+                TcpConnection.WriteFrame(block.AsSpan(at), frame.AsSpan(TcpConnection.HeaderLength));
             _connection.Send(block);
-            sent += messages;
         }
-        message[0] = ArrivalTally.Last;
-        Fill();
-        _connection.Send(block.AsSpan(0, frame));
+        frame[TcpConnection.HeaderLength] = ArrivalTally.Last;
+        _connection.Send(frame);
         return sent + 1;
-
-        void Fill()
-        {
-            for (var at = 0; at < block.Length; at += frame)
-                TcpConnection.WriteFrame(block.AsSpan(at), message);
-        }
     }
 }

@@ -32,7 +32,7 @@ internal static class DatagramMutator
     public static Func<byte[], byte[], Random, byte[]> From(int start) => (input, other, random) =>
         input.Length <= start || other.Length <= start || random.OneIn(16)
             ? ByteMutator.Mutate(input, other, random)
-            : [.. input[..start], .. Mutate(input[start..], other[start..], new FrameForge(random, (ConnectionSide)random.Next(2)))];
+            : [.. input[..start], .. Mutate(input[start..], other[start..], new(random, (ConnectionSide)random.Next(2)))];
 
     /// <summary>Makes one change.</summary>
     /// <param name="datagram">Header, body and trailer; may be no datagram at all.</param>
@@ -47,7 +47,8 @@ internal static class DatagramMutator
             return MutateHeader(datagram, forge, random);
         var body = BodyOf(datagram);
         var isData = (datagram[PacketHeader.VersionAndTypeOffset] & 0x0F) == (byte)PacketType.Data;
-        return datagram.Splice(PacketHeader.Size, body.Length, isData ? MutateFrames(body, BodyOf(other), forge) : MutateFields(body, random));
+        return datagram.Splice(
+            PacketHeader.Size, body.Length, isData ? MutateFrames(body, BodyOf(other), forge) : MutateFields(body, random));
     }
 
     private static byte[] BodyOf(byte[] datagram) =>
@@ -60,8 +61,10 @@ internal static class DatagramMutator
         {
             0 => datagram.Overwrite(PacketHeader.VersionAndTypeOffset, [(byte)(0x10 | random.Next(16))]),
             1 => datagram.Overwrite(at, [(byte)(datagram[at] ^ (1 << random.Next(8)))]),
-            2 => datagram.Overwrite(PacketHeader.ConnectionIdOffset, BitConverter.GetBytes(random.OneIn(2) ? forge.ConnectionId : random.Edge())),
-            _ => datagram.Overwrite(PacketHeader.PacketNumberOffset, BitConverter.GetBytes(random.Around(forge.PacketNumber + 12))),
+            2 => datagram.Overwrite(
+                PacketHeader.ConnectionIdOffset, BitConverter.GetBytes(random.OneIn(2) ? forge.ConnectionId : random.Edge())),
+            _ => datagram.Overwrite(
+                PacketHeader.PacketNumberOffset, BitConverter.GetBytes(random.Around(forge.PacketNumber + 12))),
         };
     }
 
@@ -87,13 +90,15 @@ internal static class DatagramMutator
         {
             case 0 or 1 when map.Numbers.Count > 0:
                 (var at, var length, var old) = random.Pick(map.Numbers);
-                return body.Splice(at, length, forge.Number(random.OneIn(2) ? random.Around(old) : old + (ulong)random.Between(-3, 3)));
+                return body.Splice(
+                    at, length, forge.Number(random.OneIn(2) ? random.Around(old) : old + (ulong)random.Between(-3, 3)));
             case 2:
                 return body.Overwrite(frame, [random.OneIn(2) ? (byte)random.Next(0x12) : random.Byte()]);
             case 3:
                 return body.Splice(random.OneIn(2) ? frame : body.Length, 0, forge.Frames(random.Between(8, 512)));
             default:
-                return [.. ByteMutator.Rearrange<byte[]>([.. map.Frames], [.. new FrameMap(other).Frames], random).SelectMany(bytes => bytes)];
+                return [.. ByteMutator.Rearrange<byte[]>([.. map.Frames], [.. new FrameMap(other).Frames], random)
+                    .SelectMany(bytes => bytes)];
         }
     }
 }

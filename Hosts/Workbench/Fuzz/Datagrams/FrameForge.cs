@@ -4,7 +4,9 @@ using ActorUdp.Workbench.Fuzz.Engine;
 
 namespace ActorUdp.Workbench.Fuzz.Datagrams;
 
-/// <summary>Writes Data datagrams of one end of a connection. Most frames are valid for it. Sometimes, a field is wrong.</summary>
+/// <summary>
+/// Writes Data datagrams of one end of a connection. Most frames are valid for it. Sometimes, a field is wrong.
+/// </summary>
 internal sealed class FrameForge(Random random, ConnectionSide sender)
 {
     private static readonly FrameType[] _ofDialer =
@@ -39,7 +41,8 @@ internal sealed class FrameForge(Random random, ConnectionSide sender)
         return
         [
             .. BitConverter.GetBytes(PacketHeader.Magic), (PacketHeader.Version << 4) | (byte)PacketType.Data, 0,
-            .. BitConverter.GetBytes(ConnectionId), .. BitConverter.GetBytes(number), .. frames, .. new byte[Datagram.TrailerSize],
+            .. BitConverter.GetBytes(ConnectionId), .. BitConverter.GetBytes(number),
+            .. frames, .. new byte[Datagram.TrailerSize],
         ];
     }
 
@@ -50,9 +53,10 @@ internal sealed class FrameForge(Random random, ConnectionSide sender)
         if (sender == ConnectionSide.Dialer && random.OneIn(8))
         {
             // Single bytes at large distances. At the receiver, each may need its own chunk of memory.
-            var reach = (long)(random.OneIn(2) ? Window : Window >> random.Next(5));
+            var reach = (int)(random.OneIn(2) ? Window : Window >> random.Next(5));
+            ulong Scattered() => (ulong)random.Next(reach);
             while (body.Count + (2 * VarInt.MaximumLength) < room)
-                body.AddRange([(byte)FrameType.Stream, (byte)random.Next(Channels), .. Number((ulong)random.NextInt64(reach)), 1, random.Byte()]);
+                body.AddRange([(byte)FrameType.Stream, (byte)random.Next(Channels), .. Number(Scattered()), 1, random.Byte()]);
         }
         else
         {
@@ -124,8 +128,8 @@ internal sealed class FrameForge(Random random, ConnectionSide sender)
         var further = random.OneIn(3) ? random.Next(random.OneIn(8) ? 70 : 5) : 0;
         ulong[] numbers =
         [
-            largest, random.Around(1_000), random.OneIn(32) ? random.Edge() : (ulong)further, random.Around(random.OneIn(2) ? 3 : largest),
-            .. Enumerable.Range(0, 2 * further).Select(_ => random.Around(2)),
+            largest, random.Around(1_000), random.OneIn(32) ? random.Edge() : (ulong)further,
+            random.Around(random.OneIn(2) ? 3 : largest), .. Enumerable.Range(0, 2 * further).Select(_ => random.Around(2)),
         ];
         return numbers.SelectMany(Number);
     }

@@ -3,10 +3,12 @@ using ActorUdp.Workbench.Fuzz.Engine;
 
 namespace ActorUdp.Workbench.Fuzz.Datagrams;
 
-/// <summary>Writes valid handshake datagrams with the production code. Mutations then change them.</summary>
+/// <summary>
+/// Writes valid handshake datagrams with the production code. Mutations then change them. <c>id</c> is the connection ID.
+/// </summary>
 internal static class HandshakeForge
 {
-    public static byte[] Hello(ulong connectionId, ulong uid, byte[] clusterId, byte[] cookie, Random random) => Written(target => new HelloMessage
+    public static byte[] Hello(ulong id, ulong uid, byte[] cluster, byte[] cookie, Random random) => Write(to => new HelloMessage
     {
         MinimumVersion = (byte)(random.OneIn(8) ? random.Between(1, 3) : 1),
         MaximumVersion = (byte)random.Between(3, 4),
@@ -14,19 +16,19 @@ internal static class HandshakeForge
         OrdinaryLanes = (byte)(1 << random.Next(7)),
         Uid = uid,
         Cookie = cookie,
-        ClusterId = clusterId,
+        ClusterId = cluster,
         NodeName = random.Text(),
         AdvertisedAddress = random.Text(),
         ApplicationVersion = random.OneIn(8) ? (uint)random.Edge() : 0,
-    }.Write(target, connectionId, (ulong)random.Next(5)));
+    }.Write(to, id, (ulong)random.Next(5)));
 
-    public static byte[] Retry(ulong connectionId, Random random) => Written(target => new RetryMessage
+    public static byte[] Retry(ulong id, Random random) => Write(to => new RetryMessage
     {
         Uid = 5,
         Cookie = random.Bytes(random.OneIn(4) ? random.Between(1, byte.MaxValue) : Cookie.Size),
-    }.Write(target, connectionId, 0));
+    }.Write(to, id, 0));
 
-    public static byte[] Welcome(ulong connectionId, ulong ownId, ulong uid, ResetToken token, Random random) => Written(target => new WelcomeMessage
+    public static byte[] Welcome(ulong id, ulong own, ulong uid, ResetToken key, Random random) => Write(to => new WelcomeMessage
     {
         Version = (byte)(random.OneIn(32) ? random.Between(1, 255) : 1),
         OrdinaryLanes = (byte)(random.OneIn(8) ? random.Between(1, 64) : 4),
@@ -39,27 +41,27 @@ internal static class HandshakeForge
         TracesActors = random.OneIn(2),
         MaximumMessageSize = random.OneIn(4) ? Math.Max(1, (uint)random.Edge()) : 65_536,
         InitialWindow = random.OneIn(4) ? Math.Max(1, (uint)random.Edge()) : 65_536,
-        ConnectionId = ownId,
+        ConnectionId = own,
         Uid = uid,
-        ResetToken = token,
+        ResetToken = key,
         NodeName = random.Text(),
-    }.Write(target, connectionId));
+    }.Write(to, id));
 
-    public static byte[] Reject(ulong connectionId, ulong uid, Random random) => Written(
-        target => new RejectMessage { Reason = (RejectReason)random.Next(11), Uid = uid, Text = random.Text() }.Write(target, connectionId));
+    public static byte[] Reject(ulong id, ulong uid, Random random) => Write(
+        to => new RejectMessage { Reason = (RejectReason)random.Next(11), Uid = uid, Text = random.Text() }.Write(to, id));
 
-    public static byte[] Reset(ulong connectionId, ResetToken token) =>
-        Written(target => new ResetMessage(token).Write(target, connectionId, Datagram.HelloMinimumSize));
+    public static byte[] Reset(ulong id, ResetToken token) =>
+        Write(to => new ResetMessage(token).Write(to, id, Datagram.HelloMinimumSize));
 
-    public static byte[] Handshake(ulong connectionId, ulong sourceId, Random random) => Written(target => new HandshakeMessage
+    public static byte[] Handshake(ulong id, ulong sourceId, Random random) => Write(to => new HandshakeMessage
     {
         SourceId = sourceId,
         Start = (uint)random.Around(HandshakeMessage.MaximumStream),
         Acknowledged = (uint)random.Around(HandshakeMessage.MaximumStream),
         Bytes = random.Bytes(random.Next(1_000)),
-    }.Write(target, connectionId));
+    }.Write(to, id));
 
-    private static byte[] Written(Func<byte[], int> write)
+    private static byte[] Write(Func<byte[], int> write)
     {
         var datagram = new byte[Datagram.HelloMinimumSize];
         return datagram[..write(datagram)];

@@ -29,7 +29,9 @@ internal sealed record FuzzTarget(string Name, Func<Random, byte[]> Generate, Ac
     /// <summary>Changes the first input a little, according to its format. It may use parts of the second one.</summary>
     public Func<byte[], byte[], Random, byte[]> Mutate { get; init; } = ByteMutator.Mutate;
 
-    /// <summary>Runs an input. Checks that there is no exception, and that memory and processor time stay within the limits.</summary>
+    /// <summary>
+    /// Runs an input. Checks that there is no exception, and that memory and processor time stay within the limits.
+    /// </summary>
     public Finding? Check(byte[] input, FuzzTrail trail)
     {
         try

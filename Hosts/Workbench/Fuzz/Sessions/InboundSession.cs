@@ -1,7 +1,6 @@
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
 using ActorUdp.Simulation.Checks;
-using ActorUdp.Workbench.Fuzz.Datagrams;
 using ActorUdp.Workbench.Fuzz.Engine;
 
 namespace ActorUdp.Workbench.Fuzz.Sessions;
@@ -36,7 +35,8 @@ internal sealed class InboundSession : Session
     private static readonly object[] _paths = [0, 1, 2, 3];
 
     private static readonly SessionFormat _format = new(
-        (random, option) => new FrameForge(random, ConnectionSide.Dialer) { Channels = ChannelsOf(option), Window = (ulong)_settings.InitialWindow },
+        (random, option) =>
+            new(random, ConnectionSide.Dialer) { Channels = ChannelsOf(option), Window = (ulong)_settings.InitialWindow },
         forge => forge.Data(),
         random => random.Next(8) switch { 0 => MostLanes, 1 or 2 => random.Next(SessionFormat.Options), _ => 0 },
         ActsInSixteen: 1);
@@ -65,7 +65,8 @@ internal sealed class InboundSession : Session
 
     // The memory is the limit of the connection, twice, because buffers double their size.
     public static FuzzTarget Target { get; } = _format.Target(
-        "inbound", 2 * MemoryBounds.OfReceiver(_settings, 2 + SessionFormat.Options), (option, trail) => new InboundSession(option, trail));
+        "inbound", 2 * MemoryBounds.OfReceiver(_settings, 2 + SessionFormat.Options),
+        (option, trail) => new InboundSession(option, trail));
 
     protected override MonotonicNanos? NextTimeout => _connection.NextTimeout;
 
@@ -138,7 +139,8 @@ internal sealed class InboundSession : Session
         {
             Must.BeAtMost(i, _settings.ChannelCount * _settings.MaximumWindow, "messages come to an end");
             Must.BeAtMost(message.Payload.Length, _settings.MaximumMessageSize, "a message is not above the maximum");
-            Must.Hold(message.Kind == ChannelKinds.Of(message.Channel) && message.Channel < _channels, "a message is of a channel that exists");
+            Must.Hold(message.Kind == ChannelKinds.Of(message.Channel), "a message has the kind of its channel");
+            Must.Hold(message.Channel < _channels, "a message is of a channel that exists");
             Trail.See(3, message.Channel, FuzzTrail.Magnitude(message.Payload.Length));
         }
         MemoryBounds.Check(_connection, _settings, "inbound");

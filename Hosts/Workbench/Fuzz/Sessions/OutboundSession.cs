@@ -172,7 +172,8 @@ internal sealed class OutboundSession : Session
             0 or 1 => HandshakeForge.Retry(id, random),
             2 or 3 => HandshakeForge.Welcome(id, random.OneIn(4) ? random.UInt64() | 1 : ListenerId, uid, _token, random),
             4 => HandshakeForge.Reject(id, uid, random),
-            5 => HandshakeForge.Reset(random.OneIn(8) ? random.UInt64() : ListenerId, random.OneIn(2) ? _token : new ResetToken(3, 4)),
+            5 => HandshakeForge.Reset(
+                random.OneIn(8) ? random.UInt64() : ListenerId, random.OneIn(2) ? _token : new ResetToken(3, 4)),
             _ => forge.Data(),
         };
     }

@@ -44,7 +44,8 @@ internal sealed record SessionFormat(
         return new FuzzTarget(name, Generate, Run, allocationBound) { MaximumLength = 16 << 10, Mutate = Mutate };
 
         void Run(byte[] input, FuzzTrail trail) => begin(input.FirstOrDefault() >> 2, trail).Run(
-            [.. Read(input).Select(step => step.Kind == StepKind.Sealed ? step with { Payload = DatagramMutator.Seal(step.Payload) } : step)]);
+            [.. Read(input).Select(
+                step => step.Kind == StepKind.Sealed ? step with { Payload = DatagramMutator.Seal(step.Payload) } : step)]);
     }
 
     private static SessionStep[] Read(byte[] input)
@@ -59,8 +60,8 @@ internal sealed record SessionFormat(
         return [.. steps];
     }
 
-    private static byte[] Write(IEnumerable<SessionStep> steps) => [.. steps.SelectMany(step => (byte[])
-        [(byte)((int)step.Kind | (step.Option << 2)), (byte)step.Payload.Length, (byte)(step.Payload.Length >> 8), .. step.Payload])];
+    private static byte[] Write(IEnumerable<SessionStep> steps) => [.. steps.SelectMany(s => (byte[])
+        [(byte)((int)s.Kind | (s.Option << 2)), (byte)s.Payload.Length, (byte)(s.Payload.Length >> 8), .. s.Payload])];
 
     private byte[] Generate(Random random)
     {
@@ -86,7 +87,8 @@ internal sealed record SessionFormat(
         payload = kind is StepKind.Sealed or StepKind.Raw
             ? DatagramMutator.Mutate(payload, random.Pick(others).Payload, CreateForge(random, steps[0].Option))
             : ByteMutator.Mutate(payload, [], random);
-        steps[at] = new SessionStep(random.OneIn(24) ? (StepKind)random.Next(4) : kind, random.OneIn(16) ? random.Next(Options) : option, payload);
+        steps[at] = new SessionStep(
+            random.OneIn(24) ? (StepKind)random.Next(4) : kind, random.OneIn(16) ? random.Next(Options) : option, payload);
         return Write(steps);
     }
 }

@@ -10,7 +10,8 @@ namespace ActorUdp.Workbench.Fuzz.Targets;
 /// </summary>
 internal static class DatagramTarget
 {
-    public static FuzzTarget Target { get; } = new("datagram", Generate, Run, AllocationBound: 0) { Mutate = DatagramMutator.From(1) };
+    public static FuzzTarget Target { get; } =
+        new("datagram", Generate, Run, AllocationBound: 0) { Mutate = DatagramMutator.From(1) };
 
     private static byte[] Generate(Random random) =>
         [DatagramMutator.Flags(random), .. new FrameForge(random, (ConnectionSide)random.Next(2)).Data()];
@@ -88,12 +89,14 @@ internal static class DatagramTarget
     private static bool Rewrite(ref DatagramWriter writer, in Frame frame) => frame.Type switch
     {
         FrameType.Ping => writer.TryPing(),
-        FrameType.Ack => writer.TryAck(frame.Ack.DelayMicroseconds, RangesOf(frame.Ack, stackalloc AckRange[AckFrame.MaximumRanges])),
+        FrameType.Ack =>
+            writer.TryAck(frame.Ack.DelayMicroseconds, RangesOf(frame.Ack, stackalloc AckRange[AckFrame.MaximumRanges])),
         FrameType.Window => writer.TryWindow(frame.Channel, frame.Offset),
         FrameType.Blocked => writer.TryBlocked(frame.Channel, frame.Offset),
         FrameType.PathChallenge => writer.TryPathChallenge(frame.Token),
         FrameType.PathResponse => writer.TryPathResponse(frame.Token),
-        FrameType.Stream => writer.TryStream(frame.Channel, frame.Offset, frame.Data.Length, out var data) && frame.Data.TryCopyTo(data),
+        FrameType.Stream =>
+            writer.TryStream(frame.Channel, frame.Offset, frame.Data.Length, out var data) && frame.Data.TryCopyTo(data),
         FrameType.Datagram => writer.TryDatagram(frame.Data.Length, out var data) && frame.Data.TryCopyTo(data),
         FrameType.Close => writer.TryClose(frame.CloseReason),
         _ => throw new NotSupportedException($"DatagramTarget.Rewrite has no case for {frame.Type}."),
@@ -110,14 +113,16 @@ internal static class DatagramTarget
             Must.Hold(
                 actual.Type == expected.Type && actual.Channel == expected.Channel && actual.Offset == expected.Offset
                 && actual.CloseReason == expected.CloseReason && actual.Token == expected.Token
-                && actual.Data.SequenceEqual(expected.Data) && (actual.Type != FrameType.Ack || SameAck(actual.Ack, expected.Ack)),
+                && actual.Data.SequenceEqual(expected.Data)
+                && (actual.Type != FrameType.Ack || SameAck(actual.Ack, expected.Ack)),
                 "a frame that is written again reads the same");
         }
         Must.Hold(!after.TryNext(out _, out var verdict) && verdict == Verdict.Ok, "nothing but the frames is written");
     }
 
     private static bool SameAck(AckFrame one, AckFrame other) => one.DelayMicroseconds == other.DelayMicroseconds
-        && RangesOf(one, stackalloc AckRange[one.RangeCount]).SequenceEqual(RangesOf(other, stackalloc AckRange[other.RangeCount]));
+        && RangesOf(one, stackalloc AckRange[one.RangeCount])
+            .SequenceEqual(RangesOf(other, stackalloc AckRange[other.RangeCount]));
 
     private static Span<AckRange> RangesOf(scoped AckFrame ack, Span<AckRange> ranges)
     {

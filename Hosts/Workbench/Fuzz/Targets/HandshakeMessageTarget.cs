@@ -10,7 +10,8 @@ namespace ActorUdp.Workbench.Fuzz.Targets;
 /// </summary>
 internal static class HandshakeMessageTarget
 {
-    public static FuzzTarget Target { get; } = new("handshake-message", Generate, Run, AllocationBound: 0) { Mutate = DatagramMutator.From(1) };
+    public static FuzzTarget Target { get; } =
+        new("handshake-message", Generate, Run, AllocationBound: 0) { Mutate = DatagramMutator.From(1) };
 
     private static byte[] Generate(Random random)
     {
@@ -99,7 +100,8 @@ internal static class HandshakeMessageTarget
             && welcome.OrdinaryLanes is > 0 and <= 64 && welcome.DatagramSize is >= Datagram.HelloMinimumSize and <= Datagram.MaximumSize,
             "a Welcome that is read has allowed values");
         var length = welcome.Write(buffer, 1);
-        Must.Hold(WelcomeMessage.Read(BodyOf(buffer, length), out var again) == Verdict.Ok, "a Welcome that is written can be read");
+        Must.Hold(
+            WelcomeMessage.Read(BodyOf(buffer, length), out var again) == Verdict.Ok, "a Welcome that is written can be read");
         Must.Hold(
             again.Version == welcome.Version && again.OrdinaryLanes == welcome.OrdinaryLanes
             && again.MaximumAckDelayMicroseconds == welcome.MaximumAckDelayMicroseconds && again.DatagramSize == welcome.DatagramSize

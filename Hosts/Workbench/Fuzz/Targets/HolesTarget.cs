@@ -29,7 +29,10 @@ internal static class HolesTarget
     };
 
     private static byte[] Generate(Random random) => [.. Enumerable.Range(0, random.Between(1, 8)).SelectMany(_ => (byte[])
-        [.. random.Bytes(3), .. BitConverter.GetBytes((short)random.Between(-9, 9)), .. BitConverter.GetBytes((ushort)(1 << random.Next(16)))])];
+    [
+        .. random.Bytes(3), .. BitConverter.GetBytes((short)random.Between(-9, 9)),
+        .. BitConverter.GetBytes((ushort)(1 << random.Next(16)))
+    ])];
 
     private static void Run(byte[] input, FuzzTrail trail)
     {
@@ -43,7 +46,8 @@ internal static class HolesTarget
             var channel = (byte)((first & 0x7F) % _settings.ChannelCount);
             for (var end = Math.Max(0, left - reader.ReadUInt16()); left > end;)
             {
-                var writer = new DatagramWriter(buffer.AsSpan(0, first < 0x80 ? _settings.DatagramSize : buffer.Length), LocalId, ++number);
+                var writer = new DatagramWriter(
+                    buffer.AsSpan(0, first < 0x80 ? _settings.DatagramSize : buffer.Length), LocalId, ++number);
                 for (; left > end && writer.TryStream(channel, (ulong)offset, 1, out var data); left--)
                 {
                     data[0] = 0; // an empty message

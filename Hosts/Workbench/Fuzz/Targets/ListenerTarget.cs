@@ -21,7 +21,8 @@ internal static class ListenerTarget
     private static readonly byte[] _resetKey = ListenerHandshake.DeriveResetKey("c", "");
 
     // The memory is for the text of a Reject, or the names of the dialer: a few texts of up to 255 bytes as strings, twice.
-    public static FuzzTarget Target { get; } = new("listener", Generate, Run, 8 << 10) { Mutate = DatagramMutator.From(PrefixLength) };
+    public static FuzzTarget Target { get; } =
+        new("listener", Generate, Run, 8 << 10) { Mutate = DatagramMutator.From(PrefixLength) };
 
     private static byte[] Generate(Random random)
     {
@@ -31,20 +32,25 @@ internal static class ListenerTarget
         var cookie = new byte[Cookie.Size];
         var age = random.OneIn(4) ? 20 * MonotonicNanos.PerSecond : random.Next((int)MonotonicNanos.PerSecond);
         Cookie.Create(cookie, random.OneIn(4) ? _previousKey : _key, [source], connectionId, uid, _now.Value - age);
-        var hello = HandshakeForge.Hello(connectionId, uid, [.. random.OneIn(4) ? "other"u8 : "c"u8], random.OneIn(4) ? [] : cookie, random);
+        var hello = HandshakeForge.Hello(
+            connectionId, uid, [.. random.OneIn(4) ? "other"u8 : "c"u8], random.OneIn(4) ? [] : cookie, random);
         return [DatagramMutator.Flags(random), random.OneIn(8) ? random.Byte() : source, .. hello];
     }
 
     private static void Run(byte[] input, FuzzTrail trail)
     {
-        var listener = new ListenerHandshake(ProtocolSettings.Default, _identity, _previousKey, _resetKey) { Tls = TlsPolicy.Allowed };
+        var listener = new ListenerHandshake(ProtocolSettings.Default, _identity, _previousKey, _resetKey)
+        {
+            Tls = TlsPolicy.Allowed,
+        };
         listener.RotateCookieKey(_key);
         byte[] source = [input.ElementAtOrDefault(1)], datagram = DatagramMutator.Open(input, PrefixLength);
         byte[] reply = new byte[Datagram.HelloMinimumSize], again = new byte[Datagram.HelloMinimumSize];
         trail.Ready();
         var result = listener.OnHello(datagram, source, _now, reply);
         (var verdict, var length, var dialer) = result;
-        Must.Hold(result == listener.OnHello(datagram, source, _now, again) && reply.SequenceEqual(again), "a listener remembers nothing of a Hello");
+        var isSame = result == listener.OnHello(datagram, source, _now, again) && reply.SequenceEqual(again);
+        Must.Hold(isSame, "a listener remembers nothing of a Hello");
         Must.BeAtMost(length, datagram.Length, "a reply is not longer than what it answers");
         Must.Hold(length == 0 || dialer is null, "a dialer that has proved itself gets a Welcome, no other reply");
         Must.Hold(length > 0 || dialer is not null || verdict != Verdict.Ok, "what is dropped has a verdict");
@@ -85,7 +91,8 @@ internal static class ListenerTarget
         return length > 0 ? "Reset" : "Dropped";
     }
 
-    private static bool IsProof(ReadOnlySpan<byte> datagram, ReadOnlySpan<byte> source, out PacketHeader header, out HelloMessage hello)
+    private static bool IsProof(
+        ReadOnlySpan<byte> datagram, ReadOnlySpan<byte> source, out PacketHeader header, out HelloMessage hello)
     {
         hello = default;
         return Datagram.Open(datagram, out header, out var body) == Verdict.Ok && header.Type == PacketType.Hello

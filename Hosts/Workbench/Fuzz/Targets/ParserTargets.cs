@@ -29,21 +29,27 @@ internal static class ParserTargets
 
     public static FuzzTarget[] All =>
     [
-        Row("envelope", NewEnvelope, ReadEnvelope, allocationBound: 0, maximumLength: 1_024),
-        Row("compressed", NewCompressed, Decompress, allocationBound: 0, maximumLength: 2_048),
-        Row("file-name", NewFileName, CheckFileName, allocationBound: 32 << 10, maximumLength: 600),
-        Row("line", NewLine, ReadLine, allocationBound: 1_024, maximumLength: 512),
-        Row("address", NewAddress, ReadAddress, allocationBound: 32 << 10, maximumLength: byte.MaxValue),
+        Row("envelope", NewEnvelope, ReadEnvelope, memory: 0, length: 1_024),
+        Row("compressed", NewCompressed, Decompress, memory: 0, length: 2_048),
+        Row("file-name", NewFileName, CheckFileName, memory: 32 << 10, length: 600),
+        Row("line", NewLine, ReadLine, memory: 1_024, length: 512),
+        Row("address", NewAddress, ReadAddress, memory: 32 << 10, length: byte.MaxValue),
     ];
 
-    private static FuzzTarget Row(string name, Func<Random, byte[]> generate, Func<byte[], FuzzTrail, bool> read, long allocationBound, int maximumLength) =>
-        new(name, generate, (input, trail) => trail.Count(read(input, trail) ? "Read" : "Refused"), allocationBound) { MaximumLength = maximumLength };
+    // The memory and the length of an input are limits in bytes.
+    private static FuzzTarget Row(
+        string name, Func<Random, byte[]> create, Func<byte[], FuzzTrail, bool> read, int memory, int length) =>
+        new(name, create, (input, trail) => trail.Count(read(input, trail) ? "Read" : "Refused"), memory)
+        {
+            MaximumLength = length,
+        };
 
     private static byte[] NewEnvelope(Random random)
     {
         var number = random.OneIn(4) ? 0 : 1 + random.Next(random.OneIn(2) ? 20 : Envelope.MaximumNumber);
         (var recipient, var replyTo) = (random.Text(), random.OneIn(2) ? [] : random.Text());
-        byte[] heading = number == 0 || random.OneIn(2) ? [(byte)recipient.Length, .. recipient, (byte)replyTo.Length, .. replyTo] : [];
+        byte[] heading =
+            number == 0 || random.OneIn(2) ? [(byte)recipient.Length, .. recipient, (byte)replyTo.Length, .. replyTo] : [];
         var envelope = new byte[Envelope.MaximumLength];
         return [.. envelope[..Envelope.Write(envelope, number, heading)], .. random.Bytes(random.Next(40))];
     }
@@ -92,7 +98,8 @@ internal static class ParserTargets
         if (reader.Failed || !CompressedFormat.IsAllowed(Compression.Lz4, claimed, reader.Rest.Length, MaximumPayload))
             return false;
         var length = (int)claimed;
-        (var payload, var compressed, var again) = (new byte[length + 64], new byte[LZ4Codec.MaximumOutputSize(length)], new byte[length]);
+        (var payload, var compressed, var again) =
+            (new byte[length + 64], new byte[LZ4Codec.MaximumOutputSize(length)], new byte[length]);
         payload.AsSpan(length).Fill(Untouched);
         trail.Ready();
         var isValid = CompressedFormat.TryDecompress(Compression.Lz4, reader.Rest, payload.AsSpan(0, length));
@@ -102,7 +109,8 @@ internal static class ParserTargets
             return false;
         var written = LZ4Codec.Encode(payload.AsSpan(0, length), compressed);
         Must.Hold(
-            CompressedFormat.TryDecompress(Compression.Lz4, compressed.AsSpan(0, written), again) && payload.AsSpan().StartsWith(again),
+            CompressedFormat.TryDecompress(Compression.Lz4, compressed.AsSpan(0, written), again)
+                && payload.AsSpan().StartsWith(again),
             "what is compressed again is the same");
         return true;
     }
@@ -127,14 +135,16 @@ internal static class ParserTargets
         if (!isTaken)
             return false;
         Must.Hold(name.Length > 0 && Encoding.UTF8.GetByteCount(name) <= FileName.MaximumBytes, "a name that is taken is short enough");
-        Must.Hold((OperatingSystem.IsWindows() && faultOnWindows is not null) || IsInFolder(name), "a name that is taken names a file in the folder");
+        var isRefusedHere = OperatingSystem.IsWindows() && faultOnWindows is not null;
+        Must.Hold(isRefusedHere || IsInFolder(name), "a name that is taken names a file in the folder");
         Must.Hold(IsInFolder(partial), "an incomplete file is in the folder");
         Must.Hold(FileName.IsPartial(partial) && !FileName.IsPartial(name), "names of incomplete files are kept apart");
         Must.Hold(!name.Any(char.IsControl), "a name that is taken has no control characters");
         Must.Hold(faultOnWindows is not null || !name.AsSpan().ContainsAny("<>:\"|?*"), "Windows takes no special characters");
         return true;
 
-        static bool IsInFolder(string file) => Path.GetFullPath(Path.Combine(_folder, file)) == _folder + Path.DirectorySeparatorChar + file;
+        static bool IsInFolder(string file) =>
+            Path.GetFullPath(Path.Combine(_folder, file)) == _folder + Path.DirectorySeparatorChar + file;
     }
 
     private static byte[] NewLine(Random random) =>
@@ -151,7 +161,8 @@ internal static class ParserTargets
         return isFrame;
     }
 
-    private static byte[] NewAddress(Random random) => [.. random.Text(_addresses), .. random.OneIn(2) ? random.Text(_addresses) : []];
+    private static byte[] NewAddress(Random random) =>
+        [.. random.Text(_addresses), .. random.OneIn(2) ? random.Text(_addresses) : []];
 
     private static bool ReadAddress(byte[] input, FuzzTrail trail)
     {

@@ -1,7 +1,7 @@
 using System.Text;
-using System.Text.RegularExpressions;
 using ActorUdp.Configuration;
 using ActorUdp.Workbench.Fuzz.Engine;
+using Akka.Configuration.Hocon;
 
 namespace ActorUdp.Workbench.Fuzz.Targets;
 
@@ -9,9 +9,11 @@ namespace ActorUdp.Workbench.Fuzz.Targets;
 /// Values of the section <c>actor-udp</c> in valid HOCON. Invalid values must be reported, without an exception. The input
 /// consists of entries: a key (u8), the notation of the value (u8), the length of its text (u8), and the text.
 /// </summary>
-internal static partial class SettingsTarget
+internal static class SettingsTarget
 {
-    private static readonly string[] _keys = FindKeys();
+    // All keys and sections of the reference configuration, and a key that doesn't exist.
+    private static readonly string[] _keys =
+        ["no-such-key", .. KeysOf(ConfigurationFactory.FromResource<UdpTransport>("ActorUdp.akka.hocon").GetValue("actor-udp"))];
 
     private static readonly string[] _values =
     [
@@ -23,8 +25,8 @@ internal static partial class SettingsTarget
     // The memory is for the parsed text, and up to a hundred error messages.
     public static FuzzTarget Target { get; } = new("settings", Generate, Run, 4 << 20) { MaximumLength = 512 };
 
-    private static byte[] Generate(Random random) => [.. Enumerable.Range(0, random.Between(1, 6)).Select(_ => random.Text(_values))
-        .SelectMany(text => (byte[])[random.Byte(), random.Byte(), (byte)text.Length, .. text])];
+    private static byte[] Generate(Random random) => [.. Enumerable.Range(0, random.Between(1, 6))
+        .Select(_ => random.Text(_values)).SelectMany(text => (byte[])[.. random.Bytes(2), (byte)text.Length, .. text])];
 
     private static void Run(byte[] input, FuzzTrail trail)
     {
@@ -70,27 +72,6 @@ internal static partial class SettingsTarget
         return text.Append('}').ToString();
     }
 
-    // All keys and sections of the reference configuration, and a key that doesn't exist.
-    private static string[] FindKeys()
-    {
-        using var reference = typeof(UdpTransport).Assembly.GetManifestResourceStream("ActorUdp.akka.hocon")
-            ?? throw new InvalidOperationException("the reference configuration is not embedded");
-        using var reader = new StreamReader(reference, Encoding.UTF8);
-        var keys = new List<string> { "no-such-key" };
-        var section = "";
-        while (reader.ReadLine() is { } line)
-        {
-            var match = KeyPattern().Match(line);
-            if (match.Success)
-                keys.Add(section + match.Groups["key"].Value);
-            if (match.Success && match.Groups["sign"].Value == "{" && match.Groups["key"].Value != "actor-udp" && !line.Contains('}'))
-                section = match.Groups["key"].Value + ".";
-            else if (line.Trim() == "}")
-                section = "";
-        }
-        return [.. keys.Where(key => key != "actor-udp")];
-    }
-
-    [GeneratedRegex(@"^\s*(?<key>[a-z][a-z-]*)\s*(?<sign>[={])")]
-    private static partial Regex KeyPattern();
+    private static IEnumerable<string> KeysOf(HoconValue section) => (section.GetObject()?.Items ?? [])
+        .SelectMany(item => KeysOf(item.Value).Select(key => $"{item.Key}.{key}").Prepend(item.Key));
 }

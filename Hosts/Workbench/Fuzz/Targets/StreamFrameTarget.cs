@@ -32,7 +32,7 @@ internal static class StreamFrameTarget
     // A sample, or a type, an ID and any fields.
     private static byte[] Generate(Random random) => random.OneIn(2)
         ? random.Pick(_samples).Encode()
-        : [(byte)random.Between(0, 11), .. random.Bytes(16), .. new byte[random.OneIn(2) ? 16 : 0], .. random.Bytes(random.Next(64))];
+        : [(byte)random.Next(12), .. random.Bytes(16), .. new byte[16 * random.Next(2)], .. random.Bytes(random.Next(64))];
 
     private static void Run(byte[] input, FuzzTrail trail)
     {

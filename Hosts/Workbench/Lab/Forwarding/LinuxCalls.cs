@@ -1,6 +1,8 @@
 using System.Runtime.InteropServices;
 using ActorUdp.Cli.Console;
 
+[assembly: DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+
 namespace ActorUdp.Workbench.Lab.Forwarding;
 
 /// <summary>
@@ -9,9 +11,7 @@ namespace ActorUdp.Workbench.Lab.Forwarding;
 /// </summary>
 internal static class LinuxCalls
 {
-    public const short PollIn = 1;
-
-    private const int Interrupted = 4;
+    private const short PollIn = 1;
     private const int OpenReadWrite = 0x2;
     private const int OpenNonBlocking = 0x800;
     private const int OpenCloseOnExec = 0x80000;
@@ -20,28 +20,13 @@ internal static class LinuxCalls
     private const short TunNoHeader = 0x1000;
     private const int InterfaceNameLength = 16;
     private const int InterfaceRequestLength = 40;
-    private const int MonotonicClock = 1;
-    private const int AbsoluteTime = 1;
     private const int SetTimerSlack = 29;
     private const int FirstInFirstOut = 1;
     private const int LeastNice = -20;
 
-    [StructLayout(LayoutKind.Sequential)]
-    public struct PollEntry
-    {
-        public int Descriptor;
-        public short Events;
-        public short Happened;
-    }
+    public readonly record struct PollEntry(int Descriptor, short Events = PollIn, short Happened = 0);
 
-    [StructLayout(LayoutKind.Sequential)]
-    private struct TimeSpec
-    {
-        public long Seconds;
-        public long Nanos;
-
-        public TimeSpec(long nanos) => (Seconds, Nanos) = Math.DivRem(nanos, 1_000_000_000);
-    }
+    private readonly record struct TimeSpec(long Seconds, long Nanos);
 
     /// <summary>Creates a TUN device in the current network namespace. It exists as long as the descriptor.</summary>
     public static int OpenTun(string name)
@@ -54,24 +39,9 @@ internal static class LinuxCalls
         return descriptor;
     }
 
-    /// <returns>The length of the packet; 0 if there is none.</returns>
-    public static int ReadPacket(int descriptor, byte[] buffer) => Transferred(Read(descriptor, buffer, buffer.Length));
-
-    /// <returns>The number of written bytes; 0 if the device has refused the packet.</returns>
-    public static int WritePacket(int descriptor, byte[] buffer, int length) => Transferred(Write(descriptor, buffer, length));
-
     /// <summary>Waits for an event on a descriptor, a signal, or the end of the time.</summary>
     public static void Poll(PollEntry[] entries, long nanos) =>
-        _ = PollFor(entries, (nuint)entries.Length, new TimeSpec(Math.Max(nanos, 0)), 0);
-
-    /// <summary>Sleeps until a time on the clock of <see cref="System.Diagnostics.Stopwatch"/>.</summary>
-    public static void SleepUntil(long nanos)
-    {
-        var time = new TimeSpec(nanos);
-        while (Sleep(MonotonicClock, AbsoluteTime, in time, 0) == Interrupted)
-        {
-        }
-    }
+        _ = PollFor(entries, (nuint)entries.Length, new TimeSpec(nanos / 1_000_000_000, nanos % 1_000_000_000), 0);
 
     /// <summary>Makes the timers of the calling thread exact. By default, they may be 50 µs late.</summary>
     public static void MakeTimersPrecise() => _ = ProcessControl(SetTimerSlack, 1, 0, 0, 0);
@@ -85,45 +55,30 @@ internal static class LinuxCalls
         : SetPriority(0, 0, LeastNice) == 0 ? "nice -20"
         : "ordinary";
 
-    // After an error, for example because a queue is full or the device is down, the packet is lost.
-    private static int Transferred(nint result) => result < 0 ? 0 : (int)result;
-
     private static int Check(int result, string what) =>
         result >= 0 ? result : throw new CommandException($"can't {what}: {Marshal.GetLastPInvokeErrorMessage()}");
 
     [DllImport("libc", EntryPoint = "open", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
     private static extern int Open(byte[] path, int flags);
 
     [DllImport("libc", EntryPoint = "ioctl", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
     private static extern int Control(int descriptor, nuint request, byte[] argument);
 
     [DllImport("libc", EntryPoint = "read")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
-    private static extern nint Read(int descriptor, byte[] buffer, nint length);
+    public static extern nint Read(int descriptor, byte[] buffer, nint length);
 
     [DllImport("libc", EntryPoint = "write")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
-    private static extern nint Write(int descriptor, byte[] buffer, nint length);
+    public static extern nint Write(int descriptor, byte[] buffer, nint length);
 
     [DllImport("libc", EntryPoint = "ppoll")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
     private static extern int PollFor([In, Out] PollEntry[] entries, nuint count, in TimeSpec time, nint signals);
 
-    [DllImport("libc", EntryPoint = "clock_nanosleep")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
-    private static extern int Sleep(int clock, int flags, in TimeSpec time, nint remaining);
-
     [DllImport("libc", EntryPoint = "prctl")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
     private static extern int ProcessControl(int option, nuint first, nuint second, nuint third, nuint fourth);
 
     [DllImport("libc", EntryPoint = "sched_setscheduler")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
     private static extern int SetScheduler(int thread, int policy, in int priority);
 
     [DllImport("libc", EntryPoint = "setpriority")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
     private static extern int SetPriority(int which, int thread, int nice);
 }

@@ -1,8 +1,10 @@
+using System.CommandLine;
 using System.Diagnostics;
-using System.Text.Json.Nodes;
 using ActorUdp.Cli.Console;
+using ActorUdp.Cli.Processes;
 using ActorUdp.Protocol;
 using ActorUdp.Simulation.Network;
+using ActorUdp.Workbench.Lab.Topology;
 using HdrHistogram;
 
 namespace ActorUdp.Workbench.Lab.Forwarding;
@@ -13,78 +15,73 @@ namespace ActorUdp.Workbench.Lab.Forwarding;
 /// </summary>
 internal sealed class TunForwarder
 {
+    /// <summary>
+    /// The hidden verb that runs it. Its arguments are the delay in one direction and the jitter, in microseconds.
+    /// </summary>
+    public const string VerbName = "lab-forwarder";
+
     private const int StandardInput = 0;
     private const int ReadBatch = 32;
     private const long LongestWait = MonotonicNanos.PerSecond;
 
     private readonly Stack<Packet> _pool = new();
     private readonly LongHistogram _late = Latencies.NewHistogram();
-    private readonly Direction _there;
-    private readonly Direction _back;
-    private readonly LinuxCalls.PollEntry[] _entries;
     private long _largest;
-
-    /// <param name="near">The name of the first device.</param>
-    /// <param name="far">The name of the second device.</param>
-    /// <param name="latency">The delay in one direction.</param>
-    /// <param name="jitter">The maximum random delay that is added. Packets keep their order.</param>
-    /// <exception cref="CommandException">The devices can't be made.</exception>
-    public TunForwarder(string near, string far, TimeSpan latency, TimeSpan jitter)
-    {
-        var first = LinuxCalls.OpenTun(near);
-        var second = LinuxCalls.OpenTun(far);
-        var conditions = new LinkConditions { Latency = latency, Jitter = jitter, KeepsOrder = true };
-        _there = new Direction(first, second, new Link<Packet>(new Random()) { Conditions = conditions });
-        _back = new Direction(second, first, new Link<Packet>(new Random()) { Conditions = conditions });
-        _entries =
-        [
-            new() { Descriptor = first, Events = LinuxCalls.PollIn },
-            new() { Descriptor = second, Events = LinuxCalls.PollIn },
-            new() { Descriptor = StandardInput, Events = LinuxCalls.PollIn },
-        ];
-    }
+    private long _refused;
 
     private static MonotonicNanos Now => new(Stopwatch.GetTimestamp());
 
-    /// <summary>Forwards until stdin ends.</summary>
-    /// <returns>The number of packets, and how exact the delays were.</returns>
-    public JsonObject Run()
+    public static Command Create()
     {
+        Argument<long> latency = new("LATENCY"), jitter = new("JITTER");
+        var command = new Command(VerbName) { Hidden = true, Arguments = { latency, jitter } };
+        command.SetAction(parsed => new TunForwarder().Run(new LinkConditions
+        {
+            Latency = TimeSpan.FromMicroseconds(parsed.GetValue(latency)),
+            Jitter = TimeSpan.FromMicroseconds(parsed.GetValue(jitter)),
+            KeepsOrder = true,
+        }));
+        return command;
+    }
+
+    // At the end, it reports the number of packets, and how exact the delays were.
+    private void Run(LinkConditions conditions)
+    {
+        LinuxCalls.PollEntry[] entries =
+            [new(LinuxCalls.OpenTun(LabPlan.Wan)), new(LinuxCalls.OpenTun(LabPlan.FarWan)), new(StandardInput)];
+        Link<Packet> there = new(new Random()) { Conditions = conditions }, back = new(new Random()) { Conditions = conditions };
+        ProcessCommands.Tell(JsonResult.Of(new { Event = "Ready" }));
         LinuxCalls.MakeTimersPrecise();
         var priority = LinuxCalls.Prioritise();
-        while (_entries[2].Happened == 0)
+        while (entries[2].Happened == 0)
         {
-            var wait = Math.Min(Deliver(_there), Deliver(_back));
-            LinuxCalls.Poll(_entries, wait);
-            if (_entries[0].Happened != 0)
-                Take(_there);
-            if (_entries[1].Happened != 0)
-                Take(_back);
+            LinuxCalls.Poll(entries, Math.Min(Deliver(there, entries[1].Descriptor), Deliver(back, entries[0].Descriptor)));
+            Take(entries[0], there);
+            Take(entries[1], back);
         }
-        return new JsonObject
+        var figures = new
         {
-            ["event"] = "Forwarded",
-            ["packets"] = _there.Link.Counters.Delivered + _back.Link.Counters.Delivered,
-            ["refused"] = _there.Refused + _back.Refused,
-            ["largest"] = _largest,
-            ["priority"] = priority,
-            ["lateP50Us"] = _late.NanosAt(50) / 1_000,
-            ["lateP99Us"] = _late.NanosAt(99) / 1_000,
-            ["lateP999Us"] = _late.NanosAt(99.9) / 1_000,
-            ["lateMaxUs"] = _late.NanosAt(100) / 1_000,
+            Packets = _late.TotalCount,
+            Refused = _refused,
+            Largest = _largest,
+            priority,
+            LateP50Us = _late.NanosAt(50) / 1_000,
+            LateP99Us = _late.NanosAt(99) / 1_000,
+            LateMaxUs = _late.NanosAt(100) / 1_000,
         };
+        ProcessCommands.Tell(JsonResult.Of(new { Event = "Forwarded", figures }));
     }
 
     // Returns the time until the next packet is due, in nanoseconds.
-    private long Deliver(Direction direction)
+    private long Deliver(Link<Packet> link, int device)
     {
-        while (direction.Link.NextArrival is { } due)
+        while (link.NextArrival is { } due)
         {
             var now = Now;
-            if (!direction.Link.TryReceive(now, out _, out var packet))
+            if (!link.TryReceive(now, out _, out var packet))
                 return due.Value - now.Value;
-            if (LinuxCalls.WritePacket(direction.To, packet.Bytes, packet.Length) == 0)
-                direction.Refused++;
+            if (LinuxCalls.Write(device, packet.Bytes, packet.Length) <= 0)
+                _refused++;
             _late.Record(now.Value - due.Value);
             _pool.Push(packet);
         }
@@ -92,27 +89,26 @@ internal sealed class TunForwarder
     }
 
     // The link gets a reference to the packet instead of the bytes, because it would copy them.
-    private void Take(Direction direction)
+    private void Take(LinuxCalls.PollEntry device, Link<Packet> link)
     {
-        for (var i = 0; i < ReadBatch; i++)
+        for (var i = 0; device.Happened != 0 && i < ReadBatch; i++)
         {
             var packet = _pool.TryPop(out var used) ? used : new Packet();
-            packet.Length = LinuxCalls.ReadPacket(direction.From, packet.Bytes);
-            if (packet.Length == 0)
+            packet.Length = (int)LinuxCalls.Read(device.Descriptor, packet.Bytes, packet.Bytes.Length);
+            if (packet.Length <= 0)
             {
                 _pool.Push(packet);
                 return;
             }
             _largest = Math.Max(_largest, packet.Length);
-            direction.Link.Send([], packet, Now);
+            link.Send([], packet, Now);
         }
     }
 
-    private sealed class Direction(int from, int to, Link<Packet> link)
+    // Packets are reused, because garbage collections would delay others. They are longer than the MTU of any device.
+    private sealed class Packet
     {
-        public readonly int From = from;
-        public readonly int To = to;
-        public readonly Link<Packet> Link = link;
-        public long Refused;
+        public readonly byte[] Bytes = GC.AllocateUninitializedArray<byte>(2_048, pinned: true);
+        public int Length;
     }
 }

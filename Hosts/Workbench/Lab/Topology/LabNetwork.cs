@@ -1,53 +1,46 @@
 using System.Diagnostics;
-using System.Globalization;
 using System.Text.Json.Nodes;
 using ActorUdp.Cli.Console;
 using ActorUdp.Cli.Processes;
+using ActorUdp.Workbench.Lab.Forwarding;
 
 namespace ActorUdp.Workbench.Lab.Topology;
 
 /// <summary>The network of a lab. Disposing removes it completely, in whatever state it is.</summary>
-internal sealed class LabNetwork : IAsyncDisposable
+internal sealed class LabNetwork(LabPlan plan) : IAsyncDisposable
 {
     // The forwarder is compiled before it runs. This takes long on a busy machine.
     private static readonly TimeSpan _startLimit = TimeSpan.FromSeconds(60);
 
-    private readonly LabPlan _plan;
     private NodeProcess? _forwarder;
 
-    private LabNetwork(LabPlan plan) => _plan = plan;
-
-    public LabPlan Plan => _plan;
+    public LabPlan Plan => plan;
 
     /// <summary>Removes the networks of labs and specs that were killed.</summary>
     public static void RemoveLeftovers()
     {
-        (var _, var list, var _) = new LabTool("ip", "netns", "list").TryRun();
-        foreach (var line in list.Split('\n'))
+        foreach (var name in new LabTool("ip", "netns", "list").TryRun().Output.Split('\n').Select(line => line.Split(' ')[0]))
         {
-            var name = line.Split(' ')[0];
             if (LabPlan.OwnerOf(name) is { } owner && !IsOurs(owner))
                 _ = LabPlan.Delete(name).TryRun();
         }
     }
 
     /// <exception cref="CommandException">A step failed. The parts that were built are removed again.</exception>
-    public static async Task<LabNetwork> BuildAsync(LabPlan plan, LabPath path, CancellationToken cancellationToken)
+    public static async Task<LabNetwork> BuildAsync(LabPlan plan, CancellationToken cancellationToken)
     {
         var network = new LabNetwork(plan);
         try
         {
-            foreach (var tool in plan.Build())
-                Run(tool, cancellationToken);
-            if (path.IsDelayed)
-                network._forwarder = await StartForwarderAsync(plan, path, cancellationToken).ConfigureAwait(false);
-            foreach (var tool in plan.Join())
-                Run(tool, cancellationToken);
+            plan.Build().ToList().ForEach(tool => tool.Run());
+            if (plan.Path.IsDelayed)
+                await network.StartForwarderAsync(cancellationToken);
+            plan.Join().ToList().ForEach(tool => tool.Run());
             return network;
         }
         catch
         {
-            await network.DisposeAsync().ConfigureAwait(false);
+            await network.DisposeAsync();
             throw;
         }
     }
@@ -65,47 +58,28 @@ internal sealed class LabNetwork : IAsyncDisposable
     {
         if (_forwarder is null)
             return null;
-        await _forwarder.EndAsync().ConfigureAwait(false);
-        var said = await _forwarder.WaitAsync(0, e => e.Is("Forwarded"), _startLimit, "forwarded", CancellationToken.None).ConfigureAwait(false);
-        var figures = (JsonObject)said.Json.DeepClone();
-        figures.Remove("event");
-        return figures;
+        await _forwarder.EndAsync();
+        var said = await _forwarder.WaitAsync(0, e => e.Is("Forwarded"), _startLimit, "forwarded", CancellationToken.None);
+        return said.Json["figures"]!.AsObject();
     }
 
-    public ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _forwarder?.Dispose();
-        foreach (var tool in _plan.Remove())
+        foreach (var tool in plan.Remove())
             _ = tool.TryRun(); // fails for namespaces that don't exist yet
-        return ValueTask.CompletedTask;
     }
 
-    private static void Run(LabTool tool, CancellationToken cancellationToken)
+    private Task StartForwarderAsync(CancellationToken cancellationToken)
     {
-        cancellationToken.ThrowIfCancellationRequested();
-        tool.Run();
-    }
+        var start = ProgramOn(
+            plan.LeftRouter, TunForwarder.VerbName, $"{plan.Path.RttMs * 500:0}", $"{plan.Path.JitterMs * 1_000:0}");
 
-    private static async Task<NodeProcess> StartForwarderAsync(LabPlan plan, LabPath path, CancellationToken cancellationToken)
-    {
-        var start = ProgramOn(plan.LeftRouter, "lab-forwarder",
-            "--latency-us", Microseconds(path.Rtt / 2), "--jitter-us", Microseconds(path.Jitter));
         // All code is compiled with optimizations at once, because compiling in the background would delay packets.
         start.Environment["DOTNET_TieredCompilation"] = "0";
-        var forwarder = NodeProcess.Start("the forwarder", start);
-        try
-        {
-            await forwarder.WaitAsync(0, e => e.Is("Ready"), _startLimit, "is ready", cancellationToken).ConfigureAwait(false);
-            return forwarder;
-        }
-        catch
-        {
-            forwarder.Dispose();
-            throw;
-        }
+        _forwarder = NodeProcess.Start("the forwarder", start);
+        return _forwarder.WaitAsync(0, e => e.Is("Ready"), _startLimit, "is ready", cancellationToken);
     }
-
-    private static string Microseconds(TimeSpan time) => ((long)time.TotalMicroseconds).ToString(CultureInfo.InvariantCulture);
 
     // Another program may have the process ID now.
     private static bool IsOurs(int processId)

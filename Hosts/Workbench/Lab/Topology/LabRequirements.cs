@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace ActorUdp.Workbench.Lab.Topology;
 
 /// <summary>The requirements of a lab.</summary>
@@ -16,28 +14,17 @@ internal static class LabRequirements
     {
         if (!OperatingSystem.IsLinux() || nint.Size != sizeof(long))
             return ["64-bit Linux"];
-        var missing = new List<string>();
-        if (!Environment.IsPrivilegedProcess)
-            missing.Add("root");
-        var capabilities = EffectiveCapabilities(File.ReadLines("/proc/self/status"));
-        if ((capabilities >> NetAdmin & 1) == 0)
-            missing.Add("CAP_NET_ADMIN");
-        if ((capabilities >> SysAdmin & 1) == 0)
-            missing.Add("CAP_SYS_ADMIN");
-        missing.AddRange(_tools.Where(tool => !IsOnPath(tool)));
-        if (!File.Exists(TunDevice))
-            missing.Add(TunDevice);
-        return missing;
-    }
-
-    /// <param name="status">The lines of /proc/self/status.</param>
-    public static ulong EffectiveCapabilities(IEnumerable<string> status)
-    {
-        const string Key = "CapEff:";
-        var line = status.FirstOrDefault(l => l.StartsWith(Key, StringComparison.Ordinal));
-        return line is not null && ulong.TryParse(line.AsSpan(Key.Length).Trim(), NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var bits)
-            ? bits
-            : 0;
+        var capabilities = Convert.ToUInt64(
+            File.ReadLines("/proc/self/status").Select(line => line.Split(':')).First(line => line[0] == "CapEff")[1].Trim(), 16);
+        (string Name, bool IsThere)[] needs =
+        [
+            ("root", Environment.IsPrivilegedProcess),
+            ("CAP_NET_ADMIN", (capabilities >> NetAdmin & 1) != 0),
+            ("CAP_SYS_ADMIN", (capabilities >> SysAdmin & 1) != 0),
+            .. _tools.Select(tool => (tool, IsOnPath(tool))),
+            (TunDevice, File.Exists(TunDevice)),
+        ];
+        return [.. needs.Where(need => !need.IsThere).Select(need => need.Name)];
     }
 
     private static bool IsOnPath(string tool) => (Environment.GetEnvironmentVariable("PATH") ?? "")

@@ -25,14 +25,8 @@ internal sealed record LabTool(string Program, params string[] Arguments)
     /// <returns>Exit code, standard output and standard error.</returns>
     public (int ExitCode, string Output, string Errors) TryRun()
     {
-        var start = new ProcessStartInfo(Program, Arguments)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using var process = Process.Start(start)!;
-        process.StandardInput.Close();
+        using var process = Process.Start(
+            new ProcessStartInfo(Program, Arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
         var errors = process.StandardError.ReadToEndAsync();
         var output = process.StandardOutput.ReadToEnd();
         process.WaitForExit();

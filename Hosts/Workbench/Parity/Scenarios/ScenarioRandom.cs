@@ -13,7 +13,8 @@ internal sealed class ScenarioRandom(ulong seed)
     public ulong Next()
     {
         var result = BitOperations.RotateLeft(_s1 * 5, 7) * 9;
-        (_s0, _s1, _s2, _s3) = (_s0 ^ _s3 ^ _s1, _s1 ^ _s2 ^ _s0, _s2 ^ _s0 ^ (_s1 << 17), BitOperations.RotateLeft(_s3 ^ _s1, 45));
+        (_s0, _s1, _s2, _s3) =
+            (_s0 ^ _s3 ^ _s1, _s1 ^ _s2 ^ _s0, _s2 ^ _s0 ^ (_s1 << 17), BitOperations.RotateLeft(_s3 ^ _s1, 45));
         return result;
     }
 

@@ -10,18 +10,7 @@ internal static class LoopbackNames
     private static readonly string[] _zero = ["0", "00", "000", "0x0", "0x00", "0x000"];
     private static readonly string[] _one = ["1", "01", "001", "0x1", "0x01", "0x001"];
 
-    /// <summary>The number of names.</summary>
-    public static int Count => _loopback.Length * _zero.Length * _zero.Length * _one.Length;
-
-    /// <summary>Returns a name.</summary>
-    /// <param name="number">0 for the usual one.</param>
-    public static string Of(int number)
-    {
-        ArgumentOutOfRangeException.ThrowIfNegative(number);
-        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(number, Count);
-        (number, var last) = Math.DivRem(number, _one.Length);
-        (number, var third) = Math.DivRem(number, _zero.Length);
-        (var first, var second) = Math.DivRem(number, _zero.Length);
-        return $"{_loopback[first]}.{_zero[second]}.{_zero[third]}.{_one[last]}";
-    }
+    /// <summary>The first one is the usual one.</summary>
+    public static string[] All { get; } =
+        [.. from a in _loopback from b in _zero from c in _zero from d in _one select $"{a}.{b}.{c}.{d}"];
 }

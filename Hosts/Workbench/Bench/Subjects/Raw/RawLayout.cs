@@ -8,7 +8,7 @@ namespace ActorUdp.Workbench.Bench.Subjects.Raw;
 /// are divided. On Linux, a system call sends or receives a train of datagrams (UDP_SEGMENT, UDP_GRO). All but the last have the
 /// same length.
 /// </summary>
-internal sealed class RawLayout
+internal sealed class RawLayout(int size)
 {
     public const int HeaderLength = sizeof(ushort);
 
@@ -21,24 +21,19 @@ internal sealed class RawLayout
     private const int UdpSegment = 103;
     private const int UdpGro = 104;
 
-    public RawLayout(int size)
-    {
-        Size = size;
-        PerDatagram = DatagramLimit / (size + HeaderLength);
-        DatagramLength = PerDatagram > 0 ? PerDatagram * (size + HeaderLength) : DatagramLimit;
-        TrainLength = TrainDatagrams(DatagramLength) * DatagramLength;
-    }
-
-    /// <summary>Bytes of a message.</summary>
-    public int Size { get; }
-
     /// <summary>The number of messages in a datagram; 0: a message needs several datagrams.</summary>
-    public int PerDatagram { get; }
+    public int PerDatagram { get; } = DatagramLimit / (size + HeaderLength);
 
-    public int DatagramLength { get; }
+    public int DatagramLength => PerDatagram > 0 ? PerDatagram * (size + HeaderLength) : DatagramLimit;
 
     /// <summary>The bytes that a system call sends.</summary>
-    public int TrainLength { get; }
+    public int TrainLength => TrainDatagrams(DatagramLength) * DatagramLength;
+
+    public static Socket NewSocket() => new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp)
+    {
+        SendBufferSize = 4 << 20,
+        ReceiveBufferSize = 8 << 20,
+    };
 
     /// <summary>Returns the number of datagrams that a system call sends; 1 on other systems than Linux.</summary>
     public static int TrainDatagrams(int datagramLength) =>
@@ -58,14 +53,16 @@ internal sealed class RawLayout
             socket.SetRawSocketOption(SolUdp, UdpGro, BitConverter.GetBytes(1));
     }
 
-    /// <summary>Fills a train with copies of a message.</summary>
-    public void Fill(Span<byte> train, ReadOnlySpan<byte> message)
+    /// <summary>Fills a train with copies of a message, and returns their number.</summary>
+    public int Fill(Span<byte> train, ReadOnlySpan<byte> message)
     {
-        for (; train.Length >= HeaderLength + Size; train = train[(HeaderLength + Size)..])
+        var count = train.Length / (HeaderLength + size);
+        for (; train.Length >= HeaderLength + size; train = train[(HeaderLength + size)..])
         {
-            BinaryPrimitives.WriteUInt16LittleEndian(train, (ushort)Size);
+            BinaryPrimitives.WriteUInt16LittleEndian(train, (ushort)size);
             message.CopyTo(train[HeaderLength..]);
         }
+        return count;
     }
 
     /// <summary>Counts the messages of a train by their lengths.</summary>

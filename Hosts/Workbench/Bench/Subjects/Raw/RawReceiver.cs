@@ -4,28 +4,23 @@ using System.Net.Sockets;
 namespace ActorUdp.Workbench.Bench.Subjects.Raw;
 
 /// <summary>
-/// Receives plain datagrams as fast as possible, and counts them. Datagrams that don't fit into the socket's buffer are lost.
+/// Receives plain datagrams as fast as possible, and counts or returns them. Datagrams that don't fit into the socket's buffer
+/// are
+/// lost.
 /// </summary>
 internal sealed class RawReceiver : IReceivingEnd
 {
-    private const int Buffer = 8 << 20;
-    private const int Longest = 65_536;
-
     // A marker may be lost because the socket's buffer is full. It is then sent again.
     private static readonly TimeSpan _markerInterval = TimeSpan.FromMilliseconds(100);
 
-    private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-    private readonly RawLayout _layout;
+    private readonly Socket _socket = RawLayout.NewSocket();
+    private readonly byte[] _buffer = new byte[65_536];
     private TaskCompletionSource _marked = new();
 
-    /// <param name="size">Bytes of a message.</param>
-    public RawReceiver(int size)
+    public RawReceiver(BenchOptions options)
     {
-        _layout = new RawLayout(size);
-        _socket.ReceiveBufferSize = Buffer;
         _socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        RawLayout.Coalesce(_socket);
-        new Thread(Receive) { IsBackground = true, Name = "receive" }.Start();
+        Background.Serve(options.Kind == BenchKind.Latency ? Echo : () => Count(options.Size));
     }
 
     public string Address => _socket.LocalEndPoint!.ToString()!;
@@ -40,52 +35,35 @@ internal sealed class RawReceiver : IReceivingEnd
     {
         var marked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Volatile.Write(ref _marked, marked);
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+        using var socket = RawLayout.NewSocket();
         while (!marked.Task.IsCompleted)
         {
             cancellationToken.ThrowIfCancellationRequested();
             socket.SendTo([], _socket.LocalEndPoint!);
-            await Task.WhenAny(marked.Task, Task.Delay(_markerInterval, cancellationToken)).ConfigureAwait(false);
+            await Task.WhenAny(marked.Task, Task.Delay(_markerInterval, cancellationToken));
         }
     }
 
-    public ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync() => _socket.Dispose();
+
+    private void Echo()
     {
-        _socket.Dispose();
-        return ValueTask.CompletedTask;
+        var source = new SocketAddress(AddressFamily.InterNetwork);
+        while (_socket.ReceiveFrom(_buffer, SocketFlags.None, source) is var length)
+            _socket.SendTo(_buffer.AsSpan(0, length), SocketFlags.None, source);
     }
 
-    private void Receive()
+    private void Count(int size)
     {
-        var buffer = new byte[Longest];
-        long bytes = 0, large = 0;
-        try
+        RawLayout.Coalesce(_socket);
+        var isPacked = new RawLayout(size).PerDatagram > 0;
+        for (var bytes = 0; _socket.Receive(_buffer) is var length; bytes %= size)
         {
-            while (true)
-            {
-                var length = _socket.Receive(buffer);
-                if (length == 0)
-                {
-                    // If messages follow, this marker is a repeated one of an earlier run.
-                    if (_socket.Available == 0)
-                        Volatile.Read(ref _marked).TrySetResult();
-                    continue;
-                }
-                if (_layout.PerDatagram > 0)
-                {
-                    Arrivals.AddUnmarked(Arrivals.Messages + RawLayout.Count(buffer.AsSpan(0, length)));
-                    continue;
-                }
-                if (Arrivals.Messages == 0 && large > 0)
-                    bytes = 0; // a new run has begun
-                bytes += length;
-                large = bytes / _layout.Size;
-                Arrivals.AddUnmarked(large);
-            }
-        }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
-        {
-            // The socket was closed.
+            // If messages follow a marker, it is a repeated one of an earlier run.
+            if (length > 0)
+                Arrivals.AddBatch(isPacked ? RawLayout.Count(_buffer.AsSpan(0, length)) : (bytes += length) / size);
+            else if (_socket.Available == 0)
+                Volatile.Read(ref _marked).TrySetResult();
         }
     }
 }

@@ -1,60 +1,74 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using ActorUdp.Workbench.Tcp;
 
 namespace ActorUdp.Workbench.Bench.Subjects.Raw;
 
-/// <summary>Sends plain datagrams as fast as possible, without flow control.</summary>
-internal sealed class RawSender : ISendingEnd
+/// <summary>
+/// Sends plain datagrams as fast as possible, without flow control. A blocking thread receives the answers to pings.
+/// </summary>
+internal sealed class RawSender : PingingEnd
 {
-    private const int Buffer = 4 << 20;
+    private readonly Socket _socket = RawLayout.NewSocket();
+    private readonly IPEndPoint _peer;
+    private MessageHandler? _answered;
 
-    private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-    private readonly RawLayout _layout;
-
-    /// <param name="address">The receiver.</param>
-    /// <param name="size">Bytes of a message.</param>
-    public RawSender(string address, int size)
+    public RawSender(string address, BenchOptions options)
+        : base(options)
     {
-        _layout = new RawLayout(size);
-        _socket.SendBufferSize = Buffer;
-        _socket.Connect(IPEndPoint.Parse(address));
-        RawLayout.Segment(_socket, _layout.DatagramLength);
-    }
-
-    public Task<long> SendAsync(TimeSpan time, CancellationToken cancellationToken) => Task.Factory.StartNew(
-        () => _layout.PerDatagram > 0 ? SendPacked(time, cancellationToken) : SendCut(time, cancellationToken),
-        cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-
-    public ValueTask DisposeAsync()
-    {
-        _socket.Dispose();
-        return ValueTask.CompletedTask;
-    }
-
-    private long SendPacked(TimeSpan time, CancellationToken cancellationToken)
-    {
-        var message = new byte[_layout.Size];
-        var train = new byte[_layout.TrainLength];
-        long trains = 0;
-        for (var started = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(started) < time && !cancellationToken.IsCancellationRequested; trains++)
+        _socket.Connect(_peer = IPEndPoint.Parse(address));
+        Background.Serve(() =>
         {
-            _layout.Fill(train, message);
-            _socket.Send(train);
-        }
-        return trains * (_layout.TrainLength / (RawLayout.HeaderLength + _layout.Size));
+            for (var buffer = new byte[ushort.MaxValue]; _socket.Receive(buffer) is var length;)
+                _answered?.Invoke(buffer.AsSpan(0, length));
+        });
     }
 
-    // Large messages are not copied.
-    private long SendCut(TimeSpan time, CancellationToken cancellationToken)
+    public override Task<long> SendAsync(TimeSpan time, CancellationToken cancellationToken) => Background.RunAsync(() =>
     {
-        var message = new byte[_layout.Size];
-        long messages = 0;
-        for (var started = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(started) < time && !cancellationToken.IsCancellationRequested; messages++)
+        var layout = new RawLayout(Options.Size);
+        RawLayout.Segment(_socket, layout.DatagramLength);
+        var message = new byte[Options.Size];
+
+        // Large messages are not copied.
+        var bytes = layout.PerDatagram > 0 ? new byte[layout.TrainLength] : message;
+        (var train, var sent) = (layout.TrainLength, 0L);
+        for (var started = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(started) < time && !cancellationToken.IsCancellationRequested;)
         {
-            for (var at = 0; at < message.Length; at += _layout.TrainLength)
-                _socket.Send(message.AsSpan(at, Math.Min(_layout.TrainLength, message.Length - at)));
+            sent += layout.PerDatagram > 0 ? layout.Fill(bytes, message) : 1;
+            for (var at = 0; at < bytes.Length; at += train)
+                _socket.Send(bytes.AsSpan(at, Math.Min(train, bytes.Length - at)));
         }
-        return messages;
+        return sent;
+    });
+
+    public override Action<byte[]> OpenPings(MessageHandler answered, bool isUrgent)
+    {
+        _answered = answered;
+        return ping => _socket.Send(ping);
     }
+
+    /// <summary>Sends datagrams from a new socket. Blocks until the kernel has accepted all.</summary>
+    /// <param name="count">The minimum number of datagrams.</param>
+    /// <param name="connected">Whether the socket is connected.</param>
+    /// <param name="trains">Whether a system call sends a train of datagrams.</param>
+    /// <returns>Datagrams per second.</returns>
+    public double SendDatagrams(int count, bool connected, bool trains)
+    {
+        using var socket = RawLayout.NewSocket();
+        var to = _peer.Serialize();
+        if (connected)
+            socket.Connect(_peer);
+        if (trains)
+            RawLayout.Segment(socket, Options.Size);
+        var train = trains ? RawLayout.TrainDatagrams(Options.Size) : 1;
+        ReadOnlySpan<byte> bytes = new byte[Options.Size * train];
+        var started = Stopwatch.GetTimestamp();
+        for (var sent = 0; sent < count; sent += train)
+            _ = connected ? socket.Send(bytes) : socket.SendTo(bytes, SocketFlags.None, to);
+        return count / Stopwatch.GetElapsedTime(started).TotalSeconds;
+    }
+
+    public override async ValueTask DisposeAsync() => _socket.Dispose();
 }
