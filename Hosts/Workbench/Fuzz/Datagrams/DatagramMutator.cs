@@ -22,7 +22,7 @@ internal static class DatagramMutator
     /// <summary>Returns a copy with a correct checksum in the last four bytes.</summary>
     public static byte[] Seal(byte[] datagram)
     {
-        byte[] copy = [.. datagram];
+        var copy = datagram.AsSpan().ToArray();
         if (copy.Length - Datagram.TrailerSize is >= 0 and var end)
             BinaryPrimitives.WriteUInt32LittleEndian(copy.AsSpan(end), Crc32C.Compute(copy.AsSpan(0, end)));
         return copy;

@@ -83,9 +83,9 @@ internal sealed class FrameForge(Random random, ConnectionSide sender)
     /// <summary>Returns the shortest encoding of the lowest 62 bits, or sometimes the longest one, which is valid, too.</summary>
     public byte[] Number(ulong value)
     {
-        var encoded = new byte[VarInt.MaximumLength];
+        Span<byte> encoded = stackalloc byte[VarInt.MaximumLength];
         BinaryPrimitives.WriteUInt64BigEndian(encoded, value | 0xC000_0000_0000_0000);
-        return random.OneIn(16) ? encoded : encoded[..VarInt.Write(encoded, value & VarInt.MaxValue)];
+        return (random.OneIn(16) ? encoded : encoded[..VarInt.Write(encoded, value & VarInt.MaxValue)]).ToArray();
     }
 
     private FrameType ChooseType()
@@ -122,7 +122,7 @@ internal sealed class FrameForge(Random random, ConnectionSide sender)
         return [channel, .. Number(offset), .. WithLength(data)];
     }
 
-    private IEnumerable<byte> Ack()
+    private byte[] Ack()
     {
         var largest = random.Around(LargestSent);
         var further = random.OneIn(3) ? random.Next(random.OneIn(8) ? 70 : 5) : 0;
@@ -131,7 +131,7 @@ internal sealed class FrameForge(Random random, ConnectionSide sender)
             largest, random.Around(1_000), random.OneIn(32) ? random.Edge() : (ulong)further,
             random.Around(random.OneIn(2) ? 3 : largest), .. Enumerable.Range(0, 2 * further).Select(_ => random.Around(2)),
         ];
-        return numbers.SelectMany(Number);
+        return [.. numbers.SelectMany(Number)];
     }
 
     // The length is usually correct.

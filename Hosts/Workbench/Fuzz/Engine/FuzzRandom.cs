@@ -25,7 +25,8 @@ internal static class FuzzRandom
 
     public static byte Byte(this Random random) => (byte)random.Next(256);
 
-    public static ulong UInt64(this Random random) => BitConverter.ToUInt64(random.Bytes(sizeof(ulong)));
+    public static ulong UInt64(this Random random) =>
+        ((ulong)random.Next() << 33) ^ ((ulong)random.Next() << 16) ^ (ulong)random.Next();
 
     public static byte[] Bytes(this Random random, int count)
     {
