@@ -49,7 +49,7 @@ public sealed class ThreadsSpec : IAsyncLifetime
     private static async Task Exchange(ControlledNode sender, ControlledNode receiver, int count)
     {
         var port = receiver.HostAndPort.Split(':')[^1];
-        string[] peers = [.. Enumerable.Range(0, count).Select(number => $"{LoopbackNames.Of(number)}:{port}")];
+        string[] peers = [.. Enumerable.Range(0, count).Select(number => $"{LoopbackNames.All[number]}:{port}")];
         await sender.Send(peers, Messages).End();
         await sender.Flush();
         Assert.InRange((await sender.Report()).Peers("acknowledged"), count * Messages, long.MaxValue);
