@@ -23,7 +23,7 @@ public class RateBenchSpec
         var figures = await arrived;
 
         Assert.Equal(100, (long)figures["Count"]!);
-        Assert.True((double)figures["P50"]! >= 1_490_000 && (double)figures["Maximum"]! >= 1_990_000, figures.ToString());
+        Assert.True((double)figures["P50"]! >= 1_490_000 && (double)figures["max"]! >= 1_990_000, figures.ToString());
     }
 
     [Fact]
