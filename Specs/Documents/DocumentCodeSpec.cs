@@ -1,23 +1,26 @@
-using System.Diagnostics;
 using System.Reflection;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
 
 namespace ActorUdp.Specs.Documents;
 
 /// <summary>The code of the documentation compiles when it is pasted into a new project, and its programs do what they say.</summary>
-public sealed class DocumentCodeSpec : IDisposable
+public sealed class DocumentCodeSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromMinutes(2);
 
-    private readonly TempFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
+    private static readonly MetadataReference[] _references =
+    [
+        .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
+            .Select(path => MetadataReference.CreateFromFile(path)),
+    ];
 
     [Theory]
     [InlineData("channels.md", "Hello Paris")]
     [InlineData("consensus.md", "1 -> 2: term 5")]
     public async Task A_program_runs_and_ends(string document, string output)
     {
-        var program = await Compile($"{Block(document, 0)}\n{Block(document, 1)}");
+        var program = Compile($"{Block(document, 0)}\n{Block(document, 1)}");
         var console = Console.Out;
         using var printed = new StringWriter();
         Console.SetOut(TextWriter.Synchronized(printed));
@@ -38,16 +41,16 @@ public sealed class DocumentCodeSpec : IDisposable
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public Task A_test_of_the_TestKit_compiles(int block) => Compile(Block("testkit.md", block), isProgram: false);
+    public void A_test_of_the_TestKit_compiles(int block) => Compile(Block("testkit.md", block), isProgram: false);
 
     [Fact]
-    public Task The_dashboard_needs_no_using() => Compile($"{WebApplication}{Block("operations.md", 1)}");
+    public void The_dashboard_needs_no_using() => Compile($"{WebApplication}{Block("operations.md", 1)}");
 
     [Fact]
-    public Task The_gateway_needs_no_using() => Compile($"{WebApplication}{Block("channels.md", 4)}");
+    public void The_gateway_needs_no_using() => Compile($"{WebApplication}{Block("channels.md", 4)}");
 
     [Fact]
-    public Task A_client_of_a_gateway_compiles() => Compile(Block("channels.md", 5));
+    public void A_client_of_a_gateway_compiles() => Compile(Block("channels.md", 5));
 
     /// <summary>Lines for a program that uses Akka.Hosting. It has the names of <see cref="Surroundings"/>.</summary>
     [Theory]
@@ -58,7 +61,7 @@ public sealed class DocumentCodeSpec : IDisposable
     [InlineData("docs/security.md", 1)]
     [InlineData("Hosts/Samples/RollingUpgrade/README.md", 0)]
     [InlineData("Hosts/Samples/Shop/README.md", 0)]
-    public Task Lines_for_a_program_compile(string document, int block) => Compile(Blocks(document)[block], surroundings: Surroundings);
+    public void Lines_for_a_program_compile(string document, int block) => Compile(Blocks(document)[block], surroundings: Surroundings);
 
     /// <summary>If this fails, add a spec for the new code, and then its document here.</summary>
     [Fact]
@@ -78,7 +81,7 @@ public sealed class DocumentCodeSpec : IDisposable
     }
 
     [Fact]
-    public Task Programs_with_the_namespace_of_the_dashboard_still_compile() => Compile($"""
+    public void Programs_with_the_namespace_of_the_dashboard_still_compile() => Compile($"""
         using ActorUdp.Dashboard;
         {WebApplication}
         app.MapActorUdp();
@@ -89,11 +92,21 @@ public sealed class DocumentCodeSpec : IDisposable
         """);
 
     [Fact]
-    public Task Programs_with_no_other_namespace_still_compile() => Compile("""
+    public void Programs_with_no_other_namespace_still_compile() => Compile("""
         using ActorUdp.Dashboard;
         Microsoft.AspNetCore.Routing.IEndpointRouteBuilder endpoints = null!;
         endpoints.MapActorUdp();
         """);
+
+    private const string ImplicitUsings = """
+        global using System;
+        global using System.Collections.Generic;
+        global using System.IO;
+        global using System.Linq;
+        global using System.Net.Http;
+        global using System.Threading;
+        global using System.Threading.Tasks;
+        """;
 
     /// <summary>What a new web project has, with its implicit usings.</summary>
     private const string WebApplication = """
@@ -133,31 +146,16 @@ public sealed class DocumentCodeSpec : IDisposable
         [.. File.ReadAllText(Path.Combine(Readme.Repository, document)).ReplaceLineEndings("\n").Split("```csharp\n")[1..].Select(block => block.Split("\n```")[0])];
 
     /// <summary>Compiles a file as a new project does. Fails with the errors of the compiler.</summary>
-    private async Task<byte[]> Compile(string code, bool isProgram = true, string surroundings = "")
+    private static byte[] Compile(string code, bool isProgram = true, string surroundings = "")
     {
-        File.WriteAllText(_folder["Program.cs"], code);
-        File.WriteAllText(_folder["Surroundings.cs"], surroundings);
-        File.WriteAllText(_folder["Usings.cs"], string.Concat(
-            new[] { "System", "System.Collections.Generic", "System.IO", "System.Linq", "System.Net.Http", "System.Threading", "System.Threading.Tasks" }
-                .Select(name => $"global using {name};\n")));
-        var references = (string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!;
-        File.WriteAllLines(_folder["compile.rsp"],
-        [
-            $"-target:{(isProgram ? "exe" : "library")}", "-nologo", "-nullable", "-langversion:latest", "-nowarn:1701,1702", $"-out:\"{_folder["Program.dll"]}\"",
-            .. references.Split(Path.PathSeparator).Select(path => $"-reference:\"{path}\""), .. new[] { "Program.cs", "Surroundings.cs", "Usings.cs" }.Select(file => $"\"{_folder[file]}\""),
-        ]);
-        using var compiler = Process.Start(new ProcessStartInfo("dotnet", [Compiler(), "-noconfig", $"@{_folder["compile.rsp"]}"]) { RedirectStandardOutput = true })!;
-        var output = await compiler.StandardOutput.ReadToEndAsync().WaitAsync(_timeout);
-        await compiler.WaitForExitAsync();
-        Assert.True(compiler.ExitCode == 0, $"{output}\n{code}");
-        return File.ReadAllBytes(_folder["Program.dll"]);
-    }
-
-    /// <summary>The compiler of the SDK that belongs to this runtime.</summary>
-    private static string Compiler()
-    {
-        var root = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "..", "..", ".."));
-        return Directory.GetDirectories(Path.Combine(root, "sdk"), $"{Environment.Version.Major}.*")
-            .Select(sdk => Path.Combine(sdk, "Roslyn", "bincore", "csc.dll")).Last(File.Exists);
+        string[] files = [code, surroundings, ImplicitUsings];
+        var options = new CSharpCompilationOptions(
+            isProgram ? OutputKind.ConsoleApplication : OutputKind.DynamicallyLinkedLibrary,
+            nullableContextOptions: NullableContextOptions.Enable);
+        var trees = files.Select(file => CSharpSyntaxTree.ParseText(file, new CSharpParseOptions(LanguageVersion.Latest)));
+        using var program = new MemoryStream();
+        var result = CSharpCompilation.Create("Program", trees, _references, options).Emit(program);
+        Assert.True(result.Success, $"{string.Join('\n', result.Diagnostics.Where(d => d.Severity == DiagnosticSeverity.Error))}\n{code}");
+        return program.ToArray();
     }
 }
