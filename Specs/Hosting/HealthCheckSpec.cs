@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 
 namespace ActorUdp.Specs.Hosting;
 
@@ -10,7 +8,7 @@ public sealed class HealthCheckSpec
     [Fact]
     public async Task A_taken_UDP_port_makes_both_nodes_degraded()
     {
-        using var other = TakePort(out var port);
+        using var other = UdpPort.Take(out var port);
         await using HostedNode first = await HostedNode.StartRemoting(), second = await HostedNode.StartRemoting(port);
         await first.Reach(second);
         await first.HasPath(second, RemotePath.Tcp);
@@ -23,7 +21,7 @@ public sealed class HealthCheckSpec
     [Fact]
     public async Task A_taken_UDP_port_makes_a_node_without_TCP_unhealthy()
     {
-        using var other = TakePort(out var port);
+        using var other = UdpPort.Take(out var port);
         await using var node = await HostedNode.Start(akka => akka.WithActorUdp().AddHocon(
             $$"""
             akka.remote {
@@ -93,13 +91,5 @@ public sealed class HealthCheckSpec
         var entry = (await node.Health()).Entries["actor-udp"];
         Assert.Contains(description, entry.Description, StringComparison.Ordinal);
         Assert.Equal(status, entry.Status);
-    }
-
-    internal static Socket TakePort(out int port)
-    {
-        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        port = ((IPEndPoint)socket.LocalEndPoint!).Port;
-        return socket;
     }
 }

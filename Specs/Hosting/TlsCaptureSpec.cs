@@ -34,8 +34,8 @@ public sealed class TlsCaptureSpec
     {
         // If a node can't open its UDP port, messages to it use TCP.
         int port = 0, otherPort = 0;
-        using var taken = path == RemotePath.Tcp ? HealthCheckSpec.TakePort(out port) : null;
-        using var otherTaken = path == RemotePath.Tcp ? HealthCheckSpec.TakePort(out otherPort) : null;
+        using var taken = path == RemotePath.Tcp ? UdpPort.Take(out port) : null;
+        using var otherTaken = path == RemotePath.Tcp ? UdpPort.Take(out otherPort) : null;
         await using HostedNode node = await Start(port, tls), other = await Start(otherPort, tls);
         using var capture = new LoopbackCapture(node.Address.Port!.Value, other.Address.Port!.Value);
 

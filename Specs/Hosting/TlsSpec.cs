@@ -66,7 +66,7 @@ public sealed class TlsSpec : IDisposable
     public async Task Host_names_are_checked_over_TCP_too()
     {
         using var misnamed = _authority.Issue("node", ["shop.example"]);
-        using Socket taken = HealthCheckSpec.TakePort(out var port), otherTaken = HealthCheckSpec.TakePort(out var otherPort);
+        using Socket taken = UdpPort.Take(out var port), otherTaken = UdpPort.Take(out var otherPort);
         Task<HostedNode> Start(int port, X509Certificate2 certificate) => HostedNode.Start(akka => akka
             .WithRemoting("127.0.0.1", port)
             .WithActorUdp(options =>

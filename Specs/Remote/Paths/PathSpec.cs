@@ -67,9 +67,8 @@ public sealed class PathSpec : NodesSpec
     [Fact]
     public async Task A_node_without_its_UDP_port_uses_TCP_until_the_port_is_free()
     {
-        using var other = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-        other.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        RemoteNode a = Start("a"), b = Start("b", port: ((IPEndPoint)other.LocalEndPoint!).Port);
+        using var other = UdpPort.Take(out var port);
+        RemoteNode a = Start("a"), b = Start("b", port: port);
 
         var messages = NumberedMessages.BothWays(a, b);
         await Flow(messages);
