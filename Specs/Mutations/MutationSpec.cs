@@ -11,6 +11,24 @@ public sealed class MutationSpec(ITestOutputHelper output) : IDisposable
 {
     private const int Seeds = 2_000;
 
+    // These seeds are tried first, which saves a long search. If one is stale, copy the new one from the output of the spec.
+    private static readonly Dictionary<string, int> _knownSeeds = new()
+    {
+        ["ignore-missing-bytes"] = 1792,
+        ["exceed-stream-window"] = 907,
+        ["overlook-silence"] = 631,
+        ["reassemble-off-by-one"] = 299,
+        ["never-verify"] = 199,
+        ["accept-at-shutdown"] = 131,
+        ["reply-to-predecessor"] = 121,
+        ["return-read-messages"] = 98,
+        ["ignore-black-hole"] = 74,
+        ["stay-on-second-path"] = 69,
+        ["forget-second-path"] = 69,
+        ["evict-used"] = 55,
+        ["spin-on-close"] = 45,
+    };
+
     // All seeds below this one pass without a mutation. Each needs to run only once, whichever mutations it detects.
     private static int _passed;
 
@@ -23,7 +41,8 @@ public sealed class MutationSpec(ITestOutputHelper output) : IDisposable
     public void The_simulator_detects_the_mutation(string name)
     {
         Mutation.Active = name;
-        var caught = SimulationBatch.Run(0, Seeds, Environment.ProcessorCount).Failure;
+        var caught = SimulationBatch.Run(_knownSeeds.GetValueOrDefault(name) % Seeds, 1, 1).Failure
+            ?? SimulationBatch.Run(0, Seeds, Environment.ProcessorCount).Failure;
         Assert.True(caught is not null, $"{name} was not detected in {Seeds} seeds");
         output.WriteLine($"{name}: seed {caught.Seed}: {caught.Failure}");
         Mutation.Active = null;
