@@ -62,6 +62,7 @@ call :dotnet build "%root%ActorUdp.sln" -p:RunAnalyzers=false || exit /b 1
 set DOTNET_TieredPGO=0
 set DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 set DOTNET_TC_CallCountThreshold=3E8
+set DOTNET_EnableWriteXorExecute=0
 echo running them; each project prints a line when it ends, the slowest after several minutes ... 1>&2
 dotnet test "%root%ActorUdp.sln" -c Release -nologo -v quiet --no-build "-p:SpecResults=%results%" --blame-hang-timeout 5m --blame-hang-dump-type none %arguments:*test=%
 set status=%errorlevel%
