@@ -64,14 +64,18 @@ public sealed class HealthCheckSpec
         await AssertHealth(node, HealthStatus.Healthy, "Messages use UDP");
 
         var actor = node.System.ActorSelection(new RootActorPath(address) / "user");
+        string? description = null;
         await Eventually.Holds(
             () =>
             {
+                // The messages may be given up before a second check.
                 actor.Tell("hello");
-                return node.Health().Result.Entries["actor-udp"].Status == HealthStatus.Degraded;
+                var entry = node.Health().Result.Entries["actor-udp"];
+                description = entry.Description;
+                return entry.Status == HealthStatus.Degraded;
             },
             () => "The health check doesn't report the node.");
-        await AssertHealth(node, HealthStatus.Degraded, $"No answer from {address}");
+        Assert.Contains($"No answer from {address}", description, StringComparison.Ordinal);
 
         // For the time of retry-gate-closed-for, messages to a node that has left are expected.
         Assert.True(Stopwatch.GetElapsedTime(began) >= TimeSpan.FromSeconds(5));
