@@ -37,8 +37,8 @@ internal sealed class RecordBench(BenchOptions options, IReadOnlyList<MessageFor
             yield return options with { Main = Subject.AkkaUdp, Format = format.Name };
         yield return options with { Main = Subject.Akka, Format = (part.Format ?? MessageFormat.Default).Name };
 
-        // Orleans would be measured without TLS.
-        if (part.IsAnswered && _options.TlsFolder is null)
+        // Calls of Orleans are usually answered. It would be measured without TLS.
+        if (options.Kind == BenchKind.PingPong && _options.TlsFolder is null)
             yield return options with { Main = Subject.Orleans };
     }
 }

@@ -36,7 +36,4 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
 
     /// <summary>The format of the messages if it isn't the record.</summary>
     public MessageFormat? Format { get; private init; }
-
-    /// <summary>Whether messages are answered, as calls of Orleans usually are.</summary>
-    public bool IsAnswered => Name is "ping-pong" or "ask" or "ask-record";
 }
