@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.ExceptionServices;
 using System.Threading.Channels;
 using ActorUdp.Configuration;
 using ActorUdp.Endpoints;
@@ -141,6 +143,39 @@ public sealed class UdpSocketSpec : IDisposable
         using var back = UdpSocket.Bind(nobody, Buffers(batches), 65_507);
         back.SendTo([2], sender.LocalEndPoint.Serialize());
         Assert.Equal([2], (await recorder.Next()).Bytes);
+    }
+
+    /// <summary>On Windows, each wait for datagrams ends with an error. Elsewhere, a closed port causes one.</summary>
+    [Fact]
+    public async Task A_portable_socket_gets_errors_without_exceptions_while_it_waits()
+    {
+        IPEndPoint nobody;
+        using (var gone = UdpSocket.Bind(_anyPort, Buffers(false), 65_507))
+            nobody = gone.LocalEndPoint;
+        using var sender = UdpSocket.Connect(nobody, Buffers(false), 65_507);
+        var thrown = new ConcurrentQueue<Exception>();
+
+        // The loop of the socket inherits the value. Other specs don't.
+        var isOwn = new AsyncLocal<bool> { Value = true };
+        AppDomain.CurrentDomain.FirstChanceException += OnThrown;
+        try
+        {
+            var recorder = Recorder.On(sender);
+            sender.SendTo([1], Address(sender));
+            await recorder.NextError();
+        }
+        finally
+        {
+            AppDomain.CurrentDomain.FirstChanceException -= OnThrown;
+        }
+
+        Assert.Empty(thrown);
+
+        void OnThrown(object? source, FirstChanceExceptionEventArgs e)
+        {
+            if (isOwn.Value)
+                thrown.Enqueue(e.Exception);
+        }
     }
 
     [OwnNetworkTheory]
