@@ -1,4 +1,6 @@
 using System.Net;
+using System.Net.NetworkInformation;
+using ActorUdp.Endpoints;
 using ActorUdp.Sockets;
 using ActorUdp.Specs.Transport.Sockets;
 using ActorUdp.TestKit;
@@ -79,4 +81,24 @@ public sealed class AnyAddressSpec
         Assert.NotEqual(PathAddress.LocalOf(before.Source), PathAddress.LocalOf(after.Source));
         Assert.False(connected.HasMore);
     }
+
+    [LinuxSocketFact]
+    public async Task The_interfaces_are_not_listed_for_each_dialer()
+    {
+        await using var server = Node.Start("server", "hostname = \"0.0.0.0\"");
+        var dialed = $"203.0.113.1:{server.Address.Port}";
+
+        var listing = LeastAllocated(
+            () => Array.ForEach(NetworkInterface.GetAllNetworkInterfaces(), device => device.GetIPProperties()));
+        var check = LeastAllocated(() => Assert.False(AdvertisedAddress.IsOwn(server.Udp.Core, dialed)));
+
+        Assert.True(check < listing / 2, $"A check allocates {check} bytes, and a list of the interfaces {listing}.");
+    }
+
+    private static long LeastAllocated(Action action) => Enumerable.Range(0, 5).Min(_ =>
+    {
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        action();
+        return GC.GetAllocatedBytesForCurrentThread() - before;
+    });
 }
