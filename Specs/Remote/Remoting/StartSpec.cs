@@ -24,12 +24,62 @@ public sealed class StartSpec
         Assert.DoesNotContain("K4os.Compression.LZ4", context.Requested);
     }
 
+    [Fact]
+    public async Task Serializers_are_not_created_more_often_than_with_DotNetty()
+    {
+        var withDotNetty = await CountSerializersAsync("remote");
+        var withActorUdp = await CountSerializersAsync("ActorUdp.Remote.UdpRemoteActorRefProvider, ActorUdp.Remote");
+
+        Assert.InRange(withActorUdp, 1, withDotNetty);
+    }
+
+    /// <summary>ReadyToRun skips code that uses classes with such a field. Fast failover is off by default.</summary>
+    [Fact]
+    public void Only_fast_failover_has_fields_of_type_UInt128()
+    {
+        const BindingFlags Declared =
+            BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+        Type[] types = [.. typeof(UdpTransport).Assembly.GetTypes(), .. typeof(ProtocolSettings).Assembly.GetTypes()];
+
+        var owners = types.Where(type => type.GetFields(Declared).Any(member => member.FieldType == typeof(UInt128)));
+
+        Assert.All(owners, type => Assert.Matches("Failover|IdleConnections", type.FullName));
+    }
+
+    private static async Task<int> CountSerializersAsync(string provider)
+    {
+        var system = ActorSystem.Create("start", $$"""
+            akka.actor.provider = "{{provider}}"
+            akka.actor.serializers.counted = "{{typeof(CountedSerializer).AssemblyQualifiedName}}"
+            akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
+            akka.loglevel = warning
+            """);
+        await system.Terminate();
+        return CountedSerializer.Owners.Count(owner => ReferenceEquals(owner, system));
+    }
+
     private static Task StartAndStopAsync(string settings) => ActorSystem.Create("start", $$"""
         akka.actor.provider = "ActorUdp.Remote.UdpClusterActorRefProvider, ActorUdp.Remote"
         akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
         akka.loglevel = warning
         {{settings}}
         """).Terminate();
+
+    private sealed class CountedSerializer : Akka.Serialization.Serializer
+    {
+        public CountedSerializer(ExtendedActorSystem system)
+            : base(system) => Owners.Enqueue(system);
+
+        public static ConcurrentQueue<ActorSystem> Owners { get; } = [];
+
+        public override int Identifier => 5_556;
+
+        public override bool IncludeManifest => false;
+
+        public override byte[] ToBinary(object obj) => throw new NotSupportedException();
+
+        public override object FromBinary(byte[] bytes, Type type) => throw new NotSupportedException();
+    }
 
     /// <summary>Loads Akka and ActorUdp again, as a new process does.</summary>
     private sealed class FreshContext : AssemblyLoadContext
