@@ -1,3 +1,4 @@
+using System.Text.Json;
 using ActorUdp.Cli.Console;
 using ActorUdp.Cli.Node;
 using ActorUdp.Configuration;
@@ -48,5 +49,17 @@ public class HostConfigurationSpec
             () => HostConfiguration.Build(new HostOptions { DefaultName = "x", ConfigFile = "no/such.hocon" }));
 
         Assert.Contains("such.hocon", error.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>MSBuild ignores a property whose name is misspelled.</summary>
+    [Fact]
+    public void The_tool_turns_off_the_garbage_collector_for_servers()
+    {
+        var path = Path.Combine(AppContext.BaseDirectory, "ActorUdp.Cli.runtimeconfig.json");
+        using var file = JsonDocument.Parse(File.ReadAllText(path));
+
+        var properties = file.RootElement.GetProperty("runtimeOptions").GetProperty("configProperties");
+
+        Assert.False(properties.GetProperty("System.GC.Server").GetBoolean());
     }
 }
