@@ -39,6 +39,7 @@ public sealed class ClusterSpec : IAsyncLifetime
                 // The oldest member leaves. Messages flow between the others.
                 RemoteNode[] stay = [.. _cluster.Members.Skip(1)];
                 var meanwhile = NumberedMessages.BothWays(stay[0], stay[1]);
+                Array.ForEach(meanwhile, messages => messages.Pace());
                 var replaced = await _cluster.Replace(_cluster.Members[0], remoting);
                 await Task.WhenAll(meanwhile.Select(messages => messages.Stop()));
                 foreach (var other in stay)

@@ -21,8 +21,8 @@ public sealed class MetricsSpec
         await deadLetters.ExpectMsgAsync<DeadLetter>(_timeout);
         Assert.Equal(1, metrics.Read(Undelivered, address, "message_too_large"));
 
-        // Nobody listens at port 9.
-        var missing = node.Provider.ResolveActorRef("akka.tcp://b@127.0.0.1:9/user/echo");
+        using var closed = new ClosedPorts();
+        var missing = node.Provider.ResolveActorRef($"akka.tcp://b@127.0.0.1:{closed.Next()}/user/echo");
         for (var i = 0; i < Messages; i++)
             missing.Tell(new byte[1_000]);
         Assert.InRange(metrics.Read("actorudp.queue.size", address, "overflow"), Messages * 1_000, Messages * 1_400);

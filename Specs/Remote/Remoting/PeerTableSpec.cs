@@ -31,8 +31,9 @@ public sealed class PeerTableSpec : IAsyncLifetime
         using var peer = Connect();
         var deadLetters = _node.Subscribe(typeof(DeadLetter));
         var echo = _node.Echo("echo");
-        for (var port = 1; port <= Named; port++)
-            peer.SendRecord(Records.Message(PathOf(echo), $"akka.tcp://x@127.0.0.1:{port}/user/x", [1]));
+        using var closed = new ClosedPorts();
+        for (var i = 0; i < Named; i++)
+            peer.SendRecord(Records.Message(PathOf(echo), $"akka.tcp://x@127.0.0.1:{closed.Next()}/user/x", [1]));
 
         // Those beyond the limit at once, and the others when it is known that nobody listens.
         for (var i = 0; i < Named; i++)
@@ -56,20 +57,26 @@ public sealed class PeerTableSpec : IAsyncLifetime
     }
 
     [Fact]
-    public void A_peer_cannot_answer_for_another_one()
+    public async Task A_peer_cannot_answer_for_another_one()
     {
         using var peer = Connect();
         var deadLetters = _node.Subscribe(typeof(DeadLetter));
-        Address missing = new("akka.tcp", "x", "127.0.0.1", 1);
+        using var closed = new ClosedPorts();
+        Address missing = new("akka.tcp", "x", "127.0.0.1", closed.Next());
         _node.Provider.ResolveActorRef($"{missing}/user/x").Tell("lost");
         var other = Remoting.PeerOf(missing);
 
-        for (long question = 2; question < 12 && !deadLetters.HasMessages; question = question < 10 ? question + 2 : 2)
-        {
-            Answer(peer, new ActorIdentity($"{question} {missing}/system/actor-udp", null));
-            Answer(peer, new ActorIdentity($"{question} {missing}/system", deadLetters));
-            Assert.False(other.Node.IsPlain);
-        }
+        var attempts = 0;
+        await Eventually.Holds(
+            () =>
+            {
+                var question = 2 + (2 * (attempts++ % 5));
+                Answer(peer, new ActorIdentity($"{question} {missing}/system/actor-udp", null));
+                Answer(peer, new ActorIdentity($"{question} {missing}/system", deadLetters));
+                Assert.False(other.Node.IsPlain);
+                return deadLetters.HasMessages;
+            },
+            () => "The message isn't given up.");
     }
 
     [Fact]

@@ -9,7 +9,7 @@ namespace ActorUdp.Specs.Remote.Json;
 /// Akka's default serializer and the one that replaces it write the same bytes, read the same objects, and call the application's code in the same way.
 /// <c>ACTORUDP_JSON_OBJECTS</c> is the number of messages that each spec compares, and <c>ACTORUDP_JSON_SEED</c> the first of them.
 /// </summary>
-public sealed class DefaultFormatSpec
+public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassFixture<DefaultFormatSpec.Shared>
 {
     private static readonly int _objects = Setting("ACTORUDP_JSON_OBJECTS") ?? 1_000;
     private static readonly int _seed = Setting("ACTORUDP_JSON_SEED") ?? Random.Shared.Next(int.MaxValue / 2);
@@ -23,25 +23,16 @@ public sealed class DefaultFormatSpec
     ];
 
     [Fact]
-    public void Bytes_are_identical()
-    {
-        using var serializers = new SerializerPair();
-        Check(_objects, serializers.CompareBytes);
-    }
+    public void Bytes_are_identical() =>
+        Check(_objects, shared.Serializers.CompareBytes);
 
     [Fact]
-    public void Messages_are_read_with_the_same_result()
-    {
-        using var serializers = new SerializerPair();
-        Check(_objects, seed => CompareResults(serializers, seed, bytes => bytes));
-    }
+    public void Messages_are_read_with_the_same_result() =>
+        Check(_objects, seed => CompareResults(shared.Serializers, seed, bytes => bytes));
 
     [Fact]
-    public void Messages_of_other_versions_are_read_with_the_same_result()
-    {
-        using var serializers = new SerializerPair();
-        Check(_objects, seed => CompareResults(serializers, seed, bytes => OtherVersion.Of(bytes, new Random(seed))));
-    }
+    public void Messages_of_other_versions_are_read_with_the_same_result() =>
+        Check(_objects, seed => CompareResults(shared.Serializers, seed, bytes => OtherVersion.Of(bytes, new Random(seed))));
 
     [Fact]
     public void Nothing_changes_when_code_is_compiled_for_some_of_the_types()
@@ -55,11 +46,8 @@ public sealed class DefaultFormatSpec
     }
 
     [Fact]
-    public void Damaged_messages_are_read_with_the_same_result()
-    {
-        using var serializers = new SerializerPair();
-        Check(_objects, seed => CompareResults(serializers, seed, bytes => Damage(bytes, new Random(seed))));
-    }
+    public void Damaged_messages_are_read_with_the_same_result() =>
+        Check(_objects, seed => CompareResults(shared.Serializers, seed, bytes => Damage(bytes, new Random(seed))));
 
     [Theory]
     [MemberData(nameof(Settings))]
@@ -146,6 +134,14 @@ public sealed class DefaultFormatSpec
     }
 
     private static int? Setting(string name) => int.TryParse(Environment.GetEnvironmentVariable(name), out var value) ? value : null;
+
+    /// <summary>Serializers with the default settings. Compiling code for all types takes longer than the comparisons.</summary>
+    public sealed class Shared : IDisposable
+    {
+        internal SerializerPair Serializers { get; } = new();
+
+        public void Dispose() => Serializers.Dispose();
+    }
 
     /// <summary>A converter of an application.</summary>
     public sealed class LineConverter : JsonConverter<Line>

@@ -13,6 +13,7 @@ internal sealed class Firewall
     private readonly Clock _clock = new();
     private volatile bool _isClosed;
     private bool _isAttached;
+    private Action? _beforeDatagram;
 
     public bool IsClosed
     {
@@ -28,6 +29,13 @@ internal sealed class Firewall
 
     /// <summary>The network of the node.</summary>
     public FaultyNetwork Network => new() { Socket = inner => new Socket(inner, this), Names = Names };
+
+    /// <summary>Opens the firewall, and calls an action before the next datagram passes.</summary>
+    public void Open(Action beforeDatagram)
+    {
+        Volatile.Write(ref _beforeDatagram, beforeDatagram);
+        IsClosed = false;
+    }
 
     /// <summary>Sets the clock of the node's transport forward. Akka's clock doesn't change.</summary>
     public void Skip(TimeSpan time) => _clock.Skip(time);
@@ -52,7 +60,10 @@ internal sealed class Firewall
         public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
         {
             sent = train.Length;
-            return firewall.IsClosed ? SocketError.Success : base.SendTrain(train, segment, to, out sent);
+            if (firewall.IsClosed)
+                return SocketError.Success;
+            Interlocked.Exchange(ref firewall._beforeDatagram, null)?.Invoke();
+            return base.SendTrain(train, segment, to, out sent);
         }
     }
 

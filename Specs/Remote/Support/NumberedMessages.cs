@@ -9,6 +9,7 @@ internal sealed class NumberedMessages
     private const int InFlight = 50;
 
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan _burstInterval = TimeSpan.FromMilliseconds(100);
     private static int _lastNumber;
 
     private readonly string _route;
@@ -26,6 +27,12 @@ internal sealed class NumberedMessages
     public static NumberedMessages Start(RemoteNode from, RemoteNode to) => new(from, to);
 
     public static NumberedMessages[] BothWays(RemoteNode a, RemoteNode b) => [Start(a, b), Start(b, a)];
+
+    /// <summary>Sends only in short bursts, except during <see cref="Flow"/>. This saves processor time while a spec waits.</summary>
+    public void Pace() => _source.Tell("pace");
+
+    /// <summary>Sends a new message for each answer again, so that messages are under way at each moment.</summary>
+    public void Hurry() => _source.Tell("hurry");
 
     /// <summary>Waits until this many more messages were answered.</summary>
     public async Task Flow(int count = 200)
@@ -68,19 +75,18 @@ internal sealed class NumberedMessages
         }
     }
 
-    private sealed class Source(IActorRef target) : UntypedActor
+    private sealed class Source(IActorRef target) : UntypedActor, IWithTimers
     {
         private readonly List<(long Answered, IActorRef Waiter)> _waiters = [];
         private long _sent;
         private long _answered;
         private string _error = "";
         private IActorRef? _stopper;
+        private bool _isPaced;
 
-        protected override void PreStart()
-        {
-            while (_sent < InFlight)
-                target.Tell(++_sent);
-        }
+        public ITimerScheduler Timers { get; set; } = null!;
+
+        protected override void PreStart() => Send();
 
         protected override void OnReceive(object message)
         {
@@ -89,14 +95,23 @@ internal sealed class NumberedMessages
                 case long number:
                     _answered++;
                     _error = _error.Length == 0 && number != _answered ? $"answer {number} instead of {_answered}" : _error;
-                    if (_stopper is null)
-                        target.Tell(++_sent);
+                    break;
+                case "pace":
+                    _isPaced = true;
+                    Timers.StartPeriodicTimer("burst", "burst", _burstInterval);
+                    break;
+                case "burst":
+                    Send();
+                    break;
+                case "hurry":
+                    _isPaced = false;
                     break;
                 case More more:
                     _waiters.Add((_answered + more.Count, Sender));
                     break;
                 case "stop":
                     _stopper = Sender;
+                    Timers.CancelAll();
                     break;
                 case "state":
                     Sender.Tell($"{_sent} sent, {_answered} answered. {_error}");
@@ -105,11 +120,19 @@ internal sealed class NumberedMessages
                     _error = error;
                     break;
             }
+            if (!_isPaced || _waiters.Count > 0)
+                Send();
             foreach ((var _, var waiter) in _waiters.Where(w => _error.Length > 0 || _answered >= w.Answered))
                 waiter.Tell(_error);
             _waiters.RemoveAll(w => _error.Length > 0 || _answered >= w.Answered);
             if (_stopper is not null && (_error.Length > 0 || _answered == _sent))
                 _stopper.Tell(_error);
+        }
+
+        private void Send()
+        {
+            while (_stopper is null && _sent - _answered < InFlight)
+                target.Tell(++_sent);
         }
     }
 }
