@@ -195,9 +195,9 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
     {
         var start = new ProcessStartInfo(file, arguments) { WorkingDirectory = folder.Path, RedirectStandardOutput = true };
 
-        // Build servers would outlive the spec and keep its output open.
+        // Build servers would outlive the spec and keep its output open. The script for Unix ends its compiler's server.
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
-        start.Environment["UseSharedCompilation"] = "false";
+        start.Environment["UseSharedCompilation"] = $"{arguments is ["pack", ..] && !OperatingSystem.IsWindows()}";
         start.Environment["DOTNET_NOLOGO"] = "1";
         return Process.Start(start)!;
     }

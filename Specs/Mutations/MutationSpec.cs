@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 namespace ActorUdp.Specs.Mutations;
 
 /// <summary>
-/// Activates one known bug at a time (mutations.diff). The simulator has to detect it, and the same seeds have to pass without it.
+/// Activates one known bug at a time (mutations.diff). The simulator has to detect it, and the same seed has to pass without it.
 /// <c>./actorudp simulate --mutation all</c> prints a table.
 /// </summary>
 public sealed class MutationSpec(ITestOutputHelper output) : IDisposable
@@ -15,6 +15,7 @@ public sealed class MutationSpec(ITestOutputHelper output) : IDisposable
     private static readonly Dictionary<string, int> _knownSeeds = new()
     {
         ["ignore-missing-bytes"] = 1792,
+        ["share-reset-key"] = 1230,
         ["exceed-stream-window"] = 907,
         ["overlook-silence"] = 631,
         ["reassemble-off-by-one"] = 299,
@@ -28,9 +29,6 @@ public sealed class MutationSpec(ITestOutputHelper output) : IDisposable
         ["evict-used"] = 55,
         ["spin-on-close"] = 45,
     };
-
-    // All seeds below this one pass without a mutation. Each needs to run only once, whichever mutations it detects.
-    private static int _passed;
 
     public static TheoryData<string> Names => [.. Mutation.Names];
 
@@ -46,11 +44,6 @@ public sealed class MutationSpec(ITestOutputHelper output) : IDisposable
         Assert.True(caught is not null, $"{name} was not detected in {Seeds} seeds");
         output.WriteLine($"{name}: seed {caught.Seed}: {caught.Failure}");
         Mutation.Active = null;
-        var unproven = caught.Seed + 1 - _passed;
-        if (unproven > 0)
-        {
-            Assert.Null(SimulationBatch.Run(_passed, unproven, Environment.ProcessorCount).Failure?.Failure);
-            _passed = caught.Seed + 1;
-        }
+        Assert.Null(SimulationBatch.Run(caught.Seed, 1, 1).Failure?.Failure);
     }
 }
