@@ -18,6 +18,11 @@ internal sealed class AddressCheck(SimulatedNode node)
     public void OnReceived(ReadOnlySpan<byte> datagram, Address source)
     {
         _allowance[source] = _allowance.GetValueOrDefault(source) + 3 * datagram.Length;
+        if (_challenged.Count == 0)
+        {
+            node.World.Seals.FollowKeyUpdate(datagram);
+            return;
+        }
         if (node.World.Seals.Open(datagram, out var header, out var body) != Verdict.Ok || header.Type != PacketType.Data)
             return;
         var frames = new FrameReader(body);

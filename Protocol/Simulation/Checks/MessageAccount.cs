@@ -18,6 +18,7 @@ internal sealed class MessageAccount
     private readonly List<int> _unreliable = [];
     private readonly HashSet<long> _unreliableDelivered = [];
     private byte[] _message = [];
+    private (int Channel, int Number, int Length) _generated;
     private long[]? _held;
     private Epoch _epoch;
     private long _takenBack;
@@ -58,7 +59,7 @@ internal sealed class MessageAccount
     public ReadOnlySpan<byte> Write(int channel, int length)
     {
         var message = GetBuffer(length);
-        MessageContent.Write(message, Id, channel, _channels[channel].Count);
+        Generate(message, channel, _channels[channel].Count);
         return message;
     }
 
@@ -79,7 +80,7 @@ internal sealed class MessageAccount
     public ReadOnlySpan<byte> WriteUnreliable(int length)
     {
         var message = GetBuffer(Math.Max(length, MessageContent.HeaderSize));
-        MessageContent.Write(message, Id, ChannelKinds.UnreliableChannel, _unreliable.Count);
+        Generate(message, ChannelKinds.UnreliableChannel, _unreliable.Count);
         return message;
     }
 
@@ -227,6 +228,14 @@ internal sealed class MessageAccount
         for (var i = 0; i < counts.Length; i++)
             counts[i] = _channels[i].Count;
         return counts;
+    }
+
+    // While a queue is full, the same message is offered after each turn.
+    private void Generate(Span<byte> message, int channel, int number)
+    {
+        if (_generated != (channel, number, message.Length))
+            MessageContent.Write(message, Id, channel, number);
+        _generated = (channel, number, message.Length);
     }
 
     private Span<byte> GetBuffer(int length)

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using ActorUdp.Protocol;
 
 namespace ActorUdp.Simulation.Nodes;
@@ -32,7 +33,7 @@ internal sealed class FakeExchange(bool isDialer, Action<byte[], byte[]>? onAgre
                 Failure = new SecureExchangeFailure(SecureExchangeProblem.NoAgreement, "the other end sends something else", "");
             if (Failure is not null || _input.Count < sizeof(ushort) + length)
                 return;
-            var flight = _input.GetRange(sizeof(ushort), length).ToArray();
+            var flight = CollectionsMarshal.AsSpan(_input).Slice(sizeof(ushort), length).ToArray();
             _input.RemoveRange(0, sizeof(ushort) + length);
             OnFlight(flight);
         }
@@ -41,7 +42,7 @@ internal sealed class FakeExchange(bool isDialer, Action<byte[], byte[]>? onAgre
     public int Take(Span<byte> target)
     {
         var count = Math.Min(target.Length, _output.Count);
-        _output.GetRange(0, count).ToArray().CopyTo(target);
+        CollectionsMarshal.AsSpan(_output)[..count].CopyTo(target);
         _output.RemoveRange(0, count);
         return count;
     }

@@ -88,23 +88,25 @@ internal sealed class SenderLink : EndpointLink, ISender
     private SimulatedSocket? OwnSocket => Node.Place.Plan.SharesSocket ? null : _socket;
 
     /// <summary>Sends one message, and adds it to the account if the connection accepts it.</summary>
-    public SendResult Send(int channel, int length) =>
-        IsOver ? SendResult.Closed : Send(channel, Account.Write(channel, length), () => Account.OnAccepted(channel, length));
+    public SendResult Send(int channel, int length) => IsOver
+        ? SendResult.Closed
+        : Send(channel, Account.Write(channel, length), (channel, length), static (to, m) => to.OnAccepted(m.channel, m.length));
 
     /// <summary>Sends a message of a stream. The receiving node processes it.</summary>
-    public SendResult SendOfStream(int channel, byte[] message) =>
-        IsOver ? SendResult.Closed : Send(channel, message, () => Account.OnStreamAccepted(channel, message));
+    public SendResult SendOfStream(int channel, byte[] message) => IsOver
+        ? SendResult.Closed
+        : Send(channel, message, (channel, message), static (to, m) => to.OnStreamAccepted(m.channel, m.message));
 
     public SendResult SendUnreliable(int length) => IsOver
         ? SendResult.Closed
-        : Send(ChannelKinds.UnreliableChannel, Account.WriteUnreliable(length), () => Account.OnUnreliableAccepted(length));
+        : Send(ChannelKinds.UnreliableChannel, Account.WriteUnreliable(length), length, static (to, n) => to.OnUnreliableAccepted(n));
 
-    private SendResult Send(int channel, ReadOnlySpan<byte> message, Action onAccepted)
+    private SendResult Send<T>(int channel, ReadOnlySpan<byte> message, T argument, Action<MessageAccount, T> onAccepted)
     {
         var result = Connection.Send(new OutboundMessage { Channel = channel, Body = message }, out var wake);
         if (result == SendResult.Accepted)
-            onAccepted();
-        else if (result == SendResult.TooLarge && channel >= 0 && message.Length <= World.Places.Min(p => p.Plan.Settings.MaximumMessageSizeOf(channel)))
+            onAccepted(Account, argument);
+        else if (result == SendResult.TooLarge && channel >= 0 && message.Length <= SmallestLimitOf(channel))
             throw new SimulationException($"{this} rejects {message.Length} bytes on channel {channel}, although all nodes accept that");
         else if (result == SendResult.Closed && !Turn.IsEnding)
             throw new SimulationException($"{this} is closed without a call to Close");
@@ -112,6 +114,8 @@ internal sealed class SenderLink : EndpointLink, ISender
             Wake();
         return result;
     }
+
+    private long SmallestLimitOf(int channel) => World.Places.Min(p => p.Plan.Settings.MaximumMessageSizeOf(channel));
 
     /// <summary>Makes a request for the next turn, and wakes the sender.</summary>
     public void Request(Action<PeerTurn> request)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -80,13 +81,16 @@ internal sealed class Trace(Action<string> write)
         _ => e.Kind.ToString(),
     };
 
+    // A decimal is formatted much faster than a double.
     private void Write(string who, string what) =>
-        write(string.Create(Culture, $"{(_world?.Clock.NowNanos ?? 0) / 1e9,13:f6} {who,-22} {what}"));
+        write(string.Create(Culture, $"{(_world?.Clock.NowNanos ?? 0) / 1e9m,13:f6} {who,-22} {what}"));
 }
 
 /// <summary>Describes datagrams in a trace: <c>Data #12 1200 B id 4f…: STREAM 2@0+1152 PING</c>.</summary>
 internal static class DatagramText
 {
+    private static readonly ConcurrentDictionary<FrameType, string> _names = new();
+
     public static string Brief(ReadOnlySpan<byte> datagram)
     {
         var verdict = PacketHeader.Read(datagram, out var header);
@@ -108,7 +112,7 @@ internal static class DatagramText
 
     /// <summary>The name of a frame type in docs/wire.md, such as PATH_CHALLENGE.</summary>
     public static string NameOf(FrameType type) =>
-        Regex.Replace($"{type}", "(?<=[a-z])(?=[A-Z])", "_").ToUpperInvariant();
+        _names.GetOrAdd(type, known => Regex.Replace($"{known}", "(?<=[a-z])(?=[A-Z])", "_").ToUpperInvariant());
 
     private static void AppendFrames(StringBuilder text, ReadOnlySpan<byte> body)
     {

@@ -56,6 +56,17 @@ internal sealed class Seals
         return Verdict.Ok;
     }
 
+    /// <summary>Call for a received datagram that isn't opened. It may be the first one with the next key.</summary>
+    public void FollowKeyUpdate(ReadOnlySpan<byte> datagram)
+    {
+        if (PacketHeader.TypeOf(datagram) == PacketType.Sealed && PacketHeader.Read(datagram, out var header) == Verdict.Ok
+            && _keys.TryGetValue(header.ConnectionId, out var keys)
+            && keys.Count % 2 == (datagram[PacketHeader.FlagsOffset] & PacketSeal.PhaseFlag))
+        {
+            Open(datagram, out _, out _);
+        }
+    }
+
     private static bool OpenWithAny(List<SealKeys> keys, ReadOnlySpan<byte> datagram, ulong number, Span<byte> body)
     {
         var phase = datagram[PacketHeader.FlagsOffset] & PacketSeal.PhaseFlag;

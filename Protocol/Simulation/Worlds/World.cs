@@ -77,7 +77,7 @@ internal sealed class World
             Trace.Fault(text.ToStringAndClear());
     }
 
-    /// <summary>Runs until a condition holds or the time limit is reached.</summary>
+    /// <summary>Runs until a condition holds or the time limit is reached. Only events may change the condition.</summary>
     /// <returns>Whether the condition holds.</returns>
     public bool RunUntil(Func<bool> condition, TimeSpan limit)
     {
@@ -85,9 +85,12 @@ internal sealed class World
         var end = Clock.NowNanos + Protocol.MonotonicNanos.ToNanos(limit);
         while (!condition())
         {
-            if (Clock.NowNanos >= end)
-                return false;
-            Run(TimeSpan.FromTicks(Math.Min(TimeSpan.TicksPerMillisecond, (end - Clock.NowNanos + 99) / 100)));
+            for (var events = Clock.Events; Clock.Events == events;)
+            {
+                if (Clock.NowNanos >= end)
+                    return false;
+                Run(TimeSpan.FromTicks(Math.Min(TimeSpan.TicksPerMillisecond, (end - Clock.NowNanos + 99) / 100)));
+            }
         }
         return true;
     }

@@ -17,6 +17,7 @@ internal sealed class BulkRun
     private readonly List<long> _latencies = [];
     private readonly Dictionary<long, long> _sentAt = [];
     private readonly LinkConditions _conditions;
+    private readonly long _connectedAt;
     private long _controlSent;
     private long _bulk;
     private long _startedAt;
@@ -45,6 +46,7 @@ internal sealed class BulkRun
         _nodes = new TwoNodes(_conditions, ProtocolSettings.Default with { CongestionControl = control }, seed: seed).Connected();
         _nodes.Link.Account.OnDelivered = OnDelivered;
         _nodes.Feed(ChannelIds.Bulk, BulkSize, long.MaxValue);
+        _connectedAt = _nodes.NowNanos;
         Mark();
     }
 
@@ -64,6 +66,10 @@ internal sealed class BulkRun
 
     /// <summary>Delivered message bytes as a share of the bandwidth.</summary>
     public double Goodput => (_bulk - _bulkAtStart) * BulkSize / Seconds / _conditions.Bandwidth;
+
+    /// <summary>Like <see cref="Goodput"/>, but <see cref="Mark"/> doesn't restart it.</summary>
+    public double GoodputIncludingStart =>
+        _bulk * BulkSize / ((double)(_nodes.NowNanos - _connectedAt) / MonotonicNanos.PerSecond) / _conditions.Bandwidth;
 
     /// <summary>Share of datagrams dropped by the full queue.</summary>
     public double Overflow =>

@@ -5,18 +5,21 @@ namespace ActorUdp.Specs.Simulation.Efficiency;
 public class BulkSpec
 {
     [Theory]
-    [InlineData(100, 1, 1)]
-    [InlineData(100, 10, 1)]
-    [InlineData(100, 20, 1)]
-    [InlineData(100, 20, 4)]
-    [InlineData(10, 20, 1)]
-    [InlineData(1_000, 2, 1)]
+    [InlineData(100, 1, 1, null)]
+    [InlineData(100, 10, 1, null)]
+    [InlineData(100, 20, 1, 5.0)]
+    [InlineData(100, 20, 4, null)]
+    [InlineData(10, 20, 1, null)]
+    [InlineData(1_000, 2, 1, 3.5)]
     public void A_transfer_uses_ninety_percent_of_a_bottleneck_and_keeps_its_queue_short(
-        double megabits, double milliseconds, double queue)
+        double megabits, double milliseconds, double queue, double? packetsPerAcknowledgement)
     {
         for (var seed = 1; seed <= 2; seed++)
         {
-            var run = new BulkRun(megabits, milliseconds, 0, queue, seed).Run(1).Mark().Run(3);
+            var run = new BulkRun(megabits, milliseconds, 0, queue, seed).Run(1).Mark().Run(2);
+            if (seed == 1 && packetsPerAcknowledgement is { } packets)
+                AssertAcknowledgementsCover(packets, run);
+            run.Run(1);
             var datagram = 1_200 * 8 / (megabits * 1e3);
             Assert.True(run.Goodput >= 0.9, $"seed {seed}: {run}");
             Assert.True(
@@ -25,47 +28,34 @@ public class BulkSpec
         }
     }
 
-    /// <summary>The control message every 7.3 ms ends a flight.</summary>
-    [Theory]
-    [InlineData(100, 20, 5)]
-    [InlineData(1_000, 2, 3.5)]
-    [InlineData(1_000, 20, 6)]
-    public void Acknowledgements_cover_more_packets_when_more_are_in_flight(double megabits, double milliseconds, double packets)
-    {
-        var run = new BulkRun(megabits, milliseconds, 0, 1, seed: 1).Run(1).Mark().Run(2);
-        Assert.True(run.DatagramsPerAnswer >= packets && run.DatagramsPerAnswer <= 8.5, $"{run.DatagramsPerAnswer:f2} packets; {run}");
-    }
+    /// <summary>The control message every 7.3 ms ends a flight. The spec above checks two paths with smaller flights.</summary>
+    [Fact]
+    public void Acknowledgements_cover_more_packets_when_more_are_in_flight() =>
+        AssertAcknowledgementsCover(6, new BulkRun(1_000, 20, 0, 1, seed: 1).Run(1).Mark().Run(2));
 
     [Theory]
-    [InlineData(0.01, 0.85)]
     [InlineData(0.05, 0.8)]
     [InlineData(0.1, 0.7)]
     public void Random_loss_costs_little_goodput_at_fifty_milliseconds(double loss, double goodput)
     {
         for (var seed = 1; seed <= 3; seed++)
-        {
-            var run = new BulkRun(100, 50, loss, 1, seed).Run(2).Mark().Run(4);
-            Assert.True(run.Goodput >= goodput, $"seed {seed}: {run}");
-            Assert.True(run.Repair <= 1.15, $"seed {seed}: {run.Repair:f2} times the lost bytes were retransmitted; {run}");
-            Assert.True(run.ProbeTimeouts == 0, $"seed {seed}: {run}");
-        }
+            AssertLossCostsLittle(new BulkRun(100, 50, loss, 1, seed).Run(2).Mark().Run(4), goodput, seed);
     }
 
-    [Fact]
-    public void One_percent_loss_at_fifty_milliseconds_leaves_seventy_percent_goodput_including_the_start()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void One_percent_loss_at_fifty_milliseconds_costs_little_goodput_and_far_less_than_with_CUBIC(int seed)
     {
-        for (var seed = 1; seed <= 3; seed++)
-        {
-            var run = new BulkRun(100, 50, 0.01, 1, seed).Run(6);
-            Assert.True(run.Goodput >= 0.7, $"seed {seed}: {run}");
-        }
-    }
+        var bbr = new BulkRun(100, 50, 0.01, 1, seed).Run(2).Mark().Run(4);
+        AssertLossCostsLittle(bbr, 0.85, seed);
+        Assert.True(bbr.GoodputIncludingStart >= 0.7, $"{bbr.GoodputIncludingStart:p1} including the start; {bbr}");
+        if (seed > 1)
+            return;
 
-    [Fact]
-    public void Random_loss_reduces_the_goodput_of_CUBIC_far_below_that_of_BBR()
-    {
-        var cubic = new BulkRun(100, 50, 0.01, 1, 1, CongestionControl.Cubic).Run(2).Mark().Run(6);
-        var bbr = new BulkRun(100, 50, 0.01, 1, 1).Run(2).Mark().Run(6);
+        bbr.Run(2);
+        var cubic = new BulkRun(100, 50, 0.01, 1, seed, CongestionControl.Cubic).Run(2).Mark().Run(6);
         // Like Reno it has an average window of about 1.2/√p packets at a loss rate p: here 12, while the path holds 520.
         Assert.InRange(cubic.Goodput, 0.01, 0.1);
         Assert.True(bbr.Goodput >= 5 * cubic.Goodput, $"{bbr}; {cubic}");
@@ -103,5 +93,15 @@ public class BulkSpec
             var run = new BulkRun(100, 10, 0, 0.25 * seed, seed).Run(4);
             Assert.True(run.ControlRoundTrip(1) - 5 <= 3 * 10 + 5, $"seed {seed}: {run}");
         }
+    }
+
+    private static void AssertAcknowledgementsCover(double packets, BulkRun run) =>
+        Assert.True(run.DatagramsPerAnswer >= packets && run.DatagramsPerAnswer <= 8.5, $"{run.DatagramsPerAnswer:f2} packets; {run}");
+
+    private static void AssertLossCostsLittle(BulkRun run, double goodput, int seed)
+    {
+        Assert.True(run.Goodput >= goodput, $"seed {seed}: {run}");
+        Assert.True(run.Repair <= 1.15, $"seed {seed}: {run.Repair:f2} times the lost bytes were retransmitted; {run}");
+        Assert.True(run.ProbeTimeouts == 0, $"seed {seed}: {run}");
     }
 }

@@ -12,7 +12,7 @@ public class TraceSpec
         {
             var once = Trace(seed);
             Assert.True(once.Count > 20, $"{once.Count} lines");
-            Assert.Equal(once, Trace(seed));
+            AssertSame(once, Trace(seed));
         }
     }
 
@@ -22,7 +22,7 @@ public class TraceSpec
         var alone = Enumerable.Range(20, 8).Select(Trace).ToArray();
         var together = await Task.WhenAll(Enumerable.Range(20, 8).Select(seed => Task.Run(() => Trace(seed))));
         for (var i = 0; i < alone.Length; i++)
-            Assert.Equal(alone[i], together[i]);
+            AssertSame(alone[i], together[i]);
     }
 
     [Fact]
@@ -66,6 +66,13 @@ public class TraceSpec
             cancellation.Token);
         Assert.Null(summary.Failure);
         Assert.InRange(summary.Counters.Seeds, 3, 5);
+    }
+
+    // Assert.Equal is slow, but shows the difference.
+    private static void AssertSame(List<string> expected, List<string> actual)
+    {
+        if (!expected.SequenceEqual(actual))
+            Assert.Equal(expected, actual);
     }
 
     private static List<string> Trace(int seed)
