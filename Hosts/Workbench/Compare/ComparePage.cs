@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Reflection.PortableExecutable;
 using System.Runtime.InteropServices;
 using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench;
@@ -35,7 +36,7 @@ internal sealed record ComparePage(string Settings, RecordReport Records, RateRe
 
         - Machine: {Processor()}, {Environment.ProcessorCount} logical cores for all processes together, {RuntimeInformation.OSDescription}, {RuntimeInformation.OSArchitecture}.
           All traffic uses loopback, without TLS. Loopback allows larger datagrams than Ethernet.{Buffers()}
-        - Versions: {RuntimeInformation.FrameworkDescription}, ActorUdp {VersionOf(typeof(UdpTransport).Assembly.Location)} without precompiled code, Akka.NET {VersionOf(typeof(ActorSystem).Assembly.Location)}, Orleans {VersionOf(OrleansProgram.FileOf("Orleans.Core"))}.
+        - Versions: {RuntimeInformation.FrameworkDescription}, ActorUdp {VersionOf(typeof(UdpTransport).Assembly.Location)} {(IsPrecompiled() ? "with" : "without")} the precompiled code of its packages, Akka.NET {VersionOf(typeof(ActorSystem).Assembly.Location)}, Orleans {VersionOf(OrleansProgram.FileOf("Orleans.Core"))}.
         - All processes have the settings of a new web project: {Settings}.
           Orleans' documentation recommends the concurrent server collector, too.
         - Both Akka transports have their default settings, except for less logging, and a failure detector that waits longer under full load.
@@ -93,6 +94,12 @@ internal sealed record ComparePage(string Settings, RecordReport Records, RateRe
         string.Join('\n', rows.Prepend([.. columns.Select(_ => "---")]).Prepend([.. columns]).Select(row => $"| {string.Join(" | ", row)} |"));
 
     private static string Processor() => BenchmarkDotNet.Environments.HostEnvironmentInfo.GetCurrent().Cpu.Value.ToShortBrandName();
+
+    private static bool IsPrecompiled()
+    {
+        using var file = File.OpenRead(typeof(UdpTransport).Assembly.Location);
+        return new PEHeaders(file).CorHeader!.ManagedNativeHeaderDirectory.Size > 0;
+    }
 
     private static string VersionOf(string file) =>
         FileVersionInfo.GetVersionInfo(file).ProductVersion?.Split('+', ' ')[0].TrimEnd('.') ?? "of an unknown version";
