@@ -140,7 +140,8 @@ internal static class BenchCommand
         {
             var options = session.Options;
             var report = await session.MeasureAsync(
-                options.Runs * options.Subjects.Count(), progress => BenchRun.RunAsync(options, progress, session.Cancelled));
+                options.Runs * options.Subjects.Count(),
+                progress => BenchRun.RunAsync(run => run.MeasureAsync(options), progress, session.Cancelled));
             if (session.Parsed.GetValue(plot) is { } file)
                 BenchPlot.Draw(report).Write(file);
             return report.ToJson();
@@ -167,8 +168,8 @@ internal static class BenchCommand
         return new BenchVerb(
             "connected", "Compares connected with unconnected UDP sockets: for single datagrams, for batches of them, and for ActorUdp.",
             new BenchOptions { Kind = BenchKind.Throughput }, "--runs", "--seconds", "--config", "--set", "--tls") { count, size }
-            .Reports((session, progress) => ConnectedBench.RunAsync(
-                session.Options, session.Parsed.GetValue(count) ?? 1_000_000, progress, session.Cancelled));
+            .Reports((session, progress) => BenchRun.RunAsync(
+                run => ConnectedBench.RunAsync(run, session.Options, session.Parsed.GetValue(count) ?? 1_000_000), progress, session.Cancelled));
     }
 
     private static BenchVerb Flood()
@@ -190,7 +191,8 @@ internal static class BenchCommand
         {
             using var certificates = new RunCertificates();
             var options = session.Options with { TlsFolder = certificates.NodeFolder };
-            return await FloodBench.RunAsync(options, session.Parsed.GetValue(rate) ?? 500, progress, session.Cancelled);
+            return await BenchRun.RunAsync(
+                run => FloodBench.RunAsync(run, options, session.Parsed.GetValue(rate) ?? 500), progress, session.Cancelled);
         });
     }
 

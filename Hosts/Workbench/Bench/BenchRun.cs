@@ -13,14 +13,17 @@ namespace ActorUdp.Workbench.Bench;
 /// <param name="cancelled">Ends the measurement early.</param>
 internal sealed class BenchRun(IWorkProgress progress, CancellationToken cancelled) : IAsyncDisposable
 {
-    private readonly Dictionary<(Subject, string? Format), SubjectPair> _pairs = [];
+    private readonly Dictionary<object, SubjectPair> _pairs = [];
     private int _finished;
 
-    /// <exception cref="CommandException">A transport failed.</exception>
-    public static async Task<BenchReport> RunAsync(BenchOptions options, IWorkProgress progress, CancellationToken cancelled)
+    /// <summary>Transports with equal keys have the same processes, so they can't be part of the same measurement.</summary>
+    public Func<BenchOptions, object> KeyOf { get; init; } = options => (options.Main, options.Format);
+
+    /// <summary>Measures with new processes, and ends them.</summary>
+    public static async Task<T> RunAsync<T>(Func<BenchRun, Task<T>> measure, IWorkProgress progress, CancellationToken cancelled)
     {
         await using var run = new BenchRun(progress, cancelled);
-        return await run.MeasureAsync(options);
+        return await measure(run);
     }
 
     /// <summary>Measures all transports of the options.</summary>
@@ -50,11 +53,12 @@ internal sealed class BenchRun(IWorkProgress progress, CancellationToken cancell
         return [.. measured.Select(m => new SubjectFigures(m.Options, m.Runs))];
     }
 
-    /// <summary>Connects the processes of a transport.</summary>
-    public async Task<SubjectPair> ConnectAsync(BenchOptions options)
+    /// <summary>Connects a transport in its own processes, or in those of another one.</summary>
+    public async Task<SubjectPair> ConnectAsync(BenchOptions options, Subject? processesOf = null)
     {
-        if (!_pairs.TryGetValue((options.Main, options.Format), out var pair))
-            _pairs[(options.Main, options.Format)] = pair = new SubjectPair(options.Main, cancelled);
+        var key = KeyOf(options with { Main = processesOf ?? options.Main });
+        if (!_pairs.TryGetValue(key, out var pair))
+            _pairs[key] = pair = new SubjectPair(options.Main, cancelled);
         await pair.ConnectAsync(options);
         return pair;
     }

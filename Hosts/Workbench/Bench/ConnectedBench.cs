@@ -12,18 +12,13 @@ internal static class ConnectedBench
     private static readonly string[] _ways = ["datagram", "train", "actorudp"];
 
     /// <exception cref="CommandException">A process failed.</exception>
-    public static async Task<IBenchReport> RunAsync(
-        BenchOptions options, int count, IWorkProgress progress, CancellationToken cancelled)
+    public static async Task<IBenchReport> RunAsync(BenchRun bench, BenchOptions options, int count)
     {
-        await using var raw = new SubjectPair(Subject.Raw, cancelled);
-        await using SubjectPair own = new(Subject.ActorUdp, cancelled), shared = new(Subject.ActorUdp, cancelled);
-        await raw.ConnectAsync(options with { Main = Subject.Raw });
-        foreach (var pair in (SubjectPair[])[own, shared])
-        {
-            var socket = pair == own ? "connected" : "shared";
-            await pair.ConnectAsync(options with { Settings = $"{options.Settings}\nactor-udp.send-socket = {socket}\n" });
-            await pair.WarmUpAsync();
-        }
+        var raw = await bench.ConnectAsync(options with { Main = Subject.Raw });
+        var own = await bench.ConnectAsync(With("connected"));
+        await own.WarmUpAsync();
+        var shared = await bench.ConnectAsync(With("shared"), processesOf: Subject.Plain);
+        await shared.WarmUpAsync();
         await MeasureAsync("train", isConnected: true);
         List<(string Name, double Rate)> results = [];
         for (var run = 1; run <= options.Runs; run++)
@@ -33,7 +28,7 @@ internal static class ConnectedBench
                 results.Add(($"{way}-connected", await MeasureAsync(way, isConnected: true)));
                 results.Add(($"{way}-unconnected", await MeasureAsync(way, isConnected: false)));
             }
-            progress.Report(run);
+            bench.EndRun();
         }
         var subjects = results.GroupBy(result => result.Name, result => result.Rate)
             .ToDictionary(runs => runs.Key, runs => new { Runs = runs.ToArray(), Median = Median.Of(runs) });
@@ -43,6 +38,8 @@ internal static class ConnectedBench
         return new ColumnsReport(
             $"datagrams or messages of {options.Size} B per second; a train is one system call for many datagrams",
             new { Bench = "connected", options.Size, count, subjects, ratios }, [.. columns.Select(way => (way.Key, way.Value))]);
+
+        BenchOptions With(string socket) => options with { Settings = $"{options.Settings}\nactor-udp.send-socket = {socket}\n" };
 
         async Task<double> MeasureAsync(string way, bool isConnected) => way == "actorudp"
             ? (await (isConnected ? own : shared).RunAsync()).Traffic!.MessagesPerSecond

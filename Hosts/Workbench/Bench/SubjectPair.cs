@@ -19,16 +19,16 @@ internal sealed class SubjectPair : IAsyncDisposable
     private readonly CancellationToken _cancelled;
     private readonly List<NodeProcess> _processes = [];
     private string _address = "";
-    private BenchOptions _options = new() { Kind = BenchKind.Throughput };
+    private BenchOptions _options;
 
     /// <summary>Starts the processes: on the hosts of a lab, or beside this one.</summary>
     public SubjectPair(Subject subject, CancellationToken cancelled, LabPlan? lab = null)
     {
-        (Subject, _cancelled) = (subject, cancelled);
+        (_options, _cancelled) = (new() { Kind = BenchKind.Throughput, Main = subject }, cancelled);
         (Receiver, Sender) = (Start("receiver", lab?.HostB), Start("sender", lab?.HostA));
     }
 
-    public Subject Subject { get; }
+    public Subject Subject => _options.Main;
 
     public NodeProcess Receiver { get; }
 

@@ -11,7 +11,8 @@ namespace ActorUdp.Specs.Workbench.Bench;
 /// Tiny runs of the comparisons, with real processes. The figures aren't checked. <see cref="RemoteBenchSpec"/> runs Akka's
 /// actors.
 /// </summary>
-public class BenchSpec(BenchSpec.Processes processes) : IClassFixture<BenchSpec.Processes>
+[Collection(BenchProcesses.Collection)]
+public class BenchSpec(BenchProcesses processes)
 {
     private static readonly BenchOptions _tiny = new()
     {
@@ -104,6 +105,18 @@ public class BenchSpec(BenchSpec.Processes processes) : IClassFixture<BenchSpec.
         AssertRates(await Run(_tiny with { Kind = BenchKind.Bulk, Size = 300_000 }), "MB/s");
 
     [Fact]
+    public async Task Connected_and_unconnected_sockets_are_compared()
+    {
+        var json = (await ConnectedBench.RunAsync(processes.Run, _tiny with { WarmUp = TimeSpan.Zero }, 1_000)).ToJson();
+
+        Assert.Equal("connected", (string?)json["bench"]);
+        Assert.Equal(6, json["subjects"]!.AsObject().Count);
+        Assert.All(json["subjects"]!.AsObject(), s => Assert.Equal(_tiny.Runs, s.Value!["runs"]!.AsArray().Count));
+        foreach (var way in (string[])["datagram", "train", "actorudp"])
+            Assert.True((double)json["ratios"]![$"{way}-connected/{way}-unconnected"]! > 0, json.ToString());
+    }
+
+    [Fact]
     public async Task Subjects_are_compared_with_TLS()
     {
         using var certificates = new RunCertificates();
@@ -112,6 +125,7 @@ public class BenchSpec(BenchSpec.Processes processes) : IClassFixture<BenchSpec.
         {
             Rivals = [Subject.Plain, Subject.TcpTls, Subject.Akka],
             Tells = true,
+            Window = 1_024,
             TlsFolder = certificates.NodeFolder,
         });
 
@@ -147,7 +161,7 @@ public class BenchSpec(BenchSpec.Processes processes) : IClassFixture<BenchSpec.
         using var ended = new CancellationTokenSource(TimeSpan.FromMilliseconds(1_500));
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => BenchRun.RunAsync(_tiny with { Time = TimeSpan.FromMinutes(5) }, SilentProgress.Instance, ended.Token));
+            () => BenchRun.RunAsync(run => run.MeasureAsync(_tiny with { Time = TimeSpan.FromMinutes(5) }), SilentProgress.Instance, ended.Token));
     }
 
     private async Task<JsonObject> Run(BenchOptions options)
@@ -186,15 +200,5 @@ public class BenchSpec(BenchSpec.Processes processes) : IClassFixture<BenchSpec.
         var names = key.Split('/');
         var expected = (double)json["subjects"]![names[0]]!["median"]! / (double)json["subjects"]![names[1]]!["median"]!;
         Assert.Equal(expected, (double)json["ratios"]![key]!, Math.Max(0.001, expected / 100));
-    }
-
-    /// <summary>The specs share their processes, because starting them takes most of the time.</summary>
-    public sealed class Processes : IAsyncLifetime
-    {
-        internal BenchRun Run { get; } = new(SilentProgress.Instance, CancellationToken.None);
-
-        public Task InitializeAsync() => Task.CompletedTask;
-
-        public Task DisposeAsync() => Run.DisposeAsync().AsTask();
     }
 }

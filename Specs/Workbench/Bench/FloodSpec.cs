@@ -1,4 +1,3 @@
-using ActorUdp.Cli.Console;
 using ActorUdp.Cli.Node;
 using ActorUdp.Workbench;
 using ActorUdp.Workbench.Bench;
@@ -6,7 +5,8 @@ using ActorUdp.Workbench.Bench.Flood;
 
 namespace ActorUdp.Specs.Workbench.Bench;
 
-public sealed class FloodSpec : IDisposable
+[Collection(BenchProcesses.Collection)]
+public sealed class FloodSpec(BenchProcesses processes) : IDisposable
 {
     private readonly RunCertificates _certificates = new();
 
@@ -49,7 +49,7 @@ public sealed class FloodSpec : IDisposable
             TlsFolder = _certificates.NodeFolder,
         };
 
-        var json = (await FloodBench.RunAsync(options, 100, SilentProgress.Instance, CancellationToken.None)).ToJson();
+        var json = (await FloodBench.RunAsync(processes.Run, options, 100)).ToJson();
 
         Assert.True((long)json["handshakes"]! > 0);
         Assert.True((double)json["attackerCpuPercent"]! > 0);

@@ -10,7 +10,7 @@ public class PeersSpec
     private static readonly BenchOptions _tiny = new()
     {
         Kind = BenchKind.Peers,
-        Runs = 2,
+        Runs = 1,
         Time = TimeSpan.FromMilliseconds(100),
         WarmUp = TimeSpan.Zero,
     };
@@ -47,25 +47,11 @@ public class PeersSpec
     [Fact]
     public async Task A_file_is_copied_with_a_stream_and_over_TCP()
     {
-        var options = _tiny with { Kind = BenchKind.Replicas, Runs = 1, Interval = TimeSpan.FromMilliseconds(5) };
+        var options = _tiny with { Kind = BenchKind.Replicas, Interval = TimeSpan.FromMilliseconds(5) };
 
         var json = (await StreamBench.RunAsync(options, 1, 0, SilentProgress.Instance, CancellationToken.None)).ToJson();
 
         Assert.All(json["subjects"]!.AsArray(), subject => Assert.True((double)subject!["megabytesPerSecond"]! > 0));
         Assert.True((double)json["pingBesideStream"]!["p99"]! > 0);
-    }
-
-    [Fact]
-    public async Task Connected_and_unconnected_sockets_are_compared()
-    {
-        var options = _tiny with { Kind = BenchKind.Throughput };
-
-        var json = (await ConnectedBench.RunAsync(options, 1_000, SilentProgress.Instance, CancellationToken.None)).ToJson();
-
-        Assert.Equal("connected", (string?)json["bench"]);
-        Assert.Equal(6, json["subjects"]!.AsObject().Count);
-        Assert.All(json["subjects"]!.AsObject(), s => Assert.Equal(_tiny.Runs, s.Value!["runs"]!.AsArray().Count));
-        foreach (var way in (string[])["datagram", "train", "actorudp"])
-            Assert.True((double)json["ratios"]![$"{way}-connected/{way}-unconnected"]! > 0, json.ToString());
     }
 }

@@ -1,17 +1,16 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
-using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench;
 using ActorUdp.Workbench.Bench.Nodes;
 using ActorUdp.Workbench.Bench.Rates;
 using ActorUdp.Workbench.Bench.Records;
-using ActorUdp.Workbench.Bench.Remote;
 using ActorUdp.Workbench.Compare;
 
 namespace ActorUdp.Specs.Workbench.Bench;
 
 /// <summary>Latency at fixed rates, and the page of <c>compare</c>.</summary>
-public class RateBenchSpec
+[Collection(BenchProcesses.Collection)]
+public class RateBenchSpec(BenchProcesses processes)
 {
     [Fact]
     public async Task A_late_sender_counts_as_latency()
@@ -29,10 +28,9 @@ public class RateBenchSpec
     [Fact]
     public async Task The_page_has_all_transports_and_its_conditions()
     {
-        var tiny = RemoteBench.Defaults with { Runs = 1, Time = TimeSpan.FromMilliseconds(100), WarmUp = TimeSpan.FromMilliseconds(50) };
-        await using var run = new BenchRun(SilentProgress.Instance, CancellationToken.None);
-        var records = await new RecordBench(tiny, [MessageFormat.Default], [RecordPart.AskRecord]).RunAsync(run);
-        var latency = await RateBench.RunAsync(run, tiny, rates: []);
+        var tiny = BenchProcesses.TinyRemote;
+        var records = await new RecordBench(tiny, [MessageFormat.Default], [BenchProcesses.Tiny(RecordPart.AskRecord)]).RunAsync(processes.Run);
+        var latency = await RateBench.RunAsync(processes.Run, tiny, rates: []);
         var idle = new IdleFigures(TimeSpan.Zero, CoreShare: 0.01, MemoryBytes: 80 << 20);
 
         var page = new ComparePage(WebSettings.Describe(), records, latency, [idle, idle], [TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(48)]).ToMarkdown();

@@ -1,8 +1,5 @@
 using System.Text.Json.Nodes;
-using ActorUdp.Cli.Console;
-using ActorUdp.Workbench.Bench;
 using ActorUdp.Workbench.Bench.Records;
-using ActorUdp.Workbench.Bench.Remote;
 using ActorUdp.Workbench.Bench.Subjects;
 using Akka.Actor;
 using Akka.Configuration;
@@ -12,11 +9,9 @@ using Shop;
 namespace ActorUdp.Specs.Workbench.Bench;
 
 /// <summary>Tiny runs that compare records. The figures aren't checked.</summary>
-public class RecordBenchSpec
+[Collection(BenchProcesses.Collection)]
+public class RecordBenchSpec(BenchProcesses processes)
 {
-    private static readonly BenchOptions _tiny =
-        RemoteBench.Defaults with { Runs = 1, Time = TimeSpan.FromMilliseconds(100), WarmUp = TimeSpan.FromMilliseconds(50) };
-
     public static TheoryData<string> Formats => [.. MessageFormat.All.Select(format => format.Name)];
 
     [Theory]
@@ -69,7 +64,7 @@ public class RecordBenchSpec
     [Fact]
     public async Task A_record_goes_one_way_and_through_a_shard_region()
     {
-        var results = await Run(["memorypack"], ["one-way", "envelope"]);
+        var results = await Run("memorypack", ["one-way", "envelope"]);
 
         Assert.Equal(4, results.Length);
         Assert.All(results.Where(r => (string?)r["transport"] == "ActorUdp"), r => Assert.True((double)r["ratios"]!["DotNetty"]! > 0, r.ToString()));
@@ -78,18 +73,19 @@ public class RecordBenchSpec
     [Fact]
     public async Task Formats_are_compared_with_Orleans()
     {
-        var results = await Run(["messagepack"], ["ping-pong"]);
+        var results = await Run("messagepack", ["ping-pong"]);
 
         Assert.Equal(3, results.Length);
         Assert.True((double)results[0]["ratios"]!["Orleans"]! > 0, results[0].ToString());
         Assert.All(results, r => Assert.NotNull(r["collectorReceiver"]!["pauseMs"]));
     }
 
-    private static async Task<JsonNode[]> Run(string[] formats, string[] parts)
+    private async Task<JsonNode[]> Run(string format, string[] parts)
     {
-        var bench = new RecordBench(_tiny, [.. formats.Select(MessageFormat.Of)], [.. RecordPart.All.Where(part => parts.Contains(part.Name))]);
-        await using var run = new BenchRun(SilentProgress.Instance, CancellationToken.None);
-        var report = await bench.RunAsync(run);
+        var bench = new RecordBench(
+            BenchProcesses.TinyRemote, [MessageFormat.Of(format)],
+            [.. RecordPart.All.Where(part => parts.Contains(part.Name)).Select(BenchProcesses.Tiny)]);
+        var report = await bench.RunAsync(processes.Run);
         JsonNode[] results = [.. ((JsonArray)report.ToJson()["records"]!).OfType<JsonNode>()];
         Assert.All(results, r => Assert.True((double)r["median"]! > 0, r.ToString()));
         return results;

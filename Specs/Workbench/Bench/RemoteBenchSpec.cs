@@ -1,18 +1,19 @@
 using System.Text.Json.Nodes;
-using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench.Remote;
 
 namespace ActorUdp.Specs.Workbench.Bench;
 
 /// <summary>A tiny run of <c>bench remote</c>. The figures aren't checked.</summary>
-public class RemoteBenchSpec
+[Collection(BenchProcesses.Collection)]
+public class RemoteBenchSpec(BenchProcesses processes)
 {
     [Fact]
     public async Task All_paths_are_measured_in_every_part()
     {
-        var options = RemoteBench.Defaults with { Runs = 1, Time = TimeSpan.FromMilliseconds(500), WarmUp = TimeSpan.FromMilliseconds(100) };
+        // Without a warm-up, the first ping counts however long it takes. The window also applies to messages of 10 MB.
+        var options = BenchProcesses.TinyRemote with { WarmUp = TimeSpan.Zero, Window = 4 };
 
-        var json = (await RemoteBench.RunAsync(options, SilentProgress.Instance, CancellationToken.None)).ToJson();
+        var json = (await RemoteBench.RunAsync(processes.Run, options)).ToJson();
 
         JsonNode[] results = [.. ((JsonArray)json["results"]!).OfType<JsonNode>()];
         Assert.Equal(9, results.Length);

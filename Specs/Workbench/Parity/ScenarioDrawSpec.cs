@@ -18,21 +18,22 @@ public sealed class ScenarioDrawSpec
     public void Only_running_nodes_do_something() => Assert.All(_scenarios, scenario =>
     {
         var running = new HashSet<string>();
+        var text = scenario.ToString();
         foreach (var step in scenario.Steps)
         {
             switch (step.Act)
             {
                 case Act.Start or Act.Restart or Act.Rename or Act.Copy:
-                    Assert.True(running.Add(step.Node), $"{step} in {scenario}");
+                    Assert.True(running.Add(step.Node), $"{step} in {text}");
                     break;
                 case Act.End or Act.Kill:
-                    Assert.True(running.Remove(step.Node), $"{step} in {scenario}");
+                    Assert.True(running.Remove(step.Node), $"{step} in {text}");
                     break;
                 case Act.Farewell:
-                    Assert.True(running.Contains(step.Node) && running.Remove(step.Peer), $"{step} in {scenario}");
+                    Assert.True(running.Contains(step.Node) && running.Remove(step.Peer), $"{step} in {text}");
                     break;
                 case not Act.Log:
-                    Assert.True(running.Contains(step.Node), $"{step} in {scenario}");
+                    Assert.True(running.Contains(step.Node), $"{step} in {text}");
                     break;
             }
         }

@@ -13,14 +13,12 @@ internal static class FloodBench
     private static readonly TimeSpan _sampleInterval = TimeSpan.FromMilliseconds(200);
 
     /// <exception cref="CommandException">A process failed.</exception>
-    public static async Task<IBenchReport> RunAsync(
-        BenchOptions options, int rate, IWorkProgress progress, CancellationToken cancelled)
+    public static async Task<IBenchReport> RunAsync(BenchRun bench, BenchOptions options, int rate)
     {
         List<(RunFigures Figures, long Resident)> without = [], with = [];
         var time = options.WarmUp + options.Time + _margin;
         (var handshakes, var attackerCpuPercent) = (0L, 0.0);
-        await using var pair = new SubjectPair(Subject.ActorUdp, cancelled);
-        await pair.ConnectAsync(options);
+        var pair = await bench.ConnectAsync(options);
         var attacker = await pair.AddSenderAsync("attacker", options with { Kind = BenchKind.Flood });
         var heapBefore = (await pair.AskAsync<MemoryUse>(pair.Receiver, "memory")).Heap;
         for (var run = 1; run <= options.Runs; run++)
@@ -31,7 +29,7 @@ internal static class FloodBench
             with.Add(await MeasureAsync(pair));
             handshakes += await flood;
             attackerCpuPercent += 100 * (attacker.ProcessorTime - before) / time / options.Runs;
-            progress.Report(run);
+            bench.EndRun();
         }
         var failures = await pair.AskAsync<Dictionary<string, long>>(pair.Receiver, "tls-failures");
         var heapAfter = (await pair.AskAsync<MemoryUse>(pair.Receiver, "memory")).Heap;

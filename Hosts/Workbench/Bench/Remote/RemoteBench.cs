@@ -26,24 +26,20 @@ internal static class RemoteBench
     public static int RunsOf(BenchOptions options) => options.Runs * options.Subjects.Count() * (_pingPongs.Length + 4);
 
     /// <exception cref="CommandException">A transport failed.</exception>
-    public static async Task<RemoteReport> RunAsync(BenchOptions options, IWorkProgress progress, CancellationToken cancelled)
+    public static async Task<RemoteReport> RunAsync(BenchRun bench, BenchOptions options) => new()
     {
-        await using var bench = new BenchRun(progress, cancelled);
-        return new RemoteReport
+        Options = options,
+        PingPong = await PingPongAsync(bench, options with { Kind = BenchKind.PingPong }).ConfigureAwait(false),
+        OneWay = await bench.MeasureAsync(options with { Tells = true }).ConfigureAwait(false),
+        Region = await bench.MeasureAsync(options with { Kind = BenchKind.Region, Tells = true }).ConfigureAwait(false),
+        Questions = await bench.MeasureAsync(options with { Kind = BenchKind.Latency }).ConfigureAwait(false),
+        BesideLarge = await bench.MeasureAsync(options with
         {
-            Options = options,
-            PingPong = await PingPongAsync(bench, options with { Kind = BenchKind.PingPong }).ConfigureAwait(false),
-            OneWay = await bench.MeasureAsync(options with { Tells = true }).ConfigureAwait(false),
-            Region = await bench.MeasureAsync(options with { Kind = BenchKind.Region, Tells = true }).ConfigureAwait(false),
-            Questions = await bench.MeasureAsync(options with { Kind = BenchKind.Latency }).ConfigureAwait(false),
-            BesideLarge = await bench.MeasureAsync(options with
-            {
-                Kind = BenchKind.Hol,
-                Size = 10_000_000,
-                Interval = TimeSpan.FromMilliseconds(10),
-            }).ConfigureAwait(false),
-        };
-    }
+            Kind = BenchKind.Hol,
+            Size = 10_000_000,
+            Interval = TimeSpan.FromMilliseconds(10),
+        }).ConfigureAwait(false),
+    };
 
     private static async Task<IReadOnlyDictionary<(Subject Subject, int Clients), List<double>>> PingPongAsync(BenchRun bench, BenchOptions options)
     {

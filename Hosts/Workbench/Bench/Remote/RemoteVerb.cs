@@ -50,9 +50,9 @@ internal static class RemoteVerb
             }
             if (!isAll)
                 return json;
-            var bytes = await session.MeasureAsync(
-                RemoteBench.RunsOf(session.Options), progress => RemoteBench.RunAsync(session.Options, progress, session.Cancelled),
-                "measuring byte arrays, runs").ConfigureAwait(false);
+            var bytes = await MeasureAsync(
+                session, "measuring byte arrays, runs", RemoteBench.RunsOf(session.Options), run => RemoteBench.RunAsync(run, session.Options))
+                .ConfigureAwait(false);
             var all = bytes.ToJson();
             (all["records"], all[Latency]) = (json["records"]!.DeepClone(), json[Latency]!.DeepClone());
             return all;
@@ -60,9 +60,5 @@ internal static class RemoteVerb
     }
 
     private static Task<T> MeasureAsync<T>(BenchSession session, string title, int runs, Func<BenchRun, Task<T>> measure)
-        where T : IBenchReport => session.MeasureAsync(runs, async progress =>
-        {
-            await using var run = new BenchRun(progress, session.Cancelled);
-            return await measure(run).ConfigureAwait(false);
-        }, title);
+        where T : IBenchReport => session.MeasureAsync(runs, progress => BenchRun.RunAsync(measure, progress, session.Cancelled), title);
 }
