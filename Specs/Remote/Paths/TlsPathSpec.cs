@@ -78,16 +78,12 @@ public sealed class TlsPathSpec : TwoPathsSpec
     /// <summary>Settings of Akka's TCP transport with a certificate in a file.</summary>
     private sealed class TlsSettings : IDisposable
     {
+        // Creating an RSA key takes up to a second.
+        private static readonly byte[] _certificate = CreateCertificate();
+
         private readonly string _file = Path.GetTempFileName();
 
-        public TlsSettings()
-        {
-            using var key = RSA.Create(2048);
-            var request = new CertificateRequest("CN=localhost", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
-            var now = DateTimeOffset.UtcNow;
-            using var certificate = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
-            File.WriteAllBytes(_file, certificate.Export(X509ContentType.Pfx, "secret"));
-        }
+        public TlsSettings() => File.WriteAllBytes(_file, _certificate);
 
         public string Text => $$"""
             akka.remote.dot-netty.tcp {
@@ -97,5 +93,14 @@ public sealed class TlsPathSpec : TwoPathsSpec
             """;
 
         public void Dispose() => File.Delete(_file);
+
+        private static byte[] CreateCertificate()
+        {
+            using var key = RSA.Create(2048);
+            var request = new CertificateRequest("CN=localhost", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
+            var now = DateTimeOffset.UtcNow;
+            using var certificate = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
+            return certificate.Export(X509ContentType.Pfx, "secret");
+        }
     }
 }

@@ -205,8 +205,8 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
         ActorSystem to, from;
         try
         {
-            to = nodes.Start(remoting, "b", listener, host);
             from = nodes.Start(remoting, "a", dialer);
+            to = nodes.Start(remoting, "b", listener, host);
         }
         catch (Exception)
         {

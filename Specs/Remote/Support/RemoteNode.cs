@@ -63,6 +63,10 @@ internal sealed class RemoteNode : IAsyncDisposable
               remote.dot-netty.tcp {
                 hostname = "127.0.0.1"
                 port = {{port}}
+
+                # Each thread of DotNetty uses processor time, also while it is idle or ends.
+                server-socket-worker-pool { pool-size-min = 1, pool-size-max = 1 }
+                client-socket-worker-pool { pool-size-min = 1, pool-size-max = 1 }
               }
               cluster.jmx.multi-mbeans-in-same-jvm = on
             }
