@@ -1,55 +1,41 @@
-using System.Diagnostics;
 using System.Net.WebSockets;
 using System.Text.Json.Nodes;
 
 namespace ActorUdp.Specs.Dashboard;
 
-/// <summary>A page in headless Chromium, controlled with the DevTools protocol. Disposing ends the browser.</summary>
+/// <summary>A page in <see cref="Chromium"/>, controlled with the DevTools protocol. Disposing closes the page.</summary>
 internal sealed class Browser : IAsyncDisposable
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(90);
 
-    private readonly Process _process;
-    private readonly DirectoryInfo _profile;
     private readonly ClientWebSocket _socket = new();
     private readonly CancellationTokenSource _ended = new(_timeout);
     private readonly List<string> _problems = [];
+    private string? _target;
     private string? _session;
     private int _lastId;
 
-    private Browser(Process process, DirectoryInfo profile)
+    private Browser()
     {
-        _process = process;
-        _profile = profile;
     }
-
-    /// <summary>The program; null if it isn't installed.</summary>
-    public static string? Program { get; } = (Environment.GetEnvironmentVariable("PATH") ?? "")
-        .Split(Path.PathSeparator)
-        .SelectMany(folder => new[] { "chromium", "google-chrome", "chrome.exe" }.Select(name => Path.Combine(folder, name)))
-        .FirstOrDefault(File.Exists);
 
     /// <summary>Errors and warnings in the console, exceptions, and dialogs, up to the last answer of the browser.</summary>
     public IReadOnlyList<string> Problems => _problems;
 
     /// <summary>Opens a page.</summary>
+    /// <param name="chromium">The program that shows it.</param>
     /// <param name="address">Its address.</param>
     /// <param name="width">The width of the window in CSS pixels.</param>
     /// <param name="height">Its height.</param>
-    public static async Task<Browser> Open(string address, int width = 1280, int height = 800)
+    public static async Task<Browser> Open(Chromium chromium, string address, int width = 1280, int height = 800)
     {
-        var profile = Directory.CreateTempSubdirectory("dashboard-");
-        var start = new ProcessStartInfo(Program!, [
-            "--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--no-first-run", "--disable-background-networking",
-            "--remote-debugging-port=0", $"--user-data-dir={profile.FullName}", $"--window-size={width},{height}", "about:blank",
-        ])
-        {
-            RedirectStandardError = true,
-        };
-        var browser = new Browser(Process.Start(start)!, profile);
+        var browser = new Browser();
         try
         {
-            await browser.Connect();
+            await browser.Connect(await chromium.Address);
+            await browser.Call(
+                "Emulation.setDeviceMetricsOverride",
+                new() { ["width"] = width, ["height"] = height, ["deviceScaleFactor"] = 1, ["mobile"] = false });
             await browser.Call("Page.navigate", new() { ["url"] = address });
             return browser;
         }
@@ -110,37 +96,19 @@ internal sealed class Browser : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        // A timeout aborts the socket. The page then ends with the program.
+        _session = null;
+        if (_target is not null && _socket.State == WebSocketState.Open && !_ended.IsCancellationRequested)
+            await Call("Target.closeTarget", new() { ["targetId"] = _target });
         _socket.Dispose();
         _ended.Dispose();
-        _process.Kill(entireProcessTree: true);
-        await _process.WaitForExitAsync();
-        _process.Dispose();
-        try
-        {
-            _profile.Delete(recursive: true);
-        }
-        catch (IOException)
-        {
-            // A helper process of the browser may still write its last file.
-        }
     }
 
-    private async Task Connect()
+    private async Task Connect(Uri address)
     {
-        const string Announcement = "DevTools listening on ";
-        string? line;
-        do
-        {
-            line = await _process.StandardError.ReadLineAsync(_ended.Token) ?? throw new InvalidOperationException($"{Program} has ended.");
-        }
-        while (!line.StartsWith(Announcement, StringComparison.Ordinal));
-
-        // The browser blocks if further lines are not read.
-        _ = _process.StandardError.ReadToEndAsync();
-        await _socket.ConnectAsync(new Uri(line[Announcement.Length..]), _ended.Token);
-        var targets = await Call("Target.getTargets");
-        var page = targets["targetInfos"]!.AsArray().First(target => (string?)target!["type"] == "page")!;
-        var attached = await Call("Target.attachToTarget", new() { ["targetId"] = (string?)page["targetId"], ["flatten"] = true });
+        await _socket.ConnectAsync(address, _ended.Token);
+        _target = (string?)(await Call("Target.createTarget", new() { ["url"] = "about:blank" }))["targetId"];
+        var attached = await Call("Target.attachToTarget", new() { ["targetId"] = _target, ["flatten"] = true });
         _session = (string?)attached["sessionId"];
         foreach (var domain in new[] { "Runtime", "Log", "Page" })
             await Call($"{domain}.enable");

@@ -5,7 +5,7 @@ public sealed class BrowserFactAttribute : FactAttribute
 {
     public BrowserFactAttribute()
     {
-        if (Browser.Program is null)
+        if (Chromium.Program is null)
             Skip = "chromium is not installed";
     }
 }

@@ -1,7 +1,7 @@
 namespace ActorUdp.Specs.Dashboard;
 
 /// <summary>The page in a real browser.</summary>
-public sealed class BrowserSpec
+public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
 {
     private const string HostileName = "<img src=x onerror=alert(1)>";
 
@@ -11,7 +11,7 @@ public sealed class BrowserSpec
         await using var node = await WebNode.Start();
         UdpTransport[] others = [node.StartOther("stock"), node.StartOther("billing"), node.StartOther(HostileName)];
         await Task.WhenAll(others.Select(other => node.Udp.ConnectAsync(other.LocalAddress)));
-        await using var browser = await Browser.Open(node.Page);
+        await using var browser = await Browser.Open(chromium, node.Page);
 
         await browser.Until("document.querySelector('#summary').textContent === '3 peers connected'");
         Assert.Equal(
@@ -42,7 +42,7 @@ public sealed class BrowserSpec
             }
             time.Pass(TimeSpan.FromSeconds(5));
         }
-        await using var browser = await Browser.Open(node.Page);
+        await using var browser = await Browser.Open(chromium, node.Page);
 
         // No time passes while the page is open.
         await browser.Until("document.querySelector('#summary').textContent === '2 peers connected'");
@@ -66,10 +66,11 @@ public sealed class BrowserSpec
         // One node is reachable at many addresses of this machine. Each is a peer with a connection of its own.
         var port = node.StartOther("stock", host: "0.0.0.0").LocalAddress.Port;
         await Task.WhenAll(Enumerable.Range(1, Count).Select(number => node.Udp.ConnectAsync($"127.0.1.{number}:{port}")));
-        await using var browser = await Browser.Open(node.Page, width: 500);
+        await using var browser = await Browser.Open(chromium, node.Page, width: 500);
 
         await browser.Until($"document.querySelector('#summary').textContent === '{Count} peers connected'");
         Assert.Equal(Enumerable.Range(1, Count).Select(number => $"127.0.1.{number}:{port}"), await Texts(browser, "tbody th button"));
+        Assert.Equal(500, (int?)await browser.Evaluate("innerWidth"));
         Assert.True((bool?)await browser.Evaluate("document.documentElement.scrollWidth <= innerWidth"), "The page is wider than the window.");
         Assert.Empty(browser.Problems);
     }

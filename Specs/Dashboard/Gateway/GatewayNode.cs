@@ -89,9 +89,10 @@ internal sealed class GatewayNode : IAsyncDisposable
 
     private UdpTransport NewTransport(string name, string settings)
     {
+        // The server ends after its clients. By default, its shutdown would wait for their answers.
         var system = ActorSystem.Create("spec", ConfigurationFactory.ParseString($$"""
             akka { loglevel = INFO, loggers = [], stdout-loglevel = OFF }
-            actor-udp { port = 0, node-name = "{{name}}" }
+            actor-udp { port = 0, node-name = "{{name}}", shutdown-flush-timeout = 200 ms }
             actor-udp { {{settings}} }
             """));
         _systems.Add(system);

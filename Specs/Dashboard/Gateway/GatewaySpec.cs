@@ -107,7 +107,7 @@ public sealed class GatewaySpec
     [Fact]
     public async Task Messages_arrive_before_the_application_ends()
     {
-        await using var node = await GatewayNode.Start();
+        await using var node = await GatewayNode.Start("shutdown-flush-timeout = 5 s");
         var client = node.StartClient();
         const int Count = 1_000;
         var received = 0;

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 
 namespace ActorUdp.Specs.Dashboard.Gateway;
@@ -65,8 +64,9 @@ public sealed class OutageSpec
         }
         var result = await sending.WaitAsync(_patience);
         Assert.Equal((StreamStatus.Stored, ""), (result.Status, result.Text));
-        await using var stored = File.OpenRead(folder["content"]);
-        Assert.Equal(await SHA256.HashDataAsync(new GeneratedContent(Length)), await SHA256.HashDataAsync(stored));
+        var expected = new byte[Length];
+        await new GeneratedContent(Length).ReadExactlyAsync(expected);
+        Assert.Equal(expected, await File.ReadAllBytesAsync(folder["content"]));
         Assert.InRange(relay.Accepted, 2, int.MaxValue);
     }
 
