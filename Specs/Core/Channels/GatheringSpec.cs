@@ -126,8 +126,16 @@ public class GatheringSpec
 
     private static byte[] Message(Random random, int length)
     {
-        var message = new byte[length];
-        random.NextBytes(message);
-        return message;
+        // A seeded Random computes one number for each byte, which is slow.
+        var words = new ulong[(length / sizeof(ulong)) + 1];
+        var state = (ulong)random.NextInt64(1, long.MaxValue);
+        for (var i = 0; i < words.Length; i++)
+        {
+            // Marsaglia's xorshift64.
+            state ^= state << 13;
+            state ^= state >> 7;
+            words[i] = state ^= state << 17;
+        }
+        return MemoryMarshal.AsBytes(words.AsSpan())[..length].ToArray();
     }
 }

@@ -131,9 +131,10 @@ public class GenerationSpec
             var message = record.Slice(header, (int)length);
             var producer = BinaryPrimitives.ReadInt32LittleEndian(message);
             var number = BinaryPrimitives.ReadInt32LittleEndian(message[4..]);
-            Assert.Equal(_epoch, BinaryPrimitives.ReadUInt64LittleEndian(message[8..]));
+            Assert.True(BinaryPrimitives.ReadUInt64LittleEndian(message[8..]) == _epoch, "the message is of another epoch");
             // Dropped messages leave gaps.
-            Assert.True(number >= _next[producer], $"message {number} of producer {producer} came after {_next[producer] - 1}");
+            if (number < _next[producer])
+                Assert.Fail($"message {number} of producer {producer} came after {_next[producer] - 1}");
             Assert.True(message[Fields..].IndexOfAnyExcept((byte)number) < 0, "the message is damaged");
             _next[producer] = number + 1;
             _position += header + (int)length;

@@ -61,9 +61,15 @@ public class StreamReassemblySpec
             }
             stream.Window.Announce(stream.Consumed);
         }
-        Assert.Equal(sent, received);
+        Assert.Equal(sent.Length, received.Count);
+        for (var i = 0; i < sent.Length; i++)
+            Assert.True(sent[i].AsSpan().SequenceEqual(received[i]), $"message {i} differs");
         Assert.InRange(kept.Count, 15, 35);
-        Assert.All(kept, message => Assert.Contains(sent, original => original.AsSpan().SequenceEqual([.. message.Head, .. message.Body])));
+        foreach (var (head, body) in kept)
+        {
+            byte[] whole = [.. head, .. body];
+            Assert.Contains(sent, original => original.AsSpan().SequenceEqual(whole));
+        }
     }
 
     [Fact]

@@ -15,6 +15,9 @@ public class CrowdSpec
     private readonly Queue<Action> _toCompute = new();
     private readonly byte[] _buffer = new byte[Datagram.MaximumSize];
     private readonly List<(OutboundConnection Connection, ulong Host)> _clients = [];
+
+    // When each client has to run again. Like its actor, a client runs only after a datagram or a timeout.
+    private readonly List<MonotonicNanos?> _due = [];
     private readonly ListenerHandshake _listener;
     private readonly InboundHandshakes _handshakes;
     private MonotonicNanos _now = new(MonotonicNanos.PerSecond);
@@ -52,6 +55,7 @@ public class CrowdSpec
         var connection = new OutboundConnection(ProtocolSettings.Default, new(uid, "c", "client", ""), NewId, uid, _now, tls);
         connection.Open(_now);
         _clients.Add((connection, host));
+        _due.Add(_now);
     }
 
     private TimeSpan Connect()
@@ -74,6 +78,8 @@ public class CrowdSpec
 
     private void Send(int client)
     {
+        if (_due[client] is not { } due || due > _now)
+            return;
         var (dialer, host) = _clients[client];
         dialer.OnTimeout(_now);
         int length;
@@ -90,6 +96,7 @@ public class CrowdSpec
             if (result.Dialer is { } info)
                 _handshakes.OnHello(info, host, client, _now);
         }
+        _due[client] = dialer.NextTimeout;
     }
 
     private void Answer()
@@ -103,6 +110,10 @@ public class CrowdSpec
         }
         int length;
         while ((length = _handshakes.PollTransmit(_buffer, _now, out var path)) > 0)
-            _clients[(int)path!].Connection.OnDatagram(new(_buffer.AsSpan(0, length).ToArray(), _now));
+        {
+            var client = (int)path!;
+            _clients[client].Connection.OnDatagram(new(_buffer.AsSpan(0, length).ToArray(), _now));
+            _due[client] = _now;
+        }
     }
 }
