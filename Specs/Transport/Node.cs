@@ -6,6 +6,9 @@ namespace ActorUdp.Specs.Transport;
 /// <summary>One node on loopback: an actor system with the transport. Disposing ends it.</summary>
 public sealed class Node : IAsyncDisposable
 {
+    /// <summary>For a node whose peers are silent when the spec ends. By default, its shutdown waits up to 5 s for them.</summary>
+    public const string ShortShutdown = "shutdown-flush-timeout = 200 ms";
+
     private Node(ActorSystem system)
     {
         System = system;

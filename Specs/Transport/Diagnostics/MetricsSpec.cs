@@ -60,7 +60,7 @@ public sealed class MetricsSpec : IDisposable
     [InlineData(2)]
     public async Task At_5_percent_loss_they_report_it_within_a_fifth(int seed)
     {
-        await using var a = Node.Start("a", "maximum-datagram-size = 1200");
+        await using var a = Node.Start("a", $"maximum-datagram-size = 1200, {Node.ShortShutdown}");
         await using var b = Node.Start("b");
         using var relay = new UdpRelay(b.EndPoint, seed: seed);
         relay.BothWays.Lose(0.05);

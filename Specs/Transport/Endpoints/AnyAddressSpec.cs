@@ -21,7 +21,7 @@ public sealed class AnyAddressSpec
     [InlineData("::", "maximum-datagram-size = 1200")]
     public async Task Each_peer_is_answered_from_the_address_that_it_dials(string hostname, string settings)
     {
-        await using var server = Node.Start("server", $"hostname = \"{hostname}\", {settings}");
+        await using var server = Node.Start("server", $"hostname = \"{hostname}\", {Node.ShortShutdown}, {settings}");
         server.Udp.RegisterEcho();
         string[] addresses = hostname == "::" ? ["127.0.0.2", "127.0.0.3", "::1"] : ["127.0.0.2", "127.0.0.3"];
         foreach (var address in addresses)
@@ -40,7 +40,7 @@ public sealed class AnyAddressSpec
     [LinuxSocketFact]
     public async Task Peers_that_use_different_addresses_are_served_concurrently()
     {
-        await using var server = Node.Start("server", "hostname = \"0.0.0.0\"");
+        await using var server = Node.Start("server", $"hostname = \"0.0.0.0\", {Node.ShortShutdown}");
         server.Udp.RegisterEcho();
         await using var first = Node.Start("first", "advertise = off");
         await using var second = Node.Start("second", "advertise = off");

@@ -26,7 +26,7 @@ public sealed class ConnectionSpec
     [Fact]
     public async Task Messages_accepted_before_the_peer_starts_arrive_when_it_does()
     {
-        await using var a = Node.Start("a");
+        await using var a = Node.Start("a", Node.ShortShutdown);
         var reachable = a.Events<PeerReachable>();
         var unreachable = a.Events<PeerUnreachable>();
 
@@ -167,7 +167,7 @@ public sealed class ConnectionSpec
     [Fact]
     public async Task A_full_queue_applies_back_pressure_until_it_drains()
     {
-        await using var a = Node.Start("a", "send-queue.ordinary = 64 KiB");
+        await using var a = Node.Start("a", $"send-queue.ordinary = 64 KiB, {Node.ShortShutdown}");
         await using var b = Node.Start("b");
         var inbox = b.Named("inbox");
         using var relay = new UdpRelay();

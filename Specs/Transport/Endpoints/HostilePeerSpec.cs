@@ -93,7 +93,7 @@ public sealed class HostilePeerSpec
     [InlineData(true)]
     public async Task A_host_that_claims_the_uid_of_a_peer_does_not_get_its_replies(bool isUnix)
     {
-        await using var node = Node.Start("node", isUnix);
+        await using var node = Node.Start("node", isUnix, Node.ShortShutdown);
         var inbox = node.Named("inbox");
         await using var client = Node.Start("client", isUnix, "advertise = off");
         var replies = client.Named("replies");
@@ -113,7 +113,7 @@ public sealed class HostilePeerSpec
     [InlineData("connected", true)]
     public async Task A_hello_that_is_replayed_to_another_node_does_not_end_the_connection(string socket, bool isUnix)
     {
-        await using var node = Node.Start("node", isUnix, $"send-socket = {socket}");
+        await using var node = Node.Start("node", isUnix, $"send-socket = {socket}, {Node.ShortShutdown}");
         using var peer = new ManualListener(Node.NewAddress(isUnix).Host);
         using var other = new MuteSocket(isUnix);
         var events = node.Events<TransportEvent>();
@@ -201,7 +201,7 @@ public sealed class HostilePeerSpec
     [InlineData(true)]
     public async Task Links_created_for_replies_are_removed_when_their_clients_stop(bool isUnix)
     {
-        await using var node = Node.Start("node", isUnix);
+        await using var node = Node.Start("node", isUnix, Node.ShortShutdown);
         node.Udp.RegisterEcho();
         for (var i = 0; i < 5; i++)
         {

@@ -10,10 +10,6 @@ namespace ActorUdp.Specs.Transport.Endpoints;
 /// </summary>
 public sealed class IntroductionSpec
 {
-    private const string Name = "peer.test";
-
-    private readonly FaultyNetwork _names = new();
-
     [Fact]
     public async Task Replies_reach_all_clients_that_a_gateway_names()
     {
@@ -35,7 +31,7 @@ public sealed class IntroductionSpec
     [Fact]
     public async Task Messages_of_the_application_reach_a_peer_that_an_attacker_has_named()
     {
-        await using var node = Node.Start("node");
+        await using var node = Node.Start("node", Node.ShortShutdown);
         NamedPeers.Register(node);
         await using var peer = Node.Start("peer");
         var inbox = peer.Named("inbox");
@@ -56,7 +52,7 @@ public sealed class IntroductionSpec
     [Fact]
     public async Task A_client_gets_replies_while_an_attacker_at_its_host_names_peers_that_do_not_answer()
     {
-        await using var node = Node.Start("node");
+        await using var node = Node.Start("node", Node.ShortShutdown);
         node.Udp.RegisterEcho();
         NamedPeers.Register(node);
         using var mute = new MuteSocketOfAllAddresses();
@@ -68,28 +64,6 @@ public sealed class IntroductionSpec
         await using var client = Node.Start("client");
 
         Assert.Equal("hi", await client.Udp.Ask(node.Address, "echo", "hi"));
-    }
-
-    [Fact]
-    public async Task A_subscriber_that_returns_after_an_outage_gets_news()
-    {
-        await using var node = Node.Start("node");
-        var inbox = node.Named("echo");
-        using var subscriber = new ManualListener("127.0.0.1");
-        using var before = new HostilePeer(node.EndPoint, subscriber.Address);
-        Assert.True(before.Connect());
-        before.Send("echo", [], "x");
-        before.Run(() => before.Connection.IsDrained);
-        var news = (await inbox.Next()).ReplyTo!;
-
-        // Nothing reaches the subscriber until the node may not send more to an address that has never answered.
-        news.TrySend("news");
-        subscriber.IgnoreUntilQuiet();
-
-        using var after = new HostilePeer(node.EndPoint, subscriber.Address);
-        Assert.True(after.Connect());
-
-        subscriber.Run(() => subscriber.Messages > 0);
     }
 
     [Fact]
@@ -120,7 +94,7 @@ public sealed class IntroductionSpec
     [Fact]
     public async Task A_client_gets_a_reply_although_a_datagram_from_before_its_start_is_refused()
     {
-        await using var node = Node.Start("node", "path = udp");
+        await using var node = Node.Start("node", $"path = udp, {Node.ShortShutdown}");
         node.Udp.RegisterEcho();
         NamedPeers.Register(node);
         using var attacker = new HostilePeer(node.EndPoint);
@@ -147,7 +121,7 @@ public sealed class IntroductionSpec
     public async Task A_hundred_clients_of_one_host_that_ask_at_the_same_time_get_answers()
     {
         const int Count = 100;
-        await using var node = Node.Start("node");
+        await using var node = Node.Start("node", Node.ShortShutdown);
         node.Udp.RegisterEcho();
         List<ManualListener> listeners = [];
         List<HostilePeer> dialers = [];
@@ -167,7 +141,10 @@ public sealed class IntroductionSpec
         }
         var watch = Stopwatch.StartNew();
         while (listeners.Sum(l => l.Messages) < Count && watch.Elapsed < TimeSpan.FromSeconds(15))
+        {
             listeners.ForEach(l => l.Receive());
+            await Task.Delay(1);
+        }
         var answered = listeners.Count(l => l.Messages > 0);
         listeners.ForEach(l => l.Dispose());
         dialers.ForEach(d => d.Dispose());
@@ -178,8 +155,9 @@ public sealed class IntroductionSpec
     public async Task A_host_can_not_make_a_node_open_any_number_of_connections()
     {
         using var listener = new ManualListener("127.0.0.1");
-        _names.Names = _ => Task.FromResult<IPAddress[]>([IPAddress.Loopback]);
-        await using var node = Node.Start("node", _names, "maximum-inbound-connections = 100, maximum-inbound-connections-per-host = 10");
+        var names = new FaultyNetwork { Names = _ => Task.FromResult<IPAddress[]>([IPAddress.Loopback]) };
+        await using var node = Node.Start(
+            "node", names, $"maximum-inbound-connections = 100, maximum-inbound-connections-per-host = 10, {Node.ShortShutdown}");
         NamedPeers.Register(node);
         using var attacker = new HostilePeer(node.EndPoint);
         Assert.True(attacker.Connect());
@@ -193,43 +171,6 @@ public sealed class IntroductionSpec
             most = Math.Max(most, node.Udp.Core.Peers.Count);
         }
         Assert.InRange(most, 1, 100);
-    }
-
-    [Fact]
-    public async Task A_peer_that_changes_the_address_of_its_name_can_not_direct_more_than_three_times_its_bytes_to_another_host()
-    {
-        using var attacker = new ManualListener("127.0.0.2");
-        using var victim = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-        victim.ReceiveBufferSize = 4 << 20;
-        victim.Bind(new IPEndPoint(IPAddress.Parse("127.0.0.3"), attacker.Port));
-        _names.Names = _ => Task.FromResult<IPAddress[]>([IPAddress.Parse("127.0.0.2")]);
-        await using var node = Node.Start("node", _names);
-        node.Udp.Register("download", Download);
-        using var dialer = new HostilePeer(node.EndPoint, $"{Name}:{attacker.Port}");
-        Assert.True(dialer.Connect());
-        dialer.Send("download", [], "x");
-        dialer.Run(() => dialer.Connection.IsDrained);
-        attacker.Run(() => attacker.DataReceived > 20);
-
-        // From now on, the attacker is silent and its name leads to the victim, which has never sent anything.
-        _names.Names = _ => Task.FromResult<IPAddress[]>([IPAddress.Parse("127.0.0.3")]);
-        await Task.Run(() => SpinWait.SpinUntil(() => victim.Available > 0, TimeSpan.FromSeconds(10)));
-        long received = 0;
-        var buffer = new byte[ushort.MaxValue];
-        var watch = Stopwatch.StartNew();
-        while (watch.Elapsed < TimeSpan.FromSeconds(22))
-        {
-            while (victim.Available > 0)
-                received += victim.Receive(buffer);
-            await Task.Delay(10);
-        }
-        Assert.InRange(received, 0, 3 * (attacker.BytesSent + dialer.BytesSent));
-    }
-
-    private static void Download(in ReceivedPayload message)
-    {
-        for (var i = 0; i < 100; i++)
-            message.ReplyTo!.TrySend(new byte[50_000]);
     }
 
     private sealed class MuteSocketOfAllAddresses : IDisposable

@@ -72,7 +72,8 @@ internal sealed class ManualListener : IDisposable
         while (!until())
         {
             Assert.True(watch.Elapsed < TimeSpan.FromSeconds(20), "The condition did not come true.");
-            Receive();
+            if (_socket.Poll(TimeSpan.FromMilliseconds(5), SelectMode.SelectRead))
+                Receive();
         }
     }
 

@@ -18,7 +18,7 @@ public sealed class PacketFaultSpec
     public async Task Messages_arrive_once_and_in_order_despite_loss_duplication_reordering_and_damage(string batchIo, int seed)
     {
         const int Messages = 3_000;
-        await using var a = Node.Start("a", $"batch-io = {batchIo}");
+        await using var a = Node.Start("a", $"batch-io = {batchIo}, {Node.ShortShutdown}");
         await using var b = Node.Start("b", $"batch-io = {batchIo}");
         using var relay = new UdpRelay(b.EndPoint, seed: seed);
         relay.BothWays.Lose(0.04).Reorder(0.04).Duplicate(0.02).Corrupt(0.02);
@@ -78,12 +78,13 @@ public sealed class PacketFaultSpec
     {
         long sent = 0;
         var magic = new byte[PacketHeader.Size];
+        using var noise = new GeneratedContent(long.MaxValue);
         for (var i = 0; i < trains; i++)
         {
             var segment = random.Next(1, 1_500);
             var count = random.Next(1, Math.Min(IDatagramSocket.MaximumTrainSegments, IDatagramSocket.MaximumTrain / segment) + 1);
             var train = new byte[(segment * (count - 1)) + random.Next(1, segment + 1)];
-            random.NextBytes(train);
+            noise.ReadExactly(train);
             new PacketHeader((PacketType)random.Next(8), (ulong)random.NextInt64(4), (ulong)random.NextInt64(1 << 20)).Write(magic);
             for (var at = 0; at < train.Length; at += segment)
             {
@@ -106,7 +107,8 @@ public sealed class PacketFaultSpec
     private static byte[] Message(int number)
     {
         var message = new byte[2_000 + (number % 3_000)];
-        new Random(number).NextBytes(message);
+        using var noise = new GeneratedContent(long.MaxValue) { Position = number * 5_000L };
+        noise.ReadExactly(message);
         return message;
     }
 }

@@ -18,15 +18,27 @@ public sealed class PathSpec
     public async Task Messages_change_to_TCP_and_back_while_they_flow(bool closesA, bool closesB)
     {
         Firewall firewallA = new(), firewallB = new();
-        await using Node a = Node.Start("a", firewallA.Network), b = Node.Start("b", firewallB.Network);
+        Action? onNewSocket = null;
+        var network = new FaultyNetwork
+        {
+            Socket = socket =>
+            {
+                onNewSocket?.Invoke();
+                return firewallA.Network.Socket(socket);
+            },
+        };
+        await using Node a = Node.Start("a", network), b = Node.Start("b", firewallB.Network);
         await using var flow = new Flow(a, b);
         await flow.Continues();
         Assert.False(UsesTcp(a, b));
 
         (firewallA.IsClosed, firewallB.IsClosed) = (closesA, closesB);
+        flow.Hurry();
         await HavePath(a, b, tcp: true);
         await flow.Continues();
 
+        // Each probe of UDP has a new socket. Many messages are under way over TCP when its answer changes the path.
+        onNewSocket = flow.Hurry;
         firewallA.IsClosed = firewallB.IsClosed = false;
         await HavePath(a, b, tcp: false);
         await flow.Continues();
@@ -51,6 +63,7 @@ public sealed class PathSpec
         await flow.Continues();
 
         firewall.IsClosed = true;
+        flow.Hurry();
         await HavePath(a, b, tcp: true);
         await flow.Continues();
         firewall.IsClosed = false;
@@ -220,13 +233,19 @@ public sealed class PathSpec
     private static Task HavePath(Node a, Node b, bool tcp) =>
         Eventually.Holds(() => UsesTcp(a, b) == tcp, () => $"The path is still {(tcp ? "UDP" : "TCP")}.");
 
-    /// <summary>Numbered messages that a node sends without a pause. Disposing checks that all have arrived in order.</summary>
+    /// <summary>Numbered messages that a node sends in bursts. Disposing checks that all have arrived in order.</summary>
     private sealed class Flow : IAsyncDisposable
     {
+        private const int SmallBurst = 50;
+
+        // More than the send queue holds.
+        private const int LargeBurst = 40_000;
+
         private readonly CancellationTokenSource _end = new();
         private readonly Task<int> _sending;
         private int _received;
         private volatile string? _problem;
+        private volatile TaskCompletionSource _hurry = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public Flow(Node from, Node to)
         {
@@ -239,6 +258,9 @@ public sealed class PathSpec
             var channel = from.Open(to, "flow");
             _sending = Task.Run(() => Send(channel));
         }
+
+        /// <summary>Ends the pause between two bursts, and makes the next one large.</summary>
+        public void Hurry() => _hurry.TrySetResult();
 
         /// <summary>Waits until some more messages have arrived.</summary>
         public Task Continues()
@@ -260,10 +282,18 @@ public sealed class PathSpec
         {
             var message = new byte[500];
             var sent = 0;
-            for (; !_end.IsCancellationRequested; sent++)
+            while (!_end.IsCancellationRequested)
             {
-                BitConverter.TryWriteBytes(message, sent);
-                Assert.Equal(SendResult.Accepted, await channel.SendAsync(message));
+                var hurry = _hurry.Task;
+                var hurries = await Task.WhenAny(hurry, Task.Delay(10)) == hurry;
+                for (var end = sent + (hurries ? LargeBurst : SmallBurst); sent < end; sent++)
+                {
+                    BitConverter.TryWriteBytes(message, sent);
+                    if (await channel.SendAsync(message) is not SendResult.Accepted and var result)
+                        Assert.Fail($"Message {sent}: {result}.");
+                }
+                if (hurries)
+                    _hurry = new(TaskCreationOptions.RunContinuationsAsynchronously);
             }
             return sent;
         }

@@ -37,10 +37,8 @@ public sealed class SlowReaderSpec
         for (var i = 0; i < Messages; i++)
         {
             BitConverter.TryWriteBytes(payload, i);
-            var result = channel.TrySend(payload);
-            if (result != SendResult.Accepted)
-                result = await channel.SendAsync(payload);
-            Assert.Equal(SendResult.Accepted, result);
+            if (channel.TrySend(payload) != SendResult.Accepted)
+                Assert.Equal(SendResult.Accepted, await channel.SendAsync(payload));
         }
         await done.Task.WaitAsync(TimeSpan.FromMinutes(1));
         Assert.True(await sender.Udp.FlushAsync(reader.Address, TimeSpan.FromSeconds(20)));

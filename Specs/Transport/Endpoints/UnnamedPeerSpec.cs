@@ -24,7 +24,7 @@ public sealed class UnnamedPeerSpec
     [LinuxSocketFact]
     public async Task A_reply_goes_to_the_machine_that_asked()
     {
-        await using var node = Node.Start("node", "path = udp");
+        await using var node = Node.Start("node", $"path = udp, {Node.ShortShutdown}");
         node.Udp.RegisterEcho();
         using var listener = new ManualListener("127.0.0.2");
         using var other = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
@@ -42,7 +42,7 @@ public sealed class UnnamedPeerSpec
     [LinuxSocketFact]
     public async Task A_message_means_the_machine_of_its_sender()
     {
-        await using var node = Node.Start("node", "path = udp");
+        await using var node = Node.Start("node", $"path = udp, {Node.ShortShutdown}");
         NamedPeers.Register(node);
         using var listener = new ManualListener("127.0.0.2");
         using var dialer = new HostilePeer(node.EndPoint, local: "127.0.0.2");

@@ -166,7 +166,7 @@ public sealed class CompressionSpec
         var compressed = 0;
         for (var i = 0; i < 1_000 * interval; i++)
         {
-            using var payload = compressor.Compress(Compression.Lz4, i % interval == interval - 1 ? _text : noise);
+            using var payload = compressor.Compress(Compression.Lz4, i % interval == interval - 1 ? _text.AsSpan(0, noise.Length) : noise);
             compressed += payload.IsEmpty ? 0 : 1;
         }
         Assert.InRange(compressed, 700, 1_000);

@@ -121,7 +121,7 @@ public sealed class TraceSpec : IDisposable
     {
         Listen();
         using var activity = new Activity("request").Start();
-        await using var node = Node.Start("node");
+        await using var node = Node.Start("node", Node.ShortShutdown);
         foreach (var isOld in new[] { true, false })
         {
             using var peer = new ManualListener("127.0.0.1") { HasNoFeatures = isOld };

@@ -9,17 +9,12 @@ namespace ActorUdp.Specs.Transport.Security;
 /// <summary>Where a node's certificate comes from, and why a node with a wrong one doesn't start.</summary>
 public sealed class CertificateSourceSpec : IDisposable
 {
+    private static readonly CertificateAuthority _authority = new("Spec CA");
+    private static readonly X509Certificate2 _certificate = _authority.Issue("node");
+
     private readonly TempFolder _folder = new();
-    private readonly CertificateAuthority _authority = new("Spec CA");
-    private readonly X509Certificate2 _certificate;
 
-    public CertificateSourceSpec() => _certificate = _authority.Issue("node");
-
-    public void Dispose()
-    {
-        _folder.Dispose();
-        _authority.Dispose();
-    }
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("certificate and key in one file", "node.pem", "")]

@@ -7,15 +7,12 @@ using ActorUdp.TestKit;
 namespace ActorUdp.Specs.Transport.Security;
 
 /// <summary>Each reason to refuse a certificate, at the end that dials and at the one that listens.</summary>
-public sealed class PeerRulesSpec : IDisposable
+public sealed class PeerRulesSpec
 {
     private static readonly DateTimeOffset _now = DateTimeOffset.UtcNow;
-
-    private readonly CertificateAuthority _authority = new("Spec CA");
+    private static readonly CertificateAuthority _authority = new("Spec CA");
 
     public static TheoryData<bool> Ends => [true, false];
-
-    public void Dispose() => _authority.Dispose();
 
     [Theory]
     [MemberData(nameof(Ends))]

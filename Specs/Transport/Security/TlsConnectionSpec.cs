@@ -6,7 +6,8 @@ namespace ActorUdp.Specs.Transport.Security;
 /// <summary>Nodes with TLS, over real sockets.</summary>
 public abstract class TlsConnectionSpec(bool isUnix) : IDisposable
 {
-    private readonly CertificateAuthority _authority = new("authority");
+    private static readonly CertificateAuthority _authority = new("authority");
+
     private NodeFolder? _node;
 
     private protected NodeFolder Folder => _node ??= new NodeFolder(_authority);
@@ -14,7 +15,6 @@ public abstract class TlsConnectionSpec(bool isUnix) : IDisposable
     public void Dispose()
     {
         _node?.Dispose();
-        _authority.Dispose();
         GC.SuppressFinalize(this);
     }
 
@@ -104,7 +104,7 @@ public abstract class TlsConnectionSpec(bool isUnix) : IDisposable
     {
         using var other = new CertificateAuthority("other");
         using var foreign = new NodeFolder(other, other, _authority);
-        await using var a = Node.Start("a", isUnix, Folder.Settings);
+        await using var a = Node.Start("a", isUnix, $"{Folder.Settings}\n{Node.ShortShutdown}");
         var b = Node.Start("b", isUnix, Folder.Settings);
         await a.Udp.ConnectAsync(b.Address);
         b.Udp.Core.Listener.Close();

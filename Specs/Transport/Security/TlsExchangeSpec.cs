@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using ActorUdp.Configuration;
 using ActorUdp.Security;
@@ -9,21 +10,23 @@ namespace ActorUdp.Specs.Transport.Security;
 /// <summary>Two ends of a TLS handshake in memory, and ends that send something else.</summary>
 public sealed class TlsExchangeSpec : IDisposable
 {
-    private readonly CertificateAuthority _authority = new("Spec CA");
+    private static readonly CertificateAuthority _authority = new("Spec CA");
+    private static readonly X509Certificate2 _certificateA = _authority.Issue("node-a");
+    private static readonly X509Certificate2 _certificateB = _authority.Issue("node-b");
+
     private readonly TlsContext _a;
     private readonly TlsContext _b;
 
     public TlsExchangeSpec()
     {
-        _a = SpecNode.Create(_authority.Issue("node-a"), _authority.Certificate);
-        _b = SpecNode.Create(_authority.Issue("node-b"), _authority.Certificate);
+        _a = SpecNode.Create(_certificateA, _authority.Certificate);
+        _b = SpecNode.Create(_certificateB, _authority.Certificate);
     }
 
     public void Dispose()
     {
         _a.Dispose();
         _b.Dispose();
-        _authority.Dispose();
     }
 
     [Theory]

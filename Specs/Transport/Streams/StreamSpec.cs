@@ -55,7 +55,7 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
         var result = await _sender.Udp.SendStreamAsync(_receiver.Address, "blocks", Blocks());
 
         Assert.Equal(StreamStatus.Stored, result.Status);
-        Assert.Equal(Enumerable.Range(0, 1_000).SelectMany(i => new byte[i].Select(_ => (byte)i)), File.ReadAllBytes(_folder["blocks"]));
+        Assert.Equal(Enumerable.Range(0, 1_000).SelectMany(i => Enumerable.Repeat((byte)i, i)).ToArray(), File.ReadAllBytes(_folder["blocks"]));
 
         static async IAsyncEnumerable<ReadOnlyMemory<byte>> Blocks()
         {
@@ -229,7 +229,7 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
         var result = await sending;
         Assert.Equal((StreamStatus.Stored, Length), (result.Status, result.StoredBytes));
         Assert.InRange(result.SentBytes, Length, Length + (10 * MiB));
-        await AssertStored("name", Length);
+        AssertStored("name", Length);
     }
 
     [Fact]
@@ -304,11 +304,17 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
 
     private Task<StreamResult> Send(string name, string file) => _sender.Udp.SendStreamAsync(_receiver.Address, name, new FileInfo(file));
 
-    private async Task AssertStored(string name, long length)
+    private void AssertStored(string name, long length)
     {
-        using var expected = new GeneratedContent(length);
-        using var stored = File.OpenRead(_folder[name]);
-        Assert.Equal(await SHA256.HashDataAsync(expected), await SHA256.HashDataAsync(stored));
+        using var content = new GeneratedContent(length);
+        using var file = File.OpenRead(_folder[name]);
+        Assert.Equal(length, file.Length);
+        byte[] expected = new byte[MiB], stored = new byte[MiB];
+        while (content.Read(expected) is > 0 and var count)
+        {
+            file.ReadExactly(stored, 0, count);
+            Assert.Equal(expected, stored);
+        }
     }
 
     private sealed class Callback(Action<long> onStored) : IProgress<long>
