@@ -8,7 +8,7 @@ public sealed class AwaitedReportSpec
     {
         using var system = ActorSystem.Create("spec", """
             akka { loglevel = OFF, loggers = [], stdout-loglevel = OFF }
-            actor-udp { hostname = "127.0.0.1", port = 0 }
+            actor-udp { hostname = "127.0.0.1", port = 0, shutdown-flush-timeout = 200 ms }
             """);
         var engine = new WaitingEngine();
         await using var transport = new ConsensusTransport(system, engine);

@@ -58,7 +58,7 @@ public sealed class BatchSpec : IDisposable
     {
         // Nobody reads this socket, so nothing leaves the queue.
         using var mute = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
-        var a = Start("a", "send-queue.replicas = 1 MiB, path = udp");
+        var a = Start("a", "send-queue.replicas = 1 MiB, path = udp, shutdown-flush-timeout = 200 ms");
         a.Transport.Replicas.Add(1, 2, new PeerAddress("127.0.0.1", ((IPEndPoint)mute.Client.LocalEndPoint!).Port));
 
         var sent = a.Transport.SendBatch([.. Enumerable.Repeat(Message(2, 1_000), 2_000)]);

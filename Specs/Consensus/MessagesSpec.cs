@@ -6,17 +6,15 @@ namespace ActorUdp.Specs.Consensus;
 /// <summary>Messages between replicas, over real sockets.</summary>
 public sealed class MessagesSpec : IDisposable
 {
-    private readonly List<ActorSystem> _systems = [];
-    private readonly CertificateAuthority _authority = new("authority");
-    private readonly NodeFolder _folder;
+    private static readonly CertificateAuthority _authority = new("authority");
 
-    public MessagesSpec() => _folder = new NodeFolder(_authority);
+    private readonly List<ActorSystem> _systems = [];
+    private NodeFolder? _folder;
 
     public void Dispose()
     {
         Task.WhenAll(_systems.Select(system => system.Terminate())).Wait();
-        _folder.Dispose();
-        _authority.Dispose();
+        _folder?.Dispose();
     }
 
     [Theory]
@@ -24,7 +22,8 @@ public sealed class MessagesSpec : IDisposable
     [InlineData(true)]
     public async Task Twenty_heartbeats_then_one_big_message_all_arrive(bool usesTls)
     {
-        (var a, var b) = Pair(usesTls ? _folder.Settings : "");
+        _folder = usesTls ? new NodeFolder(_authority) : null;
+        (var a, var b) = Pair(_folder?.Settings ?? "");
         for (byte i = 0; i < 20; i++)
             Assert.Equal(MessageResult.Accepted, a.Send(2, [i], TrafficClass.Heartbeat));
         var big = Bytes(8 << 20);
@@ -47,7 +46,7 @@ public sealed class MessagesSpec : IDisposable
         Assert.All(payloads, payload => Assert.Equal(MessageResult.Accepted, a.Send(2, payload)));
 
         await b.Gets(101);
-        Assert.Equal(payloads, b.Messages.Skip(1).Select(message => message.Payload));
+        Assert.Equal(payloads, b.Messages.Skip(1).Select(message => message.Payload), (x, y) => x.AsSpan().SequenceEqual(y));
         Assert.InRange(a.Transport.Udp.Counters.BytesSent, 1, payloads.Sum(payload => payload.Length) / 10);
     }
 
@@ -104,7 +103,7 @@ public sealed class MessagesSpec : IDisposable
 
         await b.Gets(Threads * Count);
         Assert.All(b.Messages.GroupBy(message => message.Shard), shard =>
-            Assert.Equal(Enumerable.Range(0, Count), shard.Select(message => BitConverter.ToInt32(message.Payload))));
+            Assert.Equal(Enumerable.Range(0, Count).ToArray(), shard.Select(message => BitConverter.ToInt32(message.Payload)).ToArray()));
         Assert.InRange(b.Batches, 1, Threads * Count / 5);
         await Eventually.Holds(() => a.Transport.QueuedBytes(b.Address) == 0, () => $"{a.Transport.QueuedBytes(b.Address)} bytes are queued");
     }
@@ -178,7 +177,8 @@ public sealed class MessagesSpec : IDisposable
     private static byte[] Bytes(int size)
     {
         var bytes = new byte[size];
-        new Random(size).NextBytes(bytes);
+        using var content = new GeneratedContent(size);
+        content.ReadExactly(bytes);
         return bytes;
     }
 

@@ -53,7 +53,7 @@ public sealed class SnapshotSpec : IDisposable
         var result = await a.Transport.SendSnapshotAsync(New(1), Blocks(100, Task.CompletedTask));
 
         Assert.Equal(SnapshotStatus.Delivered, result.Status);
-        Assert.Equal(Enumerable.Range(0, 100).SelectMany(i => new byte[10_000].Select(_ => (byte)i)), Assert.Single(b.Snapshots).Files[0].Content);
+        Assert.Equal(Enumerable.Range(0, 100).SelectMany(i => Enumerable.Repeat((byte)i, 10_000)).ToArray(), Assert.Single(b.Snapshots).Files[0].Content);
     }
 
     [Fact]
@@ -258,7 +258,10 @@ public sealed class SnapshotSpec : IDisposable
         Assert.Equal([folder], _target.Names);
 
         Assert.Equal(SnapshotStatus.Delivered, (await sending).Status);
-        Assert.Equal(files.Select(file => Convert.ToHexString(File.ReadAllBytes(file.FullName))), Assert.Single(restarted.Snapshots).Files.Select(file => Convert.ToHexString(file.Content)));
+        Assert.Equal(
+            files.Select(file => File.ReadAllBytes(file.FullName)),
+            Assert.Single(restarted.Snapshots).Files.Select(file => file.Content),
+            (x, y) => x.AsSpan().SequenceEqual(y));
         await NothingIsLeft();
     }
 
