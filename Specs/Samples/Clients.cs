@@ -5,6 +5,9 @@ internal sealed class Clients
 {
     private const int Count = 10;
 
+    // Between two requests of a client. All together send up to 250 requests per second.
+    private static readonly TimeSpan _pause = TimeSpan.FromMilliseconds(40);
+
     private static readonly TimeSpan _timeout = TimeSpan.FromMinutes(5);
 
     private readonly Pod?[] _pods;
@@ -56,7 +59,7 @@ internal sealed class Clients
             Interlocked.Add(ref _failures, attempts > 1 ? 1 : 0);
             Interlocked.Add(ref _secondFailures, attempts > 2 ? 1 : 0);
             Interlocked.Increment(ref _answers);
-            await Task.Delay(10);
+            await Task.Delay(_pause);
         }
     }
 
