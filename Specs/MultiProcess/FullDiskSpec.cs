@@ -30,7 +30,7 @@ public abstract class FullDiskSpec(bool isUnix) : IAsyncLifetime
     {
         (var sender, var receiver, var disk) = await Start();
 
-        var outcome = await sender.Stream(receiver.Address, _scene.NoiseFile("large", DiskSize + MiB));
+        var outcome = await sender.Stream(receiver.Address, _scene.ZeroFile("large", DiskSize + MiB));
         AssertRefused(outcome);
         Assert.Equal(0, (long)outcome["sentBytes"]!);
 
@@ -49,7 +49,7 @@ public abstract class FullDiskSpec(bool isUnix) : IAsyncLifetime
         var beside = sender.Send([receiver.Address], interval: TimeSpan.FromMilliseconds(1));
 
         // There is enough space at the start. Another file takes it while the sender is stopped.
-        var streaming = sender.Stream(receiver.Address, _scene.NoiseFile("half", DiskSize - MiB));
+        var streaming = sender.Stream(receiver.Address, _scene.ZeroFile("half", DiskSize - MiB));
         await begun.Task.WaitAsync(ControlledNode.Patience);
         sender.Pause();
         disk.Fill("filler", leave: MiB);

@@ -23,7 +23,7 @@ public abstract class KilledNodeSpec(bool isUnix) : IAsyncLifetime
         await first.Received(BeforeKill);
         first.Kill();
 
-        var second = await _scene.Start(_scene.Plan(2, listen: first.HostAndPort));
+        var second = await _scene.Restart(2, first);
         await sender.Event("PeerRestarted");
         await second.Received(AfterRestart);
         var accepted = await sending.Stop();
@@ -56,7 +56,7 @@ public abstract class KilledNodeSpec(bool isUnix) : IAsyncLifetime
         first.Kill();
         var gotOfFirst = receiver.Ledger.Of(2).Distinct;
 
-        var second = await _scene.Start(2, listen: first.HostAndPort);
+        var second = await _scene.Restart(2, first);
         Assert.Equal(AfterRestart, await second.Send([receiver.Address], AfterRestart, series: 2).End());
         await second.Flush();
 

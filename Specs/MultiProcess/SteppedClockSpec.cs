@@ -54,29 +54,8 @@ public abstract class SteppedClockSpec(bool isUnix) : IAsyncLifetime
         Assert.Single(receiver.Events("PeerAccepted"));
     }
 
-    [FaketimeFact]
-    public async Task A_clock_of_the_day_that_is_set_back_and_forth_by_hours_is_not_noticed()
-    {
-        var clock = new FakeClock(_scene.File("clock"));
-        var sender = await _scene.Start(_scene.Plan(1), clock.Environment);
-        var receiver = await _scene.Start(_scene.Plan(2), clock.Environment);
-
-        await StreamWhile(sender, receiver, async step =>
-        {
-            var hours = step % 2 == 0 ? 5 : -5;
-            clock.Set(hours);
-            Assert.Equal(hours, HoursAhead((await sender.Report()).Clock));
-            Assert.Equal(hours, HoursAhead((await receiver.Report()).Clock));
-        });
-
-        // If they were killed, the shared memory of libfaketime would remain.
-        await sender.EndWithFakeClock();
-        await receiver.EndWithFakeClock();
-    }
-
-    private static double HoursAhead(DateTimeOffset clock) => Math.Round((clock - DateTimeOffset.UtcNow).TotalHours);
-
-    private static async Task StreamWhile(ControlledNode sender, ControlledNode receiver, Func<int, Task> happen)
+    /// <summary>Changes a clock several times while messages are sent, and checks that this has no effect.</summary>
+    internal static async Task StreamWhile(ControlledNode sender, ControlledNode receiver, Func<int, Task> happen)
     {
         var sending = sender.Send([receiver.Address]);
         for (var step = 0; step < Steps; step++)
@@ -113,3 +92,36 @@ public abstract class SteppedClockSpec(bool isUnix) : IAsyncLifetime
 public sealed class UdpSteppedClockSpec() : SteppedClockSpec(isUnix: false);
 
 public sealed class UnixSteppedClockSpec() : SteppedClockSpec(isUnix: true);
+
+/// <summary>The clock of the day is changed. Each of the two processes has a node for UDP and one for unix sockets.</summary>
+public sealed class DaySteppedClockSpec
+{
+    [FaketimeFact]
+    public async Task A_clock_of_the_day_that_is_set_back_and_forth_by_hours_is_not_noticed()
+    {
+        await using var scene = new Scene();
+        var clock = new FakeClock(scene.File("clock"));
+        var senders = await Start(1);
+        var receivers = await Start(2);
+
+        foreach ((var sender, var receiver) in senders.Zip(receivers))
+        {
+            await SteppedClockSpec.StreamWhile(sender, receiver, async step =>
+            {
+                var hours = step % 2 == 0 ? 5 : -5;
+                clock.Set(hours);
+                Assert.Equal(hours, HoursAhead((await sender.Report()).Clock));
+                Assert.Equal(hours, HoursAhead((await receiver.Report()).Clock));
+            });
+        }
+
+        // If they were killed, the shared memory of libfaketime would remain.
+        await senders[0].EndWithFakeClock();
+        await receivers[0].EndWithFakeClock();
+
+        Task<ControlledNode[]> Start(ushort origin) =>
+            scene.Start([scene.Plan(origin), scene.Plan(origin, listen: $"unix:{scene.File($"{origin}.sock")}")], clock.Environment);
+    }
+
+    private static double HoursAhead(DateTimeOffset clock) => Math.Round((clock - DateTimeOffset.UtcNow).TotalHours);
+}

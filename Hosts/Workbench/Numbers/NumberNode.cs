@@ -23,9 +23,7 @@ internal sealed class SteppingTime : TimeProvider
     }
 }
 
-/// <summary>
-/// A node that exchanges numbered messages with others, for the soak test and for specs. A process can have several.
-/// </summary>
+/// <summary>A node that exchanges numbered messages with others, for the soak test and specs. A process can have several.</summary>
 internal sealed class NumberNode : IAsyncDisposable
 {
     /// <summary>The hidden verb that runs a process with such nodes.</summary>
@@ -53,13 +51,13 @@ internal sealed class NumberNode : IAsyncDisposable
     /// <summary>Runs a process with such nodes. Each command contains the name of its node.</summary>
     public static async Task RunAsync()
     {
-        var nodes = new Dictionary<string, NumberNode>();
+        var nodes = new ConcurrentDictionary<string, NumberNode>();
         await new ProcessCommands()
             .On("start", async command =>
             {
                 var node = new NumberNode(command["options"].Deserialize<NumberNodeOptions>()!);
                 await node.StartAsync();
-                nodes.Add(node._options.Name, node);
+                nodes[node._options.Name] = node;
                 var transport = node._host.Transport;
                 return new JsonObject { ["address"] = transport.LocalAddress.ToString(), ["endPoint"] = transport.Core.Listener.LocalEndPoint.ToString() };
             })
@@ -68,6 +66,7 @@ internal sealed class NumberNode : IAsyncDisposable
                 ["accepted"] = await NodeOf(command).SendAsync(command["series"].Deserialize<NumberSeries>()!),
             })
             .On("stop", command => NodeOf(command).StopAsync())
+            .On("end", command => nodes.TryRemove((string)command["node"]!, out var node) ? node.DisposeAsync().AsTask() : Task.CompletedTask)
             .On("flush", async command => new JsonObject
             {
                 ["all"] = await NodeOf(command).FlushAsync(TimeSpan.FromSeconds((double)command["seconds"]!)),

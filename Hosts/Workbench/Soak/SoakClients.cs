@@ -92,6 +92,8 @@ internal sealed class SoakClients(string[] names, Func<int, int, string> address
             {
                 visits.Add(VisitAsync(group, Counts.Started));
                 await Task.Delay(interval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (Volatile.Read(ref _hasFault))
+                    await DueAnswersAsync(); // The fault begins after these answers. More clients would only delay them.
             }
             await DueAnswersAsync();
             await Task.WhenAny(Task.WhenAll(visits), Task.Delay(_leaveLimit, CancellationToken.None));

@@ -351,9 +351,7 @@ internal sealed class SoakRun : IDisposable
         }
     }));
 
-    /// <summary>
-    /// Checks that the nodes have freed everything that belonged to clients, at the latest when their connections time out.
-    /// </summary>
+    /// <summary>Checks that the nodes have freed everything of the clients, at the latest when their connections time out.</summary>
     private async Task CheckRemainsAsync()
     {
         var limit = (_options.IdleTimeout * 1.5) + TimeSpan.FromSeconds(10);

@@ -6,7 +6,7 @@ using ActorUdp.Workbench.Numbers;
 
 namespace ActorUdp.Specs.MultiProcess.Support;
 
-/// <summary>A <see cref="NumberNode"/> in another process. Disposing kills the process.</summary>
+/// <summary>A <see cref="NumberNode"/> in another process. Disposing ends the node.</summary>
 internal sealed class ControlledNode : IAsyncDisposable
 {
     /// <summary>Much longer than any step takes, also on a busy machine.</summary>
@@ -17,10 +17,14 @@ internal sealed class ControlledNode : IAsyncDisposable
 
     private readonly NodeProcess _process;
     private readonly string _name;
+    private readonly bool _isReusable;
+    private bool _isPaused;
+    private bool _isDisposed;
 
-    private ControlledNode(NodeProcess process, string address, NumberNodeOptions options)
+    private ControlledNode(NodeProcess process, string address, NumberNodeOptions options, bool isReusable)
     {
         _process = process;
+        _isReusable = isReusable;
         _name = options.Name;
         Address = address;
         Ledger = NumberLedger.Open(options.Ledger);
@@ -46,33 +50,19 @@ internal sealed class ControlledNode : IAsyncDisposable
     /// <summary>Returns the names of the threads. Linux only.</summary>
     public string[] ThreadNames() => [.. Directory.GetDirectories($"/proc/{_process.Id}/task").Select(ThreadName).OfType<string>()];
 
-    /// <summary>Starts a process with some nodes.</summary>
+    /// <summary>Starts a new process with some nodes.</summary>
     /// <param name="nodes">The nodes.</param>
     /// <param name="environment">Environment variables of the process.</param>
     /// <param name="host">The network namespace of the process. Null: that of this one.</param>
-    public static async Task<ControlledNode[]> Start(
-        NumberNodeOptions[] nodes, IReadOnlyDictionary<string, string>? environment = null, string? host = null)
-    {
-        var start = host is null ? NodeProcess.ProgramOf<NumberNode>(NumberNode.VerbName) : LabNetwork.ProgramOn(host, NumberNode.VerbName);
-        foreach ((var name, var value) in environment ?? new Dictionary<string, string>())
-            start.Environment[name] = value;
-        var process = NodeProcess.Start(nodes[0].Name, start);
-        try
-        {
-            var started = new List<ControlledNode>();
-            foreach (var options in nodes)
-            {
-                var result = await process.AskAsync("start", Patience, CancellationToken.None, ("options", JsonSerializer.SerializeToNode(options)!));
-                started.Add(new ControlledNode(process, (string)result["address"]!, options));
-            }
-            return [.. started];
-        }
-        catch
-        {
-            process.Dispose();
-            throw;
-        }
-    }
+    public static Task<ControlledNode[]> Start(
+        NumberNodeOptions[] nodes, IReadOnlyDictionary<string, string>? environment = null, string? host = null) =>
+        StartIn(NewProcess(environment, host), nodes, isReusable: false);
+
+    /// <summary>Starts a node in a process that later specs can reuse.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="process">A process without nodes. Null: a new one.</param>
+    public static async Task<ControlledNode> StartReusable(NumberNodeOptions node, NodeProcess? process) =>
+        (await StartIn(process ?? NewProcess(environment: null, host: null), [node], isReusable: true))[0];
 
     /// <summary>Begins to send numbered messages to each of the peers.</summary>
     public Sending Send(
@@ -122,10 +112,18 @@ internal sealed class ControlledNode : IAsyncDisposable
     public void Jump(TimeSpan ahead) => _process.Do("jump", ("node", _name), ("seconds", ahead.TotalSeconds));
 
     /// <summary>SIGSTOP.</summary>
-    public void Pause() => _process.Pause();
+    public void Pause()
+    {
+        _isPaused = true;
+        _process.Pause();
+    }
 
     /// <summary>SIGCONT.</summary>
-    public void Resume() => _process.Resume();
+    public void Resume()
+    {
+        _process.Resume();
+        _isPaused = false;
+    }
 
     /// <summary>SIGKILL. Returns when the process has ended.</summary>
     public void Kill() => _process.Kill();
@@ -152,11 +150,43 @@ internal sealed class ControlledNode : IAsyncDisposable
     /// <summary>Ends a process with a <see cref="FakeClock"/>, whose exit code means nothing: libfaketime releases memory that other threads still use.</summary>
     public async Task EndWithFakeClock() => await _process.EndAsync();
 
-    public ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
-        _process.Dispose();
+        if (_isDisposed)
+            return;
+        _isDisposed = true;
+        if (_isReusable && !_isPaused && !_process.HasEnded && await TryEndNode())
+            IdleProcesses.Add(_process);
+        else
+            _process.Dispose();
         Ledger.Dispose();
-        return ValueTask.CompletedTask;
+    }
+
+    private static NodeProcess NewProcess(IReadOnlyDictionary<string, string>? environment, string? host)
+    {
+        var start = host is null ? NodeProcess.ProgramOf<NumberNode>(NumberNode.VerbName) : LabNetwork.ProgramOn(host, NumberNode.VerbName);
+        foreach ((var name, var value) in environment ?? new Dictionary<string, string>())
+            start.Environment[name] = value;
+        return NodeProcess.Start(NumberNode.VerbName, start);
+    }
+
+    private static async Task<ControlledNode[]> StartIn(NodeProcess process, NumberNodeOptions[] nodes, bool isReusable)
+    {
+        try
+        {
+            var started = new List<ControlledNode>();
+            foreach (var options in nodes)
+            {
+                var result = await process.AskAsync("start", Patience, CancellationToken.None, ("options", JsonSerializer.SerializeToNode(options)!));
+                started.Add(new ControlledNode(process, (string)result["address"]!, options, isReusable));
+            }
+            return [.. started];
+        }
+        catch
+        {
+            process.Dispose();
+            throw;
+        }
     }
 
     /// <returns>The name of a thread. Null: it has just ended.</returns>
@@ -169,6 +199,19 @@ internal sealed class ControlledNode : IAsyncDisposable
         catch (IOException)
         {
             return null;
+        }
+    }
+
+    private async Task<bool> TryEndNode()
+    {
+        try
+        {
+            await Ask("end", Patience);
+            return true;
+        }
+        catch (NodeProcessException)
+        {
+            return false;
         }
     }
 
