@@ -111,19 +111,21 @@ public sealed class RollingChangeSpec
             () => $"{from.Address} doesn't reach {to.Address}.");
     }
 
-    /// <summary>Sends numbered messages, once or until it is stopped, and checks that all return in order.</summary>
+    /// <summary>Sends numbered messages, and checks that all return in order. If it can be stopped, a few more follow at short intervals.</summary>
     private static async Task Exchange(Node from, Node to, CancellationToken stop = default)
     {
-        const int Count = 200;
         var probe = from.Probe();
         var echo = from.Resolve(to, "user/echo");
-        do
+        await Send(200);
+        while (stop.CanBeCanceled && !stop.IsCancellationRequested)
+            await Task.WhenAll(Send(4), Task.Delay(20, CancellationToken.None));
+
+        async Task Send(int count)
         {
-            for (var i = 0; i < Count; i++)
+            for (var i = 0; i < count; i++)
                 echo.Tell(OrderPlaced.Create(i), probe);
-            for (var i = 0; i < Count; i++)
+            for (var i = 0; i < count; i++)
                 Assert.Equal(OrderPlaced.Create(i), await probe.ExpectMsgAsync<OrderPlaced>(Node.Timeout));
         }
-        while (stop.CanBeCanceled && !stop.IsCancellationRequested);
     }
 }

@@ -13,9 +13,7 @@ internal static class SampleProgram
 
     /// <summary>Starts a node that accepts and sends all samples as fast messages.</summary>
     /// <param name="port">The port; 0: any.</param>
-    /// <param name="settings">More settings.</param>
-    public static ActorSystem Start(int port, string settings = "") => ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
-        {{settings}}
+    private static ActorSystem Start(int port) => ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
         {{Catalogue.Setting}}
         akka {
           loglevel = WARNING
@@ -25,7 +23,7 @@ internal static class SampleProgram
         }
         """));
 
-    public static string AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress.ToString();
+    private static string AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress.ToString();
 
     public static async Task Main(string[] arguments)
     {
@@ -43,7 +41,7 @@ internal static class SampleProgram
         Console.In.ReadToEnd();
     }
 
-    /// <summary>Sends the samples whenever a line names a node, the first and the last round.</summary>
+    /// <summary>Sends the samples whenever a line names a node, the first and the last round. Confirms each round.</summary>
     private static async Task SendAsync()
     {
         var system = Start(port: 0);
@@ -53,8 +51,10 @@ internal static class SampleProgram
             var parts = line.Split(' ');
             var sink = await source.ConnectAsync(parts[0]);
             for (var round = int.Parse(parts[1], CultureInfo.InvariantCulture); round <= int.Parse(parts[2], CultureInfo.InvariantCulture); round++)
+            {
                 await source.SendAsync(sink, round);
-            Console.WriteLine(Done);
+                Console.WriteLine(Done);
+            }
         }
 
         // Writes the rest of the log.
