@@ -13,7 +13,9 @@ internal static class SampleProgram
 
     /// <summary>Starts a node that accepts and sends all samples as fast messages.</summary>
     /// <param name="port">The port; 0: any.</param>
-    private static ActorSystem Start(int port) => ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
+    /// <param name="settings">More settings.</param>
+    public static ActorSystem Start(int port, string settings = "") => ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
+        {{settings}}
         {{Catalogue.Setting}}
         akka {
           loglevel = WARNING
@@ -23,7 +25,7 @@ internal static class SampleProgram
         }
         """));
 
-    private static string AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress.ToString();
+    public static string AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress.ToString();
 
     public static async Task Main(string[] arguments)
     {
@@ -41,7 +43,7 @@ internal static class SampleProgram
         Console.In.ReadToEnd();
     }
 
-    /// <summary>Sends the samples whenever a line names a node, the first and the last round. Confirms each round.</summary>
+    /// <summary>Sends the samples whenever a line names a node, the first and the last round.</summary>
     private static async Task SendAsync()
     {
         var system = Start(port: 0);
@@ -51,10 +53,8 @@ internal static class SampleProgram
             var parts = line.Split(' ');
             var sink = await source.ConnectAsync(parts[0]);
             for (var round = int.Parse(parts[1], CultureInfo.InvariantCulture); round <= int.Parse(parts[2], CultureInfo.InvariantCulture); round++)
-            {
                 await source.SendAsync(sink, round);
-                Console.WriteLine(Done);
-            }
+            Console.WriteLine(Done);
         }
 
         // Writes the rest of the log.

@@ -1,11 +1,31 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using ActorUdp.Specs.FastMessages.Samples;
+using Akka.Event;
 
 namespace ActorUdp.Specs.FastMessages;
 
 /// <summary>All messages of the catalogue arrive as they were sent, or as over DotNetty if the log names their type.</summary>
 public sealed class SamplesSpec
 {
+    /// <summary>Two nodes in this process.</summary>
+    [Fact]
+    public async Task Messages_arrive_as_they_were_sent()
+    {
+        const int Rounds = 5;
+        using ActorSystem a = SampleProgram.Start(0, "akka.stdout-loglevel = OFF"), b = SampleProgram.Start(0, "akka.stdout-loglevel = OFF");
+        var arrivals = new ConcurrentQueue<Arrival>();
+        b.ActorOf(Props.Create(() => new SampleSink(report => Array.ForEach(report, arrivals.Enqueue))), SampleSink.Name);
+        var log = new ConcurrentQueue<string>();
+        a.EventStream.Subscribe(a.ActorOf(Props.Create(() => new Log(log))), typeof(Warning));
+        var source = new SampleSource(a);
+        var sink = await source.ConnectAsync(SampleProgram.AddressOf(b));
+        for (var round = 0; round < Rounds; round++)
+            await source.SendAsync(sink, round);
+
+        Check(arrivals, Rounds, string.Join('\n', log));
+    }
+
     /// <summary>Three processes in two time zones.</summary>
     [Fact]
     public async Task Messages_arrive_as_they_were_sent_before_and_after_a_restart()
@@ -22,8 +42,7 @@ public sealed class SamplesSpec
             port = address.Split(':')[^1];
             sender.Write($"{address} {first} {first + (Rounds / 2) - 1}");
             var reports = ReadAsync(receiver, Rounds / 2);
-            for (var round = 0; round < Rounds / 2; round++)
-                await sender.ReadAsync(SampleProgram.Done);
+            await sender.ReadAsync(SampleProgram.Done);
             arrivals.AddRange(await reports);
         }
 
@@ -43,5 +62,10 @@ public sealed class SamplesSpec
         var samples = Catalogue.Create(ActorRefs.Nobody);
         var faults = new SampleReport(samples, log).Faults(arrivals, rounds);
         Assert.True(faults.Length == 0, $"{faults.Length} faults with {samples.Count} messages:\n{string.Join('\n', faults)}");
+    }
+
+    private sealed class Log : ReceiveActor
+    {
+        public Log(ConcurrentQueue<string> lines) => Receive<Warning>(warning => lines.Enqueue(warning.Message.ToString()!));
     }
 }
