@@ -118,8 +118,10 @@ public sealed class CertificateAuthority : IDisposable
             notBefore ?? DateTimeOffset.UtcNow - _clockDifference,
             notAfter,
             RandomNumberGenerator.GetBytes(16));
+        if (OperatingSystem.IsLinux())
+            return certificate.CopyWithPrivateKey(key);
 
-        // Windows uses a key for TLS only if it was imported.
+        // Windows uses a key for TLS only if it was imported. That is slow.
         using var withKey = certificate.CopyWithPrivateKey(key);
         return X509CertificateLoader.LoadPkcs12(withKey.Export(X509ContentType.Pkcs12), null, X509KeyStorageFlags.Exportable);
     }

@@ -19,6 +19,8 @@ internal sealed class PeerEventTranslator(PeerLink link)
     public void Publish(in ConnectionEvent happened, Refusal? refusal)
     {
         link.Node?.OnEvent(happened);
+        if (happened.Kind is ConnectionEventKind.Restarted or ConnectionEventKind.Connected or ConnectionEventKind.Reachable)
+            link.Waits.ForgetUnavailable();
         switch (happened.Kind)
         {
             case ConnectionEventKind.Connected:

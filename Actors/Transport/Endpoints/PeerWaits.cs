@@ -61,6 +61,9 @@ internal sealed class PeerWaits(PeerLink link)
         return waiter.Source.Task;
     }
 
+    /// <summary>Call before an event says that the peer is there. Whoever connects because of it must not get an earlier failure.</summary>
+    public void ForgetUnavailable() => _unavailable = null;
+
     /// <param name="why">Why the peer is unavailable; null: it is connected.</param>
     public void SetUnavailable(PeerUnavailableException? why)
     {

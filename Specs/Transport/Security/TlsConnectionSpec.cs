@@ -92,10 +92,6 @@ public abstract class TlsConnectionSpec(bool isUnix) : IDisposable
         _ = channel.TrySend("lost or found");
 
         await restarted.Next();
-
-        // The event is published before the node forgets that the port was closed.
-        var waits = a.Udp.Core.Peers.Find(next.Address)!.Waits;
-        await Eventually.Holds(() => waits.Unavailable is null, () => $"{waits.Unavailable}");
         await a.Udp.ConnectAsync(next.Address);
         Assert.Equal(SendResult.Accepted, channel.TrySend("found"));
         while (await inbox.NextText() != "found")
