@@ -78,6 +78,7 @@ internal sealed class ScenarioRun
         }
         catch (NodeProcessException e)
         {
+            _hasFailedStart |= step.Act is Act.Start or Act.Restart or Act.Rename or Act.Copy;
             outcome = Outcome.Other("the process failed", e.Message);
         }
         return outcome with { Seconds = Stopwatch.GetElapsedTime(started).TotalSeconds };
@@ -138,7 +139,7 @@ internal sealed class ScenarioRun
         else if (!node.Plan.IsCopy)
             node.Process!.Dispose();
         var outcome = OutcomeOf(started);
-        _hasFailedStart = !outcome.IsBest;
+        _hasFailedStart |= !outcome.IsBest;
         return outcome;
     }
 
