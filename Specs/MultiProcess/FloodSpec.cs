@@ -50,9 +50,20 @@ public sealed class FloodSpec
         return (await send.End()).ExitCode;
     }
 
-    private static Socket Open(IPEndPoint target) => target is UnixEndPoint file
-        ? UnixSocketFile.Connect(file, new SocketBuffers(1 << 16, 1 << 16, Clamped: null))
-        : new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+    private static Socket Open(IPEndPoint target)
+    {
+        try
+        {
+            return target is UnixEndPoint file
+                ? UnixSocketFile.Connect(file, new SocketBuffers(1 << 16, 1 << 16, Clamped: null))
+                : new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+        }
+        catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
+        {
+            // The files stay. Among 10,000 random names, two are equal in one run of a hundred.
+            return Open(target);
+        }
+    }
 
     private static void SendRandom(IPEndPoint target)
     {
