@@ -30,7 +30,6 @@ internal sealed class SampleProcess : IAsyncDisposable
 
         // The process compiles code for each of several hundred types, and runs it only a few times.
         start.Environment["DOTNET_JITMinOpts"] = "1";
-        start.Environment["DOTNET_TC_CallCounting"] = "0";
 
         // Killed processes don't delete the pipes for the diagnostics of the runtime.
         start.Environment.TryAdd("DOTNET_EnableDiagnostics", "0");

@@ -60,9 +60,6 @@ internal sealed class Pod
 
         // Otherwise, ASP.NET Core logs four messages for each request.
         start.Environment["Logging__LogLevel__Microsoft"] = "Warning";
-
-        // A pod runs briefly, so compiling code again with optimizations costs more than it saves.
-        start.Environment["DOTNET_TC_CallCounting"] = "0";
         start.Environment["ASPNETCORE_URLS"] = $"http://unix:{network.SocketOf(networkNamespace)}";
         var pod = new Pod(name, network, networkNamespace, Process.Start(start)!);
         network.Processes.Add(pod._process);

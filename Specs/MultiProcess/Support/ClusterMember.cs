@@ -36,9 +36,6 @@ internal sealed class ClusterMember(string name, bool hasRelay) : IDisposable
         // On a busy machine, processes pause for longer than the demo accepts, and would down each other.
         string[] arguments = ["demo-node", "--name", name, "--listen", $"{_listen}", "--actor-udp", "--heartbeat-pause", "8", "--settings", Settings()];
         var start = NodeProcess.ProgramOf<NodeProcess>([.. arguments, .. seed is null ? (string[])[] : ["--seed", seed]]);
-
-        // The members are almost idle, so compiling code again with optimizations costs more than it saves.
-        start.Environment["DOTNET_TC_CallCounting"] = "0";
         Process = await NodeProcess.StartListeningAsync(name, start, ControlledNode.Patience, CancellationToken.None);
         Address = Process.Address;
         Uid = (await Says("Listening")).Number("uid");
