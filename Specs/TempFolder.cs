@@ -10,11 +10,11 @@ internal sealed class TempFolder : IDisposable
     /// <summary>The path of a file in the folder.</summary>
     public string this[string name] => System.IO.Path.Combine(Path, name);
 
-    /// <summary>Writes a file of random bytes.</summary>
+    /// <summary>Writes a file of random bytes, which are the same in each run.</summary>
     public string NoiseFile(string name, int size)
     {
         var noise = new byte[size];
-        Random.Shared.NextBytes(noise);
+        new Random(name.Aggregate(size, (seed, letter) => unchecked((seed * 31) + letter))).NextBytes(noise);
         File.WriteAllBytes(this[name], noise);
         return this[name];
     }

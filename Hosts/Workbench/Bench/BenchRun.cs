@@ -39,6 +39,8 @@ internal sealed class BenchRun(IWorkProgress progress, CancellationToken cancell
         foreach (var options in transports)
         {
             var pair = await ConnectAsync(options);
+            if (measured.Exists(other => other.Pair == pair && other.Options.Main != options.Main))
+                throw new ArgumentException($"{options.Main} has the same processes as another transport.", nameof(transports));
             await pair.WarmUpAsync();
             measured.Add((options, pair, []));
         }

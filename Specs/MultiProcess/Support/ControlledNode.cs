@@ -155,11 +155,22 @@ internal sealed class ControlledNode : IAsyncDisposable
         if (_isDisposed)
             return;
         _isDisposed = true;
-        if (_isReusable && !_isPaused && !_process.HasEnded && await TryEndNode())
-            IdleProcesses.Add(_process);
-        else
-            _process.Dispose();
-        Ledger.Dispose();
+        var isIdle = false;
+        try
+        {
+            if (_isReusable && !_isPaused && !_process.HasEnded)
+            {
+                await Ask("end", Patience);
+                IdleProcesses.Add(_process);
+                isIdle = true;
+            }
+        }
+        finally
+        {
+            if (!isIdle)
+                _process.Dispose();
+            Ledger.Dispose();
+        }
     }
 
     private static NodeProcess NewProcess(IReadOnlyDictionary<string, string>? environment, string? host)
@@ -199,19 +210,6 @@ internal sealed class ControlledNode : IAsyncDisposable
         catch (IOException)
         {
             return null;
-        }
-    }
-
-    private async Task<bool> TryEndNode()
-    {
-        try
-        {
-            await Ask("end", Patience);
-            return true;
-        }
-        catch (NodeProcessException)
-        {
-            return false;
         }
     }
 

@@ -19,7 +19,16 @@ internal static class IdleProcesses
     };
 
     /// <returns>Null: no process is idle.</returns>
-    public static NodeProcess? Take() => _idle.TryPop(out var process) ? process : null;
+    public static NodeProcess? Take()
+    {
+        while (_idle.TryPop(out var process))
+        {
+            if (!process.HasEnded)
+                return process;
+            process.Dispose();
+        }
+        return null;
+    }
 
     public static void Add(NodeProcess process) => _idle.Push(process);
 }

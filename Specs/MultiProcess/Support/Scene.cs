@@ -70,11 +70,7 @@ internal sealed class Scene : IAsyncDisposable
     }
 
     /// <summary>Ends the nodes.</summary>
-    public async Task EndNodes()
-    {
-        foreach (var node in _nodes)
-            await node.DisposeAsync();
-    }
+    public Task EndNodes() => Task.WhenAll(_nodes.Select(node => node.DisposeAsync().AsTask()));
 
     public async ValueTask DisposeAsync()
     {
