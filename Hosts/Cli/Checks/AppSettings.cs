@@ -95,7 +95,10 @@ internal static partial class AppSettings
             var hocon = SettingKeys.SectionOf(ConfigurationFactory.ParseString(settings.ToHocon()));
             var types = ProgramFolder.CheckFastMessages(path, hocon)
                 .Select(problem => problem with { Key = $"{section.Path}:{nameof(UdpSettings.FastMessages)}" });
-            return [.. misread, .. types, .. settings.Warnings];
+            var units = FileCheck.FindMissingUnits(key => Sections(section)
+                .Where(item => Simplify(item.Path.Replace(':', '.')) == Simplify($"{section.Path.Replace(':', '.')}.{key.Name}"))
+                .Select(item => (item.Path, item.Value)).FirstOrDefault());
+            return [.. misread, .. types, .. units, .. settings.Warnings];
         }
         catch (ConfigurationException e)
         {

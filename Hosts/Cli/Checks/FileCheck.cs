@@ -1,3 +1,4 @@
+using System.Globalization;
 using ActorUdp.Configuration;
 
 namespace ActorUdp.Cli.Checks;
@@ -49,12 +50,22 @@ internal static class FileCheck
             [.. general.Where(other => !keys.Any(problem => problem.Key.StartsWith(other.Key, StringComparison.Ordinal))), .. keys];
         if (!config.IsEmpty && !problems.Any(problem => problem.Severity == ProblemSeverity.Error))
         {
+            problems.AddRange(FindMissingUnits(key => (key.FullName, config.GetString(key.FullName))));
+
             // Without some types, a node may fail for another reason than that of the program.
             problems.AddRange(TrialNode.Start(config).Select(
                 problem => isComplete ? problem : problem with { Severity = ProblemSeverity.Warning, Kind = ProblemKind.Unverified }));
         }
         return problems;
     }
+
+    /// <summary>Finds durations without a unit in section <c>actor-udp</c>. They are valid, but few people mean milliseconds.</summary>
+    /// <param name="read">Returns the name and value of a key as the file has them.</param>
+    public static IEnumerable<ConfigurationProblem> FindMissingUnits(Func<UdpSettingKey, (string? Name, string? Text)> read) =>
+        SettingKeys.All.Where(key => key.Kind.Units is ["ms", ..]).Select(read)
+            .Where(found => double.TryParse(found.Text, CultureInfo.InvariantCulture, out var number) && number > 0)
+            .Select(found => new ConfigurationProblem(
+                ProblemSeverity.Warning, found.Name!, found.Text, $"the unit is missing, so it means {found.Text} ms", ProblemKind.Unverified));
 
     /// <summary>The file can't be read, or isn't what the command checks.</summary>
     public static ConfigurationProblem Refuse(string path, string message) => new(ProblemSeverity.Error, path, null, message, ProblemKind.Syntax);

@@ -26,6 +26,15 @@ public sealed class AppSettingsSpec : IDisposable
         Assert.Empty(Check("appsettings.json", json));
     }
 
+    [Fact]
+    public void A_missing_unit_is_a_warning()
+    {
+        var problem = Assert.Single(Check("appsettings.json", """{ "ActorUdp": { "HandshakeTimeout": 30 } }"""));
+
+        Assert.Equal(ProblemSeverity.Warning, problem.Severity);
+        Assert.StartsWith("ActorUdp:HandshakeTimeout = 30: the unit is missing, so it means 30 ms", problem.ToString(), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("""{ "ActorUdp": { "MaximumMessageSize": "16 mb" } }""", "ActorUdp:MaximumMessageSize = 16 mb: must be a size")]
     [InlineData("""{ "ActorUdp": { "Port": 9000 } }""", "ActorUdp:Port = 9000: is not allowed")]

@@ -63,6 +63,7 @@ public sealed class FileCheckSpec : IDisposable
     [InlineData("[actor-udp]\ncluster-id = shop", "line 3: HOCON has no headings in brackets")]
     [InlineData("akka.cluster.seed-nodes = [ ]", "line 3: Akka.NET reads this as a list with an empty element. Write []")]
     [InlineData("shop:\n  name: paris", "line 3: shop has no value. If it is a section, write shop { … }")]
+    [InlineData("actor-udp.cluster-id = \"shop\nactor-udp.node-name = \"paris\"", "line 3: a quotation mark is missing: the text that begins here ends in another line")]
     public void What_stops_a_node_is_an_error(string text, string message)
     {
         Assert.NotNull(Start(Node + text));
@@ -115,9 +116,11 @@ public sealed class FileCheckSpec : IDisposable
         Assert.Contains(message, $"{problem}", StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_missing_unit_is_a_warning() =>
-        Assert.Contains("the unit is missing, so it means 5 ms", Assert.Single(Check(Node + "akka.remote.retry-gate-closed-for = 5")).Message, StringComparison.Ordinal);
+    [Theory]
+    [InlineData("akka.remote.retry-gate-closed-for = 30")]
+    [InlineData("actor-udp.handshake-timeout = 30")]
+    public void A_missing_unit_is_a_warning(string text) =>
+        Assert.Contains("the unit is missing, so it means 30 ms", Assert.Single(Check(Node + text)).Message, StringComparison.Ordinal);
 
     // A node with these files uses more and more memory.
     [Theory]
