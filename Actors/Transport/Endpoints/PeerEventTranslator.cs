@@ -98,7 +98,7 @@ internal sealed class PeerEventTranslator(PeerLink link)
         if (problem != _lastFailure && !link.Waits.IsAwaited)
         {
             _lastFailure = problem;
-            link.Core.System.Log.Warning(format, arguments);
+            link.Core.Log.Warning(format, arguments);
         }
     }
 

@@ -96,7 +96,7 @@ internal sealed class NodeLog(TransportCore core)
         }
     }
 
-    public void OnBatchesRefused() => core.System.Log.Info(
+    public void OnBatchesRefused() => core.Log.Info(
         "This system refuses to receive several datagrams with one call (recvmmsg), probably because of a container profile. "
         + "Each needs a call, which is slower.");
 

@@ -1,5 +1,8 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using ActorUdp.Endpoints;
+using Akka.Dispatch;
+using Akka.TestKit.TestActors;
 
 namespace ActorUdp.Specs.Remote;
 
@@ -56,7 +59,63 @@ public sealed class SlowConstructorSpec : IAsyncLifetime
         for (var i = 0; i < 500; i++)
             await work.Ask<Observed>(new Observed(i), _timeout);
 
+        // Messages of a sender that lasts have a shorter header, and take another way.
+        var sender = _a.Probe();
+        for (var i = 0; i < 500; i++)
+        {
+            work.Tell(new Observed(i), sender);
+            await sender.ExpectMsgAsync<Observed>(_timeout);
+        }
+
         Assert.Equal(0, Observed.OnTransportsThread);
+    }
+
+    [Fact]
+    public async Task An_applications_executor_is_called_on_other_threads()
+    {
+        await using var node = RemoteNode.Start("d", settings: $"""
+            akka.actor.default-dispatcher.executor = "{typeof(Executors).FullName}, ActorUdp.Specs.Remote"
+            akka.remote.retry-gate-closed-for = 100 ms
+            """);
+        node.System.EventStream.Subscribe(node.System.ActorOf(BlackHoleActor.Props), typeof(RemotingLifecycleEvent));
+        var deadLetters = node.Subscribe(typeof(DeadLetter));
+        node.Echo("work");
+        var work = await _a.Resolve(node, "work");
+        for (var i = 0; i < 100; i++)
+            await work.Ask<Small>(new Small(i), _timeout);
+
+        // Log lines, events and dead letters are messages to actors, too.
+        using var closed = new ClosedPorts();
+        await node.Reaches(_c);
+        await _c.DisposeAsync();
+        foreach (var gone in (Address[])[_c.Address, _a.Address.WithPort(closed.Next())])
+        {
+            node.Provider.ResolveActorRef($"{gone}/user").Tell("lost");
+            await deadLetters.FishForMessageAsync(letter => letter is DeadLetter { Message: "lost" }, _timeout);
+        }
+
+        Assert.True(Executors.Stacks.Distinct().ToArray() is [""], string.Join('\n', Executors.Stacks.Distinct()));
+    }
+
+    /// <summary>Records each call, with its stack if it is on the thread of a transport.</summary>
+    public sealed class Executors(Config config, IDispatcherPrerequisites prerequisites) : ExecutorServiceConfigurator(config, prerequisites)
+    {
+        public static ConcurrentQueue<string> Stacks { get; } = new();
+
+        public override ExecutorService Produce(string id) => new Executor(id);
+
+        private sealed class Executor(string id) : ExecutorService(id)
+        {
+            public override void Execute(IRunnable run)
+            {
+                Stacks.Enqueue(EndpointThread.IsCurrent ? Environment.StackTrace : "");
+                _ = Task.Run(run.Run);
+            }
+
+            public override void Shutdown()
+            {
+            }
+        }
     }
 
     public sealed record Small(int Number);
