@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using System.Text;
 using ActorUdp.FastMessages;
 using ActorUdp.FastMessages.Records;
@@ -118,6 +119,31 @@ public sealed class MessagingSpec
         foreach (var reason in reasons)
             Assert.StartsWith(reason, (await log.ExpectMsgAsync<Warning>(Node.Timeout)).Message.ToString(), StringComparison.Ordinal);
         Assert.False(log.HasMessages);
+    }
+
+    [Fact]
+    public async Task Messages_that_do_not_fit_cause_no_exceptions()
+    {
+        await using Node a = Node.Start(Node.Fast), b = Node.Start(Node.Fast);
+        b.Echo();
+        await a.UsesFastFormat(b, new AnyContent("text"));
+        var unfit = await a.Ask(b, new AnyContent(new Identify("x")));
+        var echo = a.Resolve(b, "user/echo");
+        var thread = Environment.CurrentManagedThreadId;
+        List<Exception> thrown = [];
+
+        AppDomain.CurrentDomain.FirstChanceException += OnThrown;
+        echo.Tell(new AnyContent("text"));
+        echo.Tell(unfit);
+        AppDomain.CurrentDomain.FirstChanceException -= OnThrown;
+
+        Assert.Empty(thrown);
+
+        void OnThrown(object? source, FirstChanceExceptionEventArgs e)
+        {
+            if (Environment.CurrentManagedThreadId == thread)
+                thrown.Add(e.Exception);
+        }
     }
 
     [Fact]

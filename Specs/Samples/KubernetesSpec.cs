@@ -84,7 +84,12 @@ public sealed class KubernetesSpec(ITestOutputHelper output)
         const int Shutdown = 30 + 50;
 
         Assert.True(Set.Spec.Template.Spec.TerminationGracePeriodSeconds > Container.Lifecycle.PreStop.Sleep.Seconds + Shutdown);
+        Assert.Contains("50 s for `akka.coordinated-shutdown`", _document, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void Updates_do_not_conflict_with_the_next_apply() =>
+        Assert.Contains("apply the file again. Avoid `kubectl set image`", _document, StringComparison.Ordinal);
 
     [PodFact]
     public async Task A_rolling_update_gives_pods_new_addresses_and_loses_no_request()

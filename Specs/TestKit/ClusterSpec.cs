@@ -74,6 +74,20 @@ public sealed class ClusterSpec : NetworkSpec
         LastSender.Tell("3");
         await Network.Advance(S(1));
         ExpectMsg("3");
+
+        // The sender of an Ask, which an actor of the TestKit's system passes on.
+        var answer = probe.Ask<string>("4");
+        probe.ExpectMsg("4");
+        probe.Forward(echo);
+        Assert.Equal("4", await Network.Until(answer, S(10)));
+
+        // After some hundred messages, the serializer has compiled code for their type.
+        for (var i = 0; isInMessage && i < 1_000; i++)
+        {
+            echo.Tell(new Subscription(TestActor, "5"), ActorRefs.NoSender);
+            await Network.Advance(S(0.01));
+            ExpectMsg("5");
+        }
     }
 
     /// <summary>Serializers are created first.</summary>

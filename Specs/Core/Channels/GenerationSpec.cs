@@ -26,6 +26,7 @@ public class GenerationSpec
     [InlineData(100)]
     [InlineData(2_100)]
     [InlineData(5_000)]
+    [InlineData(20_000)]
     public void Each_message_can_be_read_as_soon_as_it_is_accepted(int length)
     {
         BringToLastGenerations(_log);

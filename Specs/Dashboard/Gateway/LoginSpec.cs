@@ -38,6 +38,16 @@ public sealed class LoginSpec
     }
 
     [Fact]
+    public async Task A_server_that_would_lead_browsers_to_a_page_says_that_a_login_is_required()
+    {
+        await using var node = await Start();
+
+        var why = await RefusalSpec.WhyUnavailable(node.StartClient(), PeerAddress.Parse($"ws://127.0.0.1:{node.Url.Port}/page"));
+
+        Assert.Contains("401 (Unauthorized). A login is required.", why, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_error_says_that_a_proxy_leads_to_a_web_page()
     {
         await using GatewayNode node = await GatewayNode.Start(configure: node => node.Server.Use(next => context =>
@@ -58,6 +68,7 @@ public sealed class LoginSpec
         configure: node =>
         {
             node.Server.MapGet("/login", (HttpContext context) => context.SignInAsync(new(new ClaimsIdentity([new(ClaimTypes.Name, "Ada")], "password"))));
+            node.Server.MapGet("/page", () => "text").RequireAuthorization();
             node.Server.MapActorUdpGateway("/members", node.Udp.Core.System).RequireAuthorization();
             node.Server.MapActorUdpGateway("/admins", node.Udp.Core.System).RequireAuthorization(policy => policy.RequireRole("admin"));
         });

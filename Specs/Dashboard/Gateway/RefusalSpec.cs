@@ -133,7 +133,9 @@ public sealed class RefusalSpec
     [Fact]
     public async Task Behind_a_proxy_each_client_counts_on_its_own()
     {
-        // The call in the documentation of MapActorUdpGateway.
+        Assert.Contains(
+            "UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.XForwardedFor })",
+            File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "ActorUdp.Dashboard.xml")), StringComparison.Ordinal);
         await using GatewayNode node = await GatewayNode.Start(
             "maximum-inbound-connections-per-host = 2", configure: node => node.Server.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.XForwardedFor }));
         node.Udp.RegisterEcho();

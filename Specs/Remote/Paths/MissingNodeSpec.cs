@@ -71,6 +71,7 @@ public sealed class MissingNodeSpec : TwoPathsSpec
         await a.HasPath(b.Address, RemotePath.Udp);
         RemotePeer peer = UdpRemoting.Of(a.System)!.Peers.Single(peer => peer.Address.Equals(b.Address));
         Assert.False(peer.IsMissing);
+        var log = a.Subscribe(typeof(Warning));
 
         await b.Vanish();
 
@@ -79,5 +80,6 @@ public sealed class MissingNodeSpec : TwoPathsSpec
 
         await Eventually.Holds(() => peer.IsMissing, () => $"{peer.Status}");
         Assert.Equal(RemotePath.None, peer.Status.Path);
+        await log.FishForMessageAsync(line => $"{line}".Contains("gives them up earlier if it watches an actor there", StringComparison.Ordinal), _timeout);
     }
 }

@@ -60,7 +60,8 @@ public sealed class PathSpec : TwoPathsSpec
     {
         // The address that it connects from belongs to a NAT, which drops what arrives.
         var nat = IPAddress.Parse("198.51.100.1");
-        var firewall = new Firewall { Nat = nat, Names = _ => Task.FromResult<IPAddress[]>([IPAddress.Loopback]) };
+        var addresses = new TaskCompletionSource<IPAddress[]>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var firewall = new Firewall { Nat = nat, Names = _ => addresses.Task };
         RemoteNode a = Start("a", firewall: firewall), b = Start("b", "akka.remote.dot-netty.tcp.public-hostname = localhost");
         var probe = a.Probe("probe");
         b.Provider.ResolveActorRef($"{a.Address}/system/probe").Tell("first");
@@ -69,6 +70,9 @@ public sealed class PathSpec : TwoPathsSpec
         var messages = NumberedMessages.Start(a, b);
         messages.Pace();
 
+        // Before the change to TCP, the sender would try the address of the name by itself.
+        await a.HasPath(b.Address, RemotePath.Tcp);
+        addresses.SetResult([IPAddress.Loopback]);
         await a.HasPath(b.Address, RemotePath.Udp);
         await messages.Stop();
         Assert.Equal(IPAddress.Loopback, UdpTransport.Get(a.System).Core.Peers.Single().EndPoint!.Address);

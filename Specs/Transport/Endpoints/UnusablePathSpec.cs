@@ -62,6 +62,32 @@ public sealed class UnusablePathSpec
         await Eventually.Holds(() => link.Waits.Unavailable?.Message == $"nobody listens at {b.Address}", () => $"{link.Waits.Unavailable}");
     }
 
+    [Fact]
+    public async Task A_socket_that_finds_no_route_is_not_blamed_on_the_peer()
+    {
+        var hasRoute = true;
+        var error = new SocketException((int)SocketError.NetworkUnreachable);
+        var network = new FaultyNetwork { Buffers = buffers => hasRoute ? buffers : throw error };
+        await using Node a = Node.Start("a", network, "path = udp"), b = Node.Start("b");
+        hasRoute = false;
+
+        var why = await Assert.ThrowsAsync<PeerUnavailableException>(() => a.Udp.ConnectAsync(b.Address));
+
+        Assert.Equal((UnavailableReason.NoRoute, $"this machine can't reach {b.Address}: {error.Message}"), (why.Reason, why.Message));
+    }
+
+    [Fact]
+    public async Task Refused_batch_calls_are_logged()
+    {
+        await using var node = Node.Start("a");
+        node.System.EventStream.SetLogLevel(LogLevel.InfoLevel);
+        var log = node.Events<Info>();
+
+        node.Udp.Core.Buffers.BatchesRefused!();
+
+        Assert.Contains("recvmmsg", (await log.Next()).Message.ToString(), StringComparison.Ordinal);
+    }
+
     private sealed class FailingSocket(IDatagramSocket inner, StrongBox<SocketError> error) : FaultySocket(inner)
     {
         public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
