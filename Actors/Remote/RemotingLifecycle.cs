@@ -96,7 +96,13 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
         }
         catch (AskTimeoutException)
         {
-            remoting.Log.Warning("The transport took too long to close its connections.");
+            // The answer comes behind the last dead letters, which a slow subscriber must get, too.
+            var published = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            core.Events.Run(published.SetResult);
+            await Task.WhenAny(published.Task, Task.Delay(remoting.Provider.RemoteSettings.ShutdownTimeout)).ConfigureAwait(false);
+            remoting.System.Log.Warning(published.Task.IsCompleted
+                ? "The transport took too long to close its connections, or to publish its last events."
+                : "The transport's last events, log lines and dead letters aren't published yet. Check whether a subscriber blocks.");
         }
         return Done.Instance;
     }

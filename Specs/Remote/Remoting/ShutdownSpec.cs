@@ -30,6 +30,20 @@ public sealed class ShutdownSpec
             await targets[i % targets.Length].ExpectMsgAsync(i, _timeout);
     }
 
+    [Fact]
+    public async Task A_slow_subscriber_gets_the_last_events()
+    {
+        var a = RemoteNode.Start("a", settings: "akka.remote.shutdown-timeout = 1 m");
+        await using var b = RemoteNode.Start("b");
+        await a.Reaches(b);
+        var subscriber = new SlowSubscriber(a.Provider);
+        a.System.EventStream.Subscribe(subscriber, typeof(DisassociatedEvent));
+
+        await a.DisposeAsync();
+
+        Assert.NotEmpty(subscriber.Handled);
+    }
+
     [Theory]
     [InlineData(Remoting.Udp)]
     [InlineData(Remoting.DotNetty)]
@@ -148,5 +162,21 @@ public sealed class ShutdownSpec
         public override IActorRefProvider Provider => provider;
 
         protected override void TellInternal(object message, IActorRef sender) => Lines.Enqueue($"{((LogEvent)message).Message}");
+    }
+
+    /// <summary>Takes its time on the thread that publishes.</summary>
+    private sealed class SlowSubscriber(IActorRefProvider provider) : MinimalActorRef
+    {
+        public ConcurrentQueue<object> Handled { get; } = new();
+
+        public override IActorRefProvider Provider => provider;
+
+        public override ActorPath Path => provider.RootPath / "slow";
+
+        protected override void TellInternal(object message, IActorRef sender)
+        {
+            Thread.Sleep(3_000);
+            Handled.Enqueue(message);
+        }
     }
 }
