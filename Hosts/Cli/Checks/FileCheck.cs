@@ -65,7 +65,7 @@ internal static class FileCheck
         SettingKeys.All.Where(key => key.Kind.Units is ["ms", ..]).Select(read)
             .Where(found => double.TryParse(found.Text, CultureInfo.InvariantCulture, out var number) && number > 0)
             .Select(found => new ConfigurationProblem(
-                ProblemSeverity.Warning, found.Name!, found.Text, $"the unit is missing, so it means {found.Text} ms", ProblemKind.Unverified));
+                ProblemSeverity.Warning, found.Name!, found.Text, $"the unit is missing, so it means {found.Text} ms. Add one, such as ms or s", ProblemKind.Unverified));
 
     /// <summary>The file can't be read, or isn't what the command checks.</summary>
     public static ConfigurationProblem Refuse(string path, string message) => new(ProblemSeverity.Error, path, null, message, ProblemKind.Syntax);

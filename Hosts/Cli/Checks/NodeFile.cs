@@ -94,7 +94,7 @@ internal static class NodeFile
 
     private static ConfigurationProblem? CheckProvider(string provider)
     {
-        var own = $"\"{typeof(UdpClusterActorRefProvider).FullName}, {typeof(UdpClusterActorRefProvider).Assembly.GetName().Name}\"";
+        var own = NameOf(typeof(UdpClusterActorRefProvider));
         if (IsOfAkka(provider))
         {
             var problem = $"messages use Akka's own transport, unless the program calls WithActorUdp(). Without Akka.Hosting, set {own}.";
@@ -103,8 +103,10 @@ internal static class NodeFile
 
         // Akka looks for types without an assembly in its own one.
         return Type.GetType(provider, null, (assembly, name, _) => (assembly ?? typeof(ActorSystem).Assembly).GetType(name)) is null
-            ? Wrong(Provider, provider, $"there is no such type. Set {own}, or {nameof(UdpRemoteActorRefProvider)} for a node without Akka.Cluster.")
+            ? Wrong(Provider, provider, $"there is no such type. Set {own}, or {NameOf(typeof(UdpRemoteActorRefProvider))} for a node without Akka.Cluster.")
             : null;
+
+        static string NameOf(Type type) => $"\"{type.FullName}, {type.Assembly.GetName().Name}\"";
     }
 
     private static bool HasErrors(List<ConfigurationProblem> problems) => problems.Any(problem => problem.Severity == ProblemSeverity.Error);
