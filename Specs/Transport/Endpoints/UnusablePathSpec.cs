@@ -79,8 +79,7 @@ public sealed class UnusablePathSpec
     [Fact]
     public async Task Refused_batch_calls_are_logged()
     {
-        await using var node = Node.Start("a");
-        node.System.EventStream.SetLogLevel(LogLevel.InfoLevel);
+        await using var node = Node.Start("a", new FaultyNetwork(), prepare: system => system.EventStream.SetLogLevel(LogLevel.InfoLevel));
         var log = node.Events<Info>();
 
         node.Udp.Core.Buffers.BatchesRefused!();

@@ -144,12 +144,13 @@ public sealed class CompressionSpec
         long before;
         do
         {
-            before = a.Udp.Counters.BytesSent;
+            // The sender may count a datagram only after it has arrived.
+            before = b.Udp.Counters.BytesReceived;
             Assert.Equal(SendResult.Accepted, channel.TrySend(_text.AsSpan(0, 10_000)));
             await inbox.Next();
             sent++;
         }
-        while (a.Udp.Counters.BytesSent - before > 10_000 * 2 / 3);
+        while (b.Udp.Counters.BytesReceived - before > 10_000 * 2 / 3);
 
         Assert.InRange(sent, 2, 61);
     }
@@ -257,10 +258,10 @@ public sealed class CompressionSpec
             ];
             foreach (var send in ways)
             {
-                var before = a.Udp.Counters.BytesSent;
+                var before = b.Udp.Counters.BytesReceived;
                 Assert.Equal(SendResult.Accepted, await send());
                 Assert.Equal(payload, (await inbox.Next()).Payload);
-                Assert.Equal(isCompressed, a.Udp.Counters.BytesSent - before < payload.Length * 2 / 3);
+                Assert.Equal(isCompressed, b.Udp.Counters.BytesReceived - before < payload.Length * 2 / 3);
             }
         }
     }
