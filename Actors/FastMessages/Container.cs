@@ -1,5 +1,4 @@
 using System.Linq.Expressions;
-using System.Reflection;
 using Akka.Serialization;
 
 namespace ActorUdp.FastMessages;
@@ -10,27 +9,13 @@ namespace ActorUdp.FastMessages;
 /// </summary>
 internal sealed class Container
 {
-    private const string PublishSubscribe = "Akka.Cluster.Tools.PublishSubscribe";
-    private const string PublishSubscribeSerializer = $"{PublishSubscribe}.Serialization.DistributedPubSubMessageSerializer";
-
-    // The types and their serializers by name, because applications without these packages don't need them.
-    private static readonly Dictionary<string, string> _serializers = new()
-    {
-        ["Akka.Actor.ActorSelectionMessage"] = "Akka.Remote.Serialization.MessageContainerSerializer",
-        ["Akka.Cluster.Sharding.ShardingEnvelope"] = "Akka.Cluster.Sharding.Serialization.ClusterShardingMessageSerializer",
-        [$"{PublishSubscribe}.Publish"] = PublishSubscribeSerializer,
-        [$"{PublishSubscribe}.Send"] = PublishSubscribeSerializer,
-        [$"{PublishSubscribe}.SendToAll"] = PublishSubscribeSerializer,
-        [$"{PublishSubscribe}.Internal.SendToOneSubscriber"] = PublishSubscribeSerializer,
-    };
-
     private readonly string _serializer;
     private readonly Func<object, object?> _messageIn;
     private readonly Func<object, object, object> _with;
 
-    private Container(Type type, PropertyInfo message, ConstructorInfo constructor, PropertyInfo[] arguments)
+    private Container(Type type, ContainerShape shape)
     {
-        _serializer = _serializers[type.FullName!];
+        (_serializer, var message, var constructor, var arguments) = shape;
         ParameterExpression outer = Expression.Parameter(typeof(object)), inner = Expression.Parameter(typeof(object));
         Expression typed = Expression.Convert(outer, type);
         _messageIn = Expression.Lambda<Func<object, object?>>(Expression.Property(typed, message), outer).Compile();
@@ -40,29 +25,7 @@ internal sealed class Container
     }
 
     /// <returns>Null if the type isn't a container, or if this version of Akka has other members than expected.</returns>
-    public static Container? Of(Type type)
-    {
-        if (!_serializers.ContainsKey(type.FullName!)
-            || type.Assembly.GetName().Name?.StartsWith(nameof(Akka), StringComparison.Ordinal) != true)
-        {
-            return null;
-        }
-        var properties = type.GetProperties();
-        var message = Array.Find(properties, property => property.Name == "Message");
-        foreach (var constructor in type.GetConstructors())
-        {
-            PropertyInfo?[] arguments =
-            [
-                .. constructor.GetParameters().Select(parameter => Array.Find(
-                    properties,
-                    property => property.PropertyType == parameter.ParameterType
-                        && property.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase))),
-            ];
-            if (message is not null && arguments.Length == properties.Length && !arguments.Contains(null))
-                return new Container(type, message, constructor, arguments!);
-        }
-        return null;
-    }
+    public static Container? Of(Type type) => FastMessagesInternals.ShapeOf(type) is { } shape ? new(type, shape) : null;
 
     /// <summary>
     /// Whether a serializer treats the message inside as a message. Others, such as Akka's default one before the extension has

@@ -61,7 +61,8 @@ public static class ActorUdpHostingExtensions
             var setup = new TlsSetup(tls);
 
             // The second one is for nodes without TCP.
-            builder.AddHocon("akka.remote.dot-netty.tcp.enable-ssl = on\nactor-udp.tls.enabled = on", HoconAddMode.Prepend).AddSetup(setup);
+            builder.AddHocon($"{RemotingInternals.EnableSsl} = on\nactor-udp.tls.enabled = on", HoconAddMode.Prepend)
+                .AddSetup(setup);
             if (tls.HasCertificate)
                 builder.AddSetup(AkkaTls.ToAkka(setup));
         }

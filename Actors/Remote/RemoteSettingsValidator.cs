@@ -6,7 +6,7 @@ namespace ActorUdp.Remote;
 internal static class RemoteSettingsValidator
 {
     private const string Transports = "akka.remote.enabled-transports";
-    private const string QuarantineAfterSilence = "akka.remote.quarantine-after-silence";
+    private const string QuarantineAfterSilence = RemotingInternals.QuarantineAfterSilence;
     private const string TlsEnabled = "actor-udp.tls.enabled";
     public const string SeedNodes = "akka.cluster.seed-nodes";
 

@@ -1,4 +1,3 @@
-using System.Reflection;
 using ActorUdp.Endpoints;
 using Akka.Cluster;
 
@@ -17,7 +16,7 @@ public sealed class UdpClusterActorRefProvider : ClusterActorRefProvider, IRemot
     /// <param name="settings">Its settings.</param>
     /// <param name="eventStream">Its event stream.</param>
     public UdpClusterActorRefProvider(string systemName, Settings settings, EventStream eventStream)
-        : base(systemName, WithCluster(settings), eventStream)
+        : base(systemName, RemotingInternals.WithCluster(settings), eventStream)
     {
         RemoteDefaults.AddTo(settings);
         FailoverDefaults.AddTo(settings);
@@ -34,6 +33,7 @@ public sealed class UdpClusterActorRefProvider : ClusterActorRefProvider, IRemot
         if (_remoting.Core.Settings.FastFailover)
             _remoting.Failover = system.SystemActorOf(FastFailover.Props(_remoting), FastFailover.Name);
         _remoting.Traces?.Start();
+        RemotingInternals.Warn(_remoting);
     }
 
     // Not virtual in the base class, so the interface is implemented again.
@@ -51,6 +51,7 @@ public sealed class UdpClusterActorRefProvider : ClusterActorRefProvider, IRemot
     protected override IActorRef CreateRemoteWatcher(ActorSystemImpl system)
     {
         // Akka's own transport has just started. No remote reference exists yet. The cluster starts in the next call.
+        RemotingInternals.Require(_remoting!);
         _remoting!.Open();
         return base.CreateRemoteWatcher(system);
     }
@@ -62,11 +63,4 @@ public sealed class UdpClusterActorRefProvider : ClusterActorRefProvider, IRemot
     protected override IInternalActorRef CreateRemoteRef(
         Props props, IInternalActorRef supervisor, Address localAddress, ActorPath rpath, Deploy deployment) =>
         new UdpActorRef(_remoting!, localAddress, rpath, supervisor, props, deployment);
-
-    // Akka derives it from the name of its own provider, and has no other way to set it.
-    private static Settings WithCluster(Settings settings)
-    {
-        typeof(Settings).GetField($"<{nameof(Settings.HasCluster)}>k__BackingField", BindingFlags.Instance | BindingFlags.NonPublic)?.SetValue(settings, true);
-        return settings;
-    }
 }

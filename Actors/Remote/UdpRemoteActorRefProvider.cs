@@ -25,6 +25,7 @@ public sealed class UdpRemoteActorRefProvider : RemoteActorRefProvider, IRemoteA
         _remoting = new UdpRemoting(system, this);
         base.Init(system);
         _remoting.Traces?.Start();
+        RemotingInternals.Warn(_remoting);
     }
 
     // Not virtual in the base class, so the interface is implemented again.
@@ -42,6 +43,7 @@ public sealed class UdpRemoteActorRefProvider : RemoteActorRefProvider, IRemoteA
     protected override IActorRef CreateRemoteWatcher(ActorSystemImpl system)
     {
         // Akka's own transport has just started. No remote reference exists yet.
+        RemotingInternals.Require(_remoting!);
         _remoting!.Open();
         return base.CreateRemoteWatcher(system);
     }

@@ -22,9 +22,7 @@ internal enum ActorRole : byte
     Transport,
 }
 
-/// <summary>
-/// Tells Akka's actors and messages from those of the application, by names: the application may lack Akka's packages.
-/// </summary>
+/// <summary>Tells Akka's actors and messages from those of the application.</summary>
 internal static class ActorRoles
 {
     private static readonly ConcurrentDictionary<Type, ActorRole> _roles = new();
@@ -32,39 +30,14 @@ internal static class ActorRoles
     private static readonly string[] _packages =
         ["ActorUdp", "ActorUdp.Remote", "ActorUdp.FastMessages", "ActorUdp.Consensus", "ActorUdp.Dashboard", "ActorUdp.TestKit"];
 
-    private static readonly string[] _forwarders =
-    [
-        "Akka.Cluster.Sharding.ShardRegion",
-        "Akka.Cluster.Sharding.Shard",
-        "Akka.Cluster.Tools.Singleton.ClusterSingletonProxy",
-        "Akka.Cluster.Tools.PublishSubscribe.DistributedPubSubMediator",
-        "Akka.Cluster.Tools.PublishSubscribe.Internal.Topic",
-        "Akka.Cluster.Tools.PublishSubscribe.Internal.Group",
-    ];
-
-    // The last one puts the answers of a journal in order. KeptTraces gives them their traces back.
-    private static readonly string[] _ends =
-    [
-        "Akka.Remote.",
-        "Akka.IO.",
-        "Akka.Streams.",
-        "Akka.Delivery.",
-        "Akka.Cluster.Sharding.Delivery.",
-        "Akka.Persistence.Journal.AsyncWriteJournal+Resequencer",
-    ];
-
     public static ActorRole Of(Type actor) => _roles.GetOrAdd(actor, static type => type switch
     {
         _ when _packages.Contains(type.Assembly.GetName().Name) => ActorRole.Transport,
-        _ when !IsOfAkka(type) || type == typeof(Act) => ActorRole.Application,
-        _ when _forwarders.Contains(type.FullName) => ActorRole.Forwarder,
-        { Namespace: "Akka.Cluster" } => ActorRole.End,
-        _ when _ends.Any(prefix => type.FullName!.StartsWith(prefix, StringComparison.Ordinal)) => ActorRole.End,
-        _ => ActorRole.Relay,
+        _ when !TraceInternals.IsOfAkka(type) || type == typeof(Act) => ActorRole.Application,
+        _ => TraceInternals.RoleOf(type),
     });
 
     /// <summary>Whether a message is Akka's own, and not an envelope around one of the application.</summary>
-    public static bool IsOfAkka(object message) => WrappedMessage.Unwrap(message) is { } inner && IsOfAkka(inner.GetType());
-
-    public static bool IsOfAkka(Type type) => type.Assembly.FullName is ['A', 'k', 'k', 'a', '.' or ',', ..];
+    public static bool IsOfAkka(object message) =>
+        WrappedMessage.Unwrap(message) is { } inner && TraceInternals.IsOfAkka(inner.GetType());
 }

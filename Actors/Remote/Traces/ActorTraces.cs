@@ -29,7 +29,7 @@ internal sealed class ActorTraces
         {
             return null;
         }
-        AkkaInternals.Check();
+        TraceInternals.Essentials().Require();
         TracedTurn.WatchExceptions();
         return new ActorTraces(system);
     }
@@ -43,7 +43,7 @@ internal sealed class ActorTraces
         // Applications cast other schedulers to their type, such as Akka's TestScheduler.
         var scheduler = _system.Scheduler;
         if (scheduler is HashedWheelTimerScheduler || ActorRoles.Of(scheduler.GetType()) == ActorRole.Transport)
-            AkkaInternals.SchedulerOf(_system) = new TracedScheduler(scheduler, _system);
+            TraceInternals.SchedulerOf(_system) = new TracedScheduler(scheduler, _system);
 
         // Its loop still has the activity in which it began.
         if (scheduler is HashedWheelTimerScheduler)
@@ -77,7 +77,7 @@ internal sealed class ActorTraces
 
     private void WrapMailboxTypes()
     {
-        var types = AkkaInternals.TypesOf(_system.Mailboxes);
+        var types = TraceInternals.TypesOf(_system.Mailboxes);
         foreach ((var id, var type) in types.Where(entry => entry.Value is not Wrapper))
         {
             // Akka compares the declared queue with the one that an actor requires.
@@ -93,7 +93,7 @@ internal sealed class ActorTraces
         {
             // An application may rely on the type of its own queues. Log events have their own trace context.
             var queue = type.Create(owner, system);
-            if (!ActorRoles.IsOfAkka(queue.GetType()) || queue is ILoggerMessageQueueSemantics
+            if (!TraceInternals.IsOfAkka(queue.GetType()) || queue is ILoggerMessageQueueSemantics
                 || (owner as ActorRefWithCell)?.Underlying?.Props.Type is not { } actor
                 || ActorRoles.Of(actor) is var role && role == ActorRole.Transport)
             {

@@ -7,7 +7,7 @@ namespace ActorUdp.Remote;
 /// </summary>
 internal sealed class DeadLetterSpans(IActorRefProvider provider) : MinimalActorRef
 {
-    public override ActorPath Path { get; } = provider.RootPath / "system" / "actor-udp-traces";
+    public override ActorPath Path { get; } = provider.RootPath / RemotingInternals.Guardian / "actor-udp-traces";
 
     public override IActorRefProvider Provider => provider;
 

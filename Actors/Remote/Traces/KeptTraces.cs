@@ -11,8 +11,6 @@ namespace ActorUdp.Remote;
 /// </summary>
 internal sealed class KeptTraces
 {
-    private const string Handlers = "_pendingInvocations";
-
     private static readonly ConcurrentDictionary<Type, FieldInfo[]> _fields = new();
 
     private ActorCell? _cell;
@@ -32,7 +30,7 @@ internal sealed class KeptTraces
     public MessageTrace? BeforeTurn(in Envelope envelope, bool isUnstashed)
     {
         _cell ??= InternalCurrentActorCellKeeper.Current is { Mailbox.MessageQueue: TracedDeque } cell ? cell : null;
-        if (_cell is not null && AkkaInternals.ActorOf(_cell) is { } actor && !ReferenceEquals(actor, _actor))
+        if (_cell is not null && TraceInternals.ActorOf(_cell) is { } actor && !ReferenceEquals(actor, _actor))
         {
             _actor = actor;
             _stashes = [.. PartsOf(actor).OfType<AbstractStash>().Distinct()];
@@ -48,11 +46,7 @@ internal sealed class KeptTraces
                 _stashed.Remove(key);
             return traces.Dequeue();
         }
-        _isAnswer = _handlerTraces is { Count: > 0 } && envelope.Message.GetType() is
-        {
-            Name: "WriteMessageSuccess" or "WriteMessageRejected" or "WriteMessageFailure" or "LoopMessageSuccess",
-            Namespace: "Akka.Persistence",
-        };
+        _isAnswer = _handlerTraces is { Count: > 0 } && TraceInternals.IsAnswerOfJournal(envelope.Message);
         return _isAnswer ? _handlerTraces!.Peek() : null;
     }
 
@@ -61,8 +55,8 @@ internal sealed class KeptTraces
     {
         foreach (var stash in _stashes)
         {
-            var id = AkkaInternals.LastIdOf(stash);
-            if (id != _cell!.CurrentEnvelopeId || id == _notedId || AkkaInternals.MessagesOf(stash).Last is not { } last)
+            var id = TraceInternals.LastIdOf(stash);
+            if (id != _cell!.CurrentEnvelopeId || id == _notedId || TraceInternals.MessagesOf(stash).Last is not { } last)
                 continue;
             _notedId = id;
             var key = new Stashed(last.Value);
@@ -92,14 +86,10 @@ internal sealed class KeptTraces
 
     /// <summary>The stashes and handlers of an actor. A persistent one has a stash that consists of others.</summary>
     private static IEnumerable<object?> PartsOf(object owner) =>
-        _fields.GetOrAdd(owner.GetType(), static type => [.. FieldsOf(type)])
+        _fields.GetOrAdd(owner.GetType(), static type => [.. TraceInternals.KeepingFieldsOf(type)])
         .Select(field => field.GetValue(owner))
-        .SelectMany(part => part is IStash and not AbstractStash && ActorRoles.IsOfAkka(part.GetType()) ? PartsOf(part) : [part]);
-
-    private static IEnumerable<FieldInfo> FieldsOf(Type? type) => type is null ? [] : type
-        .GetFields(AkkaInternals.Any | BindingFlags.DeclaredOnly)
-        .Where(field => field.FieldType.IsAssignableTo(typeof(IStash)) || (field.Name == Handlers && ActorRoles.IsOfAkka(type)))
-        .Concat(FieldsOf(type.BaseType));
+        .SelectMany(part =>
+            part is IStash and not AbstractStash && TraceInternals.IsOfAkka(part.GetType()) ? PartsOf(part) : [part]);
 
     /// <summary>A message and its sender, compared by identity.</summary>
     private readonly record struct Stashed(Envelope Envelope)

@@ -18,6 +18,9 @@ internal sealed class RelayActivity : Activity
     private RelayActivity(MessageTrace trace)
         : base("ActorUdp.Relay") => Trace = trace;
 
+    /// <summary>Whether this version of .NET has the field for the ID.</summary>
+    public static bool HasIdOfParent => _spanId is not null;
+
     public MessageTrace Trace { get; }
 
     /// <summary>

@@ -44,7 +44,7 @@ internal class TracedQueue(IMessageQueue inner, ActorRole role)
             var mailbox = cell.Mailbox!;
             Process(cell, envelope);
             if (turns >= cell.Dispatcher.Throughput || cell.Dispatcher.ThroughputDeadlineTime > 0
-                || !AkkaInternals.IsOpen(mailbox) || AkkaInternals.SystemMessagesOf(mailbox) is not null)
+                || !TraceInternals.IsOpen(mailbox) || TraceInternals.SystemMessagesOf(mailbox) is not null)
             {
                 break;
             }

@@ -51,10 +51,9 @@ internal sealed class TracedScheduler(IScheduler inner, ActorSystem system)
         };
     }
 
-    // Akka's own timers, such as ReceiveTimeout, don't belong to a request. State machines put the application's message into a
-    // Timer.
+    // Akka's own timers, such as ReceiveTimeout, don't belong to a request.
     private ICanTell Traced(ICanTell receiver, object message) =>
-        MessageTrace.For(message) is { } trace && (!ActorRoles.IsOfAkka(message) || message.GetType().Name == "Timer")
+        MessageTrace.For(message) is { } trace && (!ActorRoles.IsOfAkka(message) || TraceInternals.IsTimer(message))
             ? new Receiver(receiver, trace, wraps: Wraps && receiver is ActorRefWithCell)
             : receiver;
 
@@ -64,7 +63,7 @@ internal sealed class TracedScheduler(IScheduler inner, ActorSystem system)
         {
             using var scope = new TraceScope(trace);
             trace = trace.Deeper(1);
-            receiver.Tell(wraps ? AkkaInternals.AsScheduled(message) : message, sender);
+            receiver.Tell(wraps ? TraceInternals.AsScheduled(message) : message, sender);
         }
     }
 }

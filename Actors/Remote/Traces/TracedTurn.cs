@@ -58,7 +58,7 @@ internal sealed class TracedTurn
     {
         // Timers wrap their messages.
         while (message is IWrappedMessage wrapped and INoSerializationVerificationNeeded
-            && ActorRoles.IsOfAkka(message.GetType()))
+            && TraceInternals.IsOfAkka(message.GetType()))
         {
             message = wrapped.Message;
         }
@@ -103,10 +103,10 @@ internal sealed class TracedTurn
         {
             _failure = _thrown?.FindLast(IsCaughtByAkka) ?? _thrown?[^1];
         }
-        else if (_cell.Mailbox is { } mailbox && !AkkaInternals.IsOpen(mailbox))
+        else if (_cell.Mailbox is { } mailbox && !TraceInternals.IsOpen(mailbox))
         {
             _isAwaiting = _cell.TaskScheduler.CurrentMessage is not null;
-            _failure = AkkaInternals.FailureOfTask(mailbox);
+            _failure = TraceInternals.FailureOfTask(mailbox);
         }
         if (!_isAwaiting)
             Stop();
@@ -145,7 +145,7 @@ internal sealed class TracedTurn
             && turn._cell.TaskScheduler.CurrentMessage is null)
         {
             turn._isAwaiting = false;
-            turn._failure = AkkaInternals.FailureOfTask(mailbox);
+            turn._failure = TraceInternals.FailureOfTask(mailbox);
             turn.Activity.SetEndTime(DateTime.UtcNow);
         }
     }

@@ -156,7 +156,7 @@ public sealed class MailboxTraceSpec(TracedNodes nodes)
     {
         var actor = (LocalActorRef)_system.ActorOf(Props.Create<Reporter>().WithMailbox(mailbox));
         actor.Suspend();
-        await Eventually.Holds(() => !AkkaInternals.IsOpen(actor.Cell.Mailbox!), () => "The actor isn't suspended.");
+        await Eventually.Holds(() => !TraceInternals.IsOpen(actor.Cell.Mailbox!), () => "The actor isn't suspended.");
         return actor;
     }
 

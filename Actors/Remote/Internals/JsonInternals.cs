@@ -1,0 +1,36 @@
+using Akka.Serialization;
+using Newtonsoft.Json;
+
+namespace ActorUdp.Remote;
+
+/// <summary>What <see cref="AkkaJsonSerializer"/> uses of Akka's internals.</summary>
+internal static class JsonInternals
+{
+    // AkkaJsonSerializer replaces its value.
+    private const string SerializerKey = "akka.actor.serializers.json";
+
+    /// <summary>Whether a type is Akka's converter for numbers and references.</summary>
+    public static bool IsConverter(Type type) =>
+        type.DeclaringType == typeof(NewtonSoftJsonSerializer) && type.IsAssignableTo(typeof(JsonConverter));
+
+    public static void Warn(ActorSystem system, ILoggingAdapter log) => Feature(system).CheckOrWarn(
+        log, "JSON may be slower, and a malformed message may end the process, as with Akka's own serializer.");
+
+    public static AkkaFeature Feature(ActorSystem system) => new(
+        "ActorUdp's JSON serializer",
+        AkkaEntry.That($"the setting {SerializerKey}", () => HasDefault(system.Settings.Config)),
+        AkkaEntry.That(
+            $"a converter inside {nameof(NewtonSoftJsonSerializer)}",
+            () => Array.Exists(typeof(NewtonSoftJsonSerializer).GetNestedTypes(AkkaEntry.Any), IsConverter)),
+
+        // DefaultSerializerSpec. Without it, the serializer's constructor throws.
+        AkkaEntry.Later($"the identifier of {nameof(NewtonSoftJsonSerializer)} in akka.actor.serialization-identifiers"),
+
+        // DefaultFormatSpec compares the results with those of Akka's serializer.
+        AkkaEntry.Later("its settings for Newtonsoft.Json, and its format of numbers and surrogates"));
+
+    // ActorUdp and the application override the value. Parsing Akka's defaults again would take too long.
+    private static bool HasDefault(Config? config) => config is not null
+        && (config.GetString(SerializerKey, "").StartsWith(typeof(NewtonSoftJsonSerializer).FullName!, StringComparison.Ordinal)
+            || HasDefault(config.Fallback));
+}

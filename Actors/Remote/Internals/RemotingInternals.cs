@@ -1,0 +1,136 @@
+namespace ActorUdp.Remote;
+
+/// <summary>What every node with Akka.Remote uses of Akka's internals.</summary>
+internal static class RemotingInternals
+{
+    /// <summary>The name of the system guardian.</summary>
+    public const string Guardian = "system";
+
+    /// <summary>The actor that creates remotely deployed actors.</summary>
+    public const string Daemon = "/remote";
+
+    /// <summary>The actor that has the connections of Akka's own remoting.</summary>
+    public const string EndpointManager = $"/system/{EndpointManagerName}";
+
+    /// <summary>The name of the parent of all actors that wait for the answer to an <c>Ask</c>.</summary>
+    public const string Temporary = "temp";
+
+    /// <summary>Turns TLS on for Akka's TCP transport. ActorUdp.Hosting sets it.</summary>
+    public const string EnableSsl = $"{Tcp}.enable-ssl";
+
+    public const string QuarantineAfterSilence = "akka.remote.quarantine-after-silence";
+
+    private const string Tcp = "akka.remote.dot-netty.tcp";
+    private const string InternalDispatcher = "akka.actor.internal-dispatcher";
+    private const string EndpointManagerName = "endpointManager";
+    private const string Watcher = "/system/remote-watcher";
+    private const string ClusterName = "cluster";
+    private const string HasClusterField = $"<{nameof(Settings.HasCluster)}>k__BackingField";
+
+    /// <summary>The part of a path between the address and the name of a temporary actor.</summary>
+    public static ReadOnlySpan<byte> TemporaryInPath => "/temp/"u8;
+
+    /// <summary>Whether an actor receives remote deployments, or decides whether a node is alive.</summary>
+    /// <param name="path">The path without address and UID.</param>
+    public static bool IsControl(string path) =>
+        path is Daemon or Watcher || path.StartsWith($"/system/{ClusterName}/", StringComparison.Ordinal);
+
+    /// <summary>Sets <see cref="Settings.HasCluster"/>. Akka derives it from the name of its own provider.</summary>
+    public static Settings WithCluster(Settings settings)
+    {
+        if (typeof(Settings).GetField(HasClusterField, AkkaEntry.Any) is { } field && field.FieldType == typeof(bool))
+            field.SetValue(settings, true);
+        return settings;
+    }
+
+    /// <summary>Checks what a node can't do without. Called before the transport starts.</summary>
+    /// <exception cref="ConfigurationException">Something is missing.</exception>
+    public static void Require(UdpRemoting remoting)
+    {
+        const string Remedy = "Use an earlier Akka, or upgrade ActorUdp.";
+        Essentials(remoting.System).Require(Remedy);
+        if (remoting.Tls is not null && remoting.System.Settings.Config.GetBoolean(EnableSsl))
+            Tls(remoting.System).Require(Remedy);
+    }
+
+    /// <summary>Checks the rest, also for the other features that are on. Called when the provider has started.</summary>
+    public static void Warn(UdpRemoting remoting)
+    {
+        var (system, log) = (remoting.System, remoting.Log);
+        Heartbeats(system).CheckOrWarn(log, "Heartbeats may wait behind other messages.");
+        Quarantines(system).CheckOrWarn(log, "QuarantinedEvent may be published twice.");
+        Asks(system).CheckOrWarn(log, "Ask works, but is slower.");
+        if (system.Provider is UdpClusterActorRefProvider)
+            ClusterFlag(system).CheckOrWarn(log, "Settings.HasCluster is false, although this node has Akka.Cluster.");
+        JsonInternals.Warn(system, log);
+        if (remoting.AcceptsFormats)
+            FastMessagesInternals.Warn(log);
+        if (remoting.Traces is not null)
+            TraceInternals.Warn(log);
+    }
+
+    public static AkkaFeature Essentials(ActorSystem system) => new(
+        $"akka.actor.provider = \"{system.Settings.ProviderClass}\"",
+        ActorAt($"/{Guardian}", () => ProviderOf(system).SystemGuardian),
+
+        // Otherwise, messages could overtake the creation of their actor.
+        ActorAt(Daemon, () => ProviderOf(system).RemoteDaemon),
+
+        // Otherwise, Akka would quarantine nodes whose messages use UDP.
+        AkkaEntry.That(
+            $"the setting {QuarantineAfterSilence}",
+            () => new RemoteSettings(system.Settings.Config).QuarantineSilentSystemTimeout >= RemoteDefaults.Never),
+
+        // Otherwise, TCP could be encrypted while UDP isn't.
+        Setting(system.Settings.Config, EnableSsl),
+        Setting(system.Settings.Config, InternalDispatcher),
+
+        AkkaEntry.Later($"the settings hostname, port, connection-timeout and dns-use-ipv6 in {Tcp}"),
+        AkkaEntry.Later("the protocol akka.tcp, which UdpAddressTransport uses, too"),
+
+        // For OrdinaryDispatcher in the package ActorUdp. It is safe to treat an unknown executor like one of the application.
+        AkkaEntry.Later("the mailbox unbounded, and the names of executors"));
+
+    /// <summary>The rules of Akka's transport that also apply to UDP. A missing one would be replaced by a default.</summary>
+    public static AkkaFeature Tls(ActorSystem system) => new(
+        $"{EnableSsl} = on",
+        Setting(system.Settings.Config, $"{Tcp}.ssl.suppress-validation"),
+        Setting(system.Settings.Config, $"{Tcp}.ssl.require-mutual-authentication"),
+        Setting(system.Settings.Config, $"{Tcp}.ssl.validate-certificate-hostname"),
+
+        // AkkaTlsSpec compares them with Akka's transport. Without a certificate, a node doesn't start.
+        AkkaEntry.Later($"the settings in {Tcp}.ssl.certificate"),
+        AkkaEntry.Later("the protocol ssl.tcp in the names that a validator gets"));
+
+    public static AkkaFeature Heartbeats(ActorSystem system) => new(
+        "The priority of heartbeats",
+        ActorAt(Watcher, () => ProviderOf(system).RemoteWatcher),
+        AkkaEntry.That(
+            $"the actor /system/{ClusterName}",
+            () => ProviderOf(system) is not UdpClusterActorRefProvider || HasSystemActor(system, ClusterName)),
+        AkkaEntry.Later($"the receivers of heartbeats and gossip below /system/{ClusterName}"));
+
+    public static AkkaFeature Quarantines(ActorSystem system) => new(
+        "The report of quarantines",
+        AkkaEntry.That($"the actor {EndpointManager}", () => HasSystemActor(system, EndpointManagerName)));
+
+    public static AkkaFeature Asks(ActorSystem system) => new(
+        "The optimization of Ask",
+        ActorAt($"/{Temporary}", () => ProviderOf(system).TempContainer));
+
+    public static AkkaFeature ClusterFlag(ActorSystem system) => new(
+        $"A part of {nameof(UdpClusterActorRefProvider)}",
+        AkkaEntry.That($"the field {HasClusterField}", () => system.Settings.HasCluster));
+
+    private static RemoteActorRefProvider ProviderOf(ActorSystem system) =>
+        (RemoteActorRefProvider)((ExtendedActorSystem)system).Provider;
+
+    private static bool HasSystemActor(ActorSystem system, string name) =>
+        ProviderOf(system).SystemGuardian.GetSingleChild(name) is not (null or Nobody);
+
+    private static AkkaEntry ActorAt(string path, Func<IActorRef> actor) =>
+        AkkaEntry.That($"the actor {path}", () => actor().Path.ToStringWithoutAddress() == path);
+
+    private static AkkaEntry Setting(Config config, string key) =>
+        AkkaEntry.That($"the setting {key}", () => config.HasPath(key));
+}
