@@ -1,0 +1,32 @@
+namespace ActorUdp.Remote;
+
+/// <summary>
+/// What the virtual time of ActorUdp.TestKit uses of Akka's internals. That package doesn't reference this one, so it compiles
+/// this file and <see cref="AkkaFeature"/>, too.
+/// </summary>
+internal static class TestKitInternals
+{
+    /// <summary>The sections in which the TestKit replaces an executor or a class that would use real time.</summary>
+    public static AkkaFeature Feature(ActorSystem system)
+    {
+        // By name, because nodes without a cluster needn't have its assembly.
+        var provider = system.Settings.ProviderClass;
+        var hasCluster = provider.Contains("UdpClusterActorRefProvider", StringComparison.Ordinal);
+        var hasRemoting = hasCluster || provider.Contains("UdpRemoteActorRefProvider", StringComparison.Ordinal);
+        return new(
+            "The virtual time of SimulatedNetwork",
+            Section("akka.actor.internal-dispatcher", "type"),
+            Section("akka.actor.default-blocking-io-dispatcher", "type"),
+            Section("akka.remote.default-remote-dispatcher", "fork-join-executor", hasRemoting),
+            Section("akka.remote.backoff-remote-dispatcher", "fork-join-executor", hasRemoting),
+            Section("akka.remote.watch-failure-detector", "heartbeat-interval", hasRemoting),
+            Section("akka.cluster.failure-detector", "heartbeat-interval", hasCluster),
+
+            // The_split_brain_resolver_waits_for_virtual_time in Specs/TestKit.
+            AkkaEntry.Later("stable-after as the only TimeSpan in the Props of the split-brain resolver", AkkaEntry.Cluster));
+
+        // The TestKit's own keys always exist, so this looks for another key of the section.
+        AkkaEntry Section(string path, string key, bool isUsed = true) =>
+            AkkaEntry.That($"the section {path}", () => !isUsed || system.Settings.Config.HasPath($"{path}.{key}"));
+    }
+}
