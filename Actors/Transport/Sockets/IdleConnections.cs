@@ -10,7 +10,8 @@ namespace ActorUdp.Sockets;
 /// Idle connections of the operating system. The dialer sends the ticket and its port, and the listener answers with its UID.
 /// Then only TCP's keep-alives follow: a process that ends with unread data would reset the connection.
 /// </summary>
-internal sealed class IdleConnections : IIdleConnections
+/// <param name="options">Sets the options of the sockets.</param>
+internal sealed class IdleConnections(SocketOptions options) : IIdleConnections
 {
     private const int TicketSize = 16;
     private const int GreetingSize = TicketSize + sizeof(ushort);
@@ -18,7 +19,7 @@ internal sealed class IdleConnections : IIdleConnections
 
     private static readonly TimeSpan _handshakeTimeout = TimeSpan.FromSeconds(5);
 
-    public static IdleConnections Instance { get; } = new();
+    public static IdleConnections Instance { get; } = new(SocketOptions.Instance);
 
     public bool IsOwn(IPAddress address)
     {
@@ -50,13 +51,13 @@ internal sealed class IdleConnections : IIdleConnections
             throw;
         }
         port = ((IPEndPoint)socket.LocalEndPoint!).Port;
-        return new Work(new Acceptor(socket, ticket, uid).RunAsync);
+        return new Work(new Acceptor(socket, ticket, uid, options).RunAsync);
     }
 
     public IDisposable Open(IPEndPoint remote, UInt128 ticket, int uid, Action<IdleState> report) =>
         new Work(async ended => report(await DialAsync(remote, ticket, uid, report, ended).ConfigureAwait(false)));
 
-    private static async Task<IdleState> DialAsync(
+    private async Task<IdleState> DialAsync(
         IPEndPoint remote, UInt128 ticket, int uid, Action<IdleState> report, CancellationToken ended)
     {
         Socket? socket = null;
@@ -65,7 +66,7 @@ internal sealed class IdleConnections : IIdleConnections
             socket = new Socket(remote.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
             using var handshake = Limited(ended);
             await socket.ConnectAsync(remote, handshake.Token).ConfigureAwait(false);
-            KeepAlive(socket);
+            KeepAlive(socket, options);
             var greeting = new byte[GreetingSize];
             BinaryPrimitives.WriteUInt128LittleEndian(greeting, ticket);
             var local = (IPEndPoint)socket.LocalEndPoint!;
@@ -113,12 +114,12 @@ internal sealed class IdleConnections : IIdleConnections
     }
 
     // A connection that the other end has lost is found after 2 s, and a silent one is given up after 12 s.
-    private static void KeepAlive(Socket socket)
+    private static void KeepAlive(Socket socket, SocketOptions options)
     {
-        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 2);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 1);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 10);
+        options.TrySet(socket, SocketOptionLevel.Socket, SocketOptionName.KeepAlive, 1);
+        options.TrySet(socket, SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 2);
+        options.TrySet(socket, SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 1);
+        options.TrySet(socket, SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 10);
     }
 
     // Dispose would send FIN.
@@ -134,7 +135,7 @@ internal sealed class IdleConnections : IIdleConnections
         public void Dispose() => _ended.Cancel();
     }
 
-    private sealed class Acceptor(Socket listener, UInt128 ticket, int uid)
+    private sealed class Acceptor(Socket listener, UInt128 ticket, int uid, SocketOptions options)
     {
         // Connections without a ticket have their own limits, so that they can't displace those of members.
         private const int MaximumUnknownPerHost = 64;
@@ -193,7 +194,7 @@ internal sealed class IdleConnections : IIdleConnections
                     return;
                 await WithinAsync(_members, host, MaximumMembers / 4, MaximumMembers, async () =>
                 {
-                    KeepAlive(socket);
+                    KeepAlive(socket, options);
                     var answer = new byte[AnswerSize];
                     BinaryPrimitives.WriteInt32LittleEndian(answer, uid);
 

@@ -13,11 +13,17 @@ namespace ActorUdp.Sockets;
 /// <param name="Poller">The poller for sockets with batch calls. Null: sockets don't use batch calls.</param>
 internal sealed record SocketBuffers(int Receive, int Send, Action<string, long, long>? Clamped, ISocketPoller? Poller = null)
 {
+    // If the system refuses even this size in bytes, the socket keeps its default.
+    private const int SmallestRequest = 32 << 10;
+
     /// <summary>The pool of receive buffers.</summary>
     public ReceivePool Pool { get; init; } = new();
 
     /// <summary>The system calls for batches.</summary>
     public SystemCalls Calls { get; init; } = SystemCalls.Instance;
+
+    /// <summary>Sets the options.</summary>
+    public SocketOptions Options { get; init; } = SocketOptions.Instance;
 
     /// <summary>Called once per socket if the system refuses segmentation, with the socket's address and the error.</summary>
     public Action<IPEndPoint, SocketError>? SegmentationRefused { get; init; }
@@ -33,17 +39,31 @@ internal sealed record SocketBuffers(int Receive, int Send, Action<string, long,
 
     public void ApplyTo(Socket socket)
     {
-        socket.ReceiveBufferSize = Receive;
-        socket.SendBufferSize = Send;
-        Report("receive", Receive, socket.ReceiveBufferSize);
-        Report("send", Send, socket.SendBufferSize);
+        Request(socket, SocketOptionName.ReceiveBuffer, "receive", Receive);
+        Request(socket, SocketOptionName.SendBuffer, "send", Send);
     }
 
-    private void Report(string buffer, long wanted, long granted)
+    private void Request(Socket socket, SocketOptionName option, string buffer, int wanted)
     {
-        // Linux reports twice the granted size. The other half is for its own data.
-        var usable = OperatingSystem.IsLinux() ? granted / 2 : granted;
-        if (usable < wanted)
-            Clamped?.Invoke(buffer, wanted, usable);
+        // Above their limit, macOS and the BSDs refuse instead of granting less.
+        var size = wanted;
+        while (!Options.TrySet(socket, SocketOptionLevel.Socket, option, size) && size > SmallestRequest)
+            size /= 2;
+        if (Granted(socket, option) is { } granted && granted < wanted)
+            Clamped?.Invoke(buffer, wanted, granted);
+    }
+
+    /// <returns>Null if the system doesn't tell.</returns>
+    private static int? Granted(Socket socket, SocketOptionName option)
+    {
+        try
+        {
+            // Linux reports twice the granted size. The other half is for its own data.
+            return (int)socket.GetSocketOption(SocketOptionLevel.Socket, option)! / (OperatingSystem.IsLinux() ? 2 : 1);
+        }
+        catch (SocketException)
+        {
+            return null;
+        }
     }
 }

@@ -39,11 +39,23 @@ internal sealed class StreamSocket : IDatagramSocket
     /// <param name="time">Measures the timeouts.</param>
     /// <param name="firstTimeout">The connection is closed if no datagram arrives for this time at first,</param>
     /// <param name="idleTimeout">or for this time later.</param>
+    /// <param name="options">Sets the options; null: those of the system.</param>
     /// <exception cref="SocketException">The connection has ended.</exception>
     /// <exception cref="IOException">The connection has ended.</exception>
-    public StreamSocket(Socket socket, ReceivePool pool, TimeProvider time, TimeSpan firstTimeout, TimeSpan idleTimeout)
-        : this(StreamOf(socket), socket.RemoteEndPoint!.Serialize(), pool, time, firstTimeout, idleTimeout) =>
+    public StreamSocket(
+        Socket socket, ReceivePool pool, TimeProvider time, TimeSpan firstTimeout, TimeSpan idleTimeout,
+        SocketOptions? options = null)
+        : this(
+            new NetworkStream(socket, ownsSocket: true), socket.RemoteEndPoint!.Serialize(), pool, time, firstTimeout, idleTimeout)
+    {
         LocalEndPoint = (IPEndPoint)socket.LocalEndPoint!;
+
+        // Last, because .NET may regard a socket as disconnected after a refusal, although it works.
+        options ??= SocketOptions.Instance;
+        options.TrySet(socket, SocketOptionLevel.Tcp, SocketOptionName.NoDelay, 1);
+        if (OperatingSystem.IsLinux())
+            options.TrySetRaw(socket, (int)SocketOptionLevel.Tcp, LinuxNotSentLowWater, MaximumUnsent);
+    }
 
     /// <param name="stream">The connection, which this object owns. Disposing it must not block.</param>
     /// <param name="remote">The address of the other end.</param>
@@ -126,14 +138,6 @@ internal sealed class StreamSocket : IDatagramSocket
         }
         _timer.Dispose();
         _ = CloseAsync();
-    }
-
-    private static NetworkStream StreamOf(Socket socket)
-    {
-        socket.NoDelay = true;
-        if (OperatingSystem.IsLinux())
-            socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, LinuxNotSentLowWater, BitConverter.GetBytes(MaximumUnsent));
-        return new NetworkStream(socket, ownsSocket: true);
     }
 
     private static void Return(byte[] buffer)

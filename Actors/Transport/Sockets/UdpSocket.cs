@@ -10,8 +10,9 @@ namespace ActorUdp.Sockets;
 /// </summary>
 internal abstract class UdpSocket : IDatagramSocket
 {
-    // Disabling it prevents failed receives after an ICMP port unreachable on unconnected sockets (Windows).
-    private const int SioUdpConnReset = -1744830452;
+    // Unless they are off, Windows reports ICMP's "port unreachable" and "time exceeded" to unconnected sockets, too (mstcpip.h).
+    private const int SioUdpConnReset = unchecked((int)0x9800000C);
+    private const int SioUdpNetReset = unchecked((int)0x9800000F);
 
     // Akka nodes need the UDP port with the number of their TCP port. If a node may choose its port, Linux gives it an odd one,
     // so connected sockets leave the odd ports free.
@@ -57,9 +58,12 @@ internal abstract class UdpSocket : IDatagramSocket
             if (local.Address.Equals(IPAddress.IPv6Any))
                 socket.DualMode = true;
             if (OperatingSystem.IsWindows())
-                socket.IOControl(SioUdpConnReset, [0, 0, 0, 0], null);
+            {
+                buffers.Options.TryControl(socket, SioUdpConnReset, 0);
+                buffers.Options.TryControl(socket, SioUdpNetReset, 0);
+            }
             buffers.ApplyTo(socket);
-            Fragmentation.Disable(socket);
+            Fragmentation.Disable(socket, buffers.Options);
             socket.Bind(local);
             return Create(socket, connected: false, maximumDatagram, buffers);
         }
@@ -127,7 +131,7 @@ internal abstract class UdpSocket : IDatagramSocket
         try
         {
             buffers.ApplyTo(socket);
-            Fragmentation.Disable(socket);
+            Fragmentation.Disable(socket, buffers.Options);
             socket.Connect(remote);
             if (remote.Equals(socket.LocalEndPoint))
             {
@@ -171,41 +175,23 @@ internal static class Fragmentation
     /// <summary>
     /// Disables fragmentation if the system supports it. Otherwise, datagrams above the path MTU are fragmented.
     /// </summary>
-    public static void Disable(Socket socket)
+    public static void Disable(Socket socket, SocketOptions options)
     {
         var isV6 = socket.AddressFamily == AddressFamily.InterNetworkV6;
         if (OperatingSystem.IsLinux())
         {
-            TrySet(socket, isV6 ? ProtocolIpV6 : ProtocolIp, isV6 ? LinuxMtuDiscoverV6 : LinuxMtuDiscover, LinuxProbe);
-            if (isV6 && socket.DualMode)
-                TrySet(socket, ProtocolIp, LinuxMtuDiscover, LinuxProbe);
+            // A dual-mode socket needs both.
+            options.TrySetRaw(socket, ProtocolIp, LinuxMtuDiscover, LinuxProbe);
+            if (isV6)
+                options.TrySetRaw(socket, ProtocolIpV6, LinuxMtuDiscoverV6, LinuxProbe);
         }
         else if (isV6)
         {
-            TrySet(socket, ProtocolIpV6, OperatingSystem.IsWindows() ? WindowsDontFragmentV6 : BsdDontFragmentV6, 1);
+            options.TrySetRaw(socket, ProtocolIpV6, OperatingSystem.IsWindows() ? WindowsDontFragmentV6 : BsdDontFragmentV6, 1);
         }
         else
         {
-            try
-            {
-                socket.DontFragment = true;
-            }
-            catch (Exception e) when (e is SocketException or NotSupportedException)
-            {
-                // The system doesn't support this option.
-            }
-        }
-    }
-
-    private static void TrySet(Socket socket, int level, int option, int value)
-    {
-        try
-        {
-            socket.SetRawSocketOption(level, option, BitConverter.GetBytes(value));
-        }
-        catch (SocketException)
-        {
-            // The system doesn't support this option.
+            options.TrySet(socket, SocketOptionLevel.IP, SocketOptionName.DontFragment, 1);
         }
     }
 }

@@ -48,7 +48,7 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
         _poller = buffers.Poller!;
         _pool = buffers.Pool;
         _sender = new TrainSender(buffers.Calls, socket.SafeHandle);
-        _source = SourceOf(socket, connected, LocalEndPoint);
+        _source = SourceOf(socket, connected, LocalEndPoint, buffers.Options);
         _segmentationRefused = buffers.SegmentationRefused;
         _overflowed = buffers.Overflowed;
         _batchesRefused = buffers.BatchesRefused;
@@ -58,8 +58,8 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
             _segmentationLimit = 0;
             return;
         }
-        socket.SetRawSocketOption(SolUdp, UdpGro, BitConverter.GetBytes(1));
-        socket.SetRawSocketOption(SolSocket, ReceiveOverflow, BitConverter.GetBytes(1));
+        buffers.Options.TrySetRaw(socket, SolUdp, UdpGro, 1);
+        buffers.Options.TrySetRaw(socket, SolSocket, ReceiveOverflow, 1);
     }
 
     /// <summary>Whether the system supports the required options and structures.</summary>
@@ -163,12 +163,12 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
         }
     }
 
-    private static SocketAddress SourceOf(Socket socket, bool connected, IPEndPoint local)
+    private static SocketAddress SourceOf(Socket socket, bool connected, IPEndPoint local, SocketOptions options)
     {
         var any = new SocketAddress(socket.AddressFamily);
         if (connected || !PacketInformation.IsNeeded(local))
             return any;
-        PacketInformation.Enable(socket);
+        PacketInformation.Enable(socket, options);
         return new PathAddress(any.Family, any.Size);
     }
 

@@ -17,11 +17,11 @@ internal static class PacketInformation
     /// <summary>Whether a socket is bound to all addresses, so that the system would choose the address to send from.</summary>
     public static bool IsNeeded(IPEndPoint bound) => bound.Address.Equals(IPAddress.Any) || bound.Address.Equals(IPAddress.IPv6Any);
 
-    /// <summary>Makes the socket report the local address of each received datagram.</summary>
-    public static void Enable(Socket socket)
+    /// <summary>Makes the socket report the local address of each received datagram, if the system supports it.</summary>
+    public static void Enable(Socket socket, SocketOptions options)
     {
         var isV6 = socket.AddressFamily == AddressFamily.InterNetworkV6;
-        socket.SetRawSocketOption(isV6 ? SolIpV6 : SolIp, isV6 ? IpV6ReceivePacketInfo : IpPacketInfo, BitConverter.GetBytes(1));
+        options.TrySetRaw(socket, isV6 ? SolIpV6 : SolIp, isV6 ? IpV6ReceivePacketInfo : IpPacketInfo, 1);
     }
 
     /// <summary>Reads the local address if the control message contains it.</summary>

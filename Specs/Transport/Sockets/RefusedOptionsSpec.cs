@@ -1,0 +1,88 @@
+using System.Net;
+using System.Net.Sockets;
+using ActorUdp.Sockets;
+
+namespace ActorUdp.Specs.Transport.Sockets;
+
+/// <summary>Systems that refuse socket options, as qemu, gVisor and macOS do with some of them.</summary>
+public sealed class RefusedOptionsSpec
+{
+    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
+
+    [Theory]
+    [InlineData("on", "127.0.0.1")]
+    [InlineData("on", "0.0.0.0")]
+    [InlineData("off", "127.0.0.1")]
+    public async Task Nodes_use_UDP_without_any_option(string batches, string hostname)
+    {
+        var network = NetworkWith(new Refusing(SocketError.ProtocolOption));
+        var settings = $"path = udp, batch-io = {batches}, hostname = \"{hostname}\", public-hostname = \"127.0.0.1\"";
+        await using Node a = Node.Start("a", network, settings), b = Node.Start("b", network, settings);
+        var inbox = b.Named("inbox");
+        var text = new string('x', 100_000);
+
+        a.Open(b, "inbox").TrySend(text);
+
+        Assert.Equal(text, await inbox.NextText());
+    }
+
+    [Fact]
+    public async Task A_buffer_above_the_limit_of_the_system_is_made_smaller_and_reported()
+    {
+        const int Limit = 150_000;
+        Collector<SocketBufferClamped> clamped = null!;
+
+        await using var node = Node.Start(
+            "a",
+            NetworkWith(new Refusing(SocketError.NoBufferSpaceAvailable, above: Limit)),
+            "socket-receive-buffer = 4 MiB, socket-send-buffer = 1 MiB",
+            prepare: system => clamped = Collector<SocketBufferClamped>.Events(system));
+
+        await node.Udp.Bound;
+        Assert.Equal(new SocketBufferClamped("receive", 4 << 20, 128 << 10), await clamped.Next());
+        Assert.Equal(new SocketBufferClamped("send", 1 << 20, 128 << 10), await clamped.Next());
+    }
+
+    [Fact]
+    public async Task Datagrams_travel_over_TCP_without_any_option()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        using var other = new TcpClient();
+        await other.ConnectAsync((IPEndPoint)listener.LocalEndpoint);
+        var options = new Refusing(SocketError.ProtocolOption);
+        using var path = new StreamSocket(
+            await listener.AcceptSocketAsync(), new ReceivePool(), TimeProvider.System, _patience, _patience, options);
+
+        Assert.Equal(SocketError.Success, path.SendTo([7], path.Remote));
+
+        var received = new byte[StreamSocket.LengthSize + 1];
+        await other.GetStream().ReadExactlyAsync(received).AsTask().WaitAsync(_patience);
+        Assert.Equal([1, 0, 7], received);
+    }
+
+    [Fact]
+    public async Task An_idle_connection_opens_without_any_option()
+    {
+        var connections = new IdleConnections(new Refusing(SocketError.ProtocolOption));
+        var first = new TaskCompletionSource<IdleState>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var listener = connections.Listen(new(IPAddress.Loopback, 0), ticket: 1, uid: 7, out var port);
+
+        using var connection = connections.Open(new(IPAddress.Loopback, port), 1, 7, state => first.TrySetResult(state));
+
+        Assert.Equal(IdleState.Opened, await first.Task.WaitAsync(_patience));
+    }
+
+    private static FaultyNetwork NetworkWith(SocketOptions options) =>
+        new() { Buffers = buffers => buffers with { Options = options } };
+
+    private sealed class Refusing(SocketError error, int above = -1) : SocketOptions
+    {
+        protected override void Set(int value, Action call)
+        {
+            if (value > above)
+                throw new SocketException((int)error);
+            call();
+        }
+    }
+}
