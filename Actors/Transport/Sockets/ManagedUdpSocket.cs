@@ -4,8 +4,11 @@ using System.Threading.Tasks.Sources;
 
 namespace ActorUdp.Sockets;
 
-/// <summary>A socket that uses only .NET, for all systems. It sends and receives one datagram per call.</summary>
-internal sealed class ManagedUdpSocket : UdpSocket
+/// <summary>
+/// A socket that uses only .NET, for all systems. It sends and receives one datagram per call. Specs override
+/// <see cref="PeekAsync"/> and <see cref="Take"/> to imitate other systems.
+/// </summary>
+internal class ManagedUdpSocket : UdpSocket
 {
     // Large enough to amortise the wake-up of the actor, and small enough not to delay acknowledgements.
     private const int MaximumBatch = 64;
@@ -55,6 +58,31 @@ internal sealed class ManagedUdpSocket : UdpSocket
 
     public override void Start(IDatagramHandler handler) => _ = Task.Run(() => RunLoop(handler));
 
+    /// <summary>Waits for a datagram or an error.</summary>
+    protected virtual ValueTask<SocketError> PeekAsync(Arrival arrival) => arrival.At(Socket);
+
+    /// <summary>Takes a datagram or an error without waiting.</summary>
+    protected virtual SocketError Take(Span<byte> buffer, SocketAddress source, out int length)
+    {
+        if (IsConnected)
+        {
+            length = Socket.Receive(buffer, SocketFlags.None, out var error);
+            return error;
+        }
+        try
+        {
+            // The last address may have been shorter.
+            source.Size = source.Buffer.Length;
+            length = Socket.ReceiveFrom(buffer, SocketFlags.None, source);
+            return SocketError.Success;
+        }
+        catch (SocketException e)
+        {
+            length = 0;
+            return e.SocketErrorCode;
+        }
+    }
+
     private async Task RunLoop(IDatagramHandler handler)
     {
         try
@@ -78,17 +106,21 @@ internal sealed class ManagedUdpSocket : UdpSocket
         var source = new SocketAddress(LocalEndPoint.AddressFamily);
         while (!IsDisposed)
         {
-            // Windows reports datagrams that are longer than the buffer.
-            var error = await arrival.At(Socket).ConfigureAwait(false);
-            if (error is not (SocketError.Success or SocketError.MessageSize))
+            var peek = PeekAsync(arrival);
+            if (!peek.IsCompleted)
             {
-                OnReceiveFailed(handler, error);
-                continue;
+                // A broken socket fails at once. One that waits only gets errors from the network, however many.
+                OnReceiveWorked();
             }
+            var error = await peek.ConfigureAwait(false);
+
+            // Windows reports datagrams that are longer than the buffer.
+            if (error == SocketError.MessageSize)
+                error = SocketError.Success;
             var buffer = _pool.Rent();
             try
             {
-                Drain(handler, buffer.Memory.AsSpan(0, _maximumDatagram), source);
+                Drain(handler, buffer.Memory.AsSpan(0, _maximumDatagram), source, error);
             }
             finally
             {
@@ -97,27 +129,35 @@ internal sealed class ManagedUdpSocket : UdpSocket
         }
     }
 
-    private void Drain(IDatagramHandler handler, Span<byte> buffer, SocketAddress source)
+    /// <summary>
+    /// Also receives after an error of the peek. On Linux, the peek has taken that error. On Windows, it stays in front of all
+    /// datagrams until a receive takes it (libuv, src/win/udp.c).
+    /// </summary>
+    private void Drain(IDatagramHandler handler, Span<byte> buffer, SocketAddress source, SocketError peeked)
     {
         var batch = 0;
         do
         {
-            try
+            var error = Take(buffer, source, out var length);
+            if (batch == 0 && peeked != SocketError.Success && peeked != error)
             {
-                // The last address may have been shorter.
-                source.Size = source.Buffer.Length;
-                var length = IsConnected ? Socket.Receive(buffer, SocketFlags.None) : Socket.ReceiveFrom(buffer, SocketFlags.None, source);
-                OnReceiveWorked();
-                handler.OnDatagram(buffer[..length], source, memory: null);
+                OnReceiveFailed(handler, peeked);
+                if (error == SocketError.WouldBlock)
+                    return;
             }
-            catch (SocketException e) when (e.SocketErrorCode == SocketError.WouldBlock)
+            switch (error)
             {
-                // The system has dropped the datagram, because its checksum is wrong.
-                handler.OnNetworkError(e.SocketErrorCode);
-            }
-            catch (SocketException e)
-            {
-                OnReceiveFailed(handler, e.SocketErrorCode);
+                case SocketError.Success:
+                    OnReceiveWorked();
+                    handler.OnDatagram(buffer[..length], source, memory: null);
+                    break;
+                case SocketError.WouldBlock or SocketError.MessageSize:
+                    // The system has dropped a datagram, because its checksum is wrong, or because it is too long (Windows).
+                    handler.OnNetworkError(error);
+                    break;
+                default:
+                    OnReceiveFailed(handler, error);
+                    break;
             }
             batch++;
         }
@@ -127,7 +167,7 @@ internal sealed class ManagedUdpSocket : UdpSocket
     }
 
     /// <summary>Waits for a datagram. Only peeks, so that a waiting socket needs no receive buffer. Returns errors, because exceptions are slow.</summary>
-    private sealed class Arrival : SocketAsyncEventArgs, IValueTaskSource<SocketError>
+    protected sealed class Arrival : SocketAsyncEventArgs, IValueTaskSource<SocketError>
     {
         private ManualResetValueTaskSourceCore<SocketError> _source;
 

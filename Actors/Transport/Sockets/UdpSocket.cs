@@ -18,7 +18,7 @@ internal abstract class UdpSocket : IDatagramSocket
     // so connected sockets leave the odd ports free.
     private const int EvenPortAttempts = 5;
 
-    // So many failed receives without a datagram in between show that the socket is broken, whatever the error is.
+    // So many failed receives in a row show that the socket is broken, whatever the error is.
     private const int MaximumFailures = 1_000;
 
     private volatile bool _disposed;
@@ -106,24 +106,20 @@ internal abstract class UdpSocket : IDatagramSocket
     }
 
     /// <summary>
-    /// Receiving failed. Usually, the error is an ICMP message about a sent datagram, and the next call works. Other hosts can cause many kinds of
-    /// errors with ICMP, so only those that they can't cause end receiving.
+    /// Receiving failed. Usually, the error is an ICMP message about a sent datagram, and the next call works. Systems differ in
+    /// their errors, so receiving only ends if errors repeat, or if the socket was closed.
     /// </summary>
     /// <exception cref="SocketException">The socket is broken.</exception>
     protected void OnReceiveFailed(IDatagramHandler handler, SocketError error)
     {
-        if (IsBroken(error) || ++_failures > MaximumFailures)
+        // After `ss --kill`, Linux reports ConnectionAborted once, and the socket gets nothing more.
+        if (error is SocketError.OperationAborted or SocketError.ConnectionAborted || ++_failures > MaximumFailures)
             throw new SocketException((int)error);
         handler.OnNetworkError(error);
     }
 
     /// <summary>Receiving works.</summary>
     protected void OnReceiveWorked() => _failures = 0;
-
-    private static bool IsBroken(SocketError error) => error is
-        SocketError.OperationAborted or SocketError.NotSocket or SocketError.InvalidArgument or SocketError.Fault
-        or SocketError.ConnectionAborted or SocketError.NotConnected or SocketError.Shutdown or SocketError.Disconnecting
-        or SocketError.NotInitialized or SocketError.SystemNotReady;
 
     private static Socket Connect(IPEndPoint remote, SocketBuffers buffers)
     {

@@ -186,6 +186,28 @@ public sealed class BatchCallsSpec : IDisposable
         Assert.Equal(SocketError.OperationAborted, Assert.IsType<SocketException>(handler.Cause).SocketErrorCode);
     }
 
+    [LinuxSocketTheory]
+    [InlineData(SystemErrors.Invalid)]
+    [InlineData(107)]
+    public void Another_error_only_ends_receiving_if_it_repeats(int error)
+    {
+        var receiver = Bind();
+        Connect(receiver).SendTo([7], Address(receiver));
+        var handler = new Recorder();
+        receiver.Start(handler);
+        var trains = new TrainReceiver(_calls);
+        Push(_calls.Errors, error);
+        receiver.Drain(trains);
+
+        Assert.Null(handler.Cause);
+        Assert.Equal([7], Assert.Single(handler.Datagrams).Bytes);
+
+        Push(_calls.Errors, [.. Enumerable.Repeat(error, 2_000)]);
+        while (_calls.Errors.Count > 0 && handler.Cause is null)
+            receiver.Drain(trains);
+        Assert.Equal(SystemErrors.ToSocketError(error), Assert.IsType<SocketException>(handler.Cause).SocketErrorCode);
+    }
+
     [LinuxSocketFact]
     public void Dropped_datagrams_are_reported_with_the_next_received_one()
     {

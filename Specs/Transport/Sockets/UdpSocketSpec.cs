@@ -178,6 +178,59 @@ public sealed class UdpSocketSpec : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(SocketError.ConnectionReset, true)]
+    [InlineData(SocketError.ConnectionReset, false)]
+    [InlineData(SocketError.NetworkReset, true)]
+    [InlineData(SocketError.NetworkReset, false)]
+    [InlineData(SocketError.InvalidArgument, false)]
+    public async Task An_error_that_a_peek_leaves_in_the_socket_is_reported_once(SocketError error, bool isConnected)
+    {
+        using var sender = UdpSocket.Bind(_anyPort, Buffers(false), 65_507);
+        using var receiver = new LikeWindows(isConnected ? sender.LocalEndPoint : null) { Error = error };
+        var recorder = Recorder.On(receiver);
+
+        sender.SendTo([1], Address(receiver));
+
+        Assert.Equal([1], (await recorder.Next()).Bytes);
+        Assert.Equal(error, await recorder.NextError());
+        Assert.False(recorder.HasError);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_portable_socket_receives_again_after_its_peer_was_down_for_long(bool isLikeWindows)
+    {
+        IPEndPoint nobody;
+        using (var gone = UdpSocket.Bind(_anyPort, Buffers(false), 65_507))
+            nobody = gone.LocalEndPoint;
+        using var sender = isLikeWindows ? new LikeWindows(nobody) : UdpSocket.Connect(nobody, Buffers(false), 65_507);
+        var recorder = Recorder.On(sender);
+
+        // More errors than a broken socket may have in a row.
+        for (var i = 0; i < 1_100; i++)
+        {
+            Assert.Equal(SocketError.Success, sender.SendTo([1], Address(sender)));
+            await recorder.NextError();
+        }
+        using var back = UdpSocket.Bind(nobody, Buffers(false), 65_507);
+        back.SendTo([2], Address(sender));
+
+        Assert.Equal([2], (await recorder.Next()).Bytes);
+        Assert.False(recorder.HasError);
+    }
+
+    [Fact]
+    public async Task A_portable_socket_stops_if_an_error_never_ends()
+    {
+        using var socket = new LikeWindows(peer: null) { Error = SocketError.NotSocket, IsBroken = true };
+
+        var stopped = await Assert.ThrowsAsync<ChannelClosedException>(Recorder.On(socket).Next);
+
+        Assert.Equal(SocketError.NotSocket, Assert.IsType<SocketException>(stopped.InnerException).SocketErrorCode);
+    }
+
     [OwnNetworkTheory]
     [InlineData(false, false)]
     [InlineData(false, true)]
@@ -329,6 +382,39 @@ public sealed class UdpSocketSpec : IDisposable
 
     private static IEnumerable<byte[]> Cut(byte[] train, int segment) => train.Chunk(segment);
 
+    /// <summary>An error stays in front of all datagrams until a receive without a peek takes it.</summary>
+    /// <param name="peer">Null: the socket isn't connected.</param>
+    private sealed class LikeWindows(IPEndPoint? peer) : ManagedUdpSocket(Open(peer), peer is not null, 65_507, new ReceivePool())
+    {
+        public SocketError Error { get; set; }
+
+        /// <summary>Whether the error stays for ever.</summary>
+        public bool IsBroken { get; init; }
+
+        protected override async ValueTask<SocketError> PeekAsync(Arrival arrival)
+        {
+            if (Error == SocketError.Success && await base.PeekAsync(arrival) is not SocketError.MessageSize and var error)
+                Error = error;
+            return Error;
+        }
+
+        protected override SocketError Take(Span<byte> buffer, SocketAddress source, out int length)
+        {
+            (var error, length) = (Error, 0);
+            Error = IsBroken ? error : SocketError.Success;
+            return error == SocketError.Success ? base.Take(buffer, source, out length) : error;
+        }
+
+        private static Socket Open(IPEndPoint? peer)
+        {
+            var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+            socket.Bind(_anyPort);
+            if (peer is not null)
+                socket.Connect(peer);
+            return socket;
+        }
+    }
+
     private sealed class Recorder : IDatagramHandler
     {
         private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
@@ -338,6 +424,8 @@ public sealed class UdpSocketSpec : IDisposable
         private readonly IPEndPoint _local;
 
         private Recorder(IPEndPoint local) => _local = local;
+
+        public bool HasError => _errors.Reader.TryPeek(out _);
 
         public static Recorder On(UdpSocket socket)
         {
