@@ -7,14 +7,18 @@ using Packet = ActorUdp.Protocol.Wire.Datagram;
 
 namespace ActorUdp.Remote;
 
-/// <summary>Finds out who has a UDP port, with Hellos that create nothing there. Thread-safe.</summary>
+/// <summary>Finds out who has a UDP port, with Hellos that create nothing there. Not thread-safe.</summary>
 internal sealed class UdpProbe : IDatagramHandler, IDisposable
 {
-    private readonly IDatagramSocket _socket;
+    private readonly Func<IDatagramSocket> _connect;
     private readonly SocketAddress _to;
     private readonly byte[] _hello;
     private readonly ulong _id;
     private readonly Action<int?> _report;
+    private IDatagramSocket _socket;
+
+    // Set by the receiving thread.
+    private volatile bool _hasStopped;
 
     /// <param name="core">The transport.</param>
     /// <param name="peer">The node.</param>
@@ -28,11 +32,24 @@ internal sealed class UdpProbe : IDatagramHandler, IDisposable
         var buffer = new byte[core.Protocol.LargestDatagram];
         _hello = buffer[..dial.PollTransmit(buffer, core.Clock.Now)];
         (_id, _to, _report) = (dial.LocalConnectionId, to.Serialize(), report);
-        _socket = core.Environment.Network.Connect(to, core.Buffers, core.MaximumDatagram);
+        _connect = () => core.Environment.Network.Connect(to, core.Buffers, core.MaximumDatagram);
+        _socket = _connect();
         _socket.Start(this);
     }
 
-    public void Send() => OnNetworkError(_socket.SendTo(_hello, _to));
+    /// <summary>Sends a Hello. First replaces a socket that has stopped receiving.</summary>
+    /// <exception cref="SocketException">There is no route, or no socket. The next call tries again.</exception>
+    public void Send()
+    {
+        if (_hasStopped)
+        {
+            _socket.Dispose();
+            _socket = _connect();
+            _hasStopped = false;
+            _socket.Start(this);
+        }
+        OnNetworkError(_socket.SendTo(_hello, _to));
+    }
 
     public void OnDatagram(ReadOnlySpan<byte> datagram, SocketAddress source, ReceiveBuffer? memory)
     {
@@ -55,9 +72,7 @@ internal sealed class UdpProbe : IDatagramHandler, IDisposable
     {
     }
 
-    public void OnStopped(Exception cause)
-    {
-    }
+    public void OnStopped(Exception cause) => _hasStopped = true;
 
     public void Dispose() => _socket.Dispose();
 }
