@@ -170,7 +170,12 @@ public sealed partial class SimulatedNetwork
         node.HasCrashed = true;
         node.Network.Sever();
         Abandon(node);
-        await Kill(node.System).ConfigureAwait(false);
+
+        // A shutdown that has begun may wait for virtual time. The rest of it can't be seen, because the node is cut off.
+        var isEnding = Time == SimulatedTime.Virtual && CoordinatedShutdown.Get(node.System).ShutdownReason is not null;
+        if (isEnding)
+            ((ExtendedActorSystem)node.System).Abort();
+        await (isEnding ? Advance(TimeSpan.Zero) : Kill(node.System)).ConfigureAwait(false);
     }
 
     /// <summary>
