@@ -19,7 +19,6 @@ public sealed class UdpClusterActorRefProvider : ClusterActorRefProvider, IRemot
         : base(systemName, RemotingInternals.WithCluster(settings), eventStream)
     {
         RemoteDefaults.AddTo(settings);
-        FailoverDefaults.AddTo(settings);
     }
 
     IRemoting IRemotingProvider.Remoting => _remoting!;
@@ -31,7 +30,10 @@ public sealed class UdpClusterActorRefProvider : ClusterActorRefProvider, IRemot
         base.Init(system);
         _remoting.Members = system.SystemActorOf(ClusterPeers.Props(_remoting), "actor-udp-cluster");
         if (_remoting.Core.Settings.FastFailover)
+        {
+            FailoverInternals.Feature(system).Require();
             _remoting.Failover = system.SystemActorOf(FastFailover.Props(_remoting), FastFailover.Name);
+        }
         _remoting.Traces?.Start();
         RemotingInternals.Warn(_remoting);
     }
@@ -41,9 +43,14 @@ public sealed class UdpClusterActorRefProvider : ClusterActorRefProvider, IRemot
 
     IInternalActorRef IActorRefProvider.ActorOf(
         ActorSystemImpl system, Props props, IInternalActorRef supervisor, ActorPath path, bool systemService, Deploy deploy,
-        bool lookupDeploy, bool async) =>
-        ActorOf(system, props, supervisor, path, systemService, deploy, lookupDeploy,
+        bool lookupDeploy, bool async)
+    {
+        var actor = ActorOf(system, props, supervisor, path, systemService, deploy, lookupDeploy,
             _remoting!.Traces?.Prepare(props, path, deploy, lookupDeploy) != false && async);
+        if (_remoting.Failover is { } failover && FailoverInternals.IsHost(props))
+            failover.Tell(new FastFailover.HostStarted(actor, props), ActorRefs.NoSender);
+        return actor;
+    }
 
     void IRemoteActorRefProvider.Quarantine(Address address, int? uid) => _remoting!.Quarantine(address, uid);
 

@@ -71,7 +71,7 @@ public sealed class BuilderSpec
     }
 
     [Fact]
-    public async Task Fast_failover_shortens_the_intervals_that_the_application_has_not_set()
+    public async Task Fast_failover_is_an_option_and_leaves_the_intervals_of_Akka_alone()
     {
         await using var node = await HostedNode.Start(akka => akka
             .AddHocon("akka.cluster.leader-actions-interval = 1s", HoconAddMode.Prepend)
@@ -85,7 +85,7 @@ public sealed class BuilderSpec
 
         // HostedNode sets the first one.
         Assert.Equal(
-            [100, 1_000, 200],
+            [100, 1_000, 2_000],
             new[] { cluster.GossipInterval, cluster.LeaderActionsInterval, sharding.RetryInterval }.Select(time => time.TotalMilliseconds));
     }
 

@@ -10,6 +10,7 @@ namespace ActorUdp.Remote;
 internal sealed class FailoverPort(TransportCore core, ILoggingAdapter log, int uid) : IDisposable
 {
     private readonly UInt128 _ticket = new(core.NewId(), core.NewId());
+    private readonly CancellationTokenSource _stopped = new();
     private IDisposable? _listener;
     private int _port;
     private bool _hasFailed;
@@ -26,7 +27,7 @@ internal sealed class FailoverPort(TransportCore core, ILoggingAdapter log, int 
         try
         {
             _listener ??= core.Environment.Network.IdleConnections.Listen(
-                new(Bound, core.Settings.FastFailoverPort), _ticket, uid, out _port);
+                new(Bound, core.Settings.FastFailoverPort), _ticket, uid, out _port, _stopped.Token);
         }
         catch (SocketException e)
         {
@@ -55,6 +56,9 @@ internal sealed class FailoverPort(TransportCore core, ILoggingAdapter log, int 
             : Encode(Bound) == request.Data;
         return new(FailoverKind.Offer, uid, request.Secret, Value: Convert.ToByte(isOwn), Number: _port, Data: _ticket);
     }
+
+    /// <summary>See <see cref="Sockets.IdleState.Stopped"/>.</summary>
+    public void SayStopped() => _stopped.Cancel();
 
     public void Dispose() => _listener?.Dispose();
 }

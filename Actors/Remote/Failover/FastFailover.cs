@@ -24,14 +24,21 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly Dictionary<UniqueAddress, KnownMember> _known = [];
     private readonly FailoverPort _port;
+    private readonly LocalHosts _hosts = new();
+    private readonly FailoverLog _log;
+    private readonly Removal _removal;
     private readonly Succession _succession;
     private long _tickAt = Deadline.Never;
+    private long _beatAt;
+    private int _beats;
 
     public FastFailover(UdpRemoting remoting)
     {
         _remoting = remoting;
         _port = new FailoverPort(remoting.Core, remoting.Log, Me.Uid);
-        _succession = new Succession(remoting, _cluster, _known.Values);
+        _log = new FailoverLog(remoting, _hosts);
+        _removal = new Removal(remoting, _cluster, _known.Values, _log);
+        _succession = new Succession(remoting, _cluster, _known.Values, _hosts, _log);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -40,6 +47,11 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
 
     private IEnumerable<KnownMember> Members => _known.Values.Where(other => other.RemovedAt is null);
 
+    // As for Akka's resolver, so that only the side of a partition that it keeps can have a majority.
+    private UniqueAddress[] Counted => [.. Members.Select(other => other.Member).Append(_cluster.SelfMember)
+        .Where(member => member.Status is MemberStatus.Up or MemberStatus.Leaving)
+        .Select(member => member.UniqueAddress)];
+
     // The application's actors may block the default dispatcher.
     public static Props Props(UdpRemoting remoting) =>
         AkkaProps.Create(() => new FastFailover(remoting)).WithDispatcher("akka.actor.internal-dispatcher");
@@ -47,6 +59,13 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     protected override void PreStart()
     {
         _port.TryOpen();
+
+        // The port outlives this actor, because entities may stop later.
+        Context.System.RegisterOnTermination(() =>
+        {
+            _port.SayStopped();
+            _port.Dispose();
+        });
         _cluster.Subscribe(
             Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
     }
@@ -54,14 +73,25 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     protected override void PostStop()
     {
         _cluster.Unsubscribe(Self);
-        _port.Dispose();
         foreach (var other in _known.Values)
             other.Watch.Dispose();
     }
 
     protected override void OnReceive(object message)
     {
-        var now = _remoting.Core.Clock.Now;
+        try
+        {
+            Handle(message, _remoting.Core.Clock.Now);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // After a restart, this actor wouldn't know which actors may still run, here and on removed members.
+            _remoting.Log.Error(e, "Fast failover has failed to handle {0}. It continues.", message.GetType().Name);
+        }
+    }
+
+    private void Handle(object message, MonotonicNanos now)
+    {
         switch (message)
         {
             case ClusterEvent.MemberRemoved removed:
@@ -87,21 +117,33 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
             case Input input:
                 input.Apply(now);
                 break;
-            case RegionWatched watched when LatestAt(watched.Region.Path.Address) is { Regions: var regions }:
-                if (watched.IsWatched)
-                    regions.Add((watched.Region, watched.Watcher));
-                else
-                    regions.Remove((watched.Region, watched.Watcher));
+            case HostStarted started:
+                _hosts.Add(Context.Watch(started.Host), started.Props);
+                break;
+            case Terminated terminated:
+                _hosts.Remove(terminated.ActorRef);
+                break;
+            case RegionWatched { IsWatched: true } watched when LatestAt(watched.Region.Path.Address) is { } host:
+                if (host.Regions.Add((watched.Region, watched.Watcher)))
+                    _succession.OnWatched(host, watched.Region, watched.Watcher, now);
+                break;
+            case RegionWatched watched:
+                LatestAt(watched.Region.Path.Address)?.Regions.Remove((watched.Region, watched.Watcher));
                 break;
             case HandOverAsked handOver:
-                if (!_succession.TakesHandOver(handOver.Previous, handOver.Manager, now))
+                if (!_succession.TakesHandOver(handOver.Previous.Path.Address, handOver.Manager))
                     handOver.Previous.Peer.Send(handOver.Message, handOver.Manager, handOver.Previous);
                 break;
             case Tick:
                 _tickAt = Deadline.Never;
                 break;
         }
-        Poll(isTick: message is Tick, now);
+
+        // After the end of the cluster, no shard or singleton can start here.
+        if (!_cluster.IsTerminated)
+            Poll(isTick: message is Tick, now);
+        else if (_hosts.IsEmpty)
+            _port.SayStopped();
     }
 
     private KnownMember? LatestAt(Address address) =>
@@ -120,7 +162,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
                 from.Watch.OnOffer(message);
                 break;
             case FailoverKind.Question:
-                if (message.Value == 1 && subject is { RemovedAt: null })
+                if (message.Value == 1 && subject is { RemovedAt: null } or { MayRun: true })
                 {
                     subject.Watch.Suspect(now);
                     subject.Ballot!.IsReported = true;
@@ -129,22 +171,16 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
                 var vote = message.Subject == Me.Uid ? Vote.Alive
                     : subject?.Watch.Suspicion?.VoteAt(now) ?? (subject is { RemovedAt: null } ? Vote.Listening : Vote.Unknown);
                 var value = (byte)((byte)vote | (subject is { RemovedAt: null } ? 0 : FailoverMessage.IsRemoved));
-                var doubt = Math.Max(_succession.DoubtEnds(except: subject), now.Value) - now.Value;
-                var waits = (ulong)(doubt / MonotonicNanos.PerMillisecond);
+                var waits = (ulong)(_succession.DoubtLeft(except: subject, now) / MonotonicNanos.PerMillisecond);
                 from.Watch.Send(message with { Kind = FailoverKind.Answer, From = Me.Uid, Value = value, Data = waits });
                 break;
             case FailoverKind.Answer when message.Secret == from.Watch.Secret && subject?.Ballot is { } ballot
                 && ballot.Number == message.Number:
                 ballot.Open.Remove(from.Id);
                 subject.Watch.Suspicion!.OnVote(from.Id, (Vote)(message.Value & ~FailoverMessage.IsRemoved), now);
-                if ((message.Value & FailoverMessage.IsRemoved) != 0)
-                    ballot.Informed.Add(from.Id);
-                if (message.Data != 0)
-                {
-                    var milliseconds = (long)UInt128.Min(
-                        message.Data, (ulong)(_succession.Margin / MonotonicNanos.PerMillisecond));
-                    ballot.DoubtEnds = Math.Max(ballot.DoubtEnds, now.Value + (milliseconds * MonotonicNanos.PerMillisecond));
-                }
+                var milliseconds = (long)UInt128.Min(message.Data, (ulong)(_succession.Margin / MonotonicNanos.PerMillisecond));
+                ballot.Answers[from] = new(
+                    now, (message.Value & FailoverMessage.IsRemoved) != 0, now.Value + (milliseconds * MonotonicNanos.PerMillisecond));
                 break;
         }
     }
@@ -153,50 +189,69 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     /// <param name="now">The current time.</param>
     private void Poll(bool isTick, MonotonicNanos now)
     {
-        var next = Deadline.Never;
+        var isUrgent = false;
         foreach (var other in _known.Values)
         {
             var watch = other.Watch;
             watch.Observe(now);
-            if (other is { RemovedAt: not null, End: not null })
-                _succession.AnswerWatchers(other, now);
-            if (watch.Suspicion is { } suspicion && other.Ballot is { IsCompleted: false } ballot)
+            if (watch.Suspicion is { } suspicion && (!other.Ballot!.IsCompleted || other.Successors.Count > 0))
             {
-                Examine(other, suspicion, ballot, isTick, now);
-                next = Math.Min(next, now.Value - (other.RemovedAt ?? suspicion.Began).Value < NewFor ? Soon : Later);
+                Examine(other, suspicion, other.Ballot, isTick, now);
+                isUrgent |= now.Value - (other.RemovedAt ?? suspicion.Began).Value < NewFor
+                    || other is { RemovedAt: null, End: not null, Explained: FailoverStep.None };
             }
-            else if (other.RemovedAt is { } removedAt)
+            else if (other.RemovedAt is not { } removedAt)
             {
+                isUrgent |= watch.Connect(now);
+            }
+            else if (now.Value - removedAt.Value > _succession.Margin + Suspicion<UniqueAddress>.Lifetime)
+            {
+                // Until now, its connection could still show that it has stopped or ended.
                 watch.Dispose();
-                if (now.Value - removedAt.Value > _succession.Margin + Suspicion<UniqueAddress>.Lifetime)
-                    _known.Remove(other.Id);
+                _known.Remove(other.Id);
             }
-            else if (!_cluster.IsTerminated)
-            {
-                watch.Connect(now);
-                next = watch.IsConnecting ? Math.Min(next, MemberWatch.AttemptInterval / 2) : next;
-            }
+            if (other is { RemovedAt: not null, End: not null })
+                _succession.AnswerWatchers(other);
+            else if (other is { RemovedAt: null, End: null })
+                _log.ExplainProof(other, () => Counted.Union([other.Id]).Count(), now);
         }
-        if (next != Deadline.Never && now.Value + next < _tickAt)
+        if (isTick)
+        {
+            _hosts.OnTick(now);
+            Beat(now);
+        }
+        var next = isUrgent || _hosts.IsRetrying ? Soon : Later;
+        if (_known.Count > 0 && now.Value + next < _tickAt)
         {
             _tickAt = now.Value + next;
             Timers.StartSingleTimer(nameof(Tick), new Tick(), TimeSpan.FromTicks(next / TimeSpan.NanosecondsPerTick));
         }
     }
 
+    /// <summary>Sends to one member after the other, so that somebody hears this node even if no question reaches it.</summary>
+    private void Beat(MonotonicNanos now)
+    {
+        if (now.Value < _beatAt)
+            return;
+        _beatAt = now.Value + Later - Soon;
+        KnownMember[] listeners = [.. Members.Where(other =>
+            other is { IsUnreachable: false, Member.Status: MemberStatus.Up, Watch: { HasFeature: true, Suspicion: null } })];
+        if (listeners.Length > 0)
+            listeners[_beats = (_beats + 1) % listeners.Length].Watch.Send(new(FailoverKind.Beat, Me.Uid, Secret: 0));
+    }
+
     private void Examine(KnownMember suspect, Suspicion<UniqueAddress> suspicion, Ballot ballot, bool isTick, MonotonicNanos now)
     {
-        if (suspicion.IsContradicted || _cluster.IsTerminated)
+        if (suspicion.IsContradicted)
             return;
-        KnownMember[] voters = [.. Members.Where(other => other.Watch.HasFeature == true && other.End is null)];
+        KnownMember[] voters = [.. Members.Where(other => other is { Watch.HasFeature: true, MayRun: true })];
         if ((suspicion.HasProof || ballot.IsReported) && (isTick || !ballot.HasAsked))
         {
-            // The suspect is asked, too: it contradicts if it runs. After the decision, the answers say who has seen its removal.
+            // The suspect is asked, too: it contradicts if it runs. After the removal, the answers say whether singletons may start.
             ballot.HasAsked = true;
             var question = new FailoverMessage(
                 FailoverKind.Question, Me.Uid, Secret: 0, suspect.Id.Uid, Convert.ToByte(suspicion.HasProof), ballot.Number);
-            var asked = voters.Where(voter => suspicion.Result is null
-                || (suspect.RemovedAt is not null && !ballot.Informed.Contains(voter.Id)));
+            var asked = voters.Where(voter => suspicion.Result is null || (suspect.RemovedAt is not null && IsOutdated(voter)));
             foreach (var voter in asked.Where(voter => ballot.Open.Add(voter.Id)))
                 voter.Watch.Send(question with { Secret = voter.Watch.Secret });
         }
@@ -204,20 +259,27 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
         {
             if (isTick)
                 suspect.Watch.Confirm();
-
-            // As for Akka's resolver, so that only the side of a partition that it keeps can have a majority.
-            UniqueAddress[] counted = [.. Members.Select(other => other.Member).Append(_cluster.SelfMember)
-                .Where(member => member.Status is MemberStatus.Up or MemberStatus.Leaving)
-                .Select(member => member.UniqueAddress)];
             var awaited = voters.Where(voter => !voter.IsUnreachable && voter.Watch.Suspicion?.HasProof != true);
-            suspicion.Decide(counted, awaited.Select(voter => voter.Id), now);
+            suspicion.Decide(Counted, awaited.Select(voter => voter.Id), now);
         }
-        if (suspicion.Result is { } decision)
-            _succession.Continue(suspect, decision, now);
+        if (suspicion.Result is not { } decision)
+            return;
+        if (!ballot.IsAnnounced)
+            _log.OnEnded(suspect, decision);
+        ballot.IsAnnounced = true;
+        _removal.Continue(suspect, isTick, now);
+        if (suspect.RemovedAt is not null)
+            _succession.Continue(suspect, now);
+
+        bool IsOutdated(KnownMember voter) => ballot.Answers.GetValueOrDefault(voter) is not { HasSeenRemoval: true } answer
+            || now.Value - answer.At.Value >= Later - Soon;
     }
 
     /// <summary>Runs in the actor, with the current time.</summary>
     public sealed record Input(Action<MonotonicNanos> Apply) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+
+    /// <summary>See <see cref="LocalHosts"/>.</summary>
+    public sealed record HostStarted(IActorRef Host, Props Props) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
     /// <summary>A coordinator or a region on this node begins or ends to watch a shard region.</summary>
     public sealed record RegionWatched(IInternalActorRef Region, IInternalActorRef Watcher, bool IsWatched)
@@ -232,7 +294,8 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
         };
 
         private static bool IsOfSharding(IActorRef watched, IActorRef watcher) =>
-            AkkaMessages.IsRegion(watched) && (AkkaMessages.IsCoordinator(watcher) || AkkaMessages.IsRegion(watcher));
+            FailoverInternals.IsRegion(watched)
+            && (FailoverInternals.IsCoordinator(watcher) || FailoverInternals.IsRegion(watcher));
     }
 
     /// <summary>See <see cref="Succession.TakesHandOver"/>.</summary>

@@ -18,8 +18,10 @@ namespace ActorUdp.Remote;
 /// <param name="owner">The actor.</param>
 internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, UniqueAddress member, IActorRef owner) : IDisposable
 {
-    /// <summary>The time between two attempts to open the connection.</summary>
-    public const long AttemptInterval = MonotonicNanos.PerSecond / 2;
+    // The time between two attempts to open the connection. The first requests follow sooner: a new member ignores them until it
+    // knows the cluster, and can't be proven to have ended until then.
+    private const long AttemptInterval = MonotonicNanos.PerSecond / 2;
+    private const long FirstInterval = 20 * MonotonicNanos.PerMillisecond;
 
     // A member that starts, or that a firewall blocks for a moment, causes no line in the log.
     private const long Patience = 10 * MonotonicNanos.PerSecond;
@@ -35,7 +37,7 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
     private long _attemptAt = long.MinValue;
     private long _failingSince = Deadline.Never;
     private int _emptyAnswers;
-    private bool _isOpen;
+    private long _interval = FirstInterval;
     private bool _isReported;
 
     /// <summary>Only this member learns it, so that it identifies its answers.</summary>
@@ -46,50 +48,31 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
 
     public Suspicion<UniqueAddress>? Suspicion { get; private set; }
 
-    /// <summary>Whether <see cref="Connect"/> has work.</summary>
-    public bool IsConnecting => HasFeature != false && !_isOpen;
+    public bool IsOpen { get; private set; }
+
+    /// <summary>Whether the connection has ever been open.</summary>
+    public bool WasOpen { get; private set; }
+
+    /// <summary>See <see cref="IdleState.Stopped"/>.</summary>
+    public bool SaysStopped { get; private set; }
 
     private TransportCore Core => remoting.Core;
 
     private PeerLink? Link => AkkaAddresses.TryToPeer(member.Address, out var peer) ? Core.Peers.Find(peer) : null;
 
-    private UdpActorRef Actor => UdpActorRef.At(remoting, member.Address, "system", FastFailover.Name);
+    private UdpActorRef Actor => UdpActorRef.At(remoting, member.Address, RemotingInternals.Guardian, FastFailover.Name);
 
     public void Send(FailoverMessage message) => Actor.Tell(message.ToBytes(), ActorRefs.NoSender);
 
     /// <summary>Takes the next step towards an open connection, if one is due.</summary>
-    public void Connect(MonotonicNanos now)
+    /// <returns>Whether the member is new, so that the next step is due soon.</returns>
+    public bool Connect(MonotonicNanos now)
     {
-        if (!IsConnecting || _connection is not null || Suspicion is not null || now.Value < _attemptAt)
-            return;
-        _attemptAt = now.Value + AttemptInterval;
-        if (remoting.FindPeer(member.Address) is { Node.IsPlain: true })
-        {
-            OnIdentified(hasFeature: false);
-        }
-        else if (Link is not { Route.Responds: true } link)
-        {
-            // Questions would only pile up, and other lines of the log say why.
-            _failingSince = Deadline.Never;
-        }
-        else if (HasFeature is null)
-        {
-            // Unlike other messages, it causes no dead letter at a node without the actor.
-            Actor.Tell(new Identify($"{Secret}"), owner);
-        }
-        else
-        {
-            _failingSince = Math.Min(_failingSince, now.Value);
-            if (now.Value - _failingSince >= Patience)
-                Report(_target is var (_, tcp, _) ? $"its fast-failover-port {tcp} can't be reached" : "it offers no TCP port");
-            if (link.EndPoint is not { } dialed)
-                return;
-
-            // An offer only applies to the address that it was asked for.
-            if (!dialed.Equals(_requested))
-                (_requested, _requestSecret) = (dialed, Core.NewId());
-            Send(new(FailoverKind.Request, self.Uid, _requestSecret, Data: FailoverPort.Encode(dialed.Address)));
-        }
+        if (HasFeature == false || IsOpen || SaysStopped)
+            return false;
+        if (_connection is null && Suspicion is null && now.Value >= _attemptAt)
+            Attempt(now);
+        return _interval < AttemptInterval;
     }
 
     public void OnIdentified(bool hasFeature)
@@ -180,6 +163,40 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
 
     private bool IsMember(ulong uid) => (int)(uint)uid == member.Uid;
 
+    private void Attempt(MonotonicNanos now)
+    {
+        _attemptAt = now.Value + _interval;
+        _interval = Math.Min(_interval + FirstInterval, AttemptInterval);
+        if (remoting.FindPeer(member.Address) is { Node.IsPlain: true })
+        {
+            OnIdentified(hasFeature: false);
+        }
+        else if (Link is not { Route.Responds: true } link)
+        {
+            // Questions would only pile up, and other lines of the log say why.
+            _failingSince = Deadline.Never;
+        }
+        else if (HasFeature is null)
+        {
+            // Unlike other messages, it causes no dead letter at a node without the actor.
+            Actor.Tell(new Identify($"{Secret}"), owner);
+            _attemptAt = now.Value + AttemptInterval;
+        }
+        else
+        {
+            _failingSince = Math.Min(_failingSince, now.Value);
+            if (now.Value - _failingSince >= Patience)
+                Report(_target is var (_, tcp, _) ? $"its fast-failover-port {tcp} can't be reached" : "it offers no TCP port");
+            if (link.EndPoint is not { } dialed)
+                return;
+
+            // An offer only applies to the address that it was asked for.
+            if (!dialed.Equals(_requested))
+                (_requested, _requestSecret) = (dialed, Core.NewId());
+            Send(new(FailoverKind.Request, self.Uid, _requestSecret, Data: FailoverPort.Encode(dialed.Address)));
+        }
+    }
+
     private void Post(Action<MonotonicNanos> input) => owner.Tell(new FastFailover.Input(input), ActorRefs.NoSender);
 
     private void EndProbe()
@@ -205,10 +222,12 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
     /// <param name="now">The current time.</param>
     private void OnConnection(IdleState state, Suspicion<UniqueAddress>? earlier, MonotonicNanos now)
     {
-        if (_isOpen && state == IdleState.Broken)
+        if (IsOpen && state == IdleState.Broken)
             remoting.Log.Debug("The idle connection to {0} is interrupted. That proves nothing.", member.Address);
-        _isOpen = state == IdleState.Opened;
-        if (!_isOpen)
+        IsOpen = state == IdleState.Opened;
+        WasOpen |= IsOpen;
+        SaysStopped |= state == IdleState.Stopped;
+        if (!IsOpen)
         {
             _connection!.Dispose();
             _connection = null;

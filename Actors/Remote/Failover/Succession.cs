@@ -1,4 +1,3 @@
-using ActorUdp.Diagnostics;
 using ActorUdp.Protocol;
 using Akka.Cluster;
 using Akka.Dispatch.SysMsg;
@@ -6,77 +5,83 @@ using Akka.Dispatch.SysMsg;
 namespace ActorUdp.Remote;
 
 /// <summary>
-/// Removes members whose processes have ended, and answers in their name. Without these answers, Akka waits for
-/// <c>down-removal-margin</c>, because a member that was removed on suspicion may still be stopping its actors. Owned by
-/// <see cref="FastFailover"/>.
+/// Answers in the name of a member whose process has ended, and which is removed. Without these answers, Akka waits for
+/// <c>down-removal-margin</c>. The rule: work starts early only if every earlier host has provably stopped it, or has had its own
+/// margin. Owned by <see cref="FastFailover"/>.
 /// </summary>
-internal sealed class Succession(UdpRemoting remoting, Cluster cluster, IReadOnlyCollection<KnownMember> known)
+internal sealed class Succession(
+    UdpRemoting remoting, Cluster cluster, IReadOnlyCollection<KnownMember> known, LocalHosts hosts, FailoverLog log)
 {
-    // Gossip agrees sooner if one member acts. The others follow in turn if it doesn't.
-    private const long TurnInterval = MonotonicNanos.PerSecond / 2;
+    /// <summary>How long the answer of a member shows that it can be reached, and isn't shutting down.</summary>
+    public const long AnswerLifetime = MonotonicNanos.PerSecond;
 
     // Akka tells its actors about a removal one after the other.
     private const long SettleTime = 10 * MonotonicNanos.PerMillisecond;
 
-    // If a member hasn't seen the removal by then, it has a problem of its own.
-    private const long LongestSpread = 3 * MonotonicNanos.PerSecond;
+    private const long PostponeInterval = MonotonicNanos.PerSecond;
+
+    // How long Akka needs by itself to remove a member, without the seconds of its failure detector.
+    private readonly long _stableAfter =
+        MonotonicNanos.ToNanos(remoting.System.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after"));
+
+    // The singleton managers that were answered, and when.
+    private readonly Dictionary<ActorPath, MonotonicNanos> _startedEarly = [];
 
     /// <summary>How long a member that was removed without a proof may continue to run, in nanoseconds.</summary>
     public long Margin { get; } = MonotonicNanos.ToNanos(cluster.DowningProvider.DownRemovalMargin);
 
-    /// <summary>When the last margin of a member ends that this node has seen removed without a proof.</summary>
+    /// <summary>For how many nanoseconds this node, or a member that it has seen removed, may still be stopping actors.</summary>
     /// <param name="except">A member that doesn't count, because its proof is being examined.</param>
-    public long DoubtEnds(KnownMember? except) => known
-        .Where(other => other != except && other is { RemovedAt: not null, HasLeft: false, End: null })
-        .Select(other => other.RemovedAt!.Value.Value + Margin)
-        .DefaultIfEmpty(long.MinValue)
-        .Max();
+    /// <param name="now">The current time.</param>
+    public long DoubtLeft(KnownMember? except, MonotonicNanos now) =>
+        CoordinatedShutdown.Get(remoting.System).ShutdownReason is not null
+            ? Margin
+            : known.Where(other => other != except).Select(other => other.DoubtLeft(now, Margin)).DefaultIfEmpty().Max();
 
-    /// <summary>Does what is due for a member whose process has ended.</summary>
-    public void Continue(KnownMember ended, Decision decision, MonotonicNanos now)
+    /// <summary>Does what is due for a removed member whose process has ended.</summary>
+    public void Continue(KnownMember ended, MonotonicNanos now)
     {
         var ballot = ended.Ballot!;
-        var proof = decision.Proof == Vote.Replaced ? EndProof.Restarted : EndProof.PortsClosed;
-        if (!ballot.IsAnnounced)
+        var isSettled = IsSettled(ended, now);
+        if (isSettled && !ballot.AreShardsFree)
         {
-            ballot.IsAnnounced = true;
-            remoting.Log.Warning(
-                "The process of {0} (UID {1}) has ended: its connection was closed, and {2}. {3} of {4} members have seen that.",
-                ended.Id.Address, ended.Id.Uid,
-                proof == EndProof.Restarted ? "another process has its address" : "its ports refuse", decision.Votes, decision.Members);
-            remoting.System.EventStream.Publish(new MemberEnded(ended.Id, proof, decision.Votes, decision.Members));
+            ballot.AreShardsFree = true;
+            hosts.RetrySoon(now);
         }
-        if (ended.RemovedAt is not { } removedAt)
+        if (!isSettled && now.Value - ended.RemovedAt!.Value.Value < PostponeInterval)
+            return;
+        if (now.Value - (ballot.PostponedAt ?? ended.RemovedAt!.Value).Value < Margin && ObstacleOf(ended, now) is { } obstacle)
         {
-            if (!ballot.IsDowned && now.Value - decision.At.Value >= Turn() * TurnInterval)
-                ballot.IsDowned = TryDown(ended.Id);
+            log.ExplainSingletons(ended, obstacle, now);
+            Postpone(ended, now);
             return;
         }
-        if (!IsSettled(ended, now) || !(MayStartSingletons(ended, now) || now.Value - removedAt.Value >= Margin))
-            return;
+        foreach (var manager in ended.Successors)
+        {
+            _startedEarly[manager.Path] = now;
+            manager.Tell(FailoverInternals.HandOverDone(), SenderFor(ended, manager));
+        }
+        ended.Successors.Clear();
+        hosts.RetrySoon(now);
+        if (!ballot.IsCompleted)
+            log.OnCompleted(ended, now);
         ballot.IsCompleted = true;
-        var duration = now - ended.Watch.Suspicion!.Began;
-        remoting.Log.Info(
-            "{0} is removed. Its shards and singletons can start elsewhere, {1} ms after the first sign of its end.",
-            ended.Id.Address, (long)duration.TotalMilliseconds);
-        TransportMetrics.RecordFailover(remoting.Core, $"{ended.Id.Address.Host}:{ended.Id.Address.Port}", proof, duration);
-        remoting.System.EventStream.Publish(new FailoverCompleted(ended.Id, proof, duration));
     }
 
     /// <summary>Tells those who watch the shard regions of a removed member that these have stopped.</summary>
-    public void AnswerWatchers(KnownMember ended, MonotonicNanos now)
+    public void AnswerWatchers(KnownMember ended)
     {
         foreach (var (region, watcher) in ended.Regions)
         {
-            if (!AkkaMessages.IsCoordinator(watcher))
+            if (!FailoverInternals.IsCoordinator(watcher))
             {
                 // A coordinator that hasn't seen the removal yet may have named it again. Akka would notice after 15 s.
                 region.SendSystemMessage(new Unwatch(region, watcher));
                 watcher.SendSystemMessage(new DeathWatchNotification(region, existenceConfirmed: true, addressTerminated: true));
             }
-            else if (IsSettled(ended, now))
+            else if (ended.Ballot!.AreShardsFree)
             {
-                Tell(watcher, () => AkkaMessages.RegionStopped(remoting.System, region), region);
+                watcher.Tell(FailoverInternals.RegionStopped(region), region);
             }
             else
             {
@@ -86,69 +91,97 @@ internal sealed class Succession(UdpRemoting remoting, Cluster cluster, IReadOnl
         }
     }
 
-    /// <summary>The next host of a singleton asks the previous one to stop it. It repeats that until it gets an answer.</summary>
-    /// <param name="previous">An actor with the address of the previous host.</param>
+    /// <summary>
+    /// A coordinator only waits for the margin of regions that have registered with it. So one that has started early is told about
+    /// the regions that it finds in its state, before any of them can be cut off.
+    /// </summary>
+    public void OnWatched(KnownMember host, IActorRef region, IActorRef watcher, MonotonicNanos now)
+    {
+        if (host is { RemovedAt: null, MayRun: true } && FailoverInternals.IsCoordinator(watcher)
+            && _startedEarly.TryGetValue(FailoverInternals.ManagerOf(watcher), out var at) && now.Value - at.Value < Margin
+            && FailoverInternals.HostsShards(region, watcher))
+        {
+            watcher.Tell(FailoverInternals.Register(region), region);
+        }
+    }
+
+    /// <summary>The next host of a singleton asks the previous one to stop it. It stops asking when that has begun.</summary>
+    /// <param name="previous">The address of the previous host.</param>
     /// <param name="manager">The manager of the singleton on this node.</param>
-    /// <param name="now">The current time.</param>
     /// <returns>Whether the question must not be sent. A new process at the address might answer too early.</returns>
-    public bool TakesHandOver(IActorRef previous, IActorRef manager, MonotonicNanos now)
+    public bool TakesHandOver(Address previous, IActorRef manager)
     {
         // Only older members are asked. A new process at the same address is younger than this node.
-        KnownMember[] meant = [.. known.Where(other => other.Id.Address.Equals(previous.Path.Address) && !other.HasLeft
-            && (other.RemovedAt is not null || other.Member.IsOlderThan(cluster.SelfMember)))];
-        if (meant.Length == 0 || meant.Any(other => other.End is null))
-            return false;
-        if (meant.All(other => IsSettled(other, now) && MayStartSingletons(other, now)))
-            Tell(manager, () => AkkaMessages.HandOverDone(remoting.System), previous);
-        return meant.All(other => other.RemovedAt is not null);
+        var meant = known.Where(other => other.Id.Address.Equals(previous) && other.Member.IsOlderThan(cluster.SelfMember))
+            .MaxBy(other => other.RemovedAt?.Value ?? long.MaxValue);
+        meant?.Successors.Add(manager);
+        return meant is { End: not null, RemovedAt: not null };
     }
+
+    private static bool CanHost(KnownMember other) =>
+        other is { RemovedAt: null, MayRun: true, Member.Status: not (MemberStatus.Joining or MemberStatus.WeaklyUp) };
 
     // Coordinators and shards store their state at most members. A node that still counts the removed one would wait 5 s for it.
     private bool IsSettled(KnownMember ended, MonotonicNanos now)
     {
-        var (since, state) = (now.Value - ended.RemovedAt?.Value, cluster.State);
-        var others = known.Where(other => other is { RemovedAt: null, End: null });
-        return since >= LongestSpread || (since >= SettleTime && others.All(HasSeen));
-
-        bool HasSeen(KnownMember other) =>
-            other.Watch.HasFeature == true ? ended.Ballot!.Informed.Contains(other.Id) : state.SeenBy.Contains(other.Id.Address);
+        var since = now.Value - ended.RemovedAt!.Value.Value;
+        return since >= Removal.LongestSpread
+            || (since >= SettleTime && known.All(other => !CanHost(other) || other.IsLeaving || HasSeenRemoval(ended, other)));
     }
 
-    // Another member may still run the singleton. And a new coordinator moves the shards of all removed members at once.
-    private bool MayStartSingletons(KnownMember ended, MonotonicNanos now) =>
-        now.Value >= Math.Max(DoubtEnds(except: ended), ended.Ballot!.DoubtEnds)
-        && !known.Any(other => other is { RemovedAt: null, End: null, Member.Status: MemberStatus.Down or MemberStatus.Exiting });
+    private bool HasSeenRemoval(KnownMember ended, KnownMember other) => other.Watch.HasFeature == true
+        ? ended.Ballot!.Answers.GetValueOrDefault(other).HasSeenRemoval
+        : cluster.State.SeenBy.Contains(other.Id.Address);
 
-    private int Turn() =>
-        known.Count(other => other is { RemovedAt: null, IsUnreachable: false, Watch: { HasFeature: true, Suspicion: null } }
-            && Member.AddressOrdering.Compare(other.Id.Address, cluster.SelfAddress) < 0);
-
-    private bool TryDown(UniqueAddress ended)
+    /// <summary>
+    /// Another member may have been the host of a singleton before the one that has ended. And a new coordinator moves the shards
+    /// of removed and leaving members without their margin.
+    /// </summary>
+    /// <returns>Why singletons must not start now; null: they may.</returns>
+    private string? ObstacleOf(KnownMember ended, MonotonicNanos now)
     {
-        // Akka downs by address, which a later process may have by now.
-        var state = cluster.State;
-        if (state.Members.FirstOrDefault(member => member.UniqueAddress.Equals(ended)) is not { } member)
-            return false;
-        if (member.Status == MemberStatus.Down && state.Unreachable.Any(other => other.UniqueAddress.Equals(ended)))
-            return true;
-
-        // This marks it as terminated, which replaces the failure detector.
-        remoting.System.EventStream.Publish(new QuarantinedEvent(ended.Address, ended.Uid));
-        cluster.Down(ended.Address);
-        return true;
+        foreach (var other in known)
+        {
+            var isAsked = ended.Ballot!.Answers.TryGetValue(other, out var answer);
+            var why = true switch
+            {
+                _ when other.DoubtLeft(now, Margin) > 0 => "was removed, and may still run its actors",
+                _ when isAsked && !other.HasStopped && other.End is null && answer.DoubtEnds > now.Value =>
+                    "says that it, or a removed member, may still be stopping actors",
+                _ when !CanHost(other) => null,
+                _ when other.IsUnreachable => "is unreachable, and may still run its actors",
+                _ when other.IsLeaving => $"is {other.Member.Status}, and may still run its actors",
+                _ when !HasSeenRemoval(ended, other) || (isAsked && now.Value - answer.At.Value > AnswerLifetime) =>
+                    "hasn't confirmed the removal",
+                _ => null,
+            };
+            if (why is not null)
+                return $"{other.Id.Address} {why}";
+        }
+        return null;
     }
 
-    private void Tell(IActorRef recipient, Func<object> create, IActorRef sender)
+    /// <summary>
+    /// The early removal has also begun the margin early. So it begins again, for as long as Akka wouldn't have removed the member:
+    /// during <c>stable-after</c>, and then while another member is unreachable.
+    /// </summary>
+    private void Postpone(KnownMember ended, MonotonicNanos now)
     {
-        try
+        var (ballot, began) = (ended.Ballot!, ended.Watch.Suspicion!.Began.Value);
+        var since = now.Value - (ballot.PostponedAt ?? ended.RemovedAt!.Value).Value;
+        var isBlocked = ballot.PostponedAt is not null && since < 3 * PostponeInterval && known.Any(other =>
+            other is { IsUnreachable: true, MayRun: true } && now.Value - (other.RemovedAt ?? now).Value < 2 * PostponeInterval);
+        if (since < PostponeInterval || !(isBlocked || now.Value - began < _stableAfter + Removal.LongestSpread))
+            return;
+        ballot.PostponedAt = now;
+        foreach (var manager in ended.Successors)
         {
-            recipient.Tell(create(), sender);
-        }
-        catch (System.Runtime.Serialization.SerializationException e)
-        {
-            remoting.Log.Warning(
-                "{0} waits for down-removal-margin, because Akka's serializer for its messages is missing: {1}",
-                recipient.Path, e.Message);
+            if (ballot.Postponed.Add(manager))
+                manager.Tell(FailoverInternals.HandOverInProgress(), SenderFor(ended, manager));
+            manager.Tell(ended.Removal, ActorRefs.NoSender);
         }
     }
+
+    private UdpActorRef SenderFor(KnownMember ended, IActorRef manager) =>
+        UdpActorRef.At(remoting, ended.Id.Address, [.. manager.Path.Elements]);
 }

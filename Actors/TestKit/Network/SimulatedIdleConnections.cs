@@ -51,7 +51,7 @@ internal sealed class SimulatedIdleConnections(Fabric fabric)
         }
     }
 
-    private Ending Listen(HostNetwork owner, int requested, UInt128 ticket, out int number)
+    private Ending Listen(HostNetwork owner, int requested, UInt128 ticket, out int number, CancellationToken stopped)
     {
         lock (_lock)
         {
@@ -61,6 +61,7 @@ internal sealed class SimulatedIdleConnections(Fabric fabric)
                 throw new SocketException((int)SocketError.AddressAlreadyInUse);
             _ports.Add(port);
             number = port.Number;
+            stopped.Register(() => Close(other => ReferenceEquals(other, port), IdleState.Stopped));
             return new Ending(() => Close(other => ReferenceEquals(other, port), IdleState.Broken));
         }
     }
@@ -97,8 +98,8 @@ internal sealed class SimulatedIdleConnections(Fabric fabric)
     {
         public bool IsOwn(IPAddress address) => address.Equals(network.Host.Address);
 
-        public IDisposable Listen(IPEndPoint local, UInt128 ticket, int uid, out int port) =>
-            all.Listen(network, local.Port, ticket, out port);
+        public IDisposable Listen(IPEndPoint local, UInt128 ticket, int uid, out int port, CancellationToken stopped = default) =>
+            all.Listen(network, local.Port, ticket, out port, stopped);
 
         public IDisposable Open(IPEndPoint remote, UInt128 ticket, int uid, Action<IdleState> report) =>
             all.Open(network.Host, remote, ticket, report);

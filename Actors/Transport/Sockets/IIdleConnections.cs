@@ -17,12 +17,15 @@ internal enum IdleState
     /// <summary>It was open, and has ended with FIN.</summary>
     Closed,
 
+    /// <summary>It was open, and the process has said that its shards and singletons have stopped for ever.</summary>
+    Stopped,
+
     /// <summary>Anything else: a reset, silence, or another process.</summary>
     Broken,
 }
 
 /// <summary>
-/// TCP connections that carry nothing, so that the system ends them with FIN when a process ends. A running process only ever
+/// TCP connections without traffic, so that the system ends them with FIN when a process ends. A running process only ever
 /// resets them. Thread-safe.
 /// </summary>
 internal interface IIdleConnections
@@ -31,8 +34,9 @@ internal interface IIdleConnections
     bool IsOwn(IPAddress address);
 
     /// <summary>Accepts the connections of those who know a ticket, until the result is disposed.</summary>
+    /// <remarks>When <c>stopped</c> is cancelled, their dialers get <see cref="IdleState.Stopped"/>.</remarks>
     /// <exception cref="System.Net.Sockets.SocketException">The address can't be bound.</exception>
-    IDisposable Listen(IPEndPoint local, UInt128 ticket, int uid, out int port);
+    IDisposable Listen(IPEndPoint local, UInt128 ticket, int uid, out int port, CancellationToken stopped = default);
 
     /// <summary>Opens a connection, and reports on any thread what happens to it. Disposing resets it.</summary>
     IDisposable Open(IPEndPoint remote, UInt128 ticket, int uid, Action<IdleState> report);

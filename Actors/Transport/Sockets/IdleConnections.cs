@@ -8,7 +8,7 @@ namespace ActorUdp.Sockets;
 
 /// <summary>
 /// Idle connections of the operating system. The dialer sends the ticket and its port, and the listener answers with its UID.
-/// Then only TCP's keep-alives follow: a process that ends with unread data would reset the connection.
+/// Then the dialer only sends TCP's keep-alives: a process that ends with unread data would reset the connection.
 /// </summary>
 /// <param name="options">Sets the options of the sockets.</param>
 internal sealed class IdleConnections(SocketOptions options) : IIdleConnections
@@ -16,6 +16,7 @@ internal sealed class IdleConnections(SocketOptions options) : IIdleConnections
     private const int TicketSize = 16;
     private const int GreetingSize = TicketSize + sizeof(ushort);
     private const int AnswerSize = sizeof(int) + 1;
+    private const byte StoppedByte = 1;
 
     private static readonly TimeSpan _handshakeTimeout = TimeSpan.FromSeconds(5);
 
@@ -35,7 +36,7 @@ internal sealed class IdleConnections(SocketOptions options) : IIdleConnections
         }
     }
 
-    public IDisposable Listen(IPEndPoint local, UInt128 ticket, int uid, out int port)
+    public IDisposable Listen(IPEndPoint local, UInt128 ticket, int uid, out int port, CancellationToken stopped = default)
     {
         var socket = new Socket(local.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
@@ -51,7 +52,7 @@ internal sealed class IdleConnections(SocketOptions options) : IIdleConnections
             throw;
         }
         port = ((IPEndPoint)socket.LocalEndPoint!).Port;
-        return new Work(new Acceptor(socket, ticket, uid, options).RunAsync);
+        return new Work(new Acceptor(socket, ticket, uid, options, stopped).RunAsync);
     }
 
     public IDisposable Open(IPEndPoint remote, UInt128 ticket, int uid, Action<IdleState> report) =>
@@ -80,7 +81,12 @@ internal sealed class IdleConnections(SocketOptions options) : IIdleConnections
             if (answer[^1] != 1)
                 return IdleState.Indirect;
             report(IdleState.Opened);
-            return await ReadAsync(socket, 1, ended).ConfigureAwait(false) is null ? IdleState.Closed : IdleState.Broken;
+            return await ReadAsync(socket, 1, ended).ConfigureAwait(false) switch
+            {
+                null => IdleState.Closed,
+                [StoppedByte] => IdleState.Stopped,
+                _ => IdleState.Broken,
+            };
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException)
         {
@@ -135,7 +141,7 @@ internal sealed class IdleConnections(SocketOptions options) : IIdleConnections
         public void Dispose() => _ended.Cancel();
     }
 
-    private sealed class Acceptor(Socket listener, UInt128 ticket, int uid, SocketOptions options)
+    private sealed class Acceptor(Socket listener, UInt128 ticket, int uid, SocketOptions options, CancellationToken stopped)
     {
         // Connections without a ticket have their own limits, so that they can't displace those of members.
         private const int MaximumUnknownPerHost = 64;
@@ -201,6 +207,9 @@ internal sealed class IdleConnections(SocketOptions options) : IIdleConnections
                     // A proxy connects from a port of its own.
                     answer[^1] = Convert.ToByte(BinaryPrimitives.ReadUInt16LittleEndian(greeting.AsSpan(TicketSize)) == source.Port);
                     await socket.SendAsync(answer, ended).ConfigureAwait(false);
+
+                    // On the thread that cancels, so that it is sent before the process can end.
+                    using var said = stopped.Register(() => socket.Send([StoppedByte], SocketFlags.None, out _));
                     await ReadAsync(socket, 1, ended).ConfigureAwait(false);
                 }).ConfigureAwait(false);
             }

@@ -19,6 +19,9 @@ internal enum FailoverKind : byte
     /// singleton may be started early.
     /// </summary>
     Answer = 4,
+
+    /// <summary>Only makes the receiver hear the sender.</summary>
+    Beat = 5,
 }
 
 /// <summary>A message between the members of a cluster about the ends of processes (docs/wire.md).</summary>

@@ -33,7 +33,7 @@ internal sealed class Suspicion<TMember>(TMember self, TMember suspect, Monotoni
 {
     /// <summary>
     /// How long a member must hear nothing from the suspect before it votes, in addition to two round trips. Longer than the
-    /// interval of gossip, so that a suspect is heard even if no question reaches it.
+    /// interval of <see cref="FailoverKind.Beat"/>, so that a suspect is heard even if no question reaches it.
     /// </summary>
     public const long Quiet = 250 * MonotonicNanos.PerMillisecond;
 
@@ -78,6 +78,9 @@ internal sealed class Suspicion<TMember>(TMember self, TMember suspect, Monotoni
 
     /// <summary>Not null if the process has ended.</summary>
     public Decision? Result => IsContradicted ? null : _decision;
+
+    /// <summary>How many members had a proof when the votes were last counted.</summary>
+    public int Proofs { get; private set; }
 
     private long QuietAt => _heardAt + (_heardAt - began.Value > UsualInFlight ? LongQuiet : Quiet) + (2 * roundTrip);
 
@@ -135,9 +138,10 @@ internal sealed class Suspicion<TMember>(TMember self, TMember suspect, Monotoni
         if (IsContradicted || _decision is not null || IsOver(now))
             return;
         _votes[self] = VoteAt(now);
+        Vote[] proofs = [.. members.Select(_votes.GetValueOrDefault).Where(vote => vote is Vote.Refused or Vote.Replaced)];
+        Proofs = proofs.Length;
         if (awaited.Append(self).Any(member => !member.Equals(suspect) && _votes.GetValueOrDefault(member) == Vote.Listening))
             return;
-        Vote[] proofs = [.. members.Select(_votes.GetValueOrDefault).Where(vote => vote is Vote.Refused or Vote.Replaced)];
         var count = members.Count + (members.Contains(suspect) ? 0 : 1);
         if (2 * proofs.Length > count)
             _decision = new Decision(now, proofs.Contains(Vote.Replaced) ? Vote.Replaced : Vote.Refused, proofs.Length, count);

@@ -21,7 +21,7 @@ public sealed class FailoverSpec : NetworkSpec
     public async Task Entities_and_singletons_continue_soon_after_a_crash(string victim, string settings, double seconds)
     {
         using var metrics = new CollectedMetrics();
-        await using var shop = await Start(4, ShopCluster.On + settings);
+        await using var shop = await ShopCluster.Start(4, ShopCluster.On + settings);
         var member = shop[victim].SelfUniqueAddress;
         Assert.NotEmpty(shop.ActorsOn(victim));
 
@@ -46,7 +46,7 @@ public sealed class FailoverSpec : NetworkSpec
     [Fact]
     public async Task A_region_that_is_told_an_outdated_home_asks_again()
     {
-        await using var shop = new ShopCluster(seed: 1, ShopCluster.On + "akka.cluster.gossip-interval = 1 s");
+        await using var shop = new ShopCluster(seed: 1, ShopCluster.On);
         await shop.Start(4, order: "dabc");
         Assert.NotEmpty(shop.ActorsOn("c"));
         await shop.Crash("c");
@@ -63,7 +63,7 @@ public sealed class FailoverSpec : NetworkSpec
     [InlineData("c")]
     public async Task A_node_that_restarts_at_once_is_replaced_and_joins_again(string victim)
     {
-        await using var shop = await Start(3, ShopCluster.On);
+        await using var shop = await ShopCluster.Start(3, ShopCluster.On);
 
         await shop.Restart(victim);
 
@@ -78,7 +78,7 @@ public sealed class FailoverSpec : NetworkSpec
     [Fact]
     public async Task Two_of_five_nodes_may_crash_together_and_one_after_an_orderly_leave()
     {
-        await using var shop = await Start(6, ShopCluster.On);
+        await using var shop = await ShopCluster.Start(6, ShopCluster.On);
         await shop.Network.Stop("f");
         await shop.Network.Advance(S(2));
 
@@ -93,7 +93,7 @@ public sealed class FailoverSpec : NetworkSpec
     [Fact]
     public async Task Death_watch_routers_topics_and_clients_follow_at_once()
     {
-        await using var shop = await Start(3, ShopCluster.On);
+        await using var shop = await ShopCluster.Start(3, ShopCluster.On);
         var system = shop.Network["a"].System;
         TestProbe[] workers = [.. shop.Running.Select(node => CreateTestProbe(node.System))];
         foreach (var (node, worker) in shop.Running.Zip(workers))
@@ -153,7 +153,7 @@ public sealed class FailoverSpec : NetworkSpec
     [InlineData("abc", "abc")]
     public async Task A_node_that_anybody_hears_stays_despite_false_proofs(string misled, string unreachable)
     {
-        await using var shop = await Start(5, ShopCluster.On);
+        await using var shop = await ShopCluster.Start(5, ShopCluster.On);
 
         await shop.Network.AtOnce(() =>
         {
@@ -183,7 +183,7 @@ public sealed class FailoverSpec : NetworkSpec
     [InlineData(true)]
     public async Task Singletons_wait_while_a_node_that_was_removed_on_suspicion_may_still_run(bool restarts)
     {
-        await using var shop = await Start(5, ShopCluster.On);
+        await using var shop = await ShopCluster.Start(5, ShopCluster.On);
         var separated = shop["e"].SelfAddress;
         shop.Network.Isolate("e");
         shop["b"].Down(separated);
@@ -203,7 +203,7 @@ public sealed class FailoverSpec : NetworkSpec
     [InlineData("c")]
     public async Task A_node_that_was_removed_while_it_was_paused_ends_its_actors_at_once(string victim)
     {
-        await using var shop = await Start(3, "");
+        await using var shop = await ShopCluster.Start(3, "");
         shop.Pause(victim);
         await shop.Network.Advance(S(60));
         Assert.NotEmpty(shop.ActorsOn(victim));
@@ -216,7 +216,7 @@ public sealed class FailoverSpec : NetworkSpec
     [Fact]
     public async Task A_quarantine_alone_ends_no_node()
     {
-        await using var shop = await Start(3, "");
+        await using var shop = await ShopCluster.Start(3, "");
         var (address, uid) = (shop["c"].SelfAddress, shop["c"].SelfUniqueAddress.Uid);
         var refusals = Events(shop.Network["c"], typeof(ThisActorSystemQuarantinedEvent));
 
@@ -226,13 +226,6 @@ public sealed class FailoverSpec : NetworkSpec
 
         Assert.Equal(2, All(refusals).Count);
         Assert.Equal(MemberStatus.Up, shop["c"].SelfMember.Status);
-    }
-
-    private static async Task<ShopCluster> Start(int nodes, string settings)
-    {
-        var shop = new ShopCluster(seed: 1, settings);
-        await shop.Start(nodes);
-        return shop;
     }
 
     private sealed class Forwarder(IActorRef to) : UntypedActor

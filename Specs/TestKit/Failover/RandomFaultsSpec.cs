@@ -1,119 +1,60 @@
 using System.Globalization;
-using ActorUdp.Remote;
-using Akka.Cluster;
 using Xunit.Abstractions;
 
 namespace ActorUdp.Specs.TestKit.Failover;
 
 /// <summary>
-/// Clusters with <c>fast-failover</c> under random faults. ACTORUDP_FAILOVER_SEEDS is the number of runs. A seed determines the
-/// faults, but not Akka's gossip.
+/// Clusters with <c>fast-failover</c> under <see cref="RandomFaults"/>. Akka has gaps of its own, so the judge of a duplicate is
+/// the same scenario with the setting off, and nothing else changed. ACTORUDP_FAILOVER_SEEDS names other seeds: 300 means the first
+/// 300, 100-199 a range, and 7,12 these two.
 /// </summary>
 public sealed class RandomFaultsSpec(ITestOutputHelper output)
 {
-    private const string SameTiming = """
-        akka.cluster {
-          gossip-interval = 200 ms, leader-actions-interval = 200 ms, sharding.retry-interval = 200 ms
-          singleton { hand-over-retry-interval = 200 ms, min-number-of-hand-over-retries = 115 }
-        }
+    // If the setting has no effect, all runs with it are worse than all without it in one of 3,432 cases.
+    private const int Pairs = 7;
 
-        """;
-
-    // Seconds between two faults.
-    private static readonly int[] _longestGaps = [0, 1, 8, 50];
-
-    public static TheoryData<int> Seeds =>
-        [.. Enumerable.Range(
-            0, int.Parse(Environment.GetEnvironmentVariable("ACTORUDP_FAILOVER_SEEDS") ?? "4", CultureInfo.InvariantCulture))];
+    public static TheoryData<int> Seeds => [.. Parse(Environment.GetEnvironmentVariable("ACTORUDP_FAILOVER_SEEDS") ?? "4")];
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public async Task No_actor_exists_twice_unless_it_also_does_without_the_setting(int seed)
+    public async Task No_actor_exists_twice_or_stays_away_because_of_the_setting(int seed)
     {
-        if (await Run(seed, ShopCluster.On) is not { } twice)
-            return;
+        List<Outcome> with = [await Run(seed, ShopCluster.On)], without = [];
+        var first = with[0];
 
-        // Akka's resolver has gaps of its own when the network keeps changing. Whether a run meets one depends on its timing.
-        var without = await Run(seed, SameTiming) ?? await Run(seed, SameTiming) ?? await Run(seed, SameTiming);
-        Assert.True(without is not null, twice);
-    }
-
-    /// <returns>See <see cref="ShopCluster.FirstTwice"/>.</returns>
-    private async Task<string?> Run(int seed, string settings)
-    {
-        var random = new Random(seed);
-        await using var shop = new ShopCluster(
-            seed, settings + (random.Next(3) == 0 ? "akka.cluster.sharding.remember-entities = on" : ""));
-        await shop.Start(random.Next(3, 7));
-        shop.Network.Everywhere().Delay(TimeSpan.FromMilliseconds(random.Next(1, 10))).Lose(random.Next(3) * 0.01);
-        string[] names = [.. shop.Running.Select(node => node.Name)];
-        HashSet<UniqueAddress> killed = [];
-        for (var faults = random.Next(2, 7); faults > 0; faults--)
+        // After a proof, each earlier host must have stopped the actor, or have had its whole margin.
+        while (first.Unproven is not null && !without.Any(run => run.HasEarlyStart))
         {
-            // The oldest nodes have the singletons.
-            var victim = names[Math.Min(random.Next(names.Length), random.Next(2 * names.Length))];
-            var others = names.Where(name => name != victim).OrderBy(_ => random.Next()).ToArray();
-            var (fault, count) = (random.Next(8), random.Next(1, others.Length + 1));
-            output.WriteLine($"{shop.Network.Elapsed}: fault {fault}, {victim}, {string.Concat(others[..count])}");
-            if (fault <= 2 && shop.Network[victim].IsRunning)
-                killed.Add(shop[victim].SelfUniqueAddress);
-            await Cause(shop, fault, victim, others, count);
-            await shop.Network.Advance(
-                TimeSpan.FromSeconds(_longestGaps[random.Next(_longestGaps.Length)] * random.NextDouble()));
+            Assert.True(without.Count < Pairs, $"An early start without a proof: {first.Unproven}");
+            without.Add(await Run(seed, ""));
         }
-        await shop.Network.Advance(TimeSpan.FromSeconds(random.Next(40)));
-        Heal(shop);
-        await shop.Network.Advance(TimeSpan.FromSeconds(25));
 
-        var ended = shop.Events<MemberEnded>().Select(happened => happened.Member).ToHashSet();
-        output.WriteLine($"killed {killed.Count}, proven {ended.Count}, twice: {shop.FirstTwice ?? "never"}");
-        Assert.Subset(killed, ended);
-        return shop.FirstTwice;
-    }
+        // Without a proof, Akka's times apply, so its own duplicates aren't longer or more frequent.
+        if (first.BeforeProof is not null)
+            await Compare(run => run.Overlap.TotalSeconds, $"Actors exist twice for longer than with Akka: {first.BeforeProof}");
+        if (!first.Answers)
+            await Compare(run => run.Answers ? 0 : 1, "Actors don't answer again, but they do with Akka");
 
-    private static async Task Cause(ShopCluster shop, int fault, string victim, string[] others, int count)
-    {
-        var network = shop.Network;
-        switch (fault)
+        async Task Compare(Func<Outcome, double> harm, string fault)
         {
-            case 0 or 1 when network[victim].IsRunning:
-                await shop.Crash(victim);
-                break;
-            case <= 2 when others.Any(name => network[name].IsRunning):
-                await shop.Restart(victim);
-                break;
-            case 3 when network[victim].IsRunning:
-                shop.Pause(victim);
-                break;
-            case 4:
-                network.Partition([victim, .. others[count..]], others[..count]);
-                break;
-            case 5:
-                // False proofs on any number of connections, at a moment without a partition. The victim is still heard.
-                Heal(shop);
-                await network.Advance(TimeSpan.FromSeconds(3));
-                await network.AtOnce(() => Array.ForEach(others[..count], name => network.ForgeEnd(name, victim)));
-                await network.Advance(TimeSpan.FromSeconds(3));
-                break;
-            case 6:
-                // A partition at the moment of a false proof, on a single connection.
-                await network.AtOnce(() =>
-                {
-                    network.Isolate(victim);
-                    network.ForgeEnd(others[0], victim);
-                });
-                await network.Advance(TimeSpan.FromSeconds(31));
-                break;
-            default:
-                Heal(shop);
-                break;
+            while (with.Min(harm) > without.Select(harm).DefaultIfEmpty().Max())
+            {
+                Assert.True(with.Count < Pairs || without.Count < Pairs, fault);
+                if (without.Count < with.Count)
+                    without.Add(await Run(seed, ""));
+                else
+                    with.Add(await Run(seed, ShopCluster.On));
+            }
         }
     }
 
-    private static void Heal(ShopCluster shop)
+    private static IEnumerable<int> Parse(string seeds)
     {
-        shop.Network.HealAll();
-        foreach (var node in shop.Running)
-            shop.Resume(node.Name);
+        int[] numbers = [.. seeds.Split('-', ',').Select(number => int.Parse(number, CultureInfo.InvariantCulture))];
+        return seeds.Contains('-', StringComparison.Ordinal) ? Enumerable.Range(numbers[0], numbers[1] - numbers[0] + 1)
+            : numbers is [var count] ? Enumerable.Range(0, count)
+            : numbers.Distinct();
     }
+
+    private Task<Outcome> Run(int seed, string settings) => RandomFaults.Run(seed, settings, output.WriteLine);
 }

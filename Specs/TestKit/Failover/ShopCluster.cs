@@ -18,27 +18,36 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
 
     private static readonly TimeSpan _limit = TimeSpan.FromMinutes(3);
 
-    // After such a pause, Akka has started the actors of a node elsewhere. They exist twice when it continues, with any setting.
-    private static readonly TimeSpan _akkasTimes = TimeSpan.FromSeconds(45);
+    // Akka's shutdown continues on the thread pool. Small steps keep virtual time from running away meanwhile.
+    private static readonly TimeSpan _step = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _lock = new();
-    private readonly List<(string Id, SimulatedNode Node)> _living = [];
-    private readonly Dictionary<SimulatedNode, TimeSpan> _paused = [];
-    private readonly HashSet<SimulatedNode> _replaced = [];
     private readonly Dictionary<(string Node, string Id), TimeSpan> _answered = [];
     private readonly ConcurrentDictionary<string, Action> _askers = [];
-    private readonly ConcurrentQueue<(string Node, object Event)> _events = [];
+    private readonly ConcurrentQueue<(string Node, TimeSpan At, object Event)> _events = [];
 
     public SimulatedNetwork Network { get; } = new(seed, SimulatedTime.Virtual, TimeSpan.FromMinutes(2));
 
     public IEnumerable<SimulatedNode> Running => Network.Nodes.Where(node => node.IsRunning);
 
-    /// <summary>When and where an actor has first existed in two running processes, however briefly; null: never.</summary>
-    public string? FirstTwice { get; private set; }
+    public Lives Lives => field ??= new(Network);
+
+    /// <summary>When and where an actor has first existed in two processes, however briefly; null: never.</summary>
+    public string? FirstTwice => Lives.Duplicates.FirstOrDefault()?.ToString();
+
+    /// <summary>The events about failovers and removals, and the warnings, of all nodes.</summary>
+    public IEnumerable<(string Node, TimeSpan At, object Event)> History => _events;
 
     private static IEnumerable<string> Ids => Enumerable.Range(0, Entities).Select(number => $"{number}").Append(Singleton);
 
     public Cluster this[string name] => Cluster.Get(Network[name].System);
+
+    public static async Task<ShopCluster> Start(int nodes, string settings)
+    {
+        var shop = new ShopCluster(seed: 1, settings);
+        await shop.Start(nodes);
+        return shop;
+    }
 
     /// <summary>Starts nodes whose names are letters.</summary>
     /// <param name="count">Their number.</param>
@@ -48,15 +57,7 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
     {
         foreach (var name in order[..count].Select(letter => $"{letter}"))
         {
-            var node = Network.CreateNode(name, $$"""
-                akka.actor.provider = cluster
-                akka { loggers = [], log-dead-letters = off }
-                akka.cluster.sharding { state-store-mode = ddata, passivate-idle-entity-after = off,
-                    distributed-data.durable.keys = [] }
-                {{settings}}
-                {{own?.Invoke(name)}}
-                """);
-            Populate(node, this[order[..1]].SelfAddress);
+            Create(name, own?.Invoke(name), order[..1]);
             await Network.Until(() => IsUp(name), _limit);
         }
         await Network.Advance(TimeSpan.FromSeconds(5));
@@ -64,6 +65,32 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
             Ask(node);
         await AllAnswer();
     }
+
+    /// <summary>Starts another node, which joins through those that run. It doesn't wait for that.</summary>
+    public void Join(string name) => Ask(Create(name, own: "", [.. Running.Select(other => other.Name)]));
+
+    /// <summary>Begins the orderly shutdown of a node, as SIGTERM does.</summary>
+    public void Leave(string name) => _ = CoordinatedShutdown.Get(Network[name].System).Run(CoordinatedShutdown.ClrExitReason.Instance);
+
+    /// <summary>Advances the time in small steps, and checks a condition after each event.</summary>
+    /// <returns>Whether the condition has become true.</returns>
+    public async Task<bool> Pass(TimeSpan time, Func<bool>? until = null)
+    {
+        var (end, isTrue) = (Network.Elapsed + time, false);
+        while (!isTrue && Network.Elapsed < end)
+        {
+            var next = TimeSpan.FromTicks(Math.Min((Network.Elapsed + _step).Ticks, end.Ticks));
+            if (until is null || !Running.Any())
+                await Network.Advance(next - Network.Elapsed);
+            else
+                await Network.Until(() => (isTrue = until()) || Network.Elapsed >= next, _limit);
+        }
+        return isTrue;
+    }
+
+    /// <summary>The status of a node for another one; null: it isn't a member.</summary>
+    public MemberStatus? StatusOf(string name, string observer) =>
+        this[observer].State.Members.FirstOrDefault(member => member.UniqueAddress.Equals(this[name].SelfUniqueAddress))?.Status;
 
     /// <summary>Crashes a node if it runs, and starts another process at its address.</summary>
     public async Task Restart(string name)
@@ -79,7 +106,11 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
         Resume(name);
         try
         {
-            await Network.Crash(name);
+            // The process only ends when its actors have stopped.
+            var (node, crash) = (Network[name], Network.Crash(name));
+            SpinWait.SpinUntil(() => !node.IsRunning || crash.IsCompleted);
+            LongJob.Of(node).End();
+            await crash;
         }
         catch (InvalidOperationException) when (!Network[name].IsRunning)
         {
@@ -90,16 +121,12 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
     public void Pause(string name)
     {
         Network.Pause(name);
-        Change(() => _paused.TryAdd(Network[name], Network.Elapsed));
+        Lives.OnPaused(Network[name], isPaused: true);
     }
 
     public void Resume(string name)
     {
-        Change(() =>
-        {
-            if (_paused.Remove(Network[name], out var since) && Network.Elapsed - since > _akkasTimes)
-                _replaced.Add(Network[name]);
-        });
+        Lives.OnPaused(Network[name], isPaused: false);
         Network.Resume(name);
     }
 
@@ -107,14 +134,14 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
         member => member.UniqueAddress.Equals(this[name].SelfUniqueAddress) && member.Status == MemberStatus.Up));
 
     /// <summary>The entities on a node, and the singleton if it is there.</summary>
-    public string[] ActorsOn(string name)
-    {
-        lock (_lock)
-            return [.. _living.Where(actor => actor.Node == Network[name]).Select(actor => actor.Id)];
-    }
+    public string[] ActorsOn(string name) => Lives.On(Network[name]);
 
     public T[] Events<T>(string? node = null) =>
         [.. _events.Where(happened => node is null || happened.Node == node).Select(happened => happened.Event).OfType<T>()];
+
+    /// <summary>The warnings of a node that contain a text.</summary>
+    public string[] Warnings(string node, string text) =>
+        [.. Events<Warning>(node).Select(line => $"{line.Message}").Where(line => line.Contains(text, StringComparison.Ordinal))];
 
     /// <summary>
     /// Returns how long it takes until all entities and the singleton have answered a new request of each node that runs.
@@ -122,11 +149,17 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
     public async Task<TimeSpan> AllAnswer()
     {
         var since = Network.Elapsed;
-        string[] nodes = [.. Running.Where(node => !_paused.ContainsKey(node)
-            && this[node.Name].SelfMember.Status == MemberStatus.Up)
-            .Select(node => node.Name)];
-        await Network.Until(() => nodes.All(node => Ids.All(id => _answered.GetValueOrDefault((node, id)) > since)), _limit);
+        Assert.True(await Pass(_limit, () => HaveAnswered(since)), "Not all actors answer.");
         return Network.Elapsed - since;
+    }
+
+    /// <summary>Whether all actors have answered a request that is younger than a time, of each node that is Up and stays.</summary>
+    public bool HaveAnswered(TimeSpan since)
+    {
+        var nodes = Running.Where(node => !Lives.IsPaused(node) && this[node.Name].SelfMember.Status == MemberStatus.Up
+            && CoordinatedShutdown.Get(node.System).ShutdownReason is null);
+        lock (_lock)
+            return nodes.All(node => Ids.All(id => _answered.GetValueOrDefault((node.Name, id)) > since));
     }
 
     /// <summary>A node asks all entities and the singleton, as it does twice a second.</summary>
@@ -139,20 +172,38 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
         await Network.DisposeAsync();
     }
 
+    private SimulatedNode Create(string name, string? own, params string[] seeds)
+    {
+        var node = Network.CreateNode(name, $$"""
+            akka.actor.provider = cluster
+            akka { loggers = [], log-dead-letters = off }
+            akka.cluster.sharding { state-store-mode = ddata, passivate-idle-entity-after = off,
+                distributed-data.durable.keys = [] }
+            {{LongJob.Settings}}
+            {{settings}}
+            {{own}}
+            """);
+        Populate(node, [.. seeds.Select(other => this[other].SelfAddress)]);
+        return node;
+    }
+
     private void Populate(SimulatedNode node, params Address[] seeds)
     {
         var system = node.System;
-        var listener = system.ActorOf(
-            Props.Create<Handler>((Action<object>)(happened => _events.Enqueue((node.Name, happened)))));
-        foreach (var type in (Type[])[typeof(MemberEnded), typeof(FailoverCompleted), typeof(Warning)])
+        _ = (LongJob.Of(node), Lives);
+        var listener = system.ActorOf(Props.Create<Handler>((Action<object>)(happened =>
+        {
+            // A node that ends publishes the removal of all members.
+            if (happened is not ClusterEvent.MemberRemoved || !Cluster.Get(system).IsTerminated)
+                _events.Enqueue((node.Name, Network.Elapsed, happened));
+        })));
+        foreach (var type in (Type[])[typeof(MemberEnded), typeof(FailoverCompleted), typeof(ClusterEvent.MemberRemoved), typeof(Warning)])
             system.EventStream.Subscribe(listener, type);
         Cluster.Get(system).JoinSeedNodes(seeds);
         ClusterSharding.Get(system).Start(
-            "orders", id => Props.Create(() => new Entity(this, id, node)), ClusterShardingSettings.Create(system),
-            HashCodeMessageExtractor.Create(Entities, message => (message as Request)?.Id));
+            "orders", id => PropsOf(id, node), ClusterShardingSettings.Create(system), new OwnShards());
         system.ActorOf(
-            ClusterSingletonManager.Props(
-                Props.Create(() => new Entity(this, Singleton, node)), ClusterSingletonManagerSettings.Create(system)),
+            ClusterSingletonManager.Props(PropsOf(Singleton, node), ClusterSingletonManagerSettings.Create(system)),
             "manager");
     }
 
@@ -179,34 +230,33 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
             _answered[(node, answer.Id)] = answer.Sent;
     }
 
-    private void Change(Action change)
-    {
-        lock (_lock)
-        {
-            change();
-            FirstTwice ??= FindTwice();
-        }
-    }
-
-    private string? FindTwice() => _living
-        .Where(actor => actor.Node.IsRunning && !_paused.ContainsKey(actor.Node) && !_replaced.Contains(actor.Node))
-        .GroupBy(actor => actor.Id, actor => actor.Node.Name)
-        .Where(nodes => nodes.Count() > 1)
-        .Select(nodes => $"{nodes.Key} on {string.Join(" and ", nodes)} at {Network.Elapsed}")
-        .FirstOrDefault();
+    private Props PropsOf(string id, SimulatedNode node) =>
+        Props.Create(() => new Entity(Lives, id, node)).WithDispatcher(LongJob.Dispatcher);
 
     private sealed record Request(string Id, TimeSpan Sent);
+
+    // So that each node has entities.
+    private sealed class OwnShards : IMessageExtractor
+    {
+        public string? EntityId(object message) => (message as Request)?.Id;
+
+        public object EntityMessage(object message) => message;
+
+        public string? ShardId(object message) => EntityId(message);
+
+        public string ShardId(string entityId, object? messageHint = null) => entityId;
+    }
 
     private sealed class Handler(Action<object> handle) : UntypedActor
     {
         protected override void OnReceive(object message) => handle(message);
     }
 
-    private sealed class Entity(ShopCluster cluster, string id, SimulatedNode node) : UntypedActor
+    private sealed class Entity(Lives lives, string id, SimulatedNode node) : UntypedActor
     {
-        protected override void PreStart() => cluster.Change(() => cluster._living.Add((id, node)));
+        protected override void PreStart() => lives.OnStarted(id, node);
 
-        protected override void PostStop() => cluster.Change(() => cluster._living.Remove((id, node)));
+        protected override void PostStop() => lives.OnStopped(id, node);
 
         protected override void OnReceive(object message) => Sender.Tell(message);
     }

@@ -13,12 +13,13 @@ public sealed class IdleConnectionsSpec : IDisposable
 
     private readonly Channel<IdleState> _states = Channel.CreateUnbounded<IdleState>();
     private readonly CancellationTokenSource _limit = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _stopped = new();
     private readonly IDisposable _listener;
     private readonly IPEndPoint _address;
 
     public IdleConnectionsSpec()
     {
-        _listener = IdleConnections.Instance.Listen(new(IPAddress.Loopback, 0), Ticket, Uid, out var port);
+        _listener = IdleConnections.Instance.Listen(new(IPAddress.Loopback, 0), Ticket, Uid, out var port, _stopped.Token);
         _address = new(IPAddress.Loopback, port);
     }
 
@@ -26,6 +27,7 @@ public sealed class IdleConnectionsSpec : IDisposable
     {
         _listener.Dispose();
         _limit.Dispose();
+        _stopped.Dispose();
     }
 
     [Fact]
@@ -37,6 +39,19 @@ public sealed class IdleConnectionsSpec : IDisposable
         _listener.Dispose();
 
         Assert.Equal(IdleState.Broken, await Next());
+    }
+
+    [Fact]
+    public async Task A_listener_says_that_its_actors_have_stopped_also_to_later_connections()
+    {
+        using var earlier = Open(_address, Ticket, Uid);
+        Assert.Equal(IdleState.Opened, await Next());
+
+        await _stopped.CancelAsync();
+
+        Assert.Equal(IdleState.Stopped, await Next());
+        using var later = Open(_address, Ticket, Uid);
+        Assert.Equal([IdleState.Opened, IdleState.Stopped], [await Next(), await Next()]);
     }
 
     [Theory]

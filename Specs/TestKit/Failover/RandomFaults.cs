@@ -1,0 +1,217 @@
+using ActorUdp.Remote;
+using Akka.Cluster;
+
+namespace ActorUdp.Specs.TestKit.Failover;
+
+/// <summary>
+/// One run of a cluster under the faults of a seed: a story about one node, and then further faults. The seed determines the
+/// faults, whatever the cluster does. It doesn't determine Akka's gossip.
+/// </summary>
+internal sealed class RandomFaults
+{
+    // Seconds: between two faults, and for which actors that should stop continue.
+    private static readonly int[] _longestGaps = [0, 1, 8, 25, 50];
+    private static readonly int[] _longestJobs = [0, 0, 6, 6, 30];
+
+    private readonly Random _random;
+    private readonly ShopCluster _shop;
+    private readonly Action<string> _log;
+    private readonly List<string> _names;
+    private readonly HashSet<UniqueAddress> _killed = [];
+    private readonly TimeSpan _margin;
+
+    private RandomFaults(int seed, string settings, Action<string> log)
+    {
+        (_random, _log) = (new Random(seed), log);
+        var hasOtherTimes = _random.Next(4) == 0;
+        var own = (_random.Next(3) == 0 ? "akka.cluster.sharding.remember-entities = on\n" : "") + (hasOtherTimes
+            ? "akka.cluster.split-brain-resolver.stable-after = 10 s\nakka.coordinated-shutdown.phases.cluster-exiting.timeout = 60 s\n"
+            : "");
+        _margin = TimeSpan.FromSeconds(hasOtherTimes ? 10 : 20);
+        _names = [.. "abcdef"[.._random.Next(3, 7)].Select(letter => $"{letter}")];
+        _shop = new ShopCluster(seed, AkkasTimes.Settings + own + settings);
+        log($"{_names.Count} nodes\n{own}{settings}".Trim());
+    }
+
+    private enum Fault { Crash, Restart, Pause, Partition, CutOff, Leave, Down, Forge, ForgeAndCutOff, Heal }
+
+    private SimulatedNetwork Network => _shop.Network;
+
+    public static async Task<Outcome> Run(int seed, string settings, Action<string> log)
+    {
+        var run = new RandomFaults(seed, settings, log);
+        await using (run._shop)
+            return await run.Run();
+    }
+
+    private async Task<Outcome> Run()
+    {
+        await _shop.Start(_names.Count);
+        Network.Everywhere().Delay(TimeSpan.FromMilliseconds(_random.Next(1, 10))).Lose(_random.Next(3) * 0.01);
+        foreach (var name in _names)
+            LongJob.Of(Network[name]).Duration = Seconds(_longestJobs);
+        _log($"long jobs: {string.Join(", ", _names.Select(name => $"{LongJob.Of(Network[name]).Duration.TotalSeconds:0.0} s"))}");
+        await _shop.Pass(TimeSpan.FromSeconds(_random.NextDouble()));
+
+        await TellStory();
+        for (var faults = _random.Next(4); faults > 0; faults--)
+        {
+            await _shop.Pass(Seconds(_longestGaps));
+            await Cause(Pick(Enum.GetValues<Fault>()), Victim());
+        }
+        await _shop.Pass(TimeSpan.FromSeconds(Pick(_random.Next(40), 55)));
+        Heal();
+        await _shop.Pass(TimeSpan.FromSeconds(25));
+        var since = Network.Elapsed;
+        var answers = await _shop.Pass(TimeSpan.FromSeconds(90), () => _shop.HaveAnswered(since));
+
+        Assert.Subset(_killed, _shop.Events<MemberEnded>().Select(ended => ended.Member).ToHashSet());
+        return Evaluate(answers);
+    }
+
+    private async Task TellStory()
+    {
+        var (node, other) = (Victim(), Victim());
+        var successor = _names[(_names.IndexOf(node) + 1) % _names.Count];
+        switch (_random.Next(6))
+        {
+            case 0 or 1:
+                await Cause(Fault.Leave, node);
+                await Reaches(node, successor, Pick<MemberStatus?>(MemberStatus.Up, MemberStatus.Leaving, MemberStatus.Exiting, null));
+                await _shop.Pass(Seconds([0, 1, 8]));
+                await Cause(Pick(Fault.Crash, Fault.Crash, Fault.Restart), Pick(node, successor, "a", other));
+                break;
+            case 2:
+                await Cause(Fault.Leave, node);
+                await Reaches(node, node, Pick(MemberStatus.Leaving, MemberStatus.Exiting, MemberStatus.Exiting));
+                await Cause(Pick(Fault.CutOff, Fault.CutOff, Fault.Pause), node);
+                break;
+            case 3:
+                await Cause(Pick(Fault.CutOff, Fault.Partition, Fault.Pause, Fault.Down), node);
+                await Reaches(node, successor, Pick<MemberStatus?>(MemberStatus.Up, MemberStatus.Down, null));
+                await _shop.Pass(Seconds([0, 1, 8]));
+                if (_random.Next(2) == 0)
+                    await Cause(Fault.Crash, Pick(node, "a", other));
+                break;
+            case 4:
+                // While a member is unreachable, the new one becomes WeaklyUp.
+                var status = Pick(MemberStatus.Joining, MemberStatus.WeaklyUp, MemberStatus.Up);
+                if (status == MemberStatus.WeaklyUp)
+                    await Cause(Fault.Pause, _names[^1]);
+                _shop.Join("j");
+                _names.Add("j");
+                await Reaches("j", "a", status);
+                await _shop.Pass(Seconds([0, 1]));
+                await Cause(Fault.Crash, Pick("j", "j", other));
+                await Cause(Fault.Heal, node);
+                break;
+            default:
+                await Cause(Pick(Fault.Crash, Fault.Restart), node);
+                break;
+        }
+    }
+
+    private async Task Cause(Fault fault, string victim)
+    {
+        string[] others = [.. _names.Where(name => name != victim).OrderBy(_ => _random.Next())];
+        var count = _random.Next(1, others.Length + 1);
+        var (runs, survivor) = (Network[victim].IsRunning, others.FirstOrDefault(name => Network[name].IsRunning));
+        _log($"{Network.Elapsed.TotalSeconds:0.0} s: {fault} {victim} ({string.Concat(others[..count])})");
+        if (fault is Fault.Crash or Fault.Restart && runs)
+            _killed.Add(_shop[victim].SelfUniqueAddress);
+        switch (fault)
+        {
+            case Fault.Crash when runs:
+                await _shop.Crash(victim);
+                break;
+            case Fault.Restart when survivor is not null:
+                await _shop.Restart(victim);
+                break;
+            case Fault.Pause when runs:
+                _shop.Pause(victim);
+                break;
+            case Fault.Partition:
+                Network.Partition([victim, .. others[count..]], others[..count]);
+                break;
+            case Fault.CutOff:
+                // What it has just sent still arrives.
+                Array.ForEach(others, name => Network.OneWay(name, victim).Blackhole());
+                await _shop.Pass(TimeSpan.FromMilliseconds(100));
+                Network.Isolate(victim);
+                break;
+            case Fault.Leave when runs:
+                _shop.Leave(victim);
+                break;
+            case Fault.Down when survivor is not null:
+                _shop[survivor].Down(_shop[victim].SelfAddress);
+                break;
+            case Fault.Forge:
+                // False proofs on any number of connections, at a moment without a partition. The victim is still heard.
+                Heal();
+                await _shop.Pass(TimeSpan.FromSeconds(3));
+                await Network.AtOnce(() => Array.ForEach(others[..count], name => Network.ForgeEnd(name, victim)));
+                await _shop.Pass(TimeSpan.FromSeconds(3));
+                break;
+            case Fault.ForgeAndCutOff:
+                // A partition at the moment of a false proof, on a single connection.
+                await Network.AtOnce(() =>
+                {
+                    Network.Isolate(victim);
+                    Network.ForgeEnd(others[0], victim);
+                });
+                await _shop.Pass(TimeSpan.FromSeconds(31));
+                break;
+            case Fault.Heal:
+                Heal();
+                break;
+        }
+    }
+
+    private Outcome Evaluate(bool answers)
+    {
+        var history = _shop.History.ToArray();
+        var proofs = history.Where(happened => happened.Event is MemberEnded).ToArray();
+        var duplicates = _shop.Lives.Duplicates;
+
+        // Akka would detect that crash, wait for stable-after, remove the member, and wait for the margin.
+        var akkasWait = TimeSpan.FromSeconds(8) + (2 * _margin);
+        Duplicate[] early = [.. duplicates.Where(twice => !HasHadMargin(twice))];
+        var unproven = early.FirstOrDefault(twice => proofs.Any(proof => proof.At <= twice.At && twice.At < proof.At + akkasWait));
+        var beforeProof = duplicates.FirstOrDefault(twice => proofs.All(proof => proof.At > twice.At));
+        var outcome = new Outcome(unproven, beforeProof, early.Length > 0, _shop.Lives.Overlap, answers);
+        _log($"killed {_killed.Count}, proven {_shop.Events<MemberEnded>().DistinctBy(ended => ended.Member).Count()}, "
+            + $"first twice: {_shop.FirstTwice ?? "never"}, {outcome}");
+        return outcome;
+
+        bool HasHadMargin(Duplicate twice) => history.Any(happened => happened.At + _margin <= twice.At
+            && happened.Event is ClusterEvent.MemberRemoved removed
+            && removed.Member.UniqueAddress.Equals(Cluster.Get(twice.Earlier.System).SelfUniqueAddress));
+    }
+
+    private Task<bool> Reaches(string name, string observer, MemberStatus? status) =>
+        _shop.Pass(TimeSpan.FromSeconds(35), () => _shop.StatusOf(name, observer) == status || !Network[observer].IsRunning);
+
+    private void Heal()
+    {
+        Network.HealAll();
+        foreach (var node in _shop.Running)
+            _shop.Resume(node.Name);
+    }
+
+    // The oldest nodes have the singletons.
+    private string Victim() => _names[Math.Min(_random.Next(_names.Count), _random.Next(_names.Count))];
+
+    private T Pick<T>(params T[] choices) => choices[_random.Next(choices.Length)];
+
+    private TimeSpan Seconds(int[] longest) => TimeSpan.FromSeconds(Pick(longest) * _random.NextDouble());
+}
+
+/// <summary>What a run has shown.</summary>
+/// <param name="Unproven">
+/// A duplicate whose earlier host hadn't had its margin, in the time for which Akka would have waited for a proven crash.
+/// </param>
+/// <param name="BeforeProof">A duplicate that began before any crash was proven.</param>
+/// <param name="HasEarlyStart">Whether the earlier host of any duplicate hadn't had its margin.</param>
+/// <param name="Overlap">See <see cref="Lives.Overlap"/>.</param>
+/// <param name="Answers">Whether all actors answered again at the end.</param>
+internal sealed record Outcome(Duplicate? Unproven, Duplicate? BeforeProof, bool HasEarlyStart, TimeSpan Overlap, bool Answers);
