@@ -29,6 +29,8 @@ internal sealed class ItemsFormat<T>(JsonFormats formats, Type type, byte[] name
     private const int Levels = 2;
 
     private readonly ItemCode<T> _items = new(formats);
+    private readonly bool _isHashSet = type == typeof(HashSet<T>);
+    private readonly bool _hasPlainEquality = PlainCode.HasPlainEquality(typeof(T));
 
     public override void Write(JsonOutput output, object value, bool hasNumber)
     {
@@ -50,14 +52,20 @@ internal sealed class ItemsFormat<T>(JsonFormats formats, Type type, byte[] name
 
     public override object? Read(JsonInput input, int number)
     {
-        var items = new List<T>();
+        // Newtonsoft adds each item to a mutable set before it reads the next one.
+        var set = _isHashSet ? new HashSet<T>() : null;
+        var items = _isHashSet ? null : new List<T>();
         input.Enter(Levels);
         input.Expect(",\"$values\":["u8);
         if (!input.TrySkip("]"u8))
         {
             do
             {
-                items.Add(_items.Read(input));
+                var item = _items.Read(input);
+                if (items is not null)
+                    items.Add(item);
+                else if (input.TryRunCode(_hasPlainEquality))
+                    set!.Add(item);
             }
             while (input.TrySkip(","u8));
 
@@ -69,7 +77,7 @@ internal sealed class ItemsFormat<T>(JsonFormats formats, Type type, byte[] name
         // Newtonsoft can't give these collections a number.
         if (number != 0)
             input.Fail();
-        return input.HasFailed ? null : Create(items);
+        return input.HasFailed ? null : set ?? Create(input, items!);
     }
 
     private static ReadOnlySpan<T> ItemsOf(object collection) => collection switch
@@ -79,10 +87,9 @@ internal sealed class ItemsFormat<T>(JsonFormats formats, Type type, byte[] name
         _ => ((IEnumerable<T>)collection).ToArray(),
     };
 
-    private object Create(List<T> items) => Type == typeof(List<T>) ? items
-        : Type == typeof(HashSet<T>) ? (HashSet<T>)[.. items]
+    private object Create(JsonInput input, List<T> items) => Type == typeof(List<T>) ? items
         : Type == typeof(ImmutableList<T>) ? (ImmutableList<T>)[.. items]
-        : Type == typeof(ImmutableHashSet<T>) ? (ImmutableHashSet<T>)[.. items]
+        : Type == typeof(ImmutableHashSet<T>) ? (ImmutableHashSet<T>)(input.TryRunCode(_hasPlainEquality) ? [.. items] : [])
         : items.ToArray();
 }
 

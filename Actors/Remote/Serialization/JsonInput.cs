@@ -38,7 +38,10 @@ internal sealed class JsonInput : IDisposable
     /// </summary>
     public bool RunsCode { get; private set; }
 
-    /// <summary>Whether the message was read without such code.</summary>
+    /// <summary>
+    /// Whether such code was skipped. The rest of the message is then only checked: its objects are placeholders, which no code of the
+    /// application may see.
+    /// </summary>
     public bool HasSkippedCode { get; private set; }
 
     /// <summary>Whether the message ended after the last value.</summary>
@@ -65,6 +68,7 @@ internal sealed class JsonInput : IDisposable
     {
         _objects.Clear();
         _at = 0;
+        HasSkippedCode = false;
         RunsCode = true;
     }
 
@@ -95,11 +99,13 @@ internal sealed class JsonInput : IDisposable
         return default;
     }
 
-    /// <summary>Returns false if such code must not run yet.</summary>
-    public bool TryRunCode()
+    /// <summary>Returns false if code of the application must not run yet.</summary>
+    /// <param name="isPlain">Whether the application can't notice that the code runs.</param>
+    public bool TryRunCode(bool isPlain)
     {
-        HasSkippedCode |= !RunsCode;
-        return RunsCode;
+        if (!isPlain && !RunsCode)
+            HasSkippedCode = true;
+        return !HasSkippedCode && !HasFailed;
     }
 
     /// <summary>Begins an object or collection.</summary>

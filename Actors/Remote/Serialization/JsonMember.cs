@@ -1,5 +1,6 @@
 using System.Linq.Expressions;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
@@ -25,6 +26,12 @@ internal sealed record JsonMember(Type Owner, JsonProperty Contract, MemberInfo 
 
     /// <summary>Whether the application can't notice that the member is set.</summary>
     public bool HasPlainSetter { get; } = PlainCode.Is((Member as PropertyInfo)?.SetMethod, Owner);
+
+    /// <summary>Whether the application can't notice that a value is compared with the default value.</summary>
+    public bool HasPlainComparison => !Type.IsValueType || PlainCode.HasPlainEquality(Type);
+
+    /// <summary>Whether the member is a field, or the compiler has written its setter.</summary>
+    public bool IsOnlyStored => (Member as PropertyInfo)?.SetMethod?.IsDefined(typeof(CompilerGeneratedAttribute)) != false;
 
     /// <summary>Whether Newtonsoft reads the member before it sets it, for Akka's converter, and the application can notice that.</summary>
     public bool IsReadBeforeSet => !HasPlainGetter && Contract is { Readable: true, Writable: true } && NumberConverter.Converts(Type);

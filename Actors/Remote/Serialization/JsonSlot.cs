@@ -46,7 +46,7 @@ internal sealed class JsonSlot(JsonFormats formats, Type declared)
     public object? Read(JsonInput input)
     {
         var value = input.Next == '{' ? ReadObject(input) : ReadSimple(input);
-        return _isRestored && value is ISurrogate surrogate ? surrogate.FromSurrogate(input.System) : value;
+        return _isRestored && value is ISurrogate surrogate && !input.HasFailed ? surrogate.FromSurrogate(input.System) : value;
     }
 
     /// <summary>Reads a value type other than the simple ones.</summary>

@@ -1,6 +1,7 @@
 using System.Linq.Expressions;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Akka.Util;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 
@@ -49,8 +50,13 @@ internal static class ObjectCode
     {
         var constructor = FindConstructor(contract);
         var parameters = constructor?.GetParameters() ?? [];
+        var isPlain = PlainCode.Is(constructor, contract.UnderlyingType);
+
+        // What Akka restores from a surrogate has a type, which must be checked. So a surrogate is never a placeholder.
+        var isSurrogate = typeof(ISurrogate).IsAssignableFrom(contract.UnderlyingType);
         if ((constructor is null && !IsEmptyStruct(contract.UnderlyingType))
-            || HasFinalizer(contract.UnderlyingType)
+            || PlainCode.HasFinalizer(contract.UnderlyingType)
+            || (isSurrogate && !(isPlain && members.All(member => member.HasPlainSetter && member.HasPlainComparison)))
             || !Fits(formats, contract, parameters, members))
         {
             return null;
@@ -60,15 +66,14 @@ internal static class ObjectCode
         var instance = Expression.Variable(contract.UnderlyingType);
         var index = Expression.Variable(typeof(int));
         ParameterExpression[] values = [.. members.Select(member => Expression.Variable(member.Type))];
+        ParameterExpression[] isRead = [.. members.Select(_ => Expression.Variable(typeof(bool)))];
         Expression[] arguments = [.. parameters.Select((parameter, i) =>
             members.FindIndex(member => member.Parameter == i) is >= 0 and var from
                 ? (Expression)values[from]
                 : Expression.Default(parameter.ParameterType))];
 
         Expression create = constructor is null ? Expression.Default(instance.Type) : Expression.New(constructor, arguments);
-        if (!PlainCode.Is(constructor, instance.Type))
-            create = Expression.Condition(RunsCode(), create, Placeholder(instance.Type));
-        create = Expression.Assign(instance, create);
+        create = Expression.Assign(instance, Expression.Condition(RunsCode(isPlain), create, Placeholder(instance.Type)));
 
         // An object whose constructor has no parameters is created first, because its members can refer to it.
         var isFirst = parameters.Length == 0;
@@ -85,7 +90,9 @@ internal static class ObjectCode
             return Expression.SwitchCase(
                 isFirst && !member.Contract.Writable && !JsonCode.IsSimple(Nullable.GetUnderlyingType(member.Type) ?? member.Type)
                     ? Expression.Call(input, nameof(JsonInput.SkipValue), null)
-                    : Expression.Block(typeof(void), isFirst ? [CheckGetter(member), read, Set(member, i)] : [read]),
+                    : Expression.Block(typeof(void), isFirst
+                        ? [CheckGetter(member), read, Set(member, i)]
+                        : [read, Expression.Assign(isRead[i], Expression.Constant(true))]),
                 Expression.Constant(i));
         })];
         var end = Expression.Label();
@@ -97,7 +104,8 @@ internal static class ObjectCode
                     ? Expression.Break(end)
                     : Expression.Switch(typeof(void), index, Expression.Break(end), null, cases)),
             end);
-        Expression[] setters = [.. members.Select((member, i) => member.Parameter < 0 ? Set(member, i) : Expression.Empty())];
+        Expression[] setters = [.. members.Select((member, i) =>
+            member.Parameter < 0 ? Expression.IfThen(isRead[i], Set(member, i)) : (Expression)Expression.Empty())];
         var result = Expression.Label(typeof(object));
         Expression stop = Expression.IfThen(
             Expression.Property(input, nameof(JsonInput.HasFailed)),
@@ -105,29 +113,42 @@ internal static class ObjectCode
         Expression[] code = isFirst
             ? [Expression.Assign(index, Expression.Constant(-1)), create, loop]
             : [Expression.Assign(index, Expression.Constant(-1)), loop, stop, create, .. setters];
-        Expression body = Expression.Block([instance, index, .. values], [.. code, Expression.Label(result, done)]);
+        Expression body = Expression.Block([instance, index, .. values, .. isRead], [.. code, Expression.Label(result, done)]);
         return Expression.Lambda<Func<JsonInput, int, object?>>(body, input, number).Compile();
 
-        Expression RunsCode() => Expression.Call(input, nameof(JsonInput.TryRunCode), null);
+        Expression RunsCode(bool isPlain) => isPlain && isSurrogate
+            ? Expression.Constant(true)
+            : Expression.Call(input, nameof(JsonInput.TryRunCode), null, Expression.Constant(isPlain));
 
         Expression CheckGetter(JsonMember member) => member.IsReadBeforeSet
             ? Expression.IfThen(
-                Expression.AndAlso(Expression.Not(Expression.Property(input, nameof(JsonInput.IsAtNull))), RunsCode()),
+                Expression.AndAlso(Expression.Not(Expression.Property(input, nameof(JsonInput.IsAtNull))), RunsCode(false)),
                 Expression.Call(Expression.Constant(member.Contract.ValueProvider), nameof(IValueProvider.GetValue), null, instance))
             : Expression.Empty();
 
         // Newtonsoft doesn't set default values.
-        Expression Set(JsonMember member, int i) => !member.Contract.Writable ? Expression.Empty()
-            : member.HasPlainSetter ? Expression.IfThen(HasValue(values[i]), member.Set(instance, values[i]))
-            : Expression.IfThen(
-                Expression.AndAlso(HasValue(values[i]), RunsCode()),
-                Expression.Call(Expression.Constant(member.Contract.ValueProvider), nameof(IValueProvider.SetValue), null, instance, Boxed(values[i])));
+        Expression Set(JsonMember member, int i) => !member.Contract.Writable ? Expression.Empty() : Expression.IfThen(
+            Expression.AndAlso(
+                Expression.AndAlso(RunsCode(member.HasPlainComparison), HasValue(values[i])), RunsCode(member.HasPlainSetter)),
+            Store(member, instance, values[i]));
     }
 
-    /// <summary>An object whose constructor didn't run.</summary>
-    private static Expression Placeholder(Type type) => type.IsValueType
-        ? Expression.Default(type)
-        : Expression.Convert(Expression.Call(typeof(RuntimeHelpers), nameof(RuntimeHelpers.GetUninitializedObject), null, Expression.Constant(type)), type);
+    private static Expression Store(JsonMember member, Expression instance, Expression value)
+    {
+        Expression provider = Expression.Constant(member.Contract.ValueProvider);
+        Expression newtonsofts = Expression.Call(provider, nameof(IValueProvider.SetValue), null, Boxed(instance), Boxed(value));
+
+        // If a plain setter refuses a value, it runs again, so that the exception is Newtonsoft's.
+        return !member.HasPlainSetter ? newtonsofts
+            : member.IsOnlyStored ? member.Set(instance, value)
+            : Expression.TryCatch(
+                Expression.Block(typeof(void), member.Set(instance, value)),
+                Expression.Catch(typeof(Exception), Expression.Block(newtonsofts, Expression.Rethrow())));
+    }
+
+    /// <summary>An object whose constructor didn't run. It only has the right type, and is never changed.</summary>
+    private static Expression Placeholder(Type type) =>
+        type.IsValueType ? Expression.Default(type) : Expression.Constant(RuntimeHelpers.GetUninitializedObject(type), type);
 
     private static Expression HasValue(Expression value)
     {
@@ -145,9 +166,6 @@ internal static class ObjectCode
 
     /// <summary>Whether a struct has no initial values. Some versions of Newtonsoft use those of others, some don't.</summary>
     private static bool IsEmptyStruct(Type type) => type.IsValueType && type.GetConstructor([]) is null;
-
-    /// <summary>Whether code runs when an object is collected. It would also run for objects of messages that Newtonsoft must read again.</summary>
-    private static bool HasFinalizer(Type type) => type.GetMethod("Finalize", All, [])?.DeclaringType != typeof(object);
 
     /// <summary>Returns the constructor that Newtonsoft calls; null: none.</summary>
     private static ConstructorInfo? FindConstructor(JsonObjectContract contract)

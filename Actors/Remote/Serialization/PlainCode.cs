@@ -1,5 +1,7 @@
+using System.Collections;
 using System.Reflection;
 using System.Reflection.Metadata;
+using System.Runtime.CompilerServices;
 
 namespace ActorUdp.Remote;
 
@@ -9,6 +11,8 @@ namespace ActorUdp.Remote;
 /// </summary>
 internal static class PlainCode
 {
+    private const BindingFlags All = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+
     // Constructors that call others.
     private const int MaximumDepth = 10;
 
@@ -19,6 +23,26 @@ internal static class PlainCode
         method is null
         || ((!method.IsVirtual || method.IsFinal || method.DeclaringType == type)
             && Check(method, stores: method is not MethodInfo getter || getter.ReturnType == typeof(void), 0));
+
+    /// <summary>Whether <c>Equals</c> and <c>GetHashCode</c> of all values of a type run no code that the application has written.</summary>
+    public static bool HasPlainEquality(Type type) => HasPlainEquality(type, 0);
+
+    /// <summary>Whether code runs when an object is collected. It would also run for objects of messages that are read again.</summary>
+    public static bool HasFinalizer(Type type) => type.GetMethod("Finalize", All, [])?.DeclaringType != typeof(object);
+
+    private static bool HasPlainEquality(Type type, int depth)
+    {
+        type = Nullable.GetUnderlyingType(type) ?? type;
+        if (JsonCode.IsSimple(type) || type == typeof(IActorRef))
+            return true;
+        var isTuple = type.Assembly == typeof(object).Assembly && typeof(ITuple).IsAssignableFrom(type);
+        return depth < MaximumDepth
+            && (type.IsValueType || (type.IsSealed && type.BaseType == typeof(object)))
+            && (isTuple || type.GetMethods(All | BindingFlags.DeclaredOnly).All(method =>
+                method.Name.Split('.')[^1] is not (nameof(Equals) or nameof(GetHashCode) or "get_EqualityContract")
+                || method.IsDefined(typeof(CompilerGeneratedAttribute))))
+            && type.GetFields(All).All(field => HasPlainEquality(field.FieldType, depth + 1));
+    }
 
     private static bool Check(MethodBase method, bool stores, int depth)
     {
@@ -51,9 +75,19 @@ internal static class PlainCode
     {
         var type = method.DeclaringType!;
         var isFrameworks = type.Assembly == typeof(object).Assembly && type.Namespace is "System" or "System.Collections.Generic";
-        return (isFrameworks && method.IsConstructor)
-            || (isFrameworks && JsonCode.IsSimple(type) && method.GetParameters().All(parameter => JsonCode.IsSimple(parameter.ParameterType)))
-            || ((!method.IsVirtual || method.IsFinal) && Check(method, stores || method.IsConstructor, depth));
+        if (method.IsConstructor && HasFinalizer(type))
+            return false;
+
+        // A collection that copies another one calls its enumerator, and compares its items.
+        if (isFrameworks && method.IsConstructor)
+        {
+            return method.GetParameters().All(parameter =>
+                parameter.ParameterType == typeof(string) || !typeof(IEnumerable).IsAssignableFrom(parameter.ParameterType));
+        }
+
+        // If a getter that creates an object ran again, the application's Equals would see a second one.
+        return (isFrameworks && JsonCode.IsSimple(type) && method.GetParameters().All(parameter => JsonCode.IsSimple(parameter.ParameterType)))
+            || ((!method.IsVirtual || method.IsFinal) && Check(method, stores || (method.IsConstructor && type.IsValueType), depth));
     }
 
     /// <summary>Returns the length of an operation's operand; -1: the operation may do something else.</summary>
