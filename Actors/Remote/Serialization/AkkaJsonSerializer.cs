@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using System.Reflection;
+using System.Globalization;
 using Akka.Serialization;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Converters;
@@ -13,8 +13,11 @@ namespace ActorUdp.Remote;
 /// </summary>
 internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer
 {
-    // Null if the application has other settings than Akka. It may change them until the first message.
-    private readonly Lazy<JsonMessages?> _messages;
+    private readonly JsonConverter? _numbers;
+    private readonly WatchedResolver? _resolver;
+
+    // Null if this version of Akka or Newtonsoft may write something else than compiled code.
+    private readonly JsonSlot? _message;
 
     /// <summary>Called by Akka if the application has removed <c>akka.actor.serialization-settings.json</c>.</summary>
     public AkkaJsonSerializer(ExtendedActorSystem system)
@@ -41,7 +44,12 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer
             if (Settings.Converters[i].GetType() == typeof(DiscriminatedUnionConverter))
                 Settings.Converters[i] = new UnionConverter();
         }
-        _messages = new Lazy<JsonMessages?>(() => JsonMessages.Create(Settings, patience));
+        _numbers = Settings.Converters.OfType<NumberConverter>().LastOrDefault();
+        if (typeof(JsonConvert).Assembly.GetName().Version?.Major == 13 && Settings.ContractResolver is DefaultContractResolver akkas)
+        {
+            Settings.ContractResolver = ((JsonSerializer)Serializer).ContractResolver = _resolver = new WatchedResolver(akkas);
+            _message = new JsonSlot(new JsonFormats(akkas, patience), typeof(object));
+        }
     }
 
     /// <summary>Replaces Akka's default serializer, unless the application has set another one.</summary>
@@ -52,65 +60,100 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer
 
     public override byte[] ToBinary(object obj)
     {
-        if (_messages.Value?.TryWrite(system, obj) is { } bytes)
+        if (HasAkkasSettings(out var converters) && TryWrite(obj, converters) is { } bytes)
             return bytes;
+        var outer = UseResolver();
         try
         {
             return base.ToBinary(obj);
         }
         finally
         {
+            WatchedResolver.Use(outer);
             RecordedGetter.Use(null);
         }
     }
 
-    public override object FromBinary(byte[] bytes, Type type) =>
-        _messages.Value is { } messages && messages.TryRead(system, bytes, out var message) ? message! : base.FromBinary(bytes, type);
-}
-
-/// <summary>Writes and reads messages with compiled code, where that has the same result as Newtonsoft with Akka's settings. Thread-safe.</summary>
-internal sealed class JsonMessages
-{
-    // Without converters of an application, all actor systems of the process have the same formats.
-    private static JsonMessages? _shared;
-
-    private readonly IContractResolver _contracts;
-    private readonly JsonSlot _message;
-
-    private JsonMessages(IContractResolver contracts, JsonConverter[] converters, int patience)
+    public override object FromBinary(byte[] bytes, Type type)
     {
-        _contracts = contracts;
-        _message = new JsonSlot(new JsonFormats(contracts, converters, patience), typeof(object));
+        if (HasAkkasSettings(out var converters) && TryRead(bytes, converters, out var message))
+            return message!;
+        var outer = UseResolver();
+        try
+        {
+            return base.FromBinary(bytes, type);
+        }
+        finally
+        {
+            WatchedResolver.Use(outer);
+        }
     }
 
-    /// <summary>Returns null if the settings need Newtonsoft.</summary>
-    /// <param name="settings">The settings of Akka's serializer.</param>
-    /// <param name="patience">How many messages with a type Newtonsoft handles before code for it is compiled.</param>
-    public static JsonMessages? Create(JsonSerializerSettings settings, int patience)
-    {
-        // Another major version may write something else.
-        if (typeof(JsonConvert).Assembly.GetName().Version?.Major != 13 || !IsAkkas(settings))
-            return null;
-        JsonConverter[] converters = [.. settings.Converters.Where(converter => converter is not (NumberConverter or UnionConverter))];
-        if (converters.Length > 0 || patience != JsonFormats.DefaultPatience)
-            return new(settings.ContractResolver!, converters, patience);
-        if (_shared is null)
-            Interlocked.CompareExchange(ref _shared, new(settings.ContractResolver!, converters, patience), null);
+    // A resolver of the application may ask this one for contracts, and change them.
+    private WatchedResolver? UseResolver() => WatchedResolver.Use(Settings.ContractResolver == _resolver ? _resolver : null);
 
-        // Newtonsoft must use the same contracts, because they have recorded getters.
-        settings.ContractResolver = _shared._contracts;
-        return _shared;
+    /// <summary>Whether compiled code has the same result as Newtonsoft. The application can change the settings for each message.</summary>
+    /// <param name="converters">The converters of the application; null: none.</param>
+    private bool HasAkkasSettings(out List<JsonConverter>? converters)
+    {
+        converters = null;
+        var settings = Settings;
+
+        // Context only reaches code that Newtonsoft calls, and Akka overrides Formatting.
+        if (JsonConvert.DefaultSettings is not null
+            || settings.ContractResolver != _resolver
+            || _resolver is not { IsUnchanged: true }
+            || !ReferenceEquals(settings.Culture, CultureInfo.InvariantCulture)
+            || settings is not
+            {
+                CheckAdditionalContent: false,
+                ConstructorHandling: ConstructorHandling.AllowNonPublicDefaultConstructor,
+                Converters: { } all,
+                DateFormatHandling: DateFormatHandling.IsoDateFormat,
+                DateFormatString: "yyyy'-'MM'-'dd'T'HH':'mm':'ss.FFFFFFFK",
+                DateParseHandling: DateParseHandling.DateTime,
+                DateTimeZoneHandling: DateTimeZoneHandling.RoundtripKind,
+                DefaultValueHandling: DefaultValueHandling.Ignore,
+                EqualityComparer: null,
+                Error: null,
+                FloatFormatHandling: FloatFormatHandling.String,
+                FloatParseHandling: FloatParseHandling.Double,
+                MaxDepth: null or >= 64,
+                MetadataPropertyHandling: MetadataPropertyHandling.Default,
+                MissingMemberHandling: MissingMemberHandling.Ignore,
+                NullValueHandling: NullValueHandling.Ignore,
+                ObjectCreationHandling: ObjectCreationHandling.Replace,
+                PreserveReferencesHandling: PreserveReferencesHandling.Objects,
+                ReferenceLoopHandling: ReferenceLoopHandling.Error,
+                ReferenceResolverProvider: null,
+                SerializationBinder: null,
+                StringEscapeHandling: StringEscapeHandling.Default,
+                TraceWriter: null,
+                TypeNameAssemblyFormatHandling: TypeNameAssemblyFormatHandling.Simple,
+                TypeNameHandling: TypeNameHandling.All,
+            })
+        {
+            return false;
+        }
+        var hasNumbers = false;
+        for (var i = 0; i < all.Count; i++)
+        {
+            var converter = all[i];
+            if (converter == _numbers)
+                hasNumbers = true;
+            else if (converter is not UnionConverter)
+                (converters ??= []).Add(converter);
+        }
+        return hasNumbers;
     }
 
     /// <summary>Returns null if only Newtonsoft can write the message, or knows why it can't be written.</summary>
-    public byte[]? TryWrite(ExtendedActorSystem system, object message)
+    private byte[]? TryWrite(object message, List<JsonConverter>? converters)
     {
-        if (JsonConvert.DefaultSettings is not null)
-            return null;
-        using var output = JsonOutput.Rent(system);
+        using var output = JsonOutput.Rent(system, converters);
         try
         {
-            _message.Write(output, message, hasNumber: true);
+            _message!.Write(output, message, hasNumber: true);
             if (!output.HasFailed)
                 return output.ToArray();
         }
@@ -123,15 +166,13 @@ internal sealed class JsonMessages
     }
 
     /// <summary>Returns false if only Newtonsoft can read the message, or knows why it can't be read.</summary>
-    public bool TryRead(ExtendedActorSystem system, byte[] bytes, out object? message)
+    private bool TryRead(byte[] bytes, List<JsonConverter>? converters, out object? message)
     {
         message = null;
-        if (JsonConvert.DefaultSettings is not null)
-            return false;
-        using var input = JsonInput.Rent(system, bytes);
+        using var input = JsonInput.Rent(system, bytes, converters);
         try
         {
-            message = _message.Read(input);
+            message = _message!.Read(input);
             if (input.HasFailed || !input.IsAtEnd)
                 return false;
             if (input.HasSkippedCode)
@@ -146,23 +187,6 @@ internal sealed class JsonMessages
             // Newtonsoft throws another one.
             return false;
         }
-    }
-
-    private static bool IsAkkas(JsonSerializerSettings settings)
-    {
-        var akkas = new JsonSerializerSettings
-        {
-            PreserveReferencesHandling = PreserveReferencesHandling.Objects,
-            NullValueHandling = NullValueHandling.Ignore,
-            DefaultValueHandling = DefaultValueHandling.Ignore,
-            ConstructorHandling = ConstructorHandling.AllowNonPublicDefaultConstructor,
-            TypeNameHandling = TypeNameHandling.All,
-            ObjectCreationHandling = ObjectCreationHandling.Replace,
-            ContractResolver = settings.ContractResolver,
-            Converters = settings.Converters,
-        };
-        return typeof(JsonSerializerSettings).GetProperties(BindingFlags.Public | BindingFlags.Instance)
-            .All(property => Equals(property.GetValue(settings), property.GetValue(akkas)));
     }
 }
 

@@ -23,7 +23,7 @@ internal sealed class ItemCode<T>
 }
 
 /// <summary>An array, or another collection without keys. It has no number.</summary>
-internal sealed class ItemsFormat<T>(JsonFormats formats, Type type, byte[] name) : JsonFormat(type, name)
+internal sealed class ItemsFormat<T>(JsonFormats formats, Type type, byte[] name) : JsonFormat(type, name, typeof(T))
 {
     // An object with the type, and the list.
     private const int Levels = 2;
@@ -94,7 +94,7 @@ internal sealed class ItemsFormat<T>(JsonFormats formats, Type type, byte[] name
 }
 
 /// <summary>A dictionary.</summary>
-internal sealed class DictionaryFormat<TKey, T>(JsonFormats formats, Type type, byte[] name) : JsonFormat(type, name)
+internal sealed class DictionaryFormat<TKey, T>(JsonFormats formats, Type type, byte[] name) : JsonFormat(type, name, typeof(T))
     where TKey : notnull
 {
     private readonly ItemCode<T> _items = new(formats);

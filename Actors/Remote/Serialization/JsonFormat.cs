@@ -1,16 +1,34 @@
 using System.Linq.Expressions;
 using Akka.Util;
+using Newtonsoft.Json;
 
 namespace ActorUdp.Remote;
 
 /// <summary>Writes and reads the objects of one type. Thread-safe.</summary>
 /// <param name="type">The type.</param>
 /// <param name="name">Its name in messages, with the quotation mark that ends it. Simple values have none.</param>
-internal abstract class JsonFormat(Type type, byte[]? name = null)
+/// <param name="parts">The declared types of its members or items.</param>
+internal abstract class JsonFormat(Type type, byte[]? name = null, params IEnumerable<Type> parts)
 {
+    private readonly Type[] _types = [.. parts.Concat(parts.Select(Nullable.GetUnderlyingType).OfType<Type>()).Prepend(type).Distinct()];
+
     public Type Type => type;
 
     public byte[] Name { get; } = name ?? [];
+
+    /// <summary>Whether a converter takes the type or one of its parts. Newtonsoft asks for each value, so the answer can change.</summary>
+    public bool IsConverted(List<JsonConverter> converters)
+    {
+        foreach (var converter in converters)
+        {
+            foreach (var part in _types)
+            {
+                if (converter.CanConvert(part))
+                    return true;
+            }
+        }
+        return false;
+    }
 
     /// <summary>Writes an object.</summary>
     /// <param name="output">The output. It fails if the object contains something that only Newtonsoft can write.</param>

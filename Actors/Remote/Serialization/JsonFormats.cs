@@ -13,9 +13,8 @@ namespace ActorUdp.Remote;
 /// no format: Newtonsoft writes and reads messages that contain them. Thread-safe.
 /// </summary>
 /// <param name="contracts">Akka's contracts.</param>
-/// <param name="converters">The converters of the application.</param>
 /// <param name="patience">How many messages with a type Newtonsoft handles before code for it is compiled.</param>
-internal sealed class JsonFormats(IContractResolver contracts, JsonConverter[] converters, int patience)
+internal sealed class JsonFormats(IContractResolver contracts, int patience)
 {
     /// <summary>Compiling takes about as long as Newtonsoft needs for so many messages.</summary>
     public const int DefaultPatience = 200;
@@ -31,19 +30,17 @@ internal sealed class JsonFormats(IContractResolver contracts, JsonConverter[] c
     private readonly ConcurrentDictionary<string, Type> _names = new();
     private readonly DefaultSerializationBinder _binder = new();
 
+    // For types that are only declared. Akka's resolver must not know them before they occur, because its options may change until then.
+    private readonly DefaultContractResolver _declared = new();
+
     // Newtonsoft writes the name of each type.
-    private readonly JsonSerializer _namer = JsonSerializer.Create(new() { TypeNameHandling = TypeNameHandling.Arrays, ContractResolver = contracts });
+    private readonly JsonSerializer _namer = JsonSerializer.Create(new() { TypeNameHandling = TypeNameHandling.Arrays });
 
     /// <summary>Whether values of exactly this type are allowed where it's declared.</summary>
-    public bool IsSealed(Type type) => contracts.ResolveContract(type).CreatedType.IsSealed;
+    public bool IsSealed(Type type) => _declared.ResolveContract(type).CreatedType.IsSealed;
 
-    /// <summary>The contract of a type; null: the application or Newtonsoft has a converter for it.</summary>
-    public JsonContract? ContractOf(Type type)
-    {
-        var contract = contracts.ResolveContract(type);
-        var isConverted = contract.Converter is not null || contract.InternalConverter is not null || converters.Any(c => c.CanConvert(type));
-        return isConverted ? null : contract;
-    }
+    /// <summary>The contract of a declared type; null: it has a converter of its own.</summary>
+    public JsonContract? ContractOf(Type type) => Unconverted(_declared.ResolveContract(type));
 
     /// <summary>Returns null if Newtonsoft must write and read the type, at least for now.</summary>
     public JsonFormat? Of(Type type)
@@ -76,6 +73,8 @@ internal sealed class JsonFormats(IContractResolver contracts, JsonConverter[] c
         return declared.IsAssignableFrom(type) ? Of(type) : null;
     }
 
+    private static JsonContract? Unconverted(JsonContract contract) => contract is { Converter: null, InternalConverter: null } ? contract : null;
+
     private Type? Resolve(string name)
     {
         try
@@ -105,7 +104,7 @@ internal sealed class JsonFormats(IContractResolver contracts, JsonConverter[] c
 
     private JsonFormat? Create(Type type)
     {
-        if (type == typeof(object) || ContractOf(type) is not { } contract)
+        if (type == typeof(object) || Unconverted(contracts.ResolveContract(type)) is not { } contract)
             return null;
         if (JsonCode.IsSimple(type))
             return new SimpleFormat(this, type);

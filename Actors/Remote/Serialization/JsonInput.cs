@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using Newtonsoft.Json;
 
 namespace ActorUdp.Remote;
 
@@ -29,6 +30,9 @@ internal sealed class JsonInput : IDisposable
     /// <summary>For references to actors.</summary>
     public ExtendedActorSystem System { get; private set; } = null!;
 
+    /// <summary>The converters of the application, until it's known that none of them applies; null: none.</summary>
+    public List<JsonConverter>? Converters { get; private set; }
+
     /// <summary>Whether only Newtonsoft can read the message.</summary>
     public bool HasFailed { get; private set; }
 
@@ -54,11 +58,12 @@ internal sealed class JsonInput : IDisposable
     public ReadOnlySpan<byte> Rest => _bytes.AsSpan(_at);
 
     /// <summary>Returns this thread's input. While it's in use, a message inside the message gets another one.</summary>
-    public static JsonInput Rent(ExtendedActorSystem system, byte[] bytes)
+    public static JsonInput Rent(ExtendedActorSystem system, byte[] bytes, List<JsonConverter>? converters)
     {
         var input = _idle ?? new JsonInput();
         _idle = null;
         input.System = system;
+        input.Converters = converters;
         input._bytes = bytes;
         return input;
     }
@@ -68,6 +73,7 @@ internal sealed class JsonInput : IDisposable
     {
         _objects.Clear();
         _at = 0;
+        Converters = null;
         HasSkippedCode = false;
         RunsCode = true;
     }
@@ -76,6 +82,7 @@ internal sealed class JsonInput : IDisposable
     {
         _objects.Clear();
         System = null!;
+        Converters = null;
         HasFailed = false;
         HasSkippedCode = false;
         RunsCode = false;

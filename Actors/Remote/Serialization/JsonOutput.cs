@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Numerics;
 using System.Text;
 using System.Text.Unicode;
+using Newtonsoft.Json;
 
 namespace ActorUdp.Remote;
 
@@ -43,6 +44,9 @@ internal sealed class JsonOutput : IDisposable
     /// <summary>For references to actors.</summary>
     public ExtendedActorSystem System { get; private set; } = null!;
 
+    /// <summary>The converters of the application; null: none.</summary>
+    public List<JsonConverter>? Converters { get; private set; }
+
     /// <summary>Whether the message contains something that only Newtonsoft can write.</summary>
     public bool HasFailed { get; private set; }
 
@@ -53,11 +57,12 @@ internal sealed class JsonOutput : IDisposable
     public bool IsCalling { get; private set; }
 
     /// <summary>Returns this thread's output. While it's in use, a message inside the message gets another one.</summary>
-    public static JsonOutput Rent(ExtendedActorSystem system)
+    public static JsonOutput Rent(ExtendedActorSystem system, List<JsonConverter>? converters)
     {
         var output = _idle ?? new JsonOutput();
         _idle = null;
         output.System = system;
+        output.Converters = converters;
         return output;
     }
 
@@ -65,6 +70,7 @@ internal sealed class JsonOutput : IDisposable
     {
         Graph.Clear();
         System = null!;
+        Converters = null;
         IsCalling = false;
         Values = null;
         _length = 0;

@@ -38,6 +38,8 @@ internal sealed class JsonSlot(JsonFormats formats, Type declared)
             }
             _written = format;
         }
+        if (output.Converters is { } converters && format.IsConverted(converters))
+            output.Fail();
         if (!output.HasFailed)
             format.Write(output, value, hasNumber);
     }
@@ -98,7 +100,9 @@ internal sealed class JsonSlot(JsonFormats formats, Type declared)
                 return input.Fail<object>();
             _read = format;
         }
-        return format.Read(input, number);
+        return input.Converters is { } converters && format.IsConverted(converters)
+            ? input.Fail<object>()
+            : format.Read(input, number);
     }
 
     /// <summary>Reads an int, float or decimal.</summary>

@@ -12,11 +12,11 @@ namespace ActorUdp.Remote;
 /// <param name="system">The actor system.</param>
 internal sealed class NumberConverter(JsonConverter akkas, ActorSystem system) : JsonConverter
 {
-    // Newtonsoft reads messages with up to 64 levels.
-    private const int MaximumDepth = 200;
+    private const int MaximumRepeats = 200;
 
+    // How many calls in a row have begun with a new reader. Each round of the endless recursion does; the levels of a message don't.
     [ThreadStatic]
-    private static int _depth;
+    private static int _repeats;
 
     /// <summary>Replaces Akka's converter in a serializer.</summary>
     public static void Add(NewtonSoftJsonSerializer serializer, ActorSystem system)
@@ -36,16 +36,17 @@ internal sealed class NumberConverter(JsonConverter akkas, ActorSystem system) :
 
     public override object? ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer)
     {
-        if (_depth == MaximumDepth)
+        var outer = _repeats;
+        if (outer == MaximumRepeats)
             throw new JsonSerializationException($"The message has an object in the place of a value of type {objectType}.");
-        _depth++;
+        _repeats = reader.Depth == 0 && objectType != typeof(object) ? outer + 1 : 0;
         try
         {
             return akkas.ReadJson(reader, objectType, existingValue, serializer);
         }
         finally
         {
-            _depth--;
+            _repeats = outer;
         }
     }
 

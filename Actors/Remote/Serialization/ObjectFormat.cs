@@ -4,8 +4,9 @@ using Newtonsoft.Json.Serialization;
 namespace ActorUdp.Remote;
 
 /// <summary>A class with members.</summary>
-internal sealed class ObjectFormat(Type type, byte[] name, Action<JsonOutput, object> write, Func<JsonInput, int, object?>? read)
-    : JsonFormat(type, name)
+internal sealed class ObjectFormat(
+    Type type, byte[] name, List<JsonMember> members, Action<JsonOutput, object> write, Func<JsonInput, int, object?>? read)
+    : JsonFormat(type, name, members.Select(member => member.Type))
 {
     /// <summary>Returns null if the contract has something that this class doesn't support.</summary>
     public static ObjectFormat? Create(JsonFormats formats, JsonObjectContract contract, byte[] name)
@@ -19,8 +20,8 @@ internal sealed class ObjectFormat(Type type, byte[] name, Action<JsonOutput, ob
                 return null;
             members.Add(member);
         }
-        return new ObjectFormat(
-            contract.UnderlyingType, name, ObjectCode.Write(formats, contract, members), ObjectCode.Read(formats, contract, members));
+        var write = ObjectCode.Write(formats, contract, members);
+        return new ObjectFormat(contract.UnderlyingType, name, members, write, ObjectCode.Read(formats, contract, members));
     }
 
     public override void Write(JsonOutput output, object value, bool hasNumber)

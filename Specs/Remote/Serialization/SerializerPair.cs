@@ -8,7 +8,6 @@ namespace ActorUdp.Specs.Remote.Json;
 /// <summary>Akka's default serializer and the one that replaces it, with the same settings.</summary>
 internal sealed class SerializerPair : IDisposable
 {
-    private readonly ExtendedActorSystem _system;
     private readonly IActorRef[] _actors;
 
     /// <param name="settings">HOCON for <c>akka.actor.serialization-settings.json</c>.</param>
@@ -21,22 +20,24 @@ internal sealed class SerializerPair : IDisposable
             akka.actor.serialization-settings.json { {{settings}} }
             """);
         var start = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
-        _system = (ExtendedActorSystem)ActorSystem.Create("json", setup is null ? start : start.And(setup));
-        _actors = [_system.ActorOf(Props.Create(() => new RemoteNode.EchoActor()), "echo"), _system.DeadLetters, ActorRefs.Nobody];
-        var common = NewtonSoftJsonSerializerSettings.Create(_system.Settings.Config.GetConfig("akka.actor.serialization-settings.json"));
-        var akkas = new NewtonSoftJsonSerializer(_system, common);
+        System = (ExtendedActorSystem)ActorSystem.Create("json", setup is null ? start : start.And(setup));
+        _actors = [System.ActorOf(Props.Create(() => new RemoteNode.EchoActor()), "echo"), System.DeadLetters, ActorRefs.Nobody];
+        var common = NewtonSoftJsonSerializerSettings.Create(System.Settings.Config.GetConfig("akka.actor.serialization-settings.json"));
+        var akkas = new NewtonSoftJsonSerializer(System, common);
 
         // Damaged messages would end the process.
-        NumberConverter.Add(akkas, _system);
+        NumberConverter.Add(akkas, System);
         Akkas = akkas;
-        Ours = new AkkaJsonSerializer(_system, common, patience);
+        Ours = new AkkaJsonSerializer(System, common, patience);
     }
+
+    public ExtendedActorSystem System { get; }
 
     public Serializer Akkas { get; }
 
     public Serializer Ours { get; }
 
-    public void Dispose() => _system.Terminate().Wait();
+    public void Dispose() => System.Terminate().Wait();
 
     /// <summary>Fails unless both write the same bytes for a generated message, or throw the same exception.</summary>
     public void CompareBytes(int seed) =>
@@ -64,7 +65,8 @@ internal sealed class SerializerPair : IDisposable
     // Serializing may change a message.
     private object Message(int seed) => new JsonGenerator(seed, _actors).Message();
 
-    private static void AssertSame<T>(int seed, object message, Func<T> akka, Func<T> ours, Func<T, string> describe)
+    /// <summary>Fails unless both have the same result or exception, and make the same calls.</summary>
+    public static void AssertSame<T>(int seed, object message, Func<T> akka, Func<T> ours, Func<T, string> describe)
     {
         var expected = Describe(akka, describe);
         var actual = Describe(ours, describe);
