@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace ActorUdp.Remote;
 
 /// <summary>
@@ -85,14 +87,15 @@ internal sealed class JsonGraph
 /// <summary>The objects of a message that were read with a number. Others can refer to them. Owned by one thread.</summary>
 internal sealed class JsonReferences
 {
-    private const int Few = 32;
-    private const int MaximumKept = 1_024;
-
     // The shortest object with a number has more bytes.
     private const int MinimumLength = 8;
 
-    private object?[] _objects = new object?[Few];
+    // Larger arrays are pooled, because allocating them causes full garbage collections.
+    private readonly object?[] _few = new object?[256];
+    private object?[] _objects;
     private int _count;
+
+    public JsonReferences() => _objects = _few;
 
     /// <summary>Returns false for numbers that Akka's serializer doesn't write.</summary>
     /// <param name="number">The number, from 1.</param>
@@ -101,7 +104,14 @@ internal sealed class JsonReferences
     public bool TryAdd(int number, object value, int messageLength)
     {
         if (number > _objects.Length && number <= messageLength / MinimumLength)
-            Array.Resize(ref _objects, Math.Max(number, 2 * _objects.Length));
+        {
+            var larger = ArrayPool<object?>.Shared.Rent(Math.Max(number, 2 * _objects.Length));
+            var count = _count;
+            Array.Clear(larger);
+            Array.Copy(_objects, larger, count);
+            Clear();
+            (_objects, _count) = (larger, count);
+        }
         if (number <= 0 || number > _objects.Length || _objects[number - 1] is not null)
             return false;
         _objects[number - 1] = value;
@@ -115,7 +125,10 @@ internal sealed class JsonReferences
     {
         Array.Clear(_objects, 0, _count);
         _count = 0;
-        if (_objects.Length > MaximumKept)
-            _objects = new object?[Few];
+        if (_objects != _few)
+        {
+            ArrayPool<object?>.Shared.Return(_objects);
+            _objects = _few;
+        }
     }
 }
