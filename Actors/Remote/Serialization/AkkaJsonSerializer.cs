@@ -45,7 +45,8 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer
                 Settings.Converters[i] = new UnionConverter();
         }
         _numbers = Settings.Converters.OfType<NumberConverter>().LastOrDefault();
-        if (typeof(JsonConvert).Assembly.GetName().Version?.Major == 13 && Settings.ContractResolver is DefaultContractResolver akkas)
+        if (typeof(JsonConvert).Assembly.GetName().Version?.Major == 13
+            && Settings.ContractResolver is DefaultContractResolver akkas)
         {
             Settings.ContractResolver = ((JsonSerializer)Serializer).ContractResolver = _resolver = new WatchedResolver(akkas);
             _message = new JsonSlot(new JsonFormats(akkas, patience), typeof(object));
@@ -92,7 +93,7 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer
     // A resolver of the application may ask this one for contracts, and change them.
     private WatchedResolver? UseResolver() => WatchedResolver.Use(Settings.ContractResolver == _resolver ? _resolver : null);
 
-    /// <summary>Whether compiled code has the same result as Newtonsoft. The application can change the settings for each message.</summary>
+    /// <summary>Whether compiled code has the same result as Newtonsoft. The settings can change between messages.</summary>
     /// <param name="converters">The converters of the application; null: none.</param>
     private bool HasAkkasSettings(out List<JsonConverter>? converters)
     {

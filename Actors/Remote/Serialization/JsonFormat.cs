@@ -10,13 +10,14 @@ namespace ActorUdp.Remote;
 /// <param name="parts">The declared types of its members or items.</param>
 internal abstract class JsonFormat(Type type, byte[]? name = null, params IEnumerable<Type> parts)
 {
-    private readonly Type[] _types = [.. parts.Concat(parts.Select(Nullable.GetUnderlyingType).OfType<Type>()).Prepend(type).Distinct()];
+    private readonly Type[] _types =
+        [.. parts.Concat(parts.Select(Nullable.GetUnderlyingType).OfType<Type>()).Prepend(type).Distinct()];
 
     public Type Type => type;
 
     public byte[] Name { get; } = name ?? [];
 
-    /// <summary>Whether a converter takes the type or one of its parts. Newtonsoft asks for each value, so the answer can change.</summary>
+    /// <summary>Whether a converter takes the type or one of its parts. The answer can change between messages.</summary>
     public bool IsConverted(List<JsonConverter> converters)
     {
         foreach (var converter in converters)

@@ -30,7 +30,7 @@ internal sealed class JsonFormats(IContractResolver contracts, int patience)
     private readonly ConcurrentDictionary<string, Type> _names = new();
     private readonly DefaultSerializationBinder _binder = new();
 
-    // For types that are only declared. Akka's resolver must not know them before they occur, because its options may change until then.
+    // For declared types. Akka's resolver must not know them before they occur, because its options may change until then.
     private readonly DefaultContractResolver _declared = new();
 
     // Newtonsoft writes the name of each type.
@@ -73,7 +73,8 @@ internal sealed class JsonFormats(IContractResolver contracts, int patience)
         return declared.IsAssignableFrom(type) ? Of(type) : null;
     }
 
-    private static JsonContract? Unconverted(JsonContract contract) => contract is { Converter: null, InternalConverter: null } ? contract : null;
+    private static JsonContract? Unconverted(JsonContract contract) =>
+        contract is { Converter: null, InternalConverter: null } ? contract : null;
 
     private Type? Resolve(string name)
     {

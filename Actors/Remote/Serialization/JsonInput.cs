@@ -43,8 +43,8 @@ internal sealed class JsonInput : IDisposable
     public bool RunsCode { get; private set; }
 
     /// <summary>
-    /// Whether such code was skipped. The rest of the message is then only checked: its objects are placeholders, which no code of the
-    /// application may see.
+    /// Whether such code was skipped. The rest of the message is then only checked: its objects are placeholders, which no
+    /// code of the application may see.
     /// </summary>
     public bool HasSkippedCode { get; private set; }
 

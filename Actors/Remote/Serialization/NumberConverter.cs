@@ -14,7 +14,7 @@ internal sealed class NumberConverter(JsonConverter akkas, ActorSystem system) :
 {
     private const int MaximumRepeats = 200;
 
-    // How many calls in a row have begun with a new reader. Each round of the endless recursion does; the levels of a message don't.
+    // Nested calls in a row with a new reader. Each round of the endless recursion has one; the levels of a message don't.
     [ThreadStatic]
     private static int _repeats;
 

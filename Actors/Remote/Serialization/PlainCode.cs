@@ -24,10 +24,10 @@ internal static class PlainCode
         || ((!method.IsVirtual || method.IsFinal || method.DeclaringType == type)
             && Check(method, stores: method is not MethodInfo getter || getter.ReturnType == typeof(void), 0));
 
-    /// <summary>Whether <c>Equals</c> and <c>GetHashCode</c> of all values of a type run no code that the application has written.</summary>
+    /// <summary>Whether values of a type are compared and hashed without code that the application has written.</summary>
     public static bool HasPlainEquality(Type type) => HasPlainEquality(type, 0);
 
-    /// <summary>Whether code runs when an object is collected. It would also run for objects of messages that are read again.</summary>
+    /// <summary>Whether code runs when an object is collected. It would also run for objects that are read again.</summary>
     public static bool HasFinalizer(Type type) => type.GetMethod("Finalize", All, [])?.DeclaringType != typeof(object);
 
     private static bool HasPlainEquality(Type type, int depth)
@@ -64,8 +64,11 @@ internal static class PlainCode
             }
 
             // Others may change the objects in an application's static fields.
-            if (operation == ILOpCode.Ldsfld && method.Module.ResolveField(token, types, parameters)!.DeclaringType!.Namespace?.StartsWith("System") != true)
+            if (operation == ILOpCode.Ldsfld
+                && method.Module.ResolveField(token, types, parameters)!.DeclaringType!.Namespace?.Split('.')[0] != "System")
+            {
                 return false;
+            }
             i += operand;
         }
         return true;
@@ -75,19 +78,18 @@ internal static class PlainCode
     {
         var type = method.DeclaringType!;
         var isFrameworks = type.Assembly == typeof(object).Assembly && type.Namespace is "System" or "System.Collections.Generic";
+        var parameters = method.GetParameters().Select(parameter => parameter.ParameterType);
         if (method.IsConstructor && HasFinalizer(type))
             return false;
 
         // A collection that copies another one calls its enumerator, and compares its items.
         if (isFrameworks && method.IsConstructor)
-        {
-            return method.GetParameters().All(parameter =>
-                parameter.ParameterType == typeof(string) || !typeof(IEnumerable).IsAssignableFrom(parameter.ParameterType));
-        }
+            return parameters.All(parameter => parameter == typeof(string) || !typeof(IEnumerable).IsAssignableFrom(parameter));
 
         // If a getter that creates an object ran again, the application's Equals would see a second one.
-        return (isFrameworks && JsonCode.IsSimple(type) && method.GetParameters().All(parameter => JsonCode.IsSimple(parameter.ParameterType)))
-            || ((!method.IsVirtual || method.IsFinal) && Check(method, stores || (method.IsConstructor && type.IsValueType), depth));
+        var mayStore = stores || (method.IsConstructor && type.IsValueType);
+        return (isFrameworks && JsonCode.IsSimple(type) && parameters.All(JsonCode.IsSimple))
+            || ((!method.IsVirtual || method.IsFinal) && Check(method, mayStore, depth));
     }
 
     /// <summary>Returns the length of an operation's operand; -1: the operation may do something else.</summary>

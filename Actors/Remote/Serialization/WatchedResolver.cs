@@ -4,8 +4,9 @@ using Newtonsoft.Json.Serialization;
 namespace ActorUdp.Remote;
 
 /// <summary>
-/// Takes the place of Akka's contract resolver in the public settings, and passes on its options and contracts. Compiled code follows the
-/// contracts as they were when it was compiled, so it must know whether the application may have changed one. Thread-safe.
+/// Takes the place of Akka's contract resolver in the public settings, and passes on its options and contracts. Compiled code
+/// follows the contracts as they were when it was compiled, so it must know whether the application may have changed one.
+/// Thread-safe.
 /// </summary>
 internal sealed class WatchedResolver : DefaultContractResolver
 {

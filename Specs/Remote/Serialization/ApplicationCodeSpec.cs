@@ -5,7 +5,7 @@ using Newtonsoft.Json;
 
 namespace ActorUdp.Specs.Remote.Json;
 
-/// <summary>The application's code sees the same objects as with Akka's serializer, and reading calls it in the same order.</summary>
+/// <summary>The application's code sees the same objects as with Akka's serializer, in the same order.</summary>
 public sealed class ApplicationCodeSpec(DefaultFormatSpec.Shared shared) : IClassFixture<DefaultFormatSpec.Shared>
 {
     private static readonly Dictionary<string, Func<object>> _messages = new()
@@ -89,7 +89,8 @@ public sealed class ApplicationCodeSpec(DefaultFormatSpec.Shared shared) : IClas
 
     private static List<Item> Items(int count) => [.. Enumerable.Range(1, count).Select(id => new Item(id))];
 
-    private void CompareReading(object message) => shared.Serializers.CompareResults(0, shared.Serializers.Akkas.ToBinary(message));
+    private void CompareReading(object message) =>
+        shared.Serializers.CompareResults(0, shared.Serializers.Akkas.ToBinary(message));
 
     public sealed record Both(object? First, object? Last);
 

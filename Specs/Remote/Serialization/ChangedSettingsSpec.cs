@@ -9,7 +9,7 @@ using Newtonsoft.Json.Serialization;
 
 namespace ActorUdp.Specs.Remote.Json;
 
-/// <summary>The public settings of the serializer have the same effect as in Akka's, whenever the application changes them.</summary>
+/// <summary>The public settings have the same effect as in Akka's serializer, whenever they are changed.</summary>
 public sealed class ChangedSettingsSpec(DefaultFormatSpec.Shared shared) : IClassFixture<DefaultFormatSpec.Shared>
 {
     private static readonly Dictionary<string, Action<NewtonSoftJsonSerializer>> _changes = new()
@@ -28,13 +28,15 @@ public sealed class ChangedSettingsSpec(DefaultFormatSpec.Shared shared) : IClas
         ["should serialize"] = json => ResolverOf(json).IgnoreShouldSerializeMembers = true,
         ["rename a member"] = json => MemberOf(ResolverOf(json)).PropertyName = "renamed",
         ["ignore a member"] = json => MemberOf(((JsonSerializer)json.Serializer).ContractResolver).Ignored = true,
-        ["converter of a contract"] = json => ResolverOf(json).ResolveContract(typeof(DayOfWeek)).Converter = new StringEnumConverter(),
+        ["converter of a contract"] = json =>
+            ResolverOf(json).ResolveContract(typeof(DayOfWeek)).Converter = new StringEnumConverter(),
         ["binder"] = json => json.Settings.SerializationBinder = new ShortNames(),
         ["low depth"] = json => json.Settings.MaxDepth = 2,
         ["culture"] = json => json.Settings.Culture = (CultureInfo)CultureInfo.InvariantCulture.Clone(),
         ["date format"] = json => json.Settings.DateFormatString = "yyyy",
         ["comparer"] = json => json.Settings.EqualityComparer = EqualityComparer<object>.Create((_, _) => true),
-        ["references"] = json => json.Settings.ReferenceResolverProvider = () => Calls.Add("resolver", new JsonSerializer().ReferenceResolver),
+        ["references"] = json =>
+            json.Settings.ReferenceResolverProvider = () => Calls.Add("resolver", new JsonSerializer().ReferenceResolver),
         ["errors"] = json => json.Settings.Error = (_, e) => e.ErrorContext.Handled = true,
     };
 
@@ -42,7 +44,8 @@ public sealed class ChangedSettingsSpec(DefaultFormatSpec.Shared shared) : IClas
         "ä<", DayOfWeek.Friday, DateTime.UnixEpoch, double.NaN, [new("a", 1, 2)], new() { ["SomeKey"] = 1.5 }, null, 0);
 
     // The first message only declares a type that the second one contains, so its contract doesn't exist yet.
-    private static readonly object[] _messages = [_plan, _plan with { Extras = [new("b")] }, new Old(), new Conditional { Number = -1 }];
+    private static readonly object[] _messages =
+        [_plan, _plan with { Extras = [new("b")] }, new Old(), new Conditional { Number = -1 }];
 
     public static TheoryData<string> Changes => [.. _changes.Keys];
 
@@ -95,8 +98,7 @@ public sealed class ChangedSettingsSpec(DefaultFormatSpec.Shared shared) : IClas
     [Fact]
     public void Systems_have_their_own_resolvers()
     {
-        var settings = NewtonSoftJsonSerializerSettings.Default;
-        AkkaJsonSerializer[] both = [.. Enumerable.Range(0, 2).Select(_ => new AkkaJsonSerializer(System, settings, JsonFormats.DefaultPatience))];
+        AkkaJsonSerializer[] both = [new(System), new(System)];
         var bytes = both[0].ToBinary(_plan);
         both[1].ToBinary(_plan);
 
@@ -108,9 +110,8 @@ public sealed class ChangedSettingsSpec(DefaultFormatSpec.Shared shared) : IClas
     [Fact]
     public void The_resolver_of_an_application_reads_a_stored_event()
     {
-        var settings = NewtonSoftJsonSerializerSettings.Default;
-        new AkkaJsonSerializer(System, settings, JsonFormats.DefaultPatience).ToBinary(_plan);
-        var json = new AkkaJsonSerializer(System, settings, JsonFormats.DefaultPatience);
+        new AkkaJsonSerializer(System).ToBinary(_plan);
+        var json = new AkkaJsonSerializer(System);
         var stored = $$"""{"$type":"{{typeof(Extra).FullName}}, ActorUdp.Specs.Remote","long_name":"a"}""";
 
         json.Settings.ContractResolver = new DefaultContractResolver { NamingStrategy = new SnakeCaseNamingStrategy() };
@@ -121,8 +122,10 @@ public sealed class ChangedSettingsSpec(DefaultFormatSpec.Shared shared) : IClas
     [Fact]
     public void A_setup_can_allow_more_levels()
     {
-        using var serializers = new SerializerPair(setup: NewtonSoftJsonSerializerSetup.Create(settings => settings.MaxDepth = 1_000));
-        var bytes = serializers.Ours.ToBinary(Enumerable.Range(0, 250).Aggregate(new Node(), (inner, _) => new Node { Tag = inner }));
+        var setup = NewtonSoftJsonSerializerSetup.Create(settings => settings.MaxDepth = 1_000);
+        using var serializers = new SerializerPair(setup: setup);
+        var deep = Enumerable.Range(0, 250).Aggregate(new Node(), (inner, _) => new Node { Tag = inner });
+        var bytes = serializers.Ours.ToBinary(deep);
 
         Assert.Equal(bytes, serializers.Ours.ToBinary(serializers.Ours.FromBinary(bytes, null!)));
     }
@@ -148,7 +151,8 @@ public sealed class ChangedSettingsSpec(DefaultFormatSpec.Shared shared) : IClas
 
     private ExtendedActorSystem System => shared.Serializers.System;
 
-    private static DefaultContractResolver ResolverOf(NewtonSoftJsonSerializer json) => (DefaultContractResolver)json.Settings.ContractResolver!;
+    private static DefaultContractResolver ResolverOf(NewtonSoftJsonSerializer json) =>
+        (DefaultContractResolver)json.Settings.ContractResolver!;
 
     private static JsonProperty MemberOf(IContractResolver resolver) =>
         ((JsonObjectContract)resolver.ResolveContract(typeof(Line))).Properties[nameof(Line.Article)];
@@ -156,9 +160,13 @@ public sealed class ChangedSettingsSpec(DefaultFormatSpec.Shared shared) : IClas
     private static void Compare(Serializer akkas, Serializer ours, object message, byte[]? stored = null)
     {
         byte[]? bytes = null;
-        SerializerPair.AssertSame(0, message, () => bytes = akkas.ToBinary(message), () => ours.ToBinary(message), Encoding.UTF8.GetString);
+        SerializerPair.AssertSame(
+            0, message, () => bytes = akkas.ToBinary(message), () => ours.ToBinary(message), Encoding.UTF8.GetString);
         foreach (var read in new[] { bytes, stored }.OfType<byte[]>())
-            SerializerPair.AssertSame(0, message, () => akkas.FromBinary(read, null!), () => ours.FromBinary(read, null!), ObjectText.Of);
+        {
+            SerializerPair.AssertSame(
+                0, message, () => akkas.FromBinary(read, null!), () => ours.FromBinary(read, null!), ObjectText.Of);
+        }
     }
 
     private void CompareAfter(Action<NewtonSoftJsonSerializer> change, int messagesBefore)
@@ -175,10 +183,11 @@ public sealed class ChangedSettingsSpec(DefaultFormatSpec.Shared shared) : IClas
     }
 
     private (NewtonSoftJsonSerializer Akkas, NewtonSoftJsonSerializer Ours) Create() =>
-        (new(System, NewtonSoftJsonSerializerSettings.Default), new AkkaJsonSerializer(System, NewtonSoftJsonSerializerSettings.Default, 0));
+        (new(System), new AkkaJsonSerializer(System, NewtonSoftJsonSerializerSettings.Default, patience: 0));
 
     public sealed record Plan(
-        string Text, DayOfWeek Day, DateTime At, double Ratio, List<Line> Lines, Dictionary<string, object> Table, List<Extra>? Extras, long Zero);
+        string Text, DayOfWeek Day, DateTime At, double Ratio, List<Line> Lines, Dictionary<string, object> Table,
+        List<Extra>? Extras, long Zero);
 
     public sealed record Extra(string LongName);
 

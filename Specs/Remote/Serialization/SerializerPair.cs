@@ -22,7 +22,8 @@ internal sealed class SerializerPair : IDisposable
         var start = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
         System = (ExtendedActorSystem)ActorSystem.Create("json", setup is null ? start : start.And(setup));
         _actors = [System.ActorOf(Props.Create(() => new RemoteNode.EchoActor()), "echo"), System.DeadLetters, ActorRefs.Nobody];
-        var common = NewtonSoftJsonSerializerSettings.Create(System.Settings.Config.GetConfig("akka.actor.serialization-settings.json"));
+        var section = System.Settings.Config.GetConfig("akka.actor.serialization-settings.json");
+        var common = NewtonSoftJsonSerializerSettings.Create(section);
         var akkas = new NewtonSoftJsonSerializer(System, common);
 
         // Damaged messages would end the process.
