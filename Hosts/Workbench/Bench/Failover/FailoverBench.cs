@@ -14,11 +14,15 @@ internal sealed class FailoverBench(BenchOptions options, CancellationToken canc
     // Code is compiled meanwhile.
     private static readonly TimeSpan _warmUp = TimeSpan.FromSeconds(3);
 
+    private static readonly TimeSpan _afterLeave = TimeSpan.FromSeconds(5);
+
     private static readonly Crash[] _crashes =
     [
-        new("node", "a node", Victim: 2, Restarts: false),
-        new("oldest", "the oldest node", Victim: 0, Restarts: false),
+        new("node", "a node", Victim: 2),
+        new("oldest", "the oldest node", Victim: 0),
         new("restart", "a node, which restarts at once", Victim: 2, Restarts: true),
+        new("afterLeave", "the oldest node, 5 s after the one before it began to leave", Victim: 1, Leaver: 0),
+        new("handOver", "a leaving node, while its singleton stops", Victim: 0, Leaver: 0),
     ];
 
     private readonly List<(Crash Crash, bool IsUdp, TimeSpan Time)> _results = [];
@@ -98,13 +102,28 @@ internal sealed class FailoverBench(BenchOptions options, CancellationToken canc
             var (oldest, client, victim) = (members[0], members[^1], members[crash.Victim]);
             await oldest.StartAsync(settings, seed: null).ConfigureAwait(false);
             await oldest.SeesAsync("MemberUp").ConfigureAwait(false);
-            await Task.WhenAll(members[1..].Select(member => member.StartAsync(settings, oldest))).ConfigureAwait(false);
+
+            // The second one takes over from a node that leaves.
+            var next = crash.Leaver is null ? 1 : 2;
+            foreach (var second in members[1..next])
+            {
+                await second.StartAsync(settings, oldest).ConfigureAwait(false);
+                await second.SeesAsync("MemberUp", second.Address).ConfigureAwait(false);
+            }
+            await Task.WhenAll(members[next..].Select(member => member.StartAsync(settings, oldest))).ConfigureAwait(false);
             await client.DoAsync("regions", ("count", Nodes)).ConfigureAwait(false);
+            if (crash.IsDuringHandOver)
+                await Task.WhenAll(members.Select(member => member.DoAsync("singleton"))).ConfigureAwait(false);
             await client.DoAsync("answers").ConfigureAwait(false);
             await Task.Delay(_warmUp, cancelled).ConfigureAwait(false);
             await client.DoAsync("answers").ConfigureAwait(false);
             if ((int)(await victim.DoAsync("entities").ConfigureAwait(false))["count"]! == 0)
                 throw new CommandException("the node that was to be killed has no entities");
+            if (crash.Leaver is { } leaver)
+            {
+                await members[leaver].DoAsync("leave").ConfigureAwait(false);
+                await (crash.IsDuringHandOver ? victim.SeesAsync("HandOver") : Task.Delay(_afterLeave, cancelled)).ConfigureAwait(false);
+            }
 
             var started = Stopwatch.GetTimestamp();
             victim.Process.Kill();
@@ -124,5 +143,8 @@ internal sealed class FailoverBench(BenchOptions options, CancellationToken canc
         }
     }
 
-    private sealed record Crash(string Name, string Title, int Victim, bool Restarts);
+    private sealed record Crash(string Name, string Title, int Victim, bool Restarts = false, int? Leaver = null)
+    {
+        public bool IsDuringHandOver => Leaver == Victim;
+    }
 }

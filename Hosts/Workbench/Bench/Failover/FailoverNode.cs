@@ -4,6 +4,7 @@ using ActorUdp.Cli.Processes;
 using ActorUdp.Remote;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
+using Akka.Cluster.Tools.Singleton;
 
 namespace ActorUdp.Workbench.Bench.Failover;
 
@@ -20,12 +21,15 @@ internal sealed class FailoverNode
     private readonly ProcessCommands _commands = new();
     private ActorSystem _system = null!;
     private IActorRef _region = null!;
+    private IActorRef? _singleton;
     private IActorRef? _client;
     private int _living;
 
     public Task RunAsync() => _commands
         .On("start", Start)
         .On("regions", command => RegionsAsync((int)command["count"]!))
+        .On("singleton", StartSingleton)
+        .On("leave", Leave)
         .On("answers", _ => AnswersAsync())
         .On("entities", _ => new JsonObject { ["count"] = Volatile.Read(ref _living) })
         .On("processor", _ => new JsonObject { ["seconds"] = Environment.CpuUsage.TotalTime.TotalSeconds })
@@ -67,6 +71,17 @@ internal sealed class FailoverNode
         return new JsonObject { ["address"] = cluster.SelfAddress.ToString() };
     }
 
+    /// <summary>Adds a singleton that never finishes its hand-over. Call it before the first request.</summary>
+    private void StartSingleton(JsonObject command)
+    {
+        _system.ActorOf(
+            ClusterSingletonManager.Props(Props.Create<Singleton>(), "finish", ClusterSingletonManagerSettings.Create(_system)),
+            "manager");
+        _singleton = _system.ActorOf(ClusterSingletonProxy.Props("/user/manager", ClusterSingletonProxySettings.Create(_system)));
+    }
+
+    private void Leave(JsonObject command) => _ = CoordinatedShutdown.Get(_system).Run(CoordinatedShutdown.ClrExitReason.Instance);
+
     /// <summary>
     /// Asks all entities every 100 ms from now on, and waits until each has answered a request that is sent after this call.
     /// </summary>
@@ -74,7 +89,7 @@ internal sealed class FailoverNode
     {
         if (_client is null)
         {
-            _client = _system.ActorOf(Props.Create<Client>(_region));
+            _client = _system.ActorOf(Props.Create(() => new Client(_region, _singleton)));
             _system.Scheduler.ScheduleTellRepeatedly(TimeSpan.Zero, _interval, _client, 0, ActorRefs.NoSender);
         }
         var answered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -97,7 +112,18 @@ internal sealed class FailoverNode
         protected override void OnReceive(object message) => Sender.Tell(message);
     }
 
-    private sealed class Client(IActorRef region) : UntypedActor
+    private sealed class Singleton : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+            if (message is Request)
+                Sender.Tell(message);
+            else
+                ProcessCommands.Tell(new JsonObject { ["event"] = "HandOver", ["text"] = "" });
+        }
+    }
+
+    private sealed class Client(IActorRef region, IActorRef? singleton) : UntypedActor
     {
         private readonly HashSet<string> _answered = [];
         private TaskCompletionSource? _all;
@@ -111,12 +137,14 @@ internal sealed class FailoverNode
                     (_all, _round) = (all, _round + 1);
                     _answered.Clear();
                     break;
-                case Request answer when answer.Round == _round && _answered.Add(answer.Entity) && _answered.Count == Entities:
+                case Request answer when answer.Round == _round && _answered.Add(answer.Entity)
+                    && _answered.Count == Entities + (singleton is null ? 0 : 1):
                     _all?.TrySetResult();
                     break;
                 case int:
                     for (var i = 0; i < Entities; i++)
                         region.Tell(new Request($"{i}", _round));
+                    singleton?.Tell(new Request(nameof(Singleton), _round));
                     break;
             }
         }
