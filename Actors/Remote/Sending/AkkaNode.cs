@@ -165,7 +165,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introduce
         remoting.Log.Info("{0} doesn't use ActorUdp. Messages to it use Akka.Remote.", system);
 
         // Other peers must not wait for a long backlog.
-        ThreadPool.UnsafeQueueUserWorkItem(static peers => Array.ForEach(peers, peer => peer.MoveAll()), _peers, preferLocal: false);
+        ThreadPool.UnsafeQueueUserWorkItem(static peers => Array.ForEach(peers, peer => peer.MovePlain()), _peers, preferLocal: false);
     }
 
     /// <summary>The node sends messages over this transport, so it has ActorUdp.</summary>

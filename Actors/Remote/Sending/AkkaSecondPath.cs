@@ -118,6 +118,7 @@ internal sealed class AkkaSecondPath(UdpRemoting remoting, PeerLink link) : Seco
         // each node, so the answer about it shows who answers.
         foreach (var peer in Node!.Peers)
         {
+            using var behindMessages = peer.PlainLock.EnterScope();
             foreach (var actor in (UdpActorRef[])[SupervisorAt(peer.Address), UdpActorRef.At(remoting, peer.Address, "system")])
                 remoting.TrySendPlain(new Identify($"{_question} {actor.Path}"), Core.Supervisor, actor);
         }

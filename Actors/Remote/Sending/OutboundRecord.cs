@@ -74,6 +74,11 @@ internal readonly struct OutboundRecord
     public long Size => Overhead + (Choice?.Size ?? Payload?.Length ?? 0) + (Compressed?.Length ?? 0) + (Message is byte[]? 0 : 2L * (Payload?.Length ?? 0));
 }
 
+/// <summary>A record that waits in a lane.</summary>
+/// <param name="Record">The record.</param>
+/// <param name="Order">Its place among those in all lanes of the peer.</param>
+internal readonly record struct HeldRecord(OutboundRecord Record, long Order);
+
 /// <summary>The header of an ordinary message that consists of the kind and three numbers of one byte each. docs/wire.md describes the format.</summary>
 internal sealed class ShortHeader
 {
