@@ -13,7 +13,10 @@ internal sealed record FormatQuestion(long Token, string Manifest, string Schema
 /// <param name="IsYes">Whether the node accepts the format.</param>
 internal sealed record FormatReply(long Token, bool IsYes);
 
-/// <summary>Asks other nodes which formats they accept, and answers them. Messages wait for the answers.</summary>
+/// <summary>
+/// Asks other nodes which formats they accept, and answers them. Messages wait for the answers, but only for a limited time: a
+/// node that can't dial this one never answers.
+/// </summary>
 internal sealed class Announcer : UntypedActor, IWithTimers
 {
     // The answer is lost if the connection is.
@@ -37,6 +40,13 @@ internal sealed class Announcer : UntypedActor, IWithTimers
         Akka.Actor.Props.Create(() => new Announcer(formats, remoting)).WithDispatcher("akka.actor.internal-dispatcher");
 
     /// <inheritdoc/>
+    protected override void PostStop()
+    {
+        foreach (var ask in _open.Values)
+            ask.Reader.OnAbandoned(ask.Format);
+    }
+
+    /// <inheritdoc/>
     protected override void OnReceive(object message)
     {
         switch (message)
@@ -48,10 +58,7 @@ internal sealed class Announcer : UntypedActor, IWithTimers
                 Send(token, ask);
                 break;
             case Repeat repeat when _open.TryGetValue(repeat.Token, out var ask):
-                if (ask.Reader.IsCurrent)
-                    Send(repeat.Token, ask);
-                else
-                    Close(repeat.Token);
+                OnUnanswered(repeat.Token, ask);
                 break;
             case FormatReply reply when _open.TryGetValue(reply.Token, out var ask):
                 Close(reply.Token);
@@ -72,6 +79,29 @@ internal sealed class Announcer : UntypedActor, IWithTimers
         }
     }
 
+    private void OnUnanswered(long token, Ask ask)
+    {
+        var patience = _remoting.FormatPatience;
+        if (!ask.Reader.IsCurrent)
+        {
+            // The same process may be connected again later.
+            Close(token);
+            ask.Reader.OnAbandoned(ask.Format);
+        }
+        else if (ask.Waited + _interval >= patience && ask.Reader.Peer.Node.Responds)
+        {
+            Close(token);
+            ask.Reader.GiveUpAnswers(_remoting, $"within {patience.TotalSeconds:0.###} s");
+        }
+        else
+        {
+            // While the node is silent, its connection decides how long messages wait.
+            if (ask.Reader.Peer.Node.Responds)
+                _open[token] = ask with { Waited = ask.Waited + _interval };
+            Send(token, ask);
+        }
+    }
+
     private void Close(long token)
     {
         _open.Remove(token);
@@ -87,7 +117,11 @@ internal sealed class Announcer : UntypedActor, IWithTimers
     }
 
     /// <summary>Messages wait until it is known whether a process accepts a format.</summary>
-    public sealed record Ask(Incarnation Reader, MessageFormat Format) : INoSerializationVerificationNeeded;
+    public sealed record Ask(Incarnation Reader, MessageFormat Format) : INoSerializationVerificationNeeded
+    {
+        /// <summary>For how long the process has been reachable without an answer.</summary>
+        public TimeSpan Waited { get; init; }
+    }
 
     private sealed record Repeat(long Token) : INoSerializationVerificationNeeded;
 }

@@ -135,7 +135,7 @@ internal sealed class FastFormats : IMessageFormats
         {
             part.IsExact = problem is null;
             if (problem is not null && part.TryReport())
-                _log.Warning("Messages of type {0} keep Akka's format: {1}.", part.Type, problem);
+                _remoting!.Log.Warning("Messages of type {0} keep Akka's format: {1}.", part.Type, problem);
         }
         foreach (var peer in _remoting!.Peers.Where(peer => peer.IsHolding))
             peer.OnHolding();

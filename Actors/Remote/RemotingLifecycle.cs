@@ -1,4 +1,5 @@
 using ActorUdp.Endpoints;
+using ActorUdp.Protocol;
 using Akka.Dispatch.SysMsg;
 
 namespace ActorUdp.Remote;
@@ -9,6 +10,9 @@ namespace ActorUdp.Remote;
 /// </summary>
 internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
 {
+    // How long the shutdown waits at most until a node has said which formats it accepts, in nanoseconds.
+    private const long FormatWait = MonotonicNanos.PerSecond;
+
     private static readonly TimeSpan _pollInterval = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan _closeTime = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan _answerTimeout = TimeSpan.FromSeconds(3);
@@ -111,9 +115,18 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
     private async Task<Done> FlushAsync(Func<PeerLink, bool> includes)
     {
         var core = remoting.Core;
-        var until = core.Clock.Now.Value + (long)remoting.Provider.RemoteSettings.FlushWait.TotalNanoseconds;
-        while (core.Clock.Now.Value < until && remoting.Peers.Any(peer => peer.Node.IsSending(includes)))
+        var (start, wait) = (core.Clock.Now.Value, (long)remoting.Provider.RemoteSettings.FlushWait.TotalNanoseconds);
+        while (core.Clock.Now.Value - start is var waited && waited < wait
+            && remoting.Peers.Where(peer => peer.Node.IsSending(includes)).ToArray() is [_, ..] peers)
+        {
+            // Messages that wait for their format need the rest of the time.
+            foreach (var peer in waited >= Math.Min(wait / 2, FormatWait) ? peers : [])
+            {
+                if (peer.Reader is { IsAsked: true } reader)
+                    reader.GiveUpAnswers(remoting, "before this node's shutdown");
+            }
             await Task.Delay(_pollInterval, core.Environment.Time).ConfigureAwait(false);
+        }
         return Done.Instance;
     }
 

@@ -61,6 +61,8 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introduce
 
     public bool IsPlain => _phase == Phase.Plain;
 
+    public bool Responds => _link is { Route.Responds: true };
+
     public bool IsHolding => Array.Exists(_peers, peer => peer.IsHolding);
 
     /// <summary>Whether messages for the node aren't confirmed yet.</summary>
