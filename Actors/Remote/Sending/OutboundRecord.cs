@@ -146,6 +146,9 @@ internal sealed class Checkpoint(ulong number)
 
     public ulong Number => number;
 
+    /// <summary>Whether the first part was queued on a connection.</summary>
+    public bool IsQueued => Volatile.Read(ref _epoch) != 0;
+
     /// <summary>The first part was queued on a connection.</summary>
     public void OnQueued(ulong epoch)
     {

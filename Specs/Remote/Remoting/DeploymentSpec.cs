@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Actors that a node creates at another one.</summary>
@@ -52,6 +54,26 @@ public sealed class DeploymentSpec : NodesSpec
         a.System.Stop(parent);
 
         await probe.ExpectTerminatedAsync(child, _timeout);
+    }
+
+    [Fact]
+    public async Task A_deployment_that_is_too_large_for_the_node_does_not_block_later_messages()
+    {
+        var firewall = new Firewall { IsClosed = true };
+        var a = Start("a", Remoting.Udp, "akka.remote.dot-netty.tcp.connection-timeout = 1 m", firewall: firewall);
+        var b = Start("b", Remoting.Udp, "actor-udp.maximum-message-size = 512 KiB");
+        var probe = b.Probe("target");
+
+        // The first one fills a turn of the sender, so that the second one is refused after the other lanes have had theirs.
+        foreach (var size in (int[])[300 << 10, 1 << 20])
+        {
+            var bytes = RandomNumberGenerator.GetBytes(size);
+            a.System.ActorOf(Props.Create(() => new Large(bytes)).WithDeploy(new Deploy(new RemoteScope(b.Address))));
+        }
+        a.Provider.ResolveActorRef($"{b.Address}/system/target").Tell("later");
+        firewall.IsClosed = false;
+
+        await probe.ExpectMsgAsync("later", _timeout);
     }
 
     [Fact]
@@ -130,5 +152,10 @@ public sealed class DeploymentSpec : NodesSpec
                 throw new InvalidOperationException("This actor fails.");
             Sender.Tell(message);
         }
+    }
+
+    private sealed class Large(byte[] bytes) : UntypedActor
+    {
+        protected override void OnReceive(object message) => Sender.Tell(bytes);
     }
 }
