@@ -22,7 +22,6 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introduce
     private volatile Phase _phase;
     private volatile PeerLink? _link;
     private volatile Introducer? _introducer = introducer;
-    private volatile bool _mayLoseSystem;
     private long _heldAt = long.MinValue / 2;
 
     // The system that has answered that it doesn't have ActorUdp.
@@ -53,6 +52,8 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introduce
     public Introducer? Introducer => _introducer;
 
     public RemotePeer[] Peers => _peers;
+
+    public SentSystemMessages SystemMessages { get; } = new();
 
     /// <summary>The last link. It may be removed, and is null before the first dial.</summary>
     public PeerLink? Link => _link;
@@ -155,8 +156,12 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introduce
         _link?.Wake();
     }
 
-    /// <summary>A system message is being queued, or has just been. Without it, the node's state would be out of date.</summary>
-    public void OnSystemMessage() => _mayLoseSystem = true;
+    /// <summary>A system message is lost, or may be. The process is quarantined if it answers again.</summary>
+    public void OnSystemLost()
+    {
+        if (Uid != 0)
+            remoting.Incomplete.Add(name, Uid);
+    }
 
     /// <summary>The node has answered that it doesn't have ActorUdp.</summary>
     public void OnPlain(Address system)
@@ -229,12 +234,10 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introduce
         }
         else if (work.HasFlag(RouteWork.GiveUp) && IsHolding)
         {
-            if (work.HasFlag(RouteWork.GiveUpSystem))
-                OnSystemLost();
-            Array.ForEach(_peers, peer => peer.GiveUp(peer.Report.WhyGivenUp, work.HasFlag(RouteWork.GiveUpSystem)));
+            foreach (var peer in _peers)
+                peer.GiveUp(peer.Report.WhyGivenUp, work.HasFlag(RouteWork.GiveUpSystem) || peer.HasOverdueSystemMessage);
         }
-        if (_mayLoseSystem && !IsAwaited)
-            _mayLoseSystem = false;
+        SystemMessages.Confirm(link.Connection, static connection => connection.IsDrained);
     }
 
     void IRemoteNode.OnEvent(in ConnectionEvent happened)
@@ -262,7 +265,8 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introduce
             case ConnectionEventKind.Rejected when happened is { Reject: RejectReason.Refused, Text: RefusalText.Removed }:
                 remoting.Members?.Tell(new ClusterPeers.RemovedBy(name, (int)(uint)happened.PeerUid), ActorRefs.NoSender);
                 break;
-            case ConnectionEventKind.Undelivered when _mayLoseSystem && happened.Undelivered != UndeliveredReason.PeerRestarted:
+            case ConnectionEventKind.Undelivered
+                when SystemMessages.MayBeLost && happened.Undelivered != UndeliveredReason.PeerRestarted:
                 OnSystemLost();
                 break;
             case ConnectionEventKind.ClosedByPeer when happened.Close == CloseReason.Shutdown:
@@ -358,12 +362,6 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introduce
             _phase = to;
             return true;
         }
-    }
-
-    private void OnSystemLost()
-    {
-        if (Uid != 0)
-            remoting.Incomplete.Add(name, Uid);
     }
 
     /// <summary>Forgets the peers for which no message waits, and then this node.</summary>

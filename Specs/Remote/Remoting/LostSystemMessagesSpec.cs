@@ -1,0 +1,96 @@
+using ActorUdp.Remote;
+using Akka.Dispatch.SysMsg;
+
+namespace ActorUdp.Specs.Remote;
+
+/// <summary>A process is quarantined if it has missed a system message, and not because of other messages.</summary>
+public sealed class LostSystemMessagesSpec : NodesSpec
+{
+    private const string UdpOnly = """
+        akka.remote {
+          flush-wait-on-shutdown = 100 ms
+          enabled-transports = ["akka.remote.actor-udp"]
+          actor-udp { transport-class = "ActorUdp.Remote.UdpAddressTransport, ActorUdp.Remote", hostname = "127.0.0.1", port = 0 }
+        }
+        """;
+
+    private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
+
+    [Fact]
+    public void A_message_counts_although_the_turn_has_just_found_everything_confirmed()
+    {
+        var messages = new SentSystemMessages();
+        Send();
+
+        messages.Confirm(0, _ =>
+        {
+            // Another thread, after the turn has looked at the connection.
+            Send();
+            return true;
+        });
+        Assert.True(messages.MayBeLost);
+
+        messages.Confirm(0, _ => true);
+        Assert.False(messages.MayBeLost);
+
+        void Send()
+        {
+            messages.BeginQueuing();
+            Assert.True(messages.MayBeLost);
+            messages.EndQueuing(isQueued: true);
+        }
+    }
+
+    [Fact]
+    public async Task A_message_counts_although_the_node_was_forgotten_while_it_was_sent()
+    {
+        var firewall = new Firewall();
+        RemoteNode a = Start("a", Remoting.Udp, UdpOnly, firewall: firewall), b = Start("b", Remoting.Udp, UdpOnly);
+        var remoting = UdpRemoting.Of(a.System)!;
+        var recipient = (UdpActorRef)a.Provider.ResolveActorRef($"{b.Address}/user/shop");
+        await a.Reaches(b);
+        var forgotten = recipient.Peer;
+        await Eventually.Holds(
+            () =>
+            {
+                forgotten.Node.Link!.Drop(UndeliveredReason.Closed);
+                return forgotten.IsRetired;
+            },
+            () => "The node isn't forgotten.");
+        await a.Reaches(b);
+        var node = recipient.Peer.Node;
+        await Eventually.Holds(() => !node.IsAwaited, () => "Messages aren't confirmed.");
+
+        firewall.IsClosed = true;
+        forgotten.Send(new Terminate(), null, recipient);
+        node.Link!.Drop(UndeliveredReason.GaveUp);
+
+        await Eventually.Holds(() => remoting.Incomplete.Contains(node.Name, b.Uid), () => "The loss isn't noticed.");
+    }
+
+    [Fact]
+    public async Task Other_messages_do_not_extend_the_wait_of_a_system_message()
+    {
+        var firewall = new Firewall { IsClosed = true };
+        RemoteNode a = Start("a", Remoting.Udp, UdpOnly, firewall: firewall), b = Start("b", Remoting.Udp, UdpOnly);
+        var recipient = (UdpActorRef)a.Provider.ResolveActorRef($"{b.Address}/user/shop");
+        var deadLetters = a.Subscribe(typeof(AllDeadLetters));
+        recipient.SendSystemMessage(new Terminate());
+        var link = recipient.Peer.Node.Link!;
+
+        // Four minutes. Akka's initial-system-message-delivery-timeout is three.
+        for (var i = 0; i < 24; i++)
+        {
+            recipient.Tell(i);
+            firewall.Skip(TimeSpan.FromSeconds(10));
+            for (var turns = 0; turns < 3 && recipient.Peer.IsHolding; turns++)
+            {
+                var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+                link.Post(_ => turn.SetResult());
+                await Task.WhenAny(turn.Task, Eventually.Holds(() => turn.Task.IsCompleted || link.IsRemoved, () => "No turn."));
+            }
+        }
+
+        await deadLetters.FishForMessageAsync(letter => letter is AllDeadLetters { Message: Terminate }, _timeout);
+    }
+}
