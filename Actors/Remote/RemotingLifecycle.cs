@@ -102,7 +102,7 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
         {
             // The answer comes behind the last dead letters, which a slow subscriber must get, too.
             var published = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            core.Events.Run(published.SetResult);
+            core.Events.RunAlways(published.SetResult);
             await Task.WhenAny(published.Task, Task.Delay(remoting.Provider.RemoteSettings.ShutdownTimeout)).ConfigureAwait(false);
             remoting.System.Log.Warning(published.Task.IsCompleted
                 ? "The transport took too long to close its connections, or to publish its last events."

@@ -365,7 +365,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introduce
     }
 
     /// <summary>Forgets the peers for which no message waits, and then this node.</summary>
-    private void Retire(bool keepsNewest = false)
+    public void Retire(bool keepsNewest = false)
     {
         // Whoever holds a message after this fence sees that the node isn't connected, and waits for the lock.
         Interlocked.MemoryBarrier();
@@ -373,7 +373,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introduce
         {
             if (_phase is not (Phase.Waiting or Phase.Renamed) || (!keepsNewest && _link is { IsRemoved: false }))
                 return;
-            var unused = Array.FindAll(keepsNewest ? _peers[..^1] : _peers, peer => !peer.IsHolding);
+            var unused = Array.FindAll(keepsNewest ? _peers[..^1] : _peers, peer => !peer.IsHolding && !peer.Waiting.HasDeadLetters);
             _peers = [.. _peers.Except(unused)];
             if (_peers.Length == 0)
                 _phase = Phase.Retired;

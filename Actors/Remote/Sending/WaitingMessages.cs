@@ -11,6 +11,10 @@ internal sealed class WaitingMessages(UdpRemoting remoting, AkkaNode node)
 
     private long _bytes;
     private int _system;
+    private int _unpublished;
+
+    /// <summary>Whether messages were given up whose dead letters aren't published yet. The limits still count them.</summary>
+    public bool HasDeadLetters => Volatile.Read(ref _unpublished) > 0;
 
     /// <returns>Why the message can't wait; null if it can.</returns>
     public Rejection? TryReserve(in OutboundRecord record)
@@ -31,8 +35,9 @@ internal sealed class WaitingMessages(UdpRemoting remoting, AkkaNode node)
         var limit = remoting.Core.Settings.OverflowQueue;
         var problem = Interlocked.Add(ref _bytes, record.Size) > limit
             ? $"{SettingUnits.Format(limit)} of messages already wait for this node (actor-udp.send-queue.overflow)"
+                + (HasDeadLetters ? ", or for the subscribers to dead letters" : "")
             : !remoting.TryReserve(record.Size)
-            ? $"messages that wait for other nodes already use half of this process's memory, {SettingUnits.Format(RemoteDefaults.MaximumWaiting)}"
+            ? $"waiting messages already use half of this process's memory, {SettingUnits.Format(RemoteDefaults.MaximumWaiting)}"
             : null;
         if (problem is null)
             return null;
@@ -45,6 +50,42 @@ internal sealed class WaitingMessages(UdpRemoting remoting, AkkaNode node)
 
     /// <summary>A message no longer waits.</summary>
     public void Release(in OutboundRecord record) => Add(record, -1);
+
+    /// <summary>
+    /// Publishes dead letters for waiting messages, on another thread and in the order of sending. Each message keeps its share of
+    /// the limits until then, because subscribers may be slow.
+    /// </summary>
+    public void GiveUp(List<HeldRecord> messages, Rejection why)
+    {
+        if (messages.Count == 0)
+            return;
+        messages.ForEach(_ => remoting.Core.Counters.Count(why.Reason));
+        Interlocked.Increment(ref _unpublished);
+        remoting.Core.Events.RunAlways(() =>
+        {
+            messages.Sort(static (one, other) => one.Order.CompareTo(other.Order));
+            for (var i = 0; i < messages.Count; i++)
+            {
+                (var record, messages[i]) = (messages[i].Record, default);
+                Publish(record, why);
+            }
+            if (Interlocked.Decrement(ref _unpublished) == 0)
+                node.Retire();
+        });
+    }
+
+    private void Publish(in OutboundRecord record, Rejection why)
+    {
+        try
+        {
+            remoting.DeadLetters.Publish(record.Message, record.Sender, record.Recipient, why);
+        }
+        catch (Exception)
+        {
+            // A subscriber that isn't an actor has failed. The other messages must still be published.
+        }
+        Release(record);
+    }
 
     private void Add(in OutboundRecord record, int count)
     {

@@ -6,42 +6,45 @@ namespace ActorUdp;
 
 /// <summary>
 /// Publishes the events and log lines of a transport in order, on the thread pool. Akka calls some subscribers and loggers on the
-/// thread that publishes, so that the transport's thread would run code of the application. Thread-safe.
+/// thread that publishes, so that the transport's thread would run code of the application. What exceeds the queue's limit
+/// is left out, and a warning counts it. Thread-safe.
 /// </summary>
 internal sealed class EventQueue : LoggingBus, IThreadPoolWorkItem
 {
-    private const int MaximumWaiting = 10_000;
+    private const int MaximumWaiting = 50_000;
+
+    // What peers can cause in any number leaves room for the rest.
+    private const int MaximumFrequent = 10_000;
 
     private static readonly ConditionalWeakTable<ActorSystem, EventQueue> _ofSystem = [];
 
     private readonly ActorSystem _system;
-    private readonly ConcurrentQueue<Action> _waiting = new();
+    private readonly ConcurrentQueue<(Action Action, bool IsCounted)> _waiting = new();
+    private readonly Lock _lock = new();
+    private int _count;
     private int _isRunning;
 
-    private EventQueue(ActorSystem system) => _system = system;
+    // What was left out since the last warning, and how many lost messages it should have reported. Guarded by the lock.
+    private (long Items, long Messages) _omitted;
 
-    /// <summary>Whether so many events wait that those which peers can cause in any number should be left out.</summary>
-    public bool IsFull => _waiting.Count >= MaximumWaiting;
+    private EventQueue(ActorSystem system) => _system = system;
 
     public static EventQueue Of(ActorSystem system) => _ofSystem.GetValue(system, static system => new EventQueue(system));
 
     /// <summary>Publishes an event or a log line.</summary>
-    public override void Publish(object happened) => Run(() => _system.EventStream.Publish(happened));
+    public override void Publish(object happened) => Publish(happened, MaximumWaiting);
 
-    /// <summary>
-    /// Calls code of the application, behind the events so far. In a simulated network, which has no thread to protect, at once.
-    /// </summary>
-    public void Run(Action action)
-    {
-        if (TransportEnvironment.Of(_system).Network.IsSimulated)
-        {
-            action();
-            return;
-        }
-        _waiting.Enqueue(action);
-        if (Interlocked.Exchange(ref _isRunning, 1) == 0)
-            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
-    }
+    /// <summary>Publishes an event that peers can cause in any number.</summary>
+    public void PublishFrequent(object happened) => Publish(happened, MaximumFrequent);
+
+    /// <summary>Calls code of the application behind the events so far, unless too many wait.</summary>
+    public void Run(Action action) => Run(action, MaximumWaiting, lost: 0);
+
+    /// <summary>Like <see cref="Run(Action)"/>, for an action that publishes one dead letter.</summary>
+    public void RunForDeadLetter(Action action) => Run(action, MaximumFrequent, lost: 1);
+
+    /// <summary>Like <see cref="Run(Action)"/>, however many events wait. The caller limits the memory of its actions.</summary>
+    public void RunAlways(Action action) => Add(action, isCounted: false);
 
     /// <summary>Returns a logger whose lines take this queue.</summary>
     /// <param name="logger">The logger with the same source.</param>
@@ -57,11 +60,13 @@ internal sealed class EventQueue : LoggingBus, IThreadPoolWorkItem
     {
         do
         {
-            while (_waiting.TryDequeue(out var action))
+            while (_waiting.TryDequeue(out var next))
             {
+                if (next.IsCounted)
+                    Interlocked.Decrement(ref _count);
                 try
                 {
-                    action();
+                    next.Action();
                 }
                 catch (Exception)
                 {
@@ -71,5 +76,51 @@ internal sealed class EventQueue : LoggingBus, IThreadPoolWorkItem
             Interlocked.Exchange(ref _isRunning, 0);
         }
         while (!_waiting.IsEmpty && Interlocked.Exchange(ref _isRunning, 1) == 0);
+    }
+
+    private void Publish(object happened, int limit) => Run(
+        () => _system.EventStream.Publish(happened),
+        limit,
+        lost: happened switch { MessagesUndelivered undelivered => undelivered.Count, MessageDropped => 1, _ => 0 });
+
+    private void Run(Action action, int limit, long lost)
+    {
+        if (Volatile.Read(ref _count) < limit)
+        {
+            Add(action, isCounted: true);
+            return;
+        }
+        lock (_lock)
+        {
+            _omitted = (_omitted.Items + 1, _omitted.Messages + lost);
+            if (_omitted.Items == 1)
+                RunAlways(ReportOmitted);
+        }
+    }
+
+    /// <summary>In a simulated network, which has no thread to protect, the action runs at once.</summary>
+    private void Add(Action action, bool isCounted)
+    {
+        if (TransportEnvironment.Of(_system).Network.IsSimulated)
+        {
+            action();
+            return;
+        }
+        if (isCounted)
+            Interlocked.Increment(ref _count);
+        _waiting.Enqueue((action, isCounted));
+        if (Interlocked.Exchange(ref _isRunning, 1) == 0)
+            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+    }
+
+    private void ReportOmitted()
+    {
+        (long Items, long Messages) omitted;
+        lock (_lock)
+            (omitted, _omitted) = (_omitted, default);
+        _system.Log.Warning(
+            "{0} events, log lines, dead letters or measurements of the transport weren't published, because too many waited. "
+            + "Check whether a subscriber is slow. Undelivered or dropped messages that they would report: {1}.",
+            omitted.Items, omitted.Messages);
     }
 }

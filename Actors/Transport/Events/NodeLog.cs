@@ -23,7 +23,7 @@ internal sealed class NodeLog(TransportCore core)
     public void OnDropped(MessageDropped dropped, string subject = "")
     {
         core.Counters.Count(dropped.Reason);
-        PublishUnlessFull(dropped);
+        core.Events.PublishFrequent(dropped);
         if (_drops.IsDue(dropped.Peer, HashCode.Combine(dropped.Reason, subject)))
         {
             core.Log.Warning(
@@ -40,7 +40,7 @@ internal sealed class NodeLog(TransportCore core)
     {
         var peer = PeerAddress.Parse(path.ToString());
         core.Counters.Count(failure.Problem);
-        PublishUnlessFull(new TlsFailed(peer, IsInbound: true, failure.Problem, failure.Text));
+        core.Events.PublishFrequent(new TlsFailed(peer, IsInbound: true, failure.Problem, failure.Text));
         if (_rejections.IsDue(failure.Problem, 0))
         {
             core.Log.Warning(
@@ -64,7 +64,7 @@ internal sealed class NodeLog(TransportCore core)
         }
         var peer = PeerAddress.Parse(path.ToString());
         core.Counters.Count(rejection.Reason);
-        PublishUnlessFull(new DialerRejected(peer, rejection.Reason, rejection.Text));
+        core.Events.PublishFrequent(new DialerRejected(peer, rejection.Reason, rejection.Text));
         if (_rejections.IsDue(rejection.Reason, 0))
         {
             core.Log.Warning(
@@ -99,11 +99,4 @@ internal sealed class NodeLog(TransportCore core)
     public void OnBatchesRefused() => core.Log.Info(
         "This system refuses to receive several datagrams with one call (recvmmsg), probably because of a container profile. "
         + "Each needs a call, which is slower.");
-
-    // Peers can cause any number of these events.
-    private void PublishUnlessFull(TransportEvent caused)
-    {
-        if (!core.Events.IsFull)
-            core.Publish(caused);
-    }
 }
