@@ -54,11 +54,12 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
                 break;
             case Quarantining request:
                 if (IsNew(request.Address, request.Uid))
-                    remoting.Publish(new QuarantinedEvent(request.Address, request.Uid));
+                    remoting.Events.Publish(new QuarantinedEvent(request.Address, request.Uid));
+                remoting.Events.EndQuarantine();
                 break;
             case AssociationEvent ended and (DisassociatedEvent or AssociationErrorEvent):
                 // The event may also be about a connection of this transport.
-                if (remoting.FindPeer(ended.RemoteAddress) is { } peer && !peer.Report.HasPublished(ended))
+                if (remoting.FindPeer(ended.RemoteAddress) is { } peer && !remoting.Events.IsOwn(ended))
                     peer.Node.OnDisassociated(peer.Address);
                 break;
             case TerminationHook:
@@ -103,7 +104,8 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
             // The answer comes behind the last dead letters, which a slow subscriber must get, too.
             var published = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             core.Events.RunAlways(published.SetResult);
-            await Task.WhenAny(published.Task, Task.Delay(remoting.Provider.RemoteSettings.ShutdownTimeout)).ConfigureAwait(false);
+            var left = remoting.Provider.RemoteSettings.ShutdownTimeout - remoting.Events.Waited;
+            await Task.WhenAny(published.Task, Task.Delay(left > TimeSpan.Zero ? left : TimeSpan.Zero)).ConfigureAwait(false);
             remoting.System.Log.Warning(published.Task.IsCompleted
                 ? "The transport took too long to close its connections, or to publish its last events."
                 : "The transport's last events, log lines and dead letters aren't published yet. Check whether a subscriber blocks.");

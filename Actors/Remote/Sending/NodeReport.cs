@@ -10,7 +10,7 @@ internal sealed class NodeReport(UdpRemoting remoting, AkkaNode node, Address ad
     private readonly Lock _lock = new();
     private volatile bool _isSilent;
     private volatile bool _hasTlsFailed;
-    private volatile AssociationEvent? _announced;
+    private bool _isAssociated;
     private bool _isQuarantinedThere;
     private bool _isBlocked;
 
@@ -27,9 +27,6 @@ internal sealed class NodeReport(UdpRemoting remoting, AkkaNode node, Address ad
         _ when node.Link?.Waits.Unavailable is { Reason: not UnavailableReason.Closed } cause => new(UnsentReason.NoAnswer, cause.Message),
         _ => new(UnsentReason.NoAnswer, ReasonText.NodeSilent),
     };
-
-    /// <summary>Whether this object has published the event.</summary>
-    public bool HasPublished(AssociationEvent happened) => ReferenceEquals(happened, _announced);
 
     /// <summary>Messages to the node no longer wait for its first answer.</summary>
     public void OnConnected(bool usesUdp)
@@ -66,7 +63,7 @@ internal sealed class NodeReport(UdpRemoting remoting, AkkaNode node, Address ad
             case ConnectionEventKind.Rejected
                 when happened.Reject == RejectReason.Refused && happened.Text != OutboundConnection.BlockedHere && !_isQuarantinedThere:
                 _isQuarantinedThere = true;
-                remoting.Publish(new ThisActorSystemQuarantinedEvent(remoting.DefaultAddress, address));
+                remoting.Events.Publish(new ThisActorSystemQuarantinedEvent(remoting.DefaultAddress, address));
                 break;
             case ConnectionEventKind.Undelivered:
                 OnUndelivered(happened);
@@ -120,18 +117,17 @@ internal sealed class NodeReport(UdpRemoting remoting, AkkaNode node, Address ad
     }
 
     /// <summary>Publishes the event that Akka publishes when a connection begins or ends.</summary>
-    private void Announce(bool isAssociated)
+    public void Announce(bool isAssociated)
     {
         lock (_lock)
         {
-            if (_announced is AssociatedEvent != isAssociated)
-            {
-                var local = remoting.DefaultAddress;
-                _announced = isAssociated
-                    ? new AssociatedEvent(local, address, inbound: false)
-                    : new DisassociatedEvent(local, address, inbound: false);
-                remoting.Publish(_announced);
-            }
+            if (_isAssociated == isAssociated)
+                return;
+            _isAssociated = isAssociated;
+            var local = remoting.DefaultAddress;
+            remoting.Events.Publish(isAssociated
+                ? new AssociatedEvent(local, address, inbound: false)
+                : new DisassociatedEvent(local, address, inbound: false));
         }
     }
 }

@@ -1,0 +1,112 @@
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
+
+namespace ActorUdp.Remote;
+
+/// <summary>
+/// Publishes Akka's events about this transport's connections, in DotNetty's order: a quarantine precedes the end of its
+/// connection, and <see cref="RemotingShutdownEvent"/> is the last event. Thread-safe.
+/// </summary>
+/// <remarks>
+/// Akka's own remoting publishes that event. This object is its first subscriber, and isn't an actor, so the other subscribers
+/// get the event only when this one has returned.
+/// </remarks>
+internal sealed class LifecycleEvents : MinimalActorRef
+{
+    private readonly UdpRemoting _remoting;
+    private readonly EventQueue _queue;
+    private readonly LogLevel _logLevel;
+    private readonly ConditionalWeakTable<RemotingLifecycleEvent, object?> _own = [];
+    private readonly Lock _lock = new();
+    private readonly List<RemotingLifecycleEvent> _postponed = [];
+    private int _quarantines;
+    private volatile bool _hasEnded;
+    private volatile bool _isTooLate;
+
+    public LifecycleEvents(UdpRemoting remoting)
+    {
+        (_remoting, _queue) = (remoting, EventQueue.Of(remoting.System));
+        _logLevel = Logging.LogLevelFor(remoting.Provider.RemoteSettings.RemoteLifecycleEventsLogLevel);
+        Path = remoting.Provider.RootPath / "system" / "actor-udp-events";
+        remoting.System.EventStream.Subscribe(this, typeof(RemotingShutdownEvent));
+    }
+
+    public override ActorPath Path { get; }
+
+    public override IActorRefProvider Provider => _remoting.Provider;
+
+    /// <summary>How long the shutdown has already waited for slow subscribers.</summary>
+    public TimeSpan Waited { get; private set; }
+
+    /// <summary>Publishes an event, and logs it according to <c>akka.remote.log-remote-lifecycle-events</c>.</summary>
+    public void Publish(RemotingLifecycleEvent happened)
+    {
+        _own.Add(happened, null);
+        lock (_lock)
+        {
+            if (_quarantines > 0 && !_hasEnded && happened is AssociationEvent)
+            {
+                _postponed.Add(happened);
+                return;
+            }
+        }
+        Enqueue(happened);
+    }
+
+    /// <summary>Whether an event is about this transport, and not about Akka's own remoting.</summary>
+    public bool IsOwn(RemotingLifecycleEvent happened) => _own.TryGetValue(happened, out _);
+
+    /// <summary>Events about connections wait until <see cref="EndQuarantine"/>.</summary>
+    public void BeginQuarantine()
+    {
+        lock (_lock)
+            _quarantines++;
+    }
+
+    /// <summary>The <see cref="QuarantinedEvent"/> is published, or there is none.</summary>
+    public void EndQuarantine()
+    {
+        lock (_lock)
+        {
+            if (_quarantines == 1)
+                EnqueuePostponed();
+            _quarantines--;
+        }
+    }
+
+    protected override void TellInternal(object message, IActorRef sender)
+    {
+        foreach (var peer in _remoting.Peers)
+            peer.Report.Announce(isAssociated: false);
+        lock (_lock)
+        {
+            EnqueuePostponed();
+            _hasEnded = true;
+        }
+        var (published, start) = (new TaskCompletionSource(), Stopwatch.GetTimestamp());
+        _queue.RunAlways(published.SetResult);
+        published.Task.Wait(_remoting.Provider.RemoteSettings.ShutdownTimeout);
+        (_isTooLate, Waited) = (true, Stopwatch.GetElapsedTime(start));
+    }
+
+    // In a simulated network, subscribers run at once, and may cause more events.
+    private void EnqueuePostponed()
+    {
+        for (var i = 0; i < _postponed.Count; i++)
+            Enqueue(_postponed[i]);
+        _postponed.Clear();
+    }
+
+    private void Enqueue(RemotingLifecycleEvent happened)
+    {
+        if (_hasEnded)
+            return;
+        _queue.Run(() =>
+        {
+            if (!_isTooLate)
+                _remoting.System.EventStream.Publish(happened);
+        });
+        if (happened.LogLevel() >= _logLevel)
+            _remoting.Log.Log(happened.LogLevel(), happened.ToString());
+    }
+}

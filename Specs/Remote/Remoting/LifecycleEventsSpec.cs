@@ -1,0 +1,55 @@
+using System.Collections.Concurrent;
+using ActorUdp.Remote;
+
+namespace ActorUdp.Specs.Remote;
+
+/// <summary>The order of Akka's events about connections.</summary>
+public sealed class LifecycleEventsSpec : NodesSpec
+{
+    private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
+
+    [Theory]
+    [InlineData(Remoting.Udp, "")]
+    [InlineData(Remoting.Udp, "akka.coordinated-shutdown.run-by-actor-system-terminate = off")]
+    [InlineData(Remoting.DotNetty, "")]
+    public async Task RemotingShutdownEvent_is_the_last_event(Remoting remoting, string settings)
+    {
+        RemoteNode a = Start("a", remoting, settings), b = Start("b", remoting);
+        ConcurrentQueue<RemotingLifecycleEvent> events = [];
+        Subscriber.Add<RemotingLifecycleEvent>(a, events.Enqueue);
+        await a.Reaches(b);
+
+        await a.DisposeAsync();
+
+        Assert.IsType<RemotingShutdownEvent>(events.Last());
+        Assert.IsType<DisassociatedEvent>(events.OfType<AssociationEvent>().Last(other => other is not AssociationErrorEvent));
+    }
+
+    [Theory]
+    [InlineData(Remoting.Udp)]
+    [InlineData(Remoting.DotNetty)]
+    public async Task A_quarantine_is_published_before_the_end_of_the_connection(Remoting remoting)
+    {
+        RemoteNode a = Start("a", remoting), b = Start("b", remoting);
+        await a.Reaches(b);
+        if (UdpRemoting.Of(a.System) is { } udp)
+        {
+            // Akka is slow: its event arrives when the connection has ended, and the transport's events are published.
+            var link = udp.FindPeer(b.Address)!.Node.Link!;
+            Subscriber.Add<QuarantinedEvent>(a, _ =>
+            {
+                SpinWait.SpinUntil(() => link.IsRemoved, _timeout);
+                var published = new TaskCompletionSource();
+                udp.Core.Events.Run(published.SetResult);
+                published.Task.Wait(_timeout);
+            });
+        }
+        var events = a.Subscribe(typeof(QuarantinedEvent));
+        a.System.EventStream.Subscribe(events, typeof(DisassociatedEvent));
+
+        ((IRemoteActorRefProvider)a.Provider).Quarantine(b.Address, b.Uid);
+
+        await events.FishForMessageAsync(happened => happened is QuarantinedEvent, _timeout);
+        await events.ExpectMsgAsync<DisassociatedEvent>(_timeout);
+    }
+}
