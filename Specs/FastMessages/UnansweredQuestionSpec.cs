@@ -54,7 +54,7 @@ public sealed class UnansweredQuestionSpec : IAsyncLifetime, IDisposable
         await _probe.ExpectMsgAsync(OrderPlaced.Create(1), Node.Timeout);
         await _probe.ExpectMsgAsync("after", Node.Timeout);
         await log.FishForMessageAsync(
-            line => $"{line}".Contains("hasn't said within 15 s which formats it accepts", StringComparison.Ordinal), Node.Timeout);
+            line => $"{line}".Contains("hasn't said within 15 s which formats", StringComparison.Ordinal), Node.Timeout);
 
         // Other types don't wait again.
         _target.Tell(new AnyContent("text"));
@@ -87,7 +87,8 @@ public sealed class UnansweredQuestionSpec : IAsyncLifetime, IDisposable
         Assert.True(process.AnswerOf(format).MustAsk());
     }
 
-    private Task<IActorRef> AnnouncerIsIdle() => _sender.System.ActorSelection(IMessageFormats.Announcer).ResolveOne(Node.Timeout);
+    private Task<IActorRef> AnnouncerIsIdle() =>
+        _sender.System.ActorSelection(IMessageFormats.Announcer).ResolveOne(Node.Timeout);
 
     private Task PassTimeUntilMessagesArrive() => Eventually.Holds(
         () =>

@@ -7,6 +7,14 @@ public sealed class DotNettyNodeSpec : NodesSpec
 {
     private const string Settings = "akka.log-dead-letters = off\nakka.remote.dot-netty.tcp.connection-timeout = 1 m";
 
+    private const string UdpOnly = """
+        akka.remote.enabled-transports = ["akka.remote.actor-udp"]
+        akka.remote.actor-udp {
+          transport-class = "ActorUdp.Remote.UdpAddressTransport, ActorUdp.Remote"
+          hostname = "127.0.0.1", port = 0, connection-timeout = 1 m
+        }
+        """;
+
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
@@ -31,8 +39,7 @@ public sealed class DotNettyNodeSpec : NodesSpec
         RemoteNode a = Start("a", Remoting.Udp, Settings), old = Start("old", Remoting.DotNetty, Settings);
 
         // Messages to missing actors become dead letters at once, without another mailbox that could change the order.
-        var arrivals = old.Probe();
-        Subscriber.Add<DeadLetter>(old, letter => arrivals.Ref.Tell(letter.Message));
+        var arrivals = old.Subscribe(typeof(DeadLetter));
         IActorRef[] targets = [.. Enumerable.Range(0, 40).Select(i => a.Provider.ResolveActorRef($"{old.Address}/user/no-{i}"))];
 
         for (var i = 0; i < Backlog; i++)
@@ -42,7 +49,32 @@ public sealed class DotNettyNodeSpec : NodesSpec
             targets[i % targets.Length].Tell(i);
 
         for (var i = 0; i < Backlog + Later; i++)
-            Assert.Equal(i, await arrivals.FishForMessageAsync(message => message is int, _timeout));
+            Assert.Equal(i, (await arrivals.FishForMessageAsync<DeadLetter>(letter => letter.Message is int, _timeout)).Message);
+    }
+
+    [Fact]
+    public async Task No_lane_waits_for_a_deployment_that_took_the_other_path()
+    {
+        var firewall = new Firewall { IsClosed = true };
+        RemoteNode a = Start("a", Remoting.Udp, UdpOnly, firewall: firewall), b = Start("b", Remoting.Udp, UdpOnly);
+        var probe = b.Probe("target");
+        a.System.ActorOf(Props.Create<Worker>().WithDeploy(new Deploy(new RemoteScope(b.Address))));
+        a.Provider.ResolveActorRef($"{b.Address}/system/target").Tell("later");
+        var node = UdpRemoting.Of(a.System)!.PeerOf(b.Address).Node;
+
+        // Akka's own remoting refuses the deployment, and the dead letter is the moment to change back.
+        await a.Provider.Transport.Shutdown().WaitAsync(_timeout);
+        Subscriber.Add<AllDeadLetters>(a, letter =>
+        {
+            if (letter.Message.GetType().Name == "DaemonMsgCreate")
+            {
+                node.OnDisassociated(b.Address);
+                firewall.IsClosed = false;
+            }
+        });
+        node.Link!.Post(_ => node.OnPlain(b.Address));
+
+        await probe.ExpectMsgAsync("later", _timeout);
     }
 
     private sealed class Boss(Address at, IActorRef probe) : UntypedActor
@@ -55,7 +87,7 @@ public sealed class DotNettyNodeSpec : NodesSpec
 
     private sealed class Worker : UntypedActor
     {
-        public const int Results = 200;
+        public const int Results = 3_000;
 
         protected override void OnReceive(object message)
         {
