@@ -172,7 +172,8 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introduce
         remoting.Log.Info("{0} doesn't use ActorUdp. Messages to it use Akka.Remote.", system);
 
         // Other peers must not wait for a long backlog.
-        ThreadPool.UnsafeQueueUserWorkItem(static peers => Array.ForEach(peers, peer => peer.MovePlain()), _peers, preferLocal: false);
+        ThreadPool.UnsafeQueueUserWorkItem(
+            static peers => Array.ForEach(peers, peer => peer.MovePlain()), _peers, preferLocal: false);
     }
 
     /// <summary>The node sends messages over this transport, so it has ActorUdp.</summary>
@@ -373,7 +374,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introduce
         {
             if (_phase is not (Phase.Waiting or Phase.Renamed) || (!keepsNewest && _link is { IsRemoved: false }))
                 return;
-            var unused = Array.FindAll(keepsNewest ? _peers[..^1] : _peers, peer => !peer.IsHolding && !peer.Waiting.HasDeadLetters);
+            var unused = Array.FindAll(keepsNewest ? _peers[..^1] : _peers, peer => peer.IsUnused);
             _peers = [.. _peers.Except(unused)];
             if (_peers.Length == 0)
                 _phase = Phase.Retired;

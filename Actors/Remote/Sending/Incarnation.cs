@@ -46,7 +46,7 @@ internal sealed class Incarnation(RemotePeer peer, ulong uid, bool acceptsFormat
         peer.Node.Link?.Wake();
     }
 
-    /// <summary>Messages no longer wait for answers of the process. It only gets the formats that it has already accepted.</summary>
+    /// <summary>Messages no longer wait for the process's answers. It only gets formats that it has already accepted.</summary>
     /// <param name="remoting">The remoting.</param>
     /// <param name="when">Until when it hasn't answered, for the log.</param>
     public void GiveUpAnswers(UdpRemoting remoting, string when)

@@ -77,7 +77,7 @@ internal readonly struct OutboundRecord
 /// <summary>A record that waits in a lane.</summary>
 /// <param name="Record">The record.</param>
 /// <param name="Order">Its place among those in all lanes of the peer.</param>
-/// <param name="Since">When it began to wait, in nanoseconds on the transport's clock.</param>
+/// <param name="Since">When a system message began to wait, in nanoseconds on the transport's clock.</param>
 internal readonly record struct HeldRecord(OutboundRecord Record, long Order, long Since);
 
 /// <summary>The header of an ordinary message that consists of the kind and three numbers of one byte each. docs/wire.md describes the format.</summary>

@@ -52,8 +52,8 @@ internal sealed class WaitingMessages(UdpRemoting remoting, AkkaNode node)
     public void Release(in OutboundRecord record) => Add(record, -1);
 
     /// <summary>
-    /// Publishes dead letters for waiting messages, on another thread and in the order of sending. Each message keeps its share of
-    /// the limits until then, because subscribers may be slow.
+    /// Publishes dead letters for waiting messages, on another thread and in the order of sending. Each message keeps its share
+    /// of the limits until then, because subscribers may be slow.
     /// </summary>
     public void GiveUp(List<HeldRecord> messages, Rejection why)
     {
