@@ -27,7 +27,7 @@ internal sealed class LifecycleEvents : MinimalActorRef
     {
         (_remoting, _queue) = (remoting, EventQueue.Of(remoting.System));
         _logLevel = Logging.LogLevelFor(remoting.Provider.RemoteSettings.RemoteLifecycleEventsLogLevel);
-        Path = remoting.Provider.RootPath / "system" / "actor-udp-events";
+        Path = remoting.Provider.RootPath / RemotingInternals.Guardian / "actor-udp-events";
         remoting.System.EventStream.Subscribe(this, typeof(RemotingShutdownEvent));
     }
 

@@ -49,7 +49,7 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
             case Quarantining { IsProcessed: false } request:
                 // Akka publishes no event while its own connection to the node is being opened. This answer follows the event.
                 var processed = request with { IsProcessed = true };
-                Context.ActorSelection("/system/endpointManager").ResolveOne(_answerTimeout)
+                Context.ActorSelection(RemotingInternals.EndpointManager).ResolveOne(_answerTimeout)
                     .PipeTo(Self, success: _ => processed, failure: _ => processed);
                 break;
             case Quarantining request:

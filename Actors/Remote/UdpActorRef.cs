@@ -9,7 +9,7 @@ namespace ActorUdp.Remote;
 internal sealed class UdpActorRef : RemoteActorRef
 {
     private const string SupervisorPath = "/system/actor-udp";
-    private const string DaemonPath = "/remote";
+    private const string DaemonPath = RemotingInternals.Daemon;
 
     private static readonly TimeSpan _pollInterval = TimeSpan.FromMilliseconds(100);
 
@@ -67,7 +67,8 @@ internal sealed class UdpActorRef : RemoteActorRef
         $"{anchor.TrimEnd('/')}/{string.Join('/', selection.Elements.Select(element => element.ToString()))}";
 
     /// <summary>Whether the path belongs to the sender of an <c>Ask</c>.</summary>
-    public static bool IsTemporary(ActorPath path) => path.Parent is { Name: "temp" } parent && parent.Parent is RootActorPath;
+    public static bool IsTemporary(ActorPath path) =>
+        path.Parent is { Name: RemotingInternals.Temporary } parent && parent.Parent is RootActorPath;
 
     public override IActorRef GetChild(IReadOnlyList<string> name) =>
         name is [] or ["..", ..] ? base.GetChild(name) : new UdpActorRef(_remoting, LocalAddressToUse, Path / name);

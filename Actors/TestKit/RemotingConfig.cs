@@ -8,7 +8,7 @@ namespace ActorUdp.TestKit;
 /// <param name="IsClustered">Whether the node has Akka.Cluster.</param>
 internal sealed record RemotingConfig(string SystemName, string NodeName, bool IsClustered)
 {
-    private const string Resolver = "Akka.Cluster.SBR.SplitBrainResolverProvider";
+    private static string Resolver => typeof(Akka.Cluster.SBR.SplitBrainResolverProvider).FullName!;
 
     /// <summary>Returns null if the node has neither.</summary>
     public static RemotingConfig? Of(Config config, string name)

@@ -45,9 +45,10 @@ internal sealed class AkkaFeature(string name, params AkkaEntry[] entries)
             if (entry.Lack() is { } lack)
                 missing = missing is null ? lack : $"{missing}; {lack}";
         }
-        return missing is null
-            ? null
-            : $"{name} doesn't work with Akka {typeof(ActorSystem).Assembly.GetName().Version!.ToString(3)}, which lacks {missing}.";
+        if (missing is null)
+            return null;
+        var version = typeof(ActorSystem).Assembly.GetName().Version!.ToString(3);
+        return $"{name} doesn't work with Akka {version}, which lacks {missing}.";
     }
 
     /// <summary>Checks a feature that the application has asked for.</summary>
@@ -72,7 +73,7 @@ internal sealed class AkkaFeature(string name, params AkkaEntry[] entries)
     }
 }
 
-/// <summary>One thing that an <see cref="AkkaFeature"/> uses of Akka, and how to check it. Creating an entry checks nothing.</summary>
+/// <summary>One thing that a feature uses of Akka, and how to check it. Creating an entry checks nothing.</summary>
 internal sealed class AkkaEntry
 {
     // The names of Akka's assemblies. Applications may lack all but the first three.
@@ -119,7 +120,7 @@ internal sealed class AkkaEntry
     /// <summary>Anything else. It is missing if <paramref name="exists"/> returns false or throws.</summary>
     public static AkkaEntry That(string what, Func<bool> exists, string package = Core) => new(what, exists, package);
 
-    /// <summary>Something that can't be checked at the start, such as an actor that appears later. A spec must check it.</summary>
+    /// <summary>What can't be checked at the start, such as an actor that appears later. A spec must check it.</summary>
     public static AkkaEntry Later(string what, string package = Core) => new(what, null, package);
 
     /// <returns>Null if the application lacks the assembly, or if the assembly lacks the type.</returns>

@@ -88,6 +88,9 @@ internal static class RemotingInternals
         AkkaEntry.Later($"the settings hostname, port, connection-timeout and dns-use-ipv6 in {Tcp}"),
         AkkaEntry.Later("the protocol akka.tcp, which UdpAddressTransport uses, too"),
 
+        // LifecycleEventsSpec checks it.
+        AkkaEntry.Later("an event stream that calls its subscribers in the order of subscription"),
+
         // For OrdinaryDispatcher in the package ActorUdp. It is safe to treat an unknown executor like one of the application.
         AkkaEntry.Later("the mailbox unbounded, and the names of executors"));
 

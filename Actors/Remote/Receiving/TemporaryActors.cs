@@ -20,8 +20,11 @@ internal sealed class TemporaryActors(UdpRemoting remoting)
     {
         var length = path.AsSpan().LastIndexOf((byte)'/') + 1;
         ReadOnlySpan<byte> container = path.AsSpan(0, length);
-        if (!container.EndsWith("/temp/"u8) || path.AsSpan(length).Contains((byte)'#') || !(container.SequenceEqual(_container.Bytes) || TryRemember(container)))
+        if (!container.EndsWith(RemotingInternals.TemporaryInPath) || path.AsSpan(length).Contains((byte)'#')
+            || !(container.SequenceEqual(_container.Bytes) || TryRemember(container)))
+        {
             return null;
+        }
         var name = Encoding.UTF8.GetString(path, length, path.Length - length);
         if (_isLocal)
             return remoting.Provider.TempContainer.GetChild([name]) is IInternalActorRef actor and not Nobody ? actor : null;

@@ -119,7 +119,8 @@ internal sealed class AkkaSecondPath(UdpRemoting remoting, PeerLink link) : Seco
         foreach (var peer in Node!.Peers)
         {
             using var behindMessages = peer.PlainLock.EnterScope();
-            foreach (var actor in (UdpActorRef[])[SupervisorAt(peer.Address), UdpActorRef.At(remoting, peer.Address, "system")])
+            var guardian = UdpActorRef.At(remoting, peer.Address, RemotingInternals.Guardian);
+            foreach (var actor in (UdpActorRef[])[SupervisorAt(peer.Address), guardian])
                 remoting.TrySendPlain(new Identify($"{_question} {actor.Path}"), Core.Supervisor, actor);
         }
     }
@@ -148,7 +149,7 @@ internal sealed class AkkaSecondPath(UdpRemoting remoting, PeerLink link) : Seco
         }
     }
 
-    private UdpActorRef SupervisorAt(Address system) => UdpActorRef.At(remoting, system, "system", Supervisor);
+    private UdpActorRef SupervisorAt(Address system) => UdpActorRef.At(remoting, system, RemotingInternals.Guardian, Supervisor);
 
     private void Forget()
     {

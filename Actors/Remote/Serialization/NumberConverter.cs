@@ -54,7 +54,7 @@ internal sealed class NumberConverter(JsonConverter akkas, ActorSystem system) :
     {
         for (var i = 0; i < converters.Count; i++)
         {
-            if (converters[i].GetType().DeclaringType == typeof(NewtonSoftJsonSerializer))
+            if (JsonInternals.IsConverter(converters[i].GetType()))
                 converters[i] = new NumberConverter(converters[i], system);
         }
     }

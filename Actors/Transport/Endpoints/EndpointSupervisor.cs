@@ -123,7 +123,7 @@ internal sealed class EndpointSupervisor(TransportCore core) : UntypedActor, IWi
         {
             // Behind the last events.
             (var requester, var self) = (_shutdownRequester, Self);
-            core.Events.Run(() => requester.Tell(Done.Instance, self));
+            core.Events.RunAlways(() => requester.Tell(Done.Instance, self));
             Context.Stop(self);
         }
         else if (_senders.Count == 0 && (wasSender || _receivers.Count == 0))

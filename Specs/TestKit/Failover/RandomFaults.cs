@@ -65,6 +65,11 @@ internal sealed class RandomFaults
         var since = Network.Elapsed;
         var answers = await _shop.Pass(TimeSpan.FromSeconds(90), () => _shop.HaveAnswered(since));
 
+        foreach (var (node, state) in _shop.Running.Select(node => (node.Name, _shop[node.Name].State)))
+        {
+            _log($"{node} has {string.Join(' ', _shop.ActorsOn(node))}, and sees " + string.Join(", ", state.Members.Select(member =>
+                $"{member.Address.Host} {member.Status}{(state.Unreachable.Contains(member) ? " (unreachable)" : "")}")));
+        }
         Assert.Subset(_killed, _shop.Events<MemberEnded>().Select(ended => ended.Member).ToHashSet());
         return Evaluate(answers);
     }
@@ -213,5 +218,5 @@ internal sealed class RandomFaults
 /// <param name="BeforeProof">A duplicate that began before any crash was proven.</param>
 /// <param name="HasEarlyStart">Whether the earlier host of any duplicate hadn't had its margin.</param>
 /// <param name="Overlap">See <see cref="Lives.Overlap"/>.</param>
-/// <param name="Answers">Whether all actors answered again at the end.</param>
+/// <param name="Answers">Whether a cluster was left at the end, and all its actors answered.</param>
 internal sealed record Outcome(Duplicate? Unproven, Duplicate? BeforeProof, bool HasEarlyStart, TimeSpan Overlap, bool Answers);

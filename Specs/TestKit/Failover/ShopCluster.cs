@@ -159,7 +159,7 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
         var nodes = Running.Where(node => !Lives.IsPaused(node) && this[node.Name].SelfMember.Status == MemberStatus.Up
             && CoordinatedShutdown.Get(node.System).ShutdownReason is null);
         lock (_lock)
-            return nodes.All(node => Ids.All(id => _answered.GetValueOrDefault((node.Name, id)) > since));
+            return nodes.Any() && nodes.All(node => Ids.All(id => _answered.GetValueOrDefault((node.Name, id)) > since));
     }
 
     /// <summary>A node asks all entities and the singleton, as it does twice a second.</summary>
