@@ -76,16 +76,21 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
     /// <returns>Whether the condition has become true.</returns>
     public async Task<bool> Pass(TimeSpan time, Func<bool>? until = null)
     {
-        var (end, isTrue) = (Network.Elapsed + time, false);
-        while (!isTrue && Network.Elapsed < end)
+        for (var end = Network.Elapsed + time; Network.Elapsed < end;)
         {
             var next = TimeSpan.FromTicks(Math.Min((Network.Elapsed + _step).Ticks, end.Ticks));
-            if (until is null || !Running.Any())
-                await Network.Advance(next - Network.Elapsed);
-            else
-                await Network.Until(() => (isTrue = until()) || Network.Elapsed >= next, _limit);
+            try
+            {
+                await (until is null ? Network.Advance(next - Network.Elapsed) : Network.Until(until, next - Network.Elapsed));
+                if (until is not null)
+                    return true;
+            }
+            catch (TimeoutException) when (until is not null && Network.Elapsed >= next)
+            {
+                // Only the step has ended.
+            }
         }
-        return isTrue;
+        return false;
     }
 
     /// <summary>The status of a node for another one; null: it isn't a member.</summary>
