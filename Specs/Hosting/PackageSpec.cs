@@ -108,8 +108,7 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
             Assert.Contains("LICENSE", names);
             Assert.Contains("icon.png", names);
 
-            using var stream = package.Entries.Single(entry => entry.FullName.EndsWith(".nuspec", StringComparison.Ordinal)).Open();
-            var metadata = XDocument.Load(stream).Root!.Elements().First();
+            var metadata = Metadata(file);
             string Text(string name) => metadata.Elements().Single(element => element.Name.LocalName == name).Value;
             Assert.Equal("Apache-2.0", Text("license"));
             Assert.NotEmpty(Text("description"));
@@ -117,6 +116,21 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
             Assert.EndsWith($"{Text("id")}.{feed.Version}.nupkg", file, StringComparison.Ordinal);
             Assert.True(file.Contains("ActorUdp.Cli", StringComparison.Ordinal) || File.Exists(Path.ChangeExtension(file, ".snupkg")), $"{file} has no symbols");
         });
+    }
+
+    /// <summary>They use each other's internals.</summary>
+    [Fact]
+    public void Packages_depend_on_exactly_their_own_version_of_each_other()
+    {
+        XElement[] dependencies =
+        [
+            .. Directory.GetFiles(feed.Path, "*.nupkg").SelectMany(file => Metadata(file).Descendants())
+                .Where(element => element.Name.LocalName == "dependency")
+                .Where(element => element.Attribute("id")!.Value.StartsWith("ActorUdp", StringComparison.Ordinal)),
+        ];
+
+        Assert.NotEmpty(dependencies);
+        Assert.All(dependencies, dependency => Assert.Equal($"[{feed.Version}]", dependency.Attribute("version")!.Value));
     }
 
     [Theory]
@@ -149,6 +163,13 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
             // A gallery shows it without the repository. Links are inline, definitions or HTML.
             Assert.DoesNotMatch(@"(?m)(\]\(|^\[.+\]: *|(href|src)="")(?! |#|https?://)", readme.ReadToEnd());
         });
+    }
+
+    private static XElement Metadata(string file)
+    {
+        using var package = ZipFile.OpenRead(file);
+        using var stream = package.Entries.Single(entry => entry.FullName.EndsWith(".nuspec", StringComparison.Ordinal)).Open();
+        return XDocument.Load(stream).Root!.Elements().First();
     }
 
     private static PEHeaders Headers(ZipArchiveEntry assembly)
