@@ -8,7 +8,7 @@ public class MixedClusterSpec
     private static readonly string[] _clusterTopics = ["asks", "actors", "sharding", "large messages"];
     private static readonly string[] _transportTopics = ["channels", "streams", "replicas"];
 
-    /// <summary>Options that together contain each pair of values, so that another release needs no more time.</summary>
+    /// <summary>Options that together contain each pair of values, so that a release needs only one run for each network.</summary>
     private static readonly Options[] _options =
     [
         new("0.1.0", "UDP", Compresses: false, Traces: false, ReleaseIsFirst: false),
@@ -17,6 +17,9 @@ public class MixedClusterSpec
         new("0.2.0", "TCP", Compresses: true, Traces: false, ReleaseIsFirst: false),
         new("0.2.0", "TLS", Compresses: false, Traces: false, ReleaseIsFirst: true),
         new("0.1.0", "TLS", Compresses: true, Traces: true, ReleaseIsFirst: false),
+        new("0.3.0", "UDP", Compresses: false, Traces: true, ReleaseIsFirst: false),
+        new("0.3.0", "TCP", Compresses: true, Traces: true, ReleaseIsFirst: true),
+        new("0.3.0", "TLS", Compresses: true, Traces: false, ReleaseIsFirst: true),
     ];
 
     [Fact]
@@ -33,7 +36,11 @@ public class MixedClusterSpec
 
     [Fact]
     public Task They_reach_each_other_through_a_gateway() => UseEachOtherAsync(
-        "start transport", ["channels", "streams"], [new("0.2.0", "gateway", Compresses: true, Traces: false, ReleaseIsFirst: true)]);
+        "start transport", ["channels", "streams"],
+        [
+            new("0.2.0", "gateway", Compresses: true, Traces: false, ReleaseIsFirst: true),
+            new("0.3.0", "gateway", Compresses: false, Traces: true, ReleaseIsFirst: false),
+        ]);
 
     private static async Task UseEachOtherAsync(string start, string[] topics, Options[] all)
     {

@@ -59,10 +59,16 @@ internal sealed class NodesProcess : IAsyncDisposable
         return await answer.Task;
     }
 
-    public async ValueTask DisposeAsync()
+    /// <summary>Ends the process with SIGKILL.</summary>
+    public Task KillAsync()
     {
         _process.Kill();
-        await _process.WaitForExitAsync();
+        return _process.WaitForExitAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await KillAsync();
         _process.Dispose();
     }
 
@@ -91,6 +97,12 @@ internal sealed class NodesProcess : IAsyncDisposable
                 _errors.TryDequeue(out _);
         }
     }
+}
+
+/// <summary>A member of a cluster, with its name in its process.</summary>
+internal sealed record Member(NodesProcess Process, string Name, string Address)
+{
+    public Task<string> DoAsync(string command, params string[] arguments) => Process.DoAsync(command, Name, arguments);
 }
 
 /// <summary>A node couldn't do what it was told. The message says what was missing.</summary>

@@ -72,9 +72,4 @@ public class RollingUpgradeSpec
         await node.DoAsync("stop");
         await Task.WhenAll(clients.Zip(sent, (client, messages) => client.DoAsync("check messages", messages)));
     }
-
-    private sealed record Member(NodesProcess Process, string Name, string Address)
-    {
-        public Task<string> DoAsync(string command, params string[] arguments) => Process.DoAsync(command, Name, arguments);
-    }
 }

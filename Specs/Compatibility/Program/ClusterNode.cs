@@ -16,7 +16,7 @@ namespace ActorUdp.Compatibility;
 /// <summary>A member of an Akka cluster with Akka.Hosting, as README.md and docs/akka.md describe it.</summary>
 internal sealed class ClusterNode : INode
 {
-    // Members come and go in each run, so the cluster is quicker than the default. Busy machines delay heartbeats.
+    // Busy machines delay heartbeats.
     private const string Settings = """
         akka {
           loglevel = WARNING
@@ -29,16 +29,22 @@ internal sealed class ClusterNode : INode
           cluster {
             min-nr-of-members = 2
             role.customers.min-nr-of-members = 2
-            gossip-interval = 200 ms
-            leader-actions-interval = 200 ms
             failure-detector.acceptable-heartbeat-pause = 60 s
-            singleton.hand-over-retry-interval = 200 ms
-            sharding {
-              retry-interval = 200 ms
-              rebalance-interval = 1 s
-              distributed-data.gossip-interval = 200 ms
-              distributed-data.notify-subscribers-interval = 100 ms
-            }
+          }
+        }
+        """;
+
+    // Members come and go in each run, so the cluster is quicker than the default.
+    private const string Intervals = """
+        akka.cluster {
+          gossip-interval = 200 ms
+          leader-actions-interval = 200 ms
+          singleton.hand-over-retry-interval = 200 ms
+          sharding {
+            retry-interval = 200 ms
+            rebalance-interval = 1 s
+            distributed-data.gossip-interval = 200 ms
+            distributed-data.notify-subscribers-interval = 100 ms
           }
         }
         """;
@@ -55,6 +61,9 @@ internal sealed class ClusterNode : INode
         var customers = host.Services.GetRequiredService<IRequiredActor<Customer>>().ActorRef;
         Orders = new Orders(_system, customers);
         Load = new Load(_system, customers);
+#if SINCE_0_3
+        Failovers = new Failovers(_system);
+#endif
     }
 
     public string Address => Cluster.Get(_system).SelfAddress.ToString();
@@ -64,6 +73,10 @@ internal sealed class ClusterNode : INode
     /// <summary>What this node sends while others are replaced.</summary>
     public Load Load { get; }
 
+#if SINCE_0_3
+    public Failovers Failovers { get; }
+#endif
+
     public static async Task<ClusterNode> StartAsync(NodeOptions options)
     {
         // A node without the UDP port uses TCP.
@@ -72,17 +85,24 @@ internal sealed class ClusterNode : INode
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddHealthChecks();
         builder.Services.AddAkka("shop", akka => akka
-            .AddHocon(Settings, HoconAddMode.Prepend)
+            .AddHocon(options.HasFastFailover ? Settings : $"{Settings}\n{Intervals}", HoconAddMode.Prepend)
             .WithRemoting("127.0.0.1", port)
             .WithClustering(new ClusterOptions { Roles = [options.IsClient ? "web" : CustomersExtensions.Role] })
             .WithActorUdp(udp =>
             {
                 udp.Tls = options.Tls;
+#if SINCE_0_3
+                udp.FastFailover = options.HasFastFailover;
+                udp.Traces = options.Traces;
+#endif
                 udp.Settings = settings => settings with
                 {
                     Compression = options.Compresses ? Compression.Lz4 : Compression.Off,
                     TlsAllowCompression = options.Compresses,
                     ResetSecret = options.Secret,
+#if SINCE_0_3
+                    FastFailoverPort = options.FastFailoverPort,
+#endif
                 };
             })
 #if SINCE_0_2
@@ -121,6 +141,9 @@ internal sealed class ClusterNode : INode
         await _host.StopAsync();
         _host.Dispose();
         _occupied?.Dispose();
+#if SINCE_0_3
+        Failovers.Dispose();
+#endif
     }
 
     private async Task CheckHealthAsync()

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Hosting;
@@ -42,6 +43,11 @@ internal sealed class Clerk : ReceiveActor
     {
         var node = Cluster.Get(Context.System).SelfAddress.ToString();
         Receive<Order>(order => Sender.Tell(new Receipt(order, order.ToText(), node, Self)));
+        Receive<ShowSpan>(_ => Sender.Tell(Activity.Current is { } span
+            ? new SeenSpan(
+                $"{span.TraceId} {span.ParentSpanId} {span.TraceStateString} {span.GetBaggageItem("customer")}",
+                [span.Source.Name, $"{span.Kind}", span.DisplayName, .. span.TagObjects.Select(tag => tag.Key)])
+            : new SeenSpan("", [])));
         ReceiveAny(message => Sender.Tell(message));
     }
 }

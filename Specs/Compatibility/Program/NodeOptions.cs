@@ -22,6 +22,11 @@ internal sealed class NodeOptions(IReadOnlyList<string> words)
     /// <summary>Whether messages between actors are fast messages, if the version has them.</summary>
     public bool IsFast => words.Contains("fast");
 
+    /// <summary>Whether the node has <c>fast-failover</c>, and no other intervals than that brings.</summary>
+    public bool HasFastFailover => words.Contains("failover");
+
+    public int FastFailoverPort => int.Parse(Value("failover-port") ?? "0");
+
     /// <summary>Whether peers reach the node through a gateway.</summary>
     public bool HasGateway => words.Contains("gateway");
 

@@ -112,6 +112,18 @@ internal static class Nodes
             case "check messages":
                 await Load(name).CheckAsync(arguments[0]);
                 return "";
+
+            // Traces between actors, and a crash.
+            case "trace":
+                return string.Join('\n', await Cluster(name).Orders.TraceAsync(Akka.Actor.Address.Parse(arguments[0])));
+            case "find entity":
+                return $"{await Cluster(name).Orders.FindEntityAsync(arguments[0])}";
+            case "reach entity":
+                return await Cluster(name).Orders.ReachEntityAsync(int.Parse(arguments[0]));
+#if SINCE_0_3
+            case "wait for failover":
+                return string.Join('\n', await Cluster(name).Failovers.WaitAsync(arguments[0]));
+#endif
             default:
                 throw new ArgumentException($"unknown command '{command}'");
         }
@@ -119,5 +131,7 @@ internal static class Nodes
 
     private static TransportNode Transport(string name) => (TransportNode)_nodes[name];
 
-    private static Load Load(string name) => ((ClusterNode)_nodes[name]).Load;
+    private static ClusterNode Cluster(string name) => (ClusterNode)_nodes[name];
+
+    private static Load Load(string name) => Cluster(name).Load;
 }

@@ -65,5 +65,13 @@ internal interface IToEntity
 /// <param name="Clerk">An actor there.</param>
 internal sealed record Receipt(Order Order, string Text, string Node, IActorRef Clerk);
 
+/// <summary>Asks an actor for the <see cref="SeenSpan"/> of this message.</summary>
+internal sealed record ShowSpan;
+
+/// <summary>The span in which an actor has handled a message.</summary>
+/// <param name="Context">The trace, the parent, the trace state and the baggage; empty without a span.</param>
+/// <param name="Names">Its source, kind and name, and the names of its attributes.</param>
+internal sealed record SeenSpan(string Context, string[] Names);
+
 /// <summary>A message that Hyperion serializes.</summary>
 internal sealed record Parcel(string Content, int Weight);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Akka.Actor;
 
 namespace ActorUdp.Compatibility;
@@ -6,6 +7,8 @@ namespace ActorUdp.Compatibility;
 internal sealed class Orders(ActorSystem system, IActorRef customers)
 {
     private static readonly TimeSpan _limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan _repeatAfter = TimeSpan.FromMilliseconds(500);
+    private static readonly ActivitySource _source = new("Shop");
 
     /// <summary>Asks an actor, with messages of many types.</summary>
     public async Task AskAsync(Address peer)
@@ -48,6 +51,48 @@ internal sealed class Orders(ActorSystem system, IActorRef customers)
             Check(Order.Create(number), receipt);
             nodes.Add(receipt.Node);
         }
+    }
+
+    /// <summary>Returns the number of an order whose entity is at a node.</summary>
+    public async Task<int> FindEntityAsync(string node)
+    {
+        var started = Stopwatch.GetTimestamp();
+        var number = 0;
+        while (await ReachEntityAsync(number) != node)
+        {
+            Expect.That(Stopwatch.GetElapsedTime(started) < _limit, $"no sharded entity is at {node}");
+            number++;
+        }
+        return number;
+    }
+
+    /// <summary>Repeats an order until its entity answers, and returns the node that has it.</summary>
+    public async Task<string> ReachEntityAsync(int number)
+    {
+        // A late answer counts, too.
+        List<Task<Receipt>> answers = [];
+        var started = Stopwatch.GetTimestamp();
+        Task<Receipt>? answer;
+        while ((answer = answers.Find(task => task.IsCompletedSuccessfully)) is null)
+        {
+            Expect.That(Stopwatch.GetElapsedTime(started) < _limit, $"a sharded entity didn't answer for {_limit.TotalSeconds:0} s");
+            answers.Add(customers.Ask<Receipt>(Order.Create(number), _limit));
+            await Task.WhenAny([.. answers, Task.Delay(_repeatAfter)]);
+        }
+        return (await answer).Node;
+    }
+
+    /// <summary>Begins a trace, and expects that an actor of the other node continues it.</summary>
+    /// <returns>The names in the span of that actor.</returns>
+    public async Task<string[]> TraceAsync(Address peer)
+    {
+        var clerk = await FindAsync(peer);
+        using var request = _source.StartActivity("place order")!.AddBaggage("customer", "ann");
+        request.TraceStateString = "shop=1";
+        var span = await clerk.Ask<SeenSpan>(new ShowSpan()).Arrives("the answer to a message with a trace");
+        var expected = $"{request.TraceId} {request.SpanId} shop=1 ann";
+        Expect.That(span.Context == expected, $"the trace '{expected}' arrived at {peer} as '{span.Context}'");
+        return span.Names;
     }
 
     /// <summary>Sends messages of 10 MB, and expects them back.</summary>
