@@ -5,7 +5,7 @@ using System.Net.Sockets;
 
 namespace ActorUdp.Specs.Compatibility;
 
-/// <summary>A cluster of a release and of today's version, with <c>fast-failover</c>, <c>traces</c> and Akka's intervals.</summary>
+/// <summary>A cluster of a release and of today's version, with <c>fast-failover</c> and <c>traces</c>.</summary>
 public class FastFailoverSpec
 {
     // With Akka's times, entities continue after 48 s at the earliest. An idle machine needs a few seconds.
@@ -37,7 +37,7 @@ public class FastFailoverSpec
                 var second = await StartAsync(NodesProcess.Of(other), "second", $"seed={oldest.Address}");
                 var third = await StartAsync(NodesProcess.Of(crashing), "third", $"seed={oldest.Address}");
                 (var old, var current) = crashing == release ? (third, second) : (second, third);
-                await Eventually.Holds(() => ConnectionsAt(idle) == 2, () => $"{crashing} has no idle connections of both versions.");
+                await Eventually.Holds(() => ConnectionsAt(idle) == 2, () => $"{crashing} lacks an idle connection.");
 
                 step = "when a trace crosses the versions";
                 AssertKept(await current.DoAsync("trace", old.Address), await old.DoAsync("trace", current.Address));
@@ -53,7 +53,9 @@ public class FastFailoverSpec
                 var time = Stopwatch.GetElapsedTime(crash);
                 Assert.True(time < _limit, $"An entity of {crashing} continued {time.TotalSeconds:0.0} s after its crash.");
                 Assert.All(hosts, host => Assert.Contains(host, (string[])[old.Address, current.Address]));
-                AssertKept(await old.DoAsync("wait for failover", oldest.Address), await current.DoAsync("wait for failover", oldest.Address));
+                AssertKept(
+                    await old.DoAsync("wait for failover", oldest.Address),
+                    await current.DoAsync("wait for failover", oldest.Address));
                 await Task.WhenAll(old.DoAsync("stop"), current.DoAsync("stop"));
             }
             catch (NodeException e)
@@ -80,6 +82,7 @@ public class FastFailoverSpec
 
     private sealed class LinuxTheoryAttribute : TheoryAttribute
     {
-        public LinuxTheoryAttribute() => Skip = OperatingSystem.IsLinux() ? null : "needs Linux, which closes the connections of a killed process";
+        public LinuxTheoryAttribute() =>
+            Skip = OperatingSystem.IsLinux() ? null : "needs Linux, which closes the connections of a killed process";
     }
 }

@@ -8,7 +8,7 @@ public class MixedClusterSpec
     private static readonly string[] _clusterTopics = ["asks", "actors", "sharding", "large messages"];
     private static readonly string[] _transportTopics = ["channels", "streams", "replicas"];
 
-    /// <summary>Options that together contain each pair of values, so that a release needs only one run for each network.</summary>
+    /// <summary>Options that together contain each pair of values, so that a release needs one run for each network.</summary>
     private static readonly Options[] _options =
     [
         new("0.1.0", "UDP", Compresses: false, Traces: false, ReleaseIsFirst: false),

@@ -56,7 +56,8 @@ public class MixedPackagesSpec
         var cache = Environment.GetEnvironmentVariable("NUGET_PACKAGES")
             ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
         var sources = packages.Select(package => package.Of.Packages).Distinct();
-        var references = packages.Select(package => $"""<PackageReference Include="{package.Id}" Version="{package.Of.Version}" />""");
+        var references = packages.Select(
+            package => $"""<PackageReference Include="{package.Id}" Version="{package.Of.Version}" />""");
 
         // Packages of a build stay out of the user's cache, but others come from there.
         await File.WriteAllTextAsync(folder["Shop.csproj"], $"""

@@ -46,7 +46,8 @@ internal sealed class StreamSocket : IDatagramSocket
         Socket socket, ReceivePool pool, TimeProvider time, TimeSpan firstTimeout, TimeSpan idleTimeout,
         SocketOptions? options = null)
         : this(
-            new NetworkStream(socket, ownsSocket: true), socket.RemoteEndPoint!.Serialize(), pool, time, firstTimeout, idleTimeout)
+            new NetworkStream(socket, ownsSocket: true), socket.RemoteEndPoint!.Serialize(),
+            pool, time, firstTimeout, idleTimeout)
     {
         LocalEndPoint = (IPEndPoint)socket.LocalEndPoint!;
 

@@ -75,7 +75,7 @@ internal sealed class Orders(ActorSystem system, IActorRef customers)
         Task<Receipt>? answer;
         while ((answer = answers.Find(task => task.IsCompletedSuccessfully)) is null)
         {
-            Expect.That(Stopwatch.GetElapsedTime(started) < _limit, $"a sharded entity didn't answer for {_limit.TotalSeconds:0} s");
+            Expect.That(Stopwatch.GetElapsedTime(started) < _limit, $"an entity didn't answer for {_limit.TotalSeconds:0} s");
             answers.Add(customers.Ask<Receipt>(Order.Create(number), _limit));
             await Task.WhenAny([.. answers, Task.Delay(_repeatAfter)]);
         }

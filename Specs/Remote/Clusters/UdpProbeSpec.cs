@@ -21,8 +21,9 @@ public sealed class UdpProbeSpec : NodesSpec
         using var system = ActorSystem.Create("observer", "akka.loglevel = OFF");
         TransportEnvironment.Attach(system, TransportEnvironment.System with { Network = network });
         var answer = new TaskCompletionSource<int?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var core = UdpTransport.Get(system).Core;
         using var probe = new UdpProbe(
-            UdpTransport.Get(system).Core, target.LocalAddress, target.Core.Listener.LocalEndPoint, uid => answer.TrySetResult(uid));
+            core, target.LocalAddress, target.Core.Listener.LocalEndPoint, uid => answer.TrySetResult(uid));
 
         probe.Send();
 
