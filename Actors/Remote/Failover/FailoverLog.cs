@@ -88,8 +88,8 @@ internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
         if (now.Value - ended.End!.At.Value >= Patience && IsDue(ended, FailoverStep.Removal))
         {
             remoting.Log.Warning(
-                "Fast failover can't remove {0}: {1} is {2}, and may still run its actors. {3}", ended.Id.Address, obstacle.Id.Address,
-                obstacle.IsUnreachable ? "unreachable, too" : $"{obstacle.Member.Status}", Effect);
+                "Fast failover can't remove {0}: {1} is {2}. {3}", ended.Id.Address, obstacle.Id.Address,
+                obstacle.IsUnreachable ? "unreachable, too" : $"{obstacle.Member.Status}, and may still run its actors", Effect);
         }
     }
 

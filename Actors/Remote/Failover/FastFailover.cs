@@ -58,14 +58,13 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
 
     protected override void PreStart()
     {
-        _port.TryOpen();
-
         // The port outlives this actor, because entities may stop later.
         Context.System.RegisterOnTermination(() =>
         {
             _port.SayStopped();
             _port.Dispose();
         });
+        _port.TryOpen();
         _cluster.Subscribe(
             Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
     }
@@ -197,8 +196,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
             if (watch.Suspicion is { } suspicion && (!other.Ballot!.IsCompleted || other.Successors.Count > 0))
             {
                 Examine(other, suspicion, other.Ballot, isTick, now);
-                isUrgent |= now.Value - (other.RemovedAt ?? suspicion.Began).Value < NewFor
-                    || other is { RemovedAt: null, End: not null, Explained: FailoverStep.None };
+                isUrgent |= now.Value - (other.RemovedAt ?? other.End?.At ?? suspicion.Began).Value < NewFor;
             }
             else if (other.RemovedAt is not { } removedAt)
             {

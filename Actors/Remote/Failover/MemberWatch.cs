@@ -21,7 +21,8 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
     // The time between two attempts to open the connection. The first requests follow sooner: a new member ignores them until it
     // knows the cluster, and can't be proven to have ended until then.
     private const long AttemptInterval = MonotonicNanos.PerSecond / 2;
-    private const long FirstInterval = 20 * MonotonicNanos.PerMillisecond;
+    private const long FirstInterval = 40 * MonotonicNanos.PerMillisecond;
+    private const long NewFor = 2 * MonotonicNanos.PerSecond;
 
     // A member that starts, or that a firewall blocks for a moment, causes no line in the log.
     private const long Patience = 10 * MonotonicNanos.PerSecond;
@@ -37,7 +38,7 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
     private long _attemptAt = long.MinValue;
     private long _failingSince = Deadline.Never;
     private int _emptyAnswers;
-    private long _interval = FirstInterval;
+    private MonotonicNanos? _since;
     private bool _isReported;
 
     /// <summary>Only this member learns it, so that it identifies its answers.</summary>
@@ -70,9 +71,13 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
     {
         if (HasFeature == false || IsOpen || SaysStopped)
             return false;
+        var isNew = now.Value - (_since ??= now).Value < NewFor;
         if (_connection is null && Suspicion is null && now.Value >= _attemptAt)
+        {
+            _attemptAt = now.Value + (isNew ? FirstInterval : AttemptInterval);
             Attempt(now);
-        return _interval < AttemptInterval;
+        }
+        return isNew;
     }
 
     public void OnIdentified(bool hasFeature)
@@ -165,8 +170,6 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
 
     private void Attempt(MonotonicNanos now)
     {
-        _attemptAt = now.Value + _interval;
-        _interval = Math.Min(_interval + FirstInterval, AttemptInterval);
         if (remoting.FindPeer(member.Address) is { Node.IsPlain: true })
         {
             OnIdentified(hasFeature: false);

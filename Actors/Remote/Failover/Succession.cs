@@ -50,10 +50,18 @@ internal sealed class Succession(
         }
         if (!isSettled && now.Value - ended.RemovedAt!.Value.Value < PostponeInterval)
             return;
-        if (now.Value - (ballot.PostponedAt ?? ended.RemovedAt!.Value).Value < Margin && ObstacleOf(ended, now) is { } obstacle)
+        if (ObstacleOf(ended, now) is { } obstacle)
         {
-            log.ExplainSingletons(ended, obstacle, now);
-            Postpone(ended, now);
+            if (now.Value - (ballot.PostponedAt ?? ended.RemovedAt!.Value).Value < Margin)
+            {
+                log.ExplainSingletons(ended, obstacle, now);
+                Postpone(ended, now);
+                return;
+            }
+
+            // The margin is over, so the managers decide by themselves. They may still wait for another member.
+            ended.Successors.Clear();
+            ballot.IsCompleted = true;
             return;
         }
         foreach (var manager in ended.Successors)

@@ -90,7 +90,8 @@ internal sealed class NodeLog(TransportCore core)
         {
             core.Log.Info(
                 "The system limits the socket {0} buffer to {1} bytes; {2}.socket-{0}-buffer is {3}. "
-                + "Raise the system's limit to avoid packet loss (Linux: net.core.rmem_max and net.core.wmem_max).",
+                + "Raise the system's limit to avoid packet loss (Linux: net.core.rmem_max and net.core.wmem_max; "
+                + "macOS: kern.ipc.maxsockbuf).",
                 buffer, granted, core.Section, requested);
             core.Publish(new SocketBufferClamped(buffer, requested, granted));
         }

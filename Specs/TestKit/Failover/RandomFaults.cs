@@ -23,7 +23,7 @@ internal sealed class RandomFaults
     private RandomFaults(int seed, string settings, Action<string> log)
     {
         (_random, _log) = (new Random(seed), log);
-        var hasOtherTimes = _random.Next(4) == 0;
+        var hasOtherTimes = _random.Next(3) == 0;
         var own = (_random.Next(3) == 0 ? "akka.cluster.sharding.remember-entities = on\n" : "") + (hasOtherTimes
             ? "akka.cluster.split-brain-resolver.stable-after = 10 s\nakka.coordinated-shutdown.phases.cluster-exiting.timeout = 60 s\n"
             : "");
@@ -87,8 +87,9 @@ internal sealed class RandomFaults
                 await Cause(Pick(Fault.Crash, Fault.Crash, Fault.Restart), Pick(node, successor, "a", other));
                 break;
             case 2:
+                node = Pick("a", "a", node);
                 await Cause(Fault.Leave, node);
-                await Reaches(node, node, Pick(MemberStatus.Leaving, MemberStatus.Exiting, MemberStatus.Exiting));
+                await Reaches(node, node, Pick(MemberStatus.Leaving, MemberStatus.Exiting, MemberStatus.Exiting, MemberStatus.Exiting));
                 await Cause(Pick(Fault.CutOff, Fault.CutOff, Fault.Pause), node);
                 break;
             case 3:
