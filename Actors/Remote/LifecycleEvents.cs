@@ -83,9 +83,8 @@ internal sealed class LifecycleEvents : MinimalActorRef
             EnqueuePostponed();
             _hasEnded = true;
         }
-        var (published, start) = (new TaskCompletionSource(), Stopwatch.GetTimestamp());
-        _queue.RunAlways(published.SetResult);
-        published.Task.Wait(_remoting.Provider.RemoteSettings.ShutdownTimeout);
+        var start = Stopwatch.GetTimestamp();
+        _queue.Flush(_remoting.Provider.RemoteSettings.ShutdownTimeout);
         (_isTooLate, Waited) = (true, Stopwatch.GetElapsedTime(start));
     }
 

@@ -21,6 +21,9 @@ internal sealed class EventQueue : LoggingBus, IThreadPoolWorkItem
     private readonly ActorSystem _system;
     private readonly ConcurrentQueue<(Action Action, bool IsCounted)> _waiting = new();
     private readonly Lock _lock = new();
+
+    // Held while actions run, because Flush has a thread of its own.
+    private readonly Lock _publishing = new();
     private int _count;
     private int _isRunning;
 
@@ -46,6 +49,21 @@ internal sealed class EventQueue : LoggingBus, IThreadPoolWorkItem
     /// <summary>Like <see cref="Run(Action)"/>, however many events wait. The caller limits the memory of its actions.</summary>
     public void RunAlways(Action action) => Add(action, isCounted: false);
 
+    /// <summary>Blocks until the events so far are published, or the timeout has passed.</summary>
+    /// <remarks>
+    /// The caller may occupy the last thread of the pool, so a new thread publishes them. The caller can't do that itself,
+    /// because a subscriber may never return.
+    /// </remarks>
+    public void Flush(TimeSpan timeout)
+    {
+        var published = new TaskCompletionSource();
+        RunAlways(published.SetResult);
+        if (published.Task.IsCompleted)
+            return;
+        new Thread(RunWaiting) { Name = "actor-udp-events", IsBackground = true }.UnsafeStart();
+        published.Task.Wait(timeout);
+    }
+
     /// <summary>Returns a logger whose lines take this queue.</summary>
     /// <param name="logger">The logger with the same source.</param>
     public ILoggingAdapter Wrap(ILoggingAdapter logger)
@@ -60,22 +78,28 @@ internal sealed class EventQueue : LoggingBus, IThreadPoolWorkItem
     {
         do
         {
-            while (_waiting.TryDequeue(out var next))
-            {
-                if (next.IsCounted)
-                    Interlocked.Decrement(ref _count);
-                try
-                {
-                    next.Action();
-                }
-                catch (Exception)
-                {
-                    // Akka reports what actors throw. This was a logger, or a subscriber that isn't an actor.
-                }
-            }
+            RunWaiting();
             Interlocked.Exchange(ref _isRunning, 0);
         }
         while (!_waiting.IsEmpty && Interlocked.Exchange(ref _isRunning, 1) == 0);
+    }
+
+    private void RunWaiting()
+    {
+        using var scope = _publishing.EnterScope();
+        while (_waiting.TryDequeue(out var next))
+        {
+            if (next.IsCounted)
+                Interlocked.Decrement(ref _count);
+            try
+            {
+                next.Action();
+            }
+            catch (Exception)
+            {
+                // Akka reports what actors throw. This was a logger, or a subscriber that isn't an actor.
+            }
+        }
     }
 
     private void Publish(object happened, int limit) => Run(
