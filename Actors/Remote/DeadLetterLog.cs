@@ -12,6 +12,9 @@ internal sealed class DeadLetterLog(UdpRemoting remoting)
 
     public void Publish(object message, IActorRef? sender, UdpActorRef recipient, Rejection why)
     {
+        // Fast failover expects that its questions to a dead node are lost, and reports the result itself.
+        if (remoting.Failover is not null && recipient.Path is { Name: FastFailover.Name, Depth: 2 })
+            return;
         if (sender is TracedSender traced)
         {
             using var scope = new TraceScope(traced.Trace);

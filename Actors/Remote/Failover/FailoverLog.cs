@@ -55,10 +55,10 @@ internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
         var watch = member.Watch;
         var own = watch.Suspicion is { HasProof: true } suspicion ? suspicion : null;
 
-        // Akka expects that an exiting member becomes unreachable, and removes it then.
-        var isLost = own is null
-            ? member.IsUnreachable && member.MayRun && (watch.HasFeature == true || member.Member.Status != MemberStatus.Exiting)
-            : now.Value - own.Began.Value >= Patience;
+        // Akka expects that an exiting member becomes unreachable, and removes it then. A new suspicion may still lead to a proof.
+        var isExpected = member.Member.Status == MemberStatus.Exiting && !(member.MayRun && watch.HasFeature == true);
+        var isLost = (own is not null || (member.IsUnreachable && !isExpected))
+            && !(now.Value - watch.Suspicion?.Began.Value < Patience);
         if (!isLost)
         {
             member.Explained = member.IsUnreachable ? member.Explained : FailoverStep.None;
@@ -69,6 +69,7 @@ internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
         var members = count();
         var why = true switch
         {
+            _ when watch.SaysStopped => "its actors have stopped without an orderly leave, and its process may still run",
             _ when members <= 2 => $"the cluster has too few members: {members} with it, and fast failover needs 3",
             _ when own is { Proofs: var proofs } && 2 * proofs <= members =>
                 $"too few members have a proof of its end: {proofs} of {members}, and more than half are needed",
@@ -83,14 +84,10 @@ internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
     }
 
     /// <summary>Explains once why a member that has ended isn't removed.</summary>
-    public void ExplainRemoval(KnownMember ended, KnownMember obstacle, MonotonicNanos now)
+    public void ExplainRemoval(KnownMember ended, string why, MonotonicNanos now)
     {
         if (now.Value - ended.End!.At.Value >= Patience && IsDue(ended, FailoverStep.Removal))
-        {
-            remoting.Log.Warning(
-                "Fast failover can't remove {0}: {1} is {2}. {3}", ended.Id.Address, obstacle.Id.Address,
-                obstacle.IsUnreachable ? "unreachable, too" : $"{obstacle.Member.Status}, and may still run its actors", Effect);
-        }
+            remoting.Log.Warning("Fast failover can't remove {0}: {1}. {2}", ended.Id.Address, why, Effect);
     }
 
     /// <summary>Explains once why the singletons of a member that has ended and is removed don't start.</summary>

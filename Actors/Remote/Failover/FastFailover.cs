@@ -24,7 +24,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly Dictionary<UniqueAddress, KnownMember> _known = [];
     private readonly FailoverPort _port;
-    private readonly LocalHosts _hosts = new();
+    private readonly LocalHosts _hosts;
     private readonly FailoverLog _log;
     private readonly Removal _removal;
     private readonly Succession _succession;
@@ -36,8 +36,9 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     {
         _remoting = remoting;
         _port = new FailoverPort(remoting.Core, remoting.Log, Me.Uid);
+        _hosts = new LocalHosts(_cluster.DowningProvider.DownRemovalMargin);
         _log = new FailoverLog(remoting, _hosts);
-        _removal = new Removal(remoting, _cluster, _known.Values, _log);
+        _removal = new Removal(remoting, _cluster, _known.Values, _hosts, _log);
         _succession = new Succession(remoting, _cluster, _known.Values, _hosts, _log);
     }
 
@@ -177,7 +178,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
                 && ballot.Number == message.Number:
                 ballot.Open.Remove(from.Id);
                 subject.Watch.Suspicion!.OnVote(from.Id, (Vote)(message.Value & ~FailoverMessage.IsRemoved), now);
-                var milliseconds = (long)UInt128.Min(message.Data, (ulong)(_succession.Margin / MonotonicNanos.PerMillisecond));
+                var milliseconds = (long)UInt128.Min(message.Data, (ulong)(_hosts.Margin / MonotonicNanos.PerMillisecond));
                 ballot.Answers[from] = new(
                     now, (message.Value & FailoverMessage.IsRemoved) != 0, now.Value + (milliseconds * MonotonicNanos.PerMillisecond));
                 break;
@@ -202,7 +203,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
             {
                 isUrgent |= watch.Connect(now);
             }
-            else if (now.Value - removedAt.Value > _succession.Margin + Suspicion<UniqueAddress>.Lifetime)
+            else if (now.Value - removedAt.Value > _hosts.Margin + Suspicion<UniqueAddress>.Lifetime)
             {
                 // Until now, its connection could still show that it has stopped or ended.
                 watch.Dispose();
@@ -249,7 +250,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
             ballot.HasAsked = true;
             var question = new FailoverMessage(
                 FailoverKind.Question, Me.Uid, Secret: 0, suspect.Id.Uid, Convert.ToByte(suspicion.HasProof), ballot.Number);
-            var asked = voters.Where(voter => suspicion.Result is null || (suspect.RemovedAt is not null && IsOutdated(voter)));
+            var asked = voters.Where(voter => suspicion.Result is null || IsOutdated(voter));
             foreach (var voter in asked.Where(voter => ballot.Open.Add(voter.Id)))
                 voter.Watch.Send(question with { Secret = voter.Watch.Secret });
         }
@@ -265,12 +266,16 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
         if (!ballot.IsAnnounced)
             _log.OnEnded(suspect, decision);
         ballot.IsAnnounced = true;
-        _removal.Continue(suspect, isTick, now);
+        _removal.Continue(suspect, now);
         if (suspect.RemovedAt is not null)
             _succession.Continue(suspect, now);
 
-        bool IsOutdated(KnownMember voter) => ballot.Answers.GetValueOrDefault(voter) is not { HasSeenRemoval: true } answer
-            || now.Value - answer.At.Value >= Later - Soon;
+        bool IsOutdated(KnownMember voter)
+        {
+            var answer = ballot.Answers.GetValueOrDefault(voter);
+            var isOld = now.Value - answer.At.Value >= Later - Soon;
+            return suspect.RemovedAt is null ? isOld && answer.DoubtEnds > now.Value : isOld || !answer.HasSeenRemoval;
+        }
     }
 
     /// <summary>Runs in the actor, with the current time.</summary>

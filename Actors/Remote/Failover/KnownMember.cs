@@ -110,6 +110,20 @@ internal sealed class Ballot
 
     public bool IsCompleted { get; set; }
 
+    /// <summary>When this node last gossiped about the suspect.</summary>
+    public MonotonicNanos? GossipedAt { get; set; }
+
+    /// <summary>When this node first saw it as Down.</summary>
+    public MonotonicNanos? DownAt { get; set; }
+
+    /// <summary>Why another member makes it uncertain whether actors of removed members have stopped.</summary>
+    /// <returns>The rest of a sentence about that member; null: it doesn't.</returns>
+    public string? DoubtAbout(KnownMember other, long margin, MonotonicNanos now) =>
+        other.DoubtLeft(now, margin) > 0 ? "was removed, and may still run its actors"
+        : other.MayRun && Answers.TryGetValue(other, out var answer) && answer.DoubtEnds > now.Value
+            ? "says that it, or a removed member, may still be stopping actors"
+        : null;
+
     /// <summary>What a member knows besides its vote.</summary>
     /// <param name="At">When it arrived.</param>
     /// <param name="HasSeenRemoval">Whether the suspect isn't a member for it any more.</param>

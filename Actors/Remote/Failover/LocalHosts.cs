@@ -3,7 +3,8 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote;
 
 /// <summary>The shard regions and singleton managers that run on this node. Owned by <see cref="FastFailover"/>.</summary>
-internal sealed class LocalHosts
+/// <param name="margin">The cluster's <c>down-removal-margin</c>.</param>
+internal sealed class LocalHosts(TimeSpan margin)
 {
     // Four retries, because a region warns from the fifth on.
     private const long FirstDelay = 50 * MonotonicNanos.PerMillisecond;
@@ -12,6 +13,12 @@ internal sealed class LocalHosts
     private readonly Dictionary<IActorRef, Props> _hosts = [];
     private long _retryAt;
     private long _delay;
+
+    /// <summary>
+    /// How long a member that was removed without a proof may continue to run, in nanoseconds. A singleton can have a longer margin
+    /// than the cluster.
+    /// </summary>
+    public long Margin { get; private set; } = MonotonicNanos.ToNanos(margin);
 
     /// <summary>Whether no shard and no singleton exists here. An actor only ends after its children.</summary>
     public bool IsEmpty => _hosts.Count == 0;
@@ -23,7 +30,11 @@ internal sealed class LocalHosts
     public IEnumerable<string> WithLease =>
         _hosts.Where(host => FailoverInternals.UsesLease(host.Value)).Select(host => host.Key.Path.ToStringWithoutAddress());
 
-    public void Add(IActorRef host, Props props) => _hosts[host] = props;
+    public void Add(IActorRef host, Props props)
+    {
+        _hosts[host] = props;
+        Margin = Math.Max(Margin, MonotonicNanos.ToNanos(FailoverInternals.MarginOf(props)));
+    }
 
     public void Remove(IActorRef host) => _hosts.Remove(host);
 

@@ -8,35 +8,33 @@ namespace ActorUdp.Remote;
 /// gossip and the leader take is also the reserve of a member that is removed without a proof. Owned by
 /// <see cref="FastFailover"/>.
 /// </summary>
-internal sealed class Removal(UdpRemoting remoting, Cluster cluster, IReadOnlyCollection<KnownMember> known, FailoverLog log)
+internal sealed class Removal(
+    UdpRemoting remoting, Cluster cluster, IReadOnlyCollection<KnownMember> known, LocalHosts hosts, FailoverLog log)
 {
+    /// <summary>If a member hasn't seen the removal by then, it has a problem of its own.</summary>
+    public const long LongestSpread = 3 * MonotonicNanos.PerSecond;
+
     // Gossip agrees sooner if one member acts. The others follow in turn if it doesn't.
     private const long TurnInterval = MonotonicNanos.PerSecond / 2;
 
-    // If a member hasn't seen the removal by then, it has a problem of its own.
-    public const long LongestSpread = 3 * MonotonicNanos.PerSecond;
+    private const long FirstRepetition = 30 * MonotonicNanos.PerMillisecond;
+
+    private long _leaderActsAt = long.MinValue;
 
     private IEnumerable<KnownMember> Members => known.Where(other => other.RemovedAt is null);
 
     private IActorRef Daemon => field ??= FindDaemon();
 
     /// <summary>Does what is due for a member whose process has ended.</summary>
-    /// <param name="ended">The member.</param>
-    /// <param name="isTick">Whether gossip is repeated.</param>
-    /// <param name="now">The current time.</param>
-    public void Continue(KnownMember ended, bool isTick, MonotonicNanos now)
+    public void Continue(KnownMember ended, MonotonicNanos now)
     {
         var ballot = ended.Ballot!;
         if (ended.RemovedAt is { } removedAt)
         {
-            if (isTick && now.Value - removedAt.Value < LongestSpread && !Members.Any(IsSuspected))
-                Gossip(ballot, cluster.State);
-            return;
+            if (!Members.Any(IsSuspected))
+                Gossip(ballot, removedAt, now);
         }
-
-        // Akka would remove both together. The other one would then have less time to stop its actors.
-        if (Members.FirstOrDefault(other => IsSuspected(other) || other is { MayRun: true, Member.Status: MemberStatus.Exiting })
-            is { } obstacle)
+        else if (ObstacleOf(ended, now) is { } obstacle)
         {
             log.ExplainRemoval(ended, obstacle, now);
         }
@@ -44,14 +42,17 @@ internal sealed class Removal(UdpRemoting remoting, Cluster cluster, IReadOnlyCo
         {
             ballot.IsDowned = TryDown(ended.Id);
         }
-        else if (isTick && ended is { IsUnreachable: true, Member.Status: MemberStatus.Down })
+        else if (ended is { IsUnreachable: true, Member.Status: MemberStatus.Down })
         {
-            var state = cluster.State;
-            Gossip(ballot, state);
+            Gossip(ballot, ballot.DownAt ??= now, now);
 
             // Akka counts the ticks without convergence as time.
-            if (cluster.SelfAddress.Equals(state.Leader) && HasConverged(state))
+            if (now.Value >= _leaderActsAt && cluster.State is var state && cluster.SelfAddress.Equals(state.Leader)
+                && HasConverged(state))
+            {
+                _leaderActsAt = now.Value + (4 * FirstRepetition);
                 Daemon.Tell(FailoverInternals.LeaderTick(), ActorRefs.NoSender);
+            }
         }
     }
 
@@ -66,10 +67,44 @@ internal sealed class Removal(UdpRemoting remoting, Cluster cluster, IReadOnlyCo
     private static bool HasConverged(ClusterEvent.CurrentClusterState state) => state.Members.All(member =>
         member.Status is not (MemberStatus.Up or MemberStatus.Leaving) || state.SeenBy.Contains(member.Address));
 
-    private void Gossip(Ballot ballot, ClusterEvent.CurrentClusterState state)
+    /// <returns>Why the member must not be removed now; null: it may.</returns>
+    private string? ObstacleOf(KnownMember ended, MonotonicNanos now)
     {
-        if (!ballot.IsDowned && !cluster.SelfAddress.Equals(state.Leader))
+        // After the removal, a new node with such a role would be the oldest one, and start its singletons without any margin.
+        Member[] staying = [.. Members.Where(other => other is { MayRun: true, Member.Status: MemberStatus.Up })
+            .Select(other => other.Member).Append(cluster.SelfMember).Where(member => member.Status == MemberStatus.Up)];
+        string[] orphaned = [.. ended.Member.Roles.Where(role => !staying.Any(member => member.HasRole(role)))];
+        foreach (var other in known.Where(other => other != ended))
+        {
+            var why = other switch
+            {
+                // Akka would remove both together. The other one would then have less time to stop its actors.
+                { RemovedAt: null } when IsSuspected(other) && other.IsUnreachable => "is unreachable, too",
+                { RemovedAt: null, MayRun: true, IsLeaving: true }
+                    when other.Member.Status != MemberStatus.Leaving || orphaned.Any(other.Member.HasRole) =>
+                    $"is {other.Member.Status}, and may still run its actors",
+
+                // It can't finish leaving before the removal.
+                { RemovedAt: null, IsLeaving: true } => null,
+                _ => orphaned is [] ? null : ended.Ballot!.DoubtAbout(other, hosts.Margin, now),
+            };
+            if (why is not null)
+                return $"{other.Id.Address} {why}";
+        }
+        return null;
+    }
+
+    /// <summary>Spreads a change at once, and then less and less often, so that a busy daemon isn't flooded.</summary>
+    private void Gossip(Ballot ballot, MonotonicNanos changedAt, MonotonicNanos now)
+    {
+        var last = ballot.GossipedAt is { } at && at.Value >= changedAt.Value ? at.Value : (long?)null;
+        var state = cluster.State;
+        if (now.Value - changedAt.Value > LongestSpread || !(ballot.IsDowned || cluster.SelfAddress.Equals(state.Leader))
+            || now.Value - last < FirstRepetition + ((last - changedAt.Value) / 2))
+        {
             return;
+        }
+        ballot.GossipedAt = now;
 
         // The leader must also learn who has seen the change.
         foreach (var other in Members.Where(other => other.MayRun

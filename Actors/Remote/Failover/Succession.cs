@@ -12,8 +12,8 @@ namespace ActorUdp.Remote;
 internal sealed class Succession(
     UdpRemoting remoting, Cluster cluster, IReadOnlyCollection<KnownMember> known, LocalHosts hosts, FailoverLog log)
 {
-    /// <summary>How long the answer of a member shows that it can be reached, and isn't shutting down.</summary>
-    public const long AnswerLifetime = MonotonicNanos.PerSecond;
+    // How long the answer of a member shows that it can be reached, and isn't shutting down.
+    private const long AnswerLifetime = MonotonicNanos.PerSecond;
 
     // Akka tells its actors about a removal one after the other.
     private const long SettleTime = 10 * MonotonicNanos.PerMillisecond;
@@ -27,8 +27,7 @@ internal sealed class Succession(
     // The singleton managers that were answered, and when.
     private readonly Dictionary<ActorPath, MonotonicNanos> _startedEarly = [];
 
-    /// <summary>How long a member that was removed without a proof may continue to run, in nanoseconds.</summary>
-    public long Margin { get; } = MonotonicNanos.ToNanos(cluster.DowningProvider.DownRemovalMargin);
+    private long Margin => hosts.Margin;
 
     /// <summary>For how many nanoseconds this node, or a member that it has seen removed, may still be stopping actors.</summary>
     /// <param name="except">A member that doesn't count, because its proof is being examined.</param>
@@ -153,9 +152,7 @@ internal sealed class Succession(
             var isAsked = ended.Ballot!.Answers.TryGetValue(other, out var answer);
             var why = true switch
             {
-                _ when other.DoubtLeft(now, Margin) > 0 => "was removed, and may still run its actors",
-                _ when isAsked && !other.HasStopped && other.End is null && answer.DoubtEnds > now.Value =>
-                    "says that it, or a removed member, may still be stopping actors",
+                _ when ended.Ballot.DoubtAbout(other, Margin, now) is { } doubt => doubt,
                 _ when !CanHost(other) => null,
                 _ when other.IsUnreachable => "is unreachable, and may still run its actors",
                 _ when other.IsLeaving => $"is {other.Member.Status}, and may still run its actors",

@@ -14,7 +14,9 @@ internal static class FailoverInternals
     private const string Manager = "Akka.Cluster.Tools.Singleton.ClusterSingletonManager";
     private const string HandOverToMe = "Akka.Cluster.Tools.Singleton.HandOverToMe";
     private const string Region = "Akka.Cluster.Sharding.ShardRegion";
+    private const string ShardingSettings = "Akka.Cluster.Sharding.ClusterShardingSettings";
     private const string Lease = "LeaseSettings";
+    private const string Margin = "RemovalMargin";
 
     private static readonly Message _gossipTo = new("Akka.Cluster.InternalClusterAction+SendGossipTo", AkkaEntry.Cluster);
     private static readonly Message _leaderTick = new("Akka.Cluster.InternalClusterAction+LeaderActionsTick", AkkaEntry.Cluster);
@@ -38,8 +40,9 @@ internal static class FailoverInternals
         // Otherwise, a node that leaves would say too early that its actors have stopped.
         AkkaEntry.Type(Manager, AkkaEntry.Tools),
         AkkaEntry.Type(Region, AkkaEntry.Sharding),
+        AkkaEntry.Member($"{Manager}Settings", Margin, AkkaEntry.Tools),
         AkkaEntry.Member($"{Manager}Settings", Lease, AkkaEntry.Tools),
-        AkkaEntry.Member("Akka.Cluster.Sharding.ClusterShardingSettings", Lease, AkkaEntry.Sharding),
+        AkkaEntry.Member(ShardingSettings, Lease, AkkaEntry.Sharding),
 
         // The specs of fast failover check these. Without one of the actors, the log says so, or Akka's times apply.
         AkkaEntry.Later($"the actor {ClusterDaemon}"),
@@ -78,9 +81,10 @@ internal static class FailoverInternals
     public static bool IsHost(Props props) => props.Type.FullName is Region or Manager;
 
     /// <summary>Whether the children of a host need a lease.</summary>
-    public static bool UsesLease(Props host) => host.Arguments.Any(argument =>
-        argument?.GetType().GetMember(Lease) is [var member]
-        && (member is FieldInfo field ? field.GetValue(argument) : (member as PropertyInfo)?.GetValue(argument)) is not null);
+    public static bool UsesLease(Props host) => SettingOf(host, Lease) is not null;
+
+    /// <summary>How long a singleton manager waits for a removed host; zero: as long as the cluster.</summary>
+    public static TimeSpan MarginOf(Props host) => SettingOf(host, Margin) as TimeSpan? ?? TimeSpan.Zero;
 
     /// <summary>Whether an actor has the path of a shard region or of its proxy: /system/sharding/NAME.</summary>
     public static bool IsRegion(IActorRef actor) => actor.Path is { Depth: 3, Elements: ["system", _, _] };
@@ -97,6 +101,12 @@ internal static class FailoverInternals
     /// <summary>Whether a region can have shards of a coordinator. A proxy has another name.</summary>
     public static bool HostsShards(IActorRef region, IActorRef coordinator) =>
         ManagerOf(coordinator).Name == $"{region.Path.Name}Coordinator";
+
+    // The settings of a host are one of its arguments. Another one may be the application's message to stop.
+    private static object? SettingOf(Props host, string name) =>
+        Array.Find(host.Arguments, argument => argument?.GetType().FullName is $"{Manager}Settings" or ShardingSettings) is { } settings
+            ? settings.GetType().GetProperty(name)?.GetValue(settings) ?? settings.GetType().GetField(name)?.GetValue(settings)
+            : null;
 
     /// <summary>A message whose type is internal, and whose package may be missing.</summary>
     private sealed class Message(string name, string package)

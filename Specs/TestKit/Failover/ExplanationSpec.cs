@@ -46,6 +46,31 @@ public sealed class ExplanationSpec : NetworkSpec
     }
 
     [Fact]
+    public async Task A_node_downs_itself()
+    {
+        await using var shop = await ShopCluster.Start(3, ShopCluster.On);
+
+        shop["c"].Down(shop["c"].SelfAddress);
+        await shop.Pass(S(15));
+
+        Assert.Contains("stopped without an orderly leave", Assert.Single(shop.Warnings("a", Line)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Its_own_questions_to_a_dead_node_are_no_dead_letters()
+    {
+        await using var shop = await ShopCluster.Start(2, ShopCluster.On);
+        var letters = Events(shop.Network["a"], typeof(DeadLetter));
+
+        await shop.Crash("b");
+        await shop.AllAnswer();
+
+        var lost = All<DeadLetter>(letters);
+        Assert.NotEmpty(lost);
+        Assert.DoesNotContain(lost, letter => letter.Message is byte[]);
+    }
+
+    [Fact]
     public async Task Another_member_is_unreachable()
     {
         await using var shop = await ShopCluster.Start(5, ShopCluster.On);

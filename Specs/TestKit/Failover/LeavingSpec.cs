@@ -26,6 +26,39 @@ public sealed class LeavingSpec : NetworkSpec
         Assert.Contains("@a:9000", Assert.Single(shop.Warnings("c", "Fast failover can't")), StringComparison.Ordinal);
     }
 
+    /// <summary>The first node with a role starts its singletons without asking anybody.</summary>
+    [Fact]
+    public async Task Nor_is_it_started_by_a_new_node_that_replaces_the_last_one_with_its_role()
+    {
+        const string Role = "akka.cluster.roles = [billing]";
+        await using var shop = new ShopCluster(seed: 1, ShopCluster.On + AkkasTimes.Settings
+            + "akka.cluster { singleton.role = billing, singleton-proxy.role = billing }");
+        await shop.Start(4, name => name is "a" or "b" ? Role : "");
+        await LeaveWithBusySingleton(shop, job: 29);
+        Assert.True(await shop.Pass(S(30), () => shop.StatusOf("a", "c") is null && shop.StatusOf("a", "d") is null));
+
+        await shop.Crash("b");
+        shop.Join("j", Role);
+
+        Assert.True(await shop.Pass(S(40), () => shop.ActorsOn("j").Contains(ShopCluster.Singleton)));
+        Assert.Null(shop.FirstTwice);
+    }
+
+    [Fact]
+    public async Task A_singleton_with_a_longer_margin_than_the_cluster_keeps_it()
+    {
+        await using var shop = new ShopCluster(seed: 1, ShopCluster.On + AkkasTimes.Settings) { SingletonMargin = S(90) };
+        await shop.Start(4);
+        await LeaveWithBusySingleton(shop, job: 75);
+        shop.Network.Isolate("a");
+        Assert.True(await shop.Pass(S(30), () => shop.StatusOf("a", "c") is null && shop.StatusOf("a", "d") is null));
+
+        await shop.Crash("b");
+
+        Assert.True(await shop.Pass(S(100), () => shop.ActorsOn("c").Contains(ShopCluster.Singleton)));
+        Assert.Null(shop.FirstTwice);
+    }
+
     /// <summary>The phase <c>cluster-sharding-shutdown-region</c> times out after 10 s, and then the node leaves.</summary>
     [Theory]
     [InlineData(1)]
@@ -104,7 +137,7 @@ public sealed class LeavingSpec : NetworkSpec
         await using var shop = new ShopCluster(seed: 1, "");
         await shop.Start(5, name => name == "e" ? "" : ShopCluster.On);
         await shop.Network.Stop("e");
-        await shop.Network.Until(() => shop.StatusOf("e", "b") is null, S(30));
+        await shop.Network.Until(() => shop.Running.All(node => shop.StatusOf("e", node.Name) is null), S(30));
 
         await shop.Crash("a");
 

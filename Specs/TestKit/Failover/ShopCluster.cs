@@ -30,6 +30,9 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
 
     public IEnumerable<SimulatedNode> Running => Network.Nodes.Where(node => node.IsRunning);
 
+    /// <summary>The singleton's own margin; zero: that of the cluster.</summary>
+    public TimeSpan SingletonMargin { get; init; }
+
     public Lives Lives => field ??= new(Network);
 
     /// <summary>When and where an actor has first existed in two processes, however briefly; null: never.</summary>
@@ -67,7 +70,7 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
     }
 
     /// <summary>Starts another node, which joins through those that run. It doesn't wait for that.</summary>
-    public void Join(string name) => Ask(Create(name, own: "", [.. Running.Select(other => other.Name)]));
+    public void Join(string name, string own = "") => Ask(Create(name, own, [.. Running.Select(other => other.Name)]));
 
     /// <summary>Begins the orderly shutdown of a node, as SIGTERM does.</summary>
     public void Leave(string name) => _ = CoordinatedShutdown.Get(Network[name].System).Run(CoordinatedShutdown.ClrExitReason.Instance);
@@ -207,9 +210,12 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
         Cluster.Get(system).JoinSeedNodes(seeds);
         ClusterSharding.Get(system).Start(
             "orders", id => PropsOf(id, node), ClusterShardingSettings.Create(system), new OwnShards());
-        system.ActorOf(
-            ClusterSingletonManager.Props(PropsOf(Singleton, node), ClusterSingletonManagerSettings.Create(system)),
-            "manager");
+        var singleton = ClusterSingletonManagerSettings.Create(system);
+        if (singleton.Role is null || Cluster.Get(system).SelfRoles.Contains(singleton.Role))
+        {
+            system.ActorOf(
+                ClusterSingletonManager.Props(PropsOf(Singleton, node), singleton.WithRemovalMargin(SingletonMargin)), "manager");
+        }
     }
 
     private void Ask(SimulatedNode node)
