@@ -13,7 +13,10 @@ public sealed class RandomFaultsSpec(ITestOutputHelper output)
     // If the setting has no effect, all runs with it are worse than all without it in one of 3,432 cases.
     private const int Pairs = 7;
 
-    public static TheoryData<int> Seeds => [.. Parse(Environment.GetEnvironmentVariable("ACTORUDP_FAILOVER_SEEDS") ?? "4")];
+    // Seed 3 finds more retries of a hand-over, 13 and 15 an exit that is taken as a proof, and 31 and 69 faster gossip.
+    private const string Usual = "3,13,15,31,69";
+
+    public static TheoryData<int> Seeds => [.. Parse(Environment.GetEnvironmentVariable("ACTORUDP_FAILOVER_SEEDS") ?? Usual)];
 
     [Theory]
     [MemberData(nameof(Seeds))]
