@@ -13,7 +13,9 @@ internal enum FailoverStep
     Singletons,
 }
 
-/// <summary>Says what <c>fast-failover</c> does about a lost member, or why it can't act. Owned by <see cref="FastFailover"/>.</summary>
+/// <summary>
+/// Says what <c>fast-failover</c> does about a lost member, or why it can't act. Owned by <see cref="FastFailover"/>.
+/// </summary>
 internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
 {
     // A step that takes less needs no explanation.
@@ -27,7 +29,8 @@ internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
         remoting.Log.Warning(
             "The process of {0} (UID {1}) has ended: its connection was closed, and {2}. {3} of {4} members have seen that.",
             ended.Id.Address, ended.Id.Uid,
-            proof == EndProof.Restarted ? "another process has its address" : "its ports refuse", decision.Votes, decision.Members);
+            proof == EndProof.Restarted ? "another process has its address" : "its ports refuse",
+            decision.Votes, decision.Members);
         remoting.System.EventStream.Publish(new MemberEnded(ended.Id, proof, decision.Votes, decision.Members));
     }
 
@@ -35,12 +38,14 @@ internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
     {
         var (address, proof, duration) = (ended.Id.Address, ProofOf(ended.End!), now - ended.Watch.Suspicion!.Began);
         remoting.Log.Info(
-            "{0} is removed. {1} ms after the first sign of its end, its shards and singletons no longer wait for down-removal-margin.",
+            "{0} is removed. {1} ms after the first sign of its end, its shards and singletons no longer wait for "
+                + "down-removal-margin.",
             address, (long)duration.TotalMilliseconds);
         if (string.Join(", ", hosts.WithLease.Order(StringComparer.Ordinal)) is { Length: > 0 } leased)
         {
             remoting.Log.Warning(
-                "Fast failover can't release a lease. If {0} held one for {1}, the next host waits until it expires.", address, leased);
+                "Fast failover can't release a lease. If {0} held one for {1}, the next host waits until it expires.",
+                address, leased);
         }
         TransportMetrics.RecordFailover(remoting.Core, $"{address.Host}:{address.Port}", proof, duration);
         remoting.System.EventStream.Publish(new FailoverCompleted(ended.Id, proof, duration));
@@ -55,7 +60,8 @@ internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
         var watch = member.Watch;
         var own = watch.Suspicion is { HasProof: true } suspicion ? suspicion : null;
 
-        // Akka expects that an exiting member becomes unreachable, and removes it then. A new suspicion may still lead to a proof.
+        // Akka expects that an exiting member becomes unreachable, and removes it then. A new suspicion may still lead to a
+        // proof.
         var isExpected = member.Member.Status == MemberStatus.Exiting && !(member.MayRun && watch.HasFeature == true);
         var isLost = (own is not null || (member.IsUnreachable && !isExpected))
             && !(now.Value - watch.Suspicion?.Began.Value < Patience);
@@ -101,7 +107,8 @@ internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
         }
     }
 
-    private static EndProof ProofOf(Decision decision) => decision.Proof == Vote.Replaced ? EndProof.Restarted : EndProof.PortsClosed;
+    private static EndProof ProofOf(Decision decision) =>
+        decision.Proof == Vote.Replaced ? EndProof.Restarted : EndProof.PortsClosed;
 
     private static bool IsDue(KnownMember member, FailoverStep step)
     {

@@ -179,8 +179,8 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
                 ballot.Open.Remove(from.Id);
                 subject.Watch.Suspicion!.OnVote(from.Id, (Vote)(message.Value & ~FailoverMessage.IsRemoved), now);
                 var milliseconds = (long)UInt128.Min(message.Data, (ulong)(_hosts.Margin / MonotonicNanos.PerMillisecond));
-                ballot.Answers[from] = new(
-                    now, (message.Value & FailoverMessage.IsRemoved) != 0, now.Value + (milliseconds * MonotonicNanos.PerMillisecond));
+                var doubtEnds = now.Value + (milliseconds * MonotonicNanos.PerMillisecond);
+                ballot.Answers[from] = new(now, (message.Value & FailoverMessage.IsRemoved) != 0, doubtEnds);
                 break;
         }
     }
@@ -246,7 +246,8 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
         KnownMember[] voters = [.. Members.Where(other => other is { Watch.HasFeature: true, MayRun: true })];
         if ((suspicion.HasProof || ballot.IsReported) && (isTick || !ballot.HasAsked))
         {
-            // The suspect is asked, too: it contradicts if it runs. After the removal, the answers say whether singletons may start.
+            // The suspect is asked, too: it contradicts if it runs. After the removal, the answers say whether singletons may
+            // start.
             ballot.HasAsked = true;
             var question = new FailoverMessage(
                 FailoverKind.Question, Me.Uid, Secret: 0, suspect.Id.Uid, Convert.ToByte(suspicion.HasProof), ballot.Number);

@@ -15,8 +15,8 @@ internal sealed class LocalHosts(TimeSpan margin)
     private long _delay;
 
     /// <summary>
-    /// How long a member that was removed without a proof may continue to run, in nanoseconds. A singleton can have a longer margin
-    /// than the cluster.
+    /// How long a member that was removed without a proof may continue to run, in nanoseconds. A singleton can have a longer
+    /// margin than the cluster.
     /// </summary>
     public long Margin { get; private set; } = MonotonicNanos.ToNanos(margin);
 

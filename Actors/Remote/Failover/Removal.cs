@@ -135,11 +135,13 @@ internal sealed class Removal(
 
     private IActorRef FindDaemon()
     {
-        var daemon = remoting.Provider.ResolveActorRef(remoting.Provider.RootPath / FailoverInternals.ClusterDaemon.Split('/')[1..]);
+        var daemon =
+            remoting.Provider.ResolveActorRef(remoting.Provider.RootPath / FailoverInternals.ClusterDaemon.Split('/')[1..]);
         if (daemon is not EmptyLocalActorRef)
             return daemon;
         remoting.Log.Warning(
-            "Fast failover can't hurry removals, because Akka lacks the actor {0}. Upgrade ActorUdp.", FailoverInternals.ClusterDaemon);
+            "Fast failover can't hurry removals, because Akka lacks the actor {0}. Upgrade ActorUdp.",
+            FailoverInternals.ClusterDaemon);
         return ActorRefs.Nobody;
     }
 }

@@ -99,8 +99,8 @@ internal sealed class Succession(
     }
 
     /// <summary>
-    /// A coordinator only waits for the margin of regions that have registered with it. So one that has started early is told about
-    /// the regions that it finds in its state, before any of them can be cut off.
+    /// A coordinator only waits for the margin of regions that have registered with it. So one that has started early is told
+    /// about the regions that it finds in its state, before any of them can be cut off.
     /// </summary>
     public void OnWatched(KnownMember host, IActorRef region, IActorRef watcher, MonotonicNanos now)
     {
@@ -167,8 +167,8 @@ internal sealed class Succession(
     }
 
     /// <summary>
-    /// The early removal has also begun the margin early. So it begins again, for as long as Akka wouldn't have removed the member:
-    /// during <c>stable-after</c>, and then while another member is unreachable.
+    /// The early removal has also begun the margin early. So it begins again, for as long as Akka wouldn't have removed the
+    /// member: during <c>stable-after</c>, and then while another member is unreachable.
     /// </summary>
     private void Postpone(KnownMember ended, MonotonicNanos now)
     {

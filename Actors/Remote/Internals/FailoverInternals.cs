@@ -55,7 +55,9 @@ internal static class FailoverInternals
     /// <summary>Makes the leader do its duties now.</summary>
     public static object LeaderTick() => _leaderTick.Create();
 
-    /// <summary>Makes the next host of a singleton stop repeating its request. Otherwise, it starts after the last repetition.</summary>
+    /// <summary>
+    /// Makes the next host of a singleton stop repeating its request. Otherwise, it starts after the last repetition.
+    /// </summary>
     public static object HandOverInProgress() => _inProgress.Create();
 
     /// <summary>Says that a singleton has stopped.</summary>
@@ -104,7 +106,8 @@ internal static class FailoverInternals
 
     // The settings of a host are one of its arguments. Another one may be the application's message to stop.
     private static object? SettingOf(Props host, string name) =>
-        Array.Find(host.Arguments, argument => argument?.GetType().FullName is $"{Manager}Settings" or ShardingSettings) is { } settings
+        Array.Find(host.Arguments, argument => argument?.GetType().FullName is $"{Manager}Settings" or ShardingSettings)
+            is { } settings
             ? settings.GetType().GetProperty(name)?.GetValue(settings) ?? settings.GetType().GetField(name)?.GetValue(settings)
             : null;
 

@@ -214,7 +214,8 @@ internal static class BenchCommand
             "--vs", "The transport to compare with, or none", SubjectNames.NameOf(Subject.Akka), "RIVAL", defaults.Rivals, SubjectNames.NameOf,
             canBeNone: true);
         return new BenchVerb(
-            "failover", "Measures for how long sharded entities don't answer after a node is killed. Each run takes three minutes.",
+            "failover",
+            "Measures for how long sharded entities don't answer after a node is killed. Each run takes three minutes.",
             defaults, "--runs", "--set") { rivals }.Runs(async session =>
         {
             var bench = new FailoverBench(session.Options, session.Cancelled);

@@ -41,7 +41,8 @@ internal sealed class AkkasTimes(ActorSystem system, Cluster cluster) : IDowning
         private static readonly Type _resolver = typeof(Cluster).Assembly.GetType("Akka.Cluster.SBR.SplitBrainResolverBase")!;
         private static readonly FieldInfo _stable = _resolver.GetField("_stableDeadline", Hidden)!;
         private static readonly FieldInfo _changes = _resolver.GetField("_reachabilityChangedStats", Hidden)!;
-        private static readonly FieldInfo _firstChange = _changes.FieldType.GetField("<FirstChangeTimestamp>k__BackingField", Hidden)!;
+        private static readonly FieldInfo _firstChange =
+            _changes.FieldType.GetField("<FirstChangeTimestamp>k__BackingField", Hidden)!;
         private static readonly PropertyInfo _actor = typeof(ActorCell).GetProperty("Actor", Hidden | BindingFlags.Public)!;
         private static readonly DateTime _future = DateTime.UtcNow.AddYears(1);
         private static readonly DateTime _past = DateTime.UtcNow.AddYears(-1);
@@ -77,7 +78,8 @@ internal sealed class AkkasTimes(ActorSystem system, Cluster cluster) : IDowning
             if (resolver is null)
                 return;
             var stable = (Akka.Remote.Deadline)_stable.GetValue(resolver)!;
-            _stable.SetValue(resolver, new Akka.Remote.Deadline(Move(stable.When, ref _stableSince, _settings.DowningStableAfter, now)));
+            _stable.SetValue(
+                resolver, new Akka.Remote.Deadline(Move(stable.When, ref _stableSince, _settings.DowningStableAfter, now)));
             var (changes, limit) = (_changes.GetValue(resolver), _settings.DowningStableAfter + _settings.DownAllWhenUnstable);
             _firstChange.SetValue(changes, Move((DateTime)_firstChange.GetValue(changes)!, ref _unstableSince, limit, now));
         }

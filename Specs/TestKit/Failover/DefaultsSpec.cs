@@ -7,8 +7,8 @@ namespace ActorUdp.Specs.TestKit.Failover;
 public sealed class DefaultsSpec : NetworkSpec
 {
     /// <summary>
-    /// Akka's intervals also apply without a proof. They decide when a node that is cut off is removed, when a leaving node stops its
-    /// singleton, and how often remembered entities are started again.
+    /// Akka's intervals also apply without a proof. They decide when a node that is cut off is removed, when a leaving node stops
+    /// its singleton, and how often remembered entities are started again.
     /// </summary>
     [Fact]
     public void It_changes_none_of_Akkas_settings()

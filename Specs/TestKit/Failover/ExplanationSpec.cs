@@ -100,7 +100,8 @@ public sealed class ExplanationSpec : NetworkSpec
         await shop.Crash("a");
         await shop.Network.Until(() => shop.Events<FailoverCompleted>("b") is not [], S(2));
 
-        Assert.Contains($"held one for {hosts}, the next host waits", Assert.Single(shop.Warnings("b", Line)), StringComparison.Ordinal);
+        Assert.Contains(
+            $"held one for {hosts}, the next host waits", Assert.Single(shop.Warnings("b", Line)), StringComparison.Ordinal);
     }
 
     public sealed class GrantedLease(LeaseSettings settings) : Lease(settings)

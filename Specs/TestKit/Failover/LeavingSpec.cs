@@ -7,7 +7,9 @@ namespace ActorUdp.Specs.TestKit.Failover;
 /// <summary><c>fast-failover</c> while members come and go. Node a is the oldest, and b its successor.</summary>
 public sealed class LeavingSpec : NetworkSpec
 {
-    /// <summary>After 10 s, the phase <c>cluster-exiting</c> times out, and Akka confirms the exit. The singleton still runs.</summary>
+    /// <summary>
+    /// After 10 s, the phase <c>cluster-exiting</c> times out, and Akka confirms the exit. The singleton still runs.
+    /// </summary>
     [Theory]
     [InlineData(4, 19)]
     [InlineData(14, 22)]
@@ -80,7 +82,9 @@ public sealed class LeavingSpec : NetworkSpec
         Assert.Null(shop.FirstTwice);
     }
 
-    /// <summary>With these times, Akka makes the old host stop its singleton 12 s after its exit, and the next one starts at 16 s.</summary>
+    /// <summary>
+    /// With these times, Akka makes the old host stop its singleton 12 s after its exit, and the next one starts at 16 s.
+    /// </summary>
     [Fact]
     public async Task A_leaving_node_that_is_cut_off_stops_its_singleton_in_time()
     {

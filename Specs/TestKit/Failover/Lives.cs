@@ -10,7 +10,9 @@ internal sealed class Lives(SimulatedNetwork network)
     private TimeSpan _overlap;
     private TimeSpan? _twiceSince;
 
-    /// <summary>Each start of an actor that still existed in another process, however briefly, and also if that was paused.</summary>
+    /// <summary>
+    /// Each start of an actor that still existed in another process, however briefly, and also if that was paused.
+    /// </summary>
     public Duplicate[] Duplicates => Change(_duplicates.ToArray);
 
     /// <summary>For how long any actor has existed in two processes that weren't paused.</summary>

@@ -25,7 +25,8 @@ internal sealed class RandomFaults
         (_random, _log) = (new Random(seed), log);
         var hasOtherTimes = _random.Next(3) == 0;
         var own = (_random.Next(3) == 0 ? "akka.cluster.sharding.remember-entities = on\n" : "") + (hasOtherTimes
-            ? "akka.cluster.split-brain-resolver.stable-after = 10 s\nakka.coordinated-shutdown.phases.cluster-exiting.timeout = 60 s\n"
+            ? "akka.cluster.split-brain-resolver.stable-after = 10 s\n"
+                + "akka.coordinated-shutdown.phases.cluster-exiting.timeout = 60 s\n"
             : "");
         _margin = TimeSpan.FromSeconds(hasOtherTimes ? 10 : 20);
         _names = [.. "abcdef"[.._random.Next(3, 7)].Select(letter => $"{letter}")];
@@ -50,7 +51,8 @@ internal sealed class RandomFaults
         Network.Everywhere().Delay(TimeSpan.FromMilliseconds(_random.Next(1, 10))).Lose(_random.Next(3) * 0.01);
         foreach (var name in _names)
             LongJob.Of(Network[name]).Duration = Seconds(_longestJobs);
-        _log($"long jobs: {string.Join(", ", _names.Select(name => $"{LongJob.Of(Network[name]).Duration.TotalSeconds:0.0} s"))}");
+        var jobs = _names.Select(name => $"{LongJob.Of(Network[name]).Duration.TotalSeconds:0.0} s");
+        _log($"long jobs: {string.Join(", ", jobs)}");
         await _shop.Pass(TimeSpan.FromSeconds(_random.NextDouble()));
 
         await TellStory();
@@ -67,8 +69,9 @@ internal sealed class RandomFaults
 
         foreach (var (node, state) in _shop.Running.Select(node => (node.Name, _shop[node.Name].State)))
         {
-            _log($"{node} has {string.Join(' ', _shop.ActorsOn(node))}, and sees " + string.Join(", ", state.Members.Select(member =>
-                $"{member.Address.Host} {member.Status}{(state.Unreachable.Contains(member) ? " (unreachable)" : "")}")));
+            var members = state.Members.Select(member =>
+                $"{member.Address.Host} {member.Status}{(state.Unreachable.Contains(member) ? " (unreachable)" : "")}");
+            _log($"{node} has {string.Join(' ', _shop.ActorsOn(node))}, and sees {string.Join(", ", members)}");
         }
         Assert.Subset(_killed, _shop.Events<MemberEnded>().Select(ended => ended.Member).ToHashSet());
         return Evaluate(answers);
@@ -82,14 +85,16 @@ internal sealed class RandomFaults
         {
             case 0 or 1:
                 await Cause(Fault.Leave, node);
-                await Reaches(node, successor, Pick<MemberStatus?>(MemberStatus.Up, MemberStatus.Leaving, MemberStatus.Exiting, null));
+                await Reaches(
+                    node, successor, Pick<MemberStatus?>(MemberStatus.Up, MemberStatus.Leaving, MemberStatus.Exiting, null));
                 await _shop.Pass(Seconds([0, 1, 8]));
                 await Cause(Pick(Fault.Crash, Fault.Crash, Fault.Restart), Pick(node, successor, "a", other));
                 break;
             case 2:
                 node = Pick("a", "a", node);
                 await Cause(Fault.Leave, node);
-                await Reaches(node, node, Pick(MemberStatus.Leaving, MemberStatus.Exiting, MemberStatus.Exiting, MemberStatus.Exiting));
+                await Reaches(
+                    node, node, Pick(MemberStatus.Leaving, MemberStatus.Exiting, MemberStatus.Exiting, MemberStatus.Exiting));
                 await Cause(Pick(Fault.CutOff, Fault.CutOff, Fault.Pause), node);
                 break;
             case 3:
@@ -182,7 +187,8 @@ internal sealed class RandomFaults
         // Akka would detect that crash, wait for stable-after, remove the member, and wait for the margin.
         var akkasWait = TimeSpan.FromSeconds(8) + (2 * _margin);
         Duplicate[] early = [.. duplicates.Where(twice => !HasHadMargin(twice))];
-        var unproven = early.FirstOrDefault(twice => proofs.Any(proof => proof.At <= twice.At && twice.At < proof.At + akkasWait));
+        var unproven =
+            early.FirstOrDefault(twice => proofs.Any(proof => proof.At <= twice.At && twice.At < proof.At + akkasWait));
         var beforeProof = duplicates.FirstOrDefault(twice => proofs.All(proof => proof.At > twice.At));
         var outcome = new Outcome(unproven, beforeProof, early.Length > 0, _shop.Lives.Overlap, answers);
         _log($"killed {_killed.Count}, proven {_shop.Events<MemberEnded>().DistinctBy(ended => ended.Member).Count()}, "

@@ -5,8 +5,8 @@ namespace ActorUdp.Specs.TestKit.Failover;
 
 /// <summary>
 /// Clusters with <c>fast-failover</c> under <see cref="RandomFaults"/>. Akka has gaps of its own, so the judge of a duplicate is
-/// the same scenario with the setting off, and nothing else changed. ACTORUDP_FAILOVER_SEEDS names other seeds: 300 means the first
-/// 300, 100-199 a range, and 7,12 these two.
+/// the same scenario with the setting off, and nothing else changed. ACTORUDP_FAILOVER_SEEDS names other seeds: 300 means the
+/// first 300, 100-199 a range, and 7,12 these two.
 /// </summary>
 public sealed class RandomFaultsSpec(ITestOutputHelper output)
 {

@@ -73,7 +73,8 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
     public void Join(string name, string own = "") => Ask(Create(name, own, [.. Running.Select(other => other.Name)]));
 
     /// <summary>Begins the orderly shutdown of a node, as SIGTERM does.</summary>
-    public void Leave(string name) => _ = CoordinatedShutdown.Get(Network[name].System).Run(CoordinatedShutdown.ClrExitReason.Instance);
+    public void Leave(string name) =>
+        _ = CoordinatedShutdown.Get(Network[name].System).Run(CoordinatedShutdown.ClrExitReason.Instance);
 
     /// <summary>Advances the time in small steps, and checks a condition after each event.</summary>
     /// <returns>Whether the condition has become true.</returns>
@@ -161,7 +162,9 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
         return Network.Elapsed - since;
     }
 
-    /// <summary>Whether all actors have answered a request that is younger than a time, of each node that is Up and stays.</summary>
+    /// <summary>
+    /// Whether all actors have answered a request that is younger than a time, of each node that is Up and stays.
+    /// </summary>
     public bool HaveAnswered(TimeSpan since)
     {
         var nodes = Running.Where(node => !Lives.IsPaused(node) && this[node.Name].SelfMember.Status == MemberStatus.Up
@@ -205,7 +208,8 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
             if (happened is not ClusterEvent.MemberRemoved || !Cluster.Get(system).IsTerminated)
                 _events.Enqueue((node.Name, Network.Elapsed, happened));
         })));
-        foreach (var type in (Type[])[typeof(MemberEnded), typeof(FailoverCompleted), typeof(ClusterEvent.MemberRemoved), typeof(Warning)])
+        Type[] types = [typeof(MemberEnded), typeof(FailoverCompleted), typeof(ClusterEvent.MemberRemoved), typeof(Warning)];
+        foreach (var type in types)
             system.EventStream.Subscribe(listener, type);
         Cluster.Get(system).JoinSeedNodes(seeds);
         ClusterSharding.Get(system).Start(

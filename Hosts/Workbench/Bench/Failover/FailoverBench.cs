@@ -122,7 +122,8 @@ internal sealed class FailoverBench(BenchOptions options, CancellationToken canc
             if (crash.Leaver is { } leaver)
             {
                 await members[leaver].DoAsync("leave").ConfigureAwait(false);
-                await (crash.IsDuringHandOver ? victim.SeesAsync("HandOver") : Task.Delay(_afterLeave, cancelled)).ConfigureAwait(false);
+                await (crash.IsDuringHandOver ? victim.SeesAsync("HandOver") : Task.Delay(_afterLeave, cancelled))
+                    .ConfigureAwait(false);
             }
 
             var started = Stopwatch.GetTimestamp();

@@ -80,7 +80,8 @@ internal sealed class FailoverNode
         _singleton = _system.ActorOf(ClusterSingletonProxy.Props("/user/manager", ClusterSingletonProxySettings.Create(_system)));
     }
 
-    private void Leave(JsonObject command) => _ = CoordinatedShutdown.Get(_system).Run(CoordinatedShutdown.ClrExitReason.Instance);
+    private void Leave(JsonObject command) =>
+        _ = CoordinatedShutdown.Get(_system).Run(CoordinatedShutdown.ClrExitReason.Instance);
 
     /// <summary>
     /// Asks all entities every 100 ms from now on, and waits until each has answered a request that is sent after this call.
