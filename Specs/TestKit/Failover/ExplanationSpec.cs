@@ -59,15 +59,17 @@ public sealed class ExplanationSpec : NetworkSpec
     [Fact]
     public async Task Its_own_questions_to_a_dead_node_are_no_dead_letters()
     {
-        await using var shop = await ShopCluster.Start(2, ShopCluster.On);
+        await using var shop = await ShopCluster.Start(3, ShopCluster.On);
+        var provider = ((ExtendedActorSystem)shop.Network["a"].System).Provider;
+        await shop.Crash("c");
+        await shop.AllAnswer();
         var letters = Events(shop.Network["a"], typeof(DeadLetter));
 
-        await shop.Crash("b");
-        await shop.AllAnswer();
+        foreach (var path in (string[])["/system/actor-udp-failover", "/user/worker"])
+            provider.ResolveActorRef($"{shop["c"].SelfAddress}{path}").Tell(new byte[38]);
+        await shop.Network.Advance(S(30));
 
-        var lost = All<DeadLetter>(letters);
-        Assert.NotEmpty(lost);
-        Assert.DoesNotContain(lost, letter => letter.Message is byte[]);
+        Assert.Equal("worker", Assert.Single(All<DeadLetter>(letters), letter => letter.Message is byte[]).Recipient.Path.Name);
     }
 
     [Fact]

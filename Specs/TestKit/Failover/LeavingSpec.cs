@@ -40,7 +40,7 @@ public sealed class LeavingSpec : NetworkSpec
         Assert.True(await shop.Pass(S(30), () => shop.StatusOf("a", "c") is null && shop.StatusOf("a", "d") is null));
 
         await shop.Crash("b");
-        shop.Join("j", Role);
+        shop.Join("j", Role, seed: "c");
 
         Assert.True(await shop.Pass(S(40), () => shop.ActorsOn("j").Contains(ShopCluster.Singleton)));
         Assert.Null(shop.FirstTwice);
@@ -183,6 +183,7 @@ public sealed class LeavingSpec : NetworkSpec
     public async Task A_node_that_is_killed_while_it_is_joining_is_removed_soon()
     {
         await using var shop = await ShopCluster.Start(3, ShopCluster.On);
+        shop.Network.Everywhere().Delay(Ms(1));
         shop.Join("j");
         await shop.Network.Until(() => shop.Running.All(node => shop.StatusOf("j", node.Name) is not null), S(30));
         await shop.Network.Advance(Ms(100));

@@ -69,8 +69,8 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
         await AllAnswer();
     }
 
-    /// <summary>Starts another node, which joins through those that run. It doesn't wait for that.</summary>
-    public void Join(string name, string own = "") => Ask(Create(name, own, [.. Running.Select(other => other.Name)]));
+    /// <summary>Starts another node, which joins through a seed. It doesn't wait for that.</summary>
+    public void Join(string name, string own = "", string seed = "a") => Ask(Create(name, own, seed));
 
     /// <summary>Begins the orderly shutdown of a node, as SIGTERM does.</summary>
     public void Leave(string name) =>
@@ -183,7 +183,7 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
         await Network.DisposeAsync();
     }
 
-    private SimulatedNode Create(string name, string? own, params string[] seeds)
+    private SimulatedNode Create(string name, string? own, string seed)
     {
         var node = Network.CreateNode(name, $$"""
             akka.actor.provider = cluster
@@ -194,7 +194,7 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
             {{settings}}
             {{own}}
             """);
-        Populate(node, [.. seeds.Select(other => this[other].SelfAddress)]);
+        Populate(node, this[seed].SelfAddress);
         return node;
     }
 
