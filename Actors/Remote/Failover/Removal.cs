@@ -4,9 +4,8 @@ using Akka.Cluster;
 namespace ActorUdp.Remote;
 
 /// <summary>
-/// Downs a member whose process has ended, and hurries its removal. Akka's intervals stay as they are, because the time that
-/// gossip and the leader take is also the reserve of a member that is removed without a proof. Owned by
-/// <see cref="FastFailover"/>.
+/// Downs a member whose process has ended, and hurries its removal. Akka's intervals stay as they are: a member that is removed
+/// without a proof needs that time to stop its actors. Owned by <see cref="FastFailover"/>.
 /// </summary>
 internal sealed class Removal(
     UdpRemoting remoting, Cluster cluster, IReadOnlyCollection<KnownMember> known, LocalHosts hosts, FailoverLog log)

@@ -1,5 +1,6 @@
 using Akka.Serialization;
 using Newtonsoft.Json;
+using Newtonsoft.Json.Serialization;
 
 namespace ActorUdp.Remote;
 
@@ -22,6 +23,11 @@ internal static class JsonInternals
         AkkaEntry.That(
             $"a converter inside {nameof(NewtonSoftJsonSerializer)}",
             () => Array.Exists(typeof(NewtonSoftJsonSerializer).GetNestedTypes(AkkaEntry.Any), IsConverter)),
+        AkkaEntry.That(
+            $"a {nameof(DefaultContractResolver)} of Newtonsoft.Json 13 inside {nameof(NewtonSoftJsonSerializer)}",
+            () => typeof(JsonConvert).Assembly.GetName().Version?.Major == 13 && Array.Exists(
+                typeof(NewtonSoftJsonSerializer).GetNestedTypes(AkkaEntry.Any),
+                typeof(DefaultContractResolver).IsAssignableFrom)),
 
         // DefaultSerializerSpec. Without it, the serializer's constructor throws.
         AkkaEntry.Later($"the identifier of {nameof(NewtonSoftJsonSerializer)} in akka.actor.serialization-identifiers"),
