@@ -18,6 +18,9 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
     private const int MaximumReceives = 64;
     private const int MaximumBytes = 256 * 1024;
 
+    // Receiving from a closed socket would throw, and .NET calls the application's listeners for metrics about each exception.
+    private readonly Lock _closing = new();
+
     private readonly ISocketPoller _poller;
     private readonly ReceivePool _pool;
     private readonly TrainSender _sender;
@@ -143,7 +146,8 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
     public override void Dispose()
     {
         _poller.Remove(this);
-        base.Dispose();
+        lock (_closing)
+            base.Dispose();
     }
 
     private static bool Probe()
@@ -237,7 +241,13 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
             // socket also receives one at a time, because the kernel has already coalesced the datagrams of its peer.
             var wanted = isBusy && !IsConnected && _trainsSinceLong >= TrainReceiver.MaximumTrains ? TrainReceiver.MaximumTrains : 1;
             var wasRefused = receiver.IsRefused;
-            var error = receiver.Receive(Socket.SafeHandle, buffer, wanted, out var received);
+            int error, received;
+            lock (_closing)
+            {
+                if (IsDisposed)
+                    return;
+                error = receiver.Receive(Socket.SafeHandle, buffer, wanted, out received);
+            }
             if (receiver.IsRefused && !wasRefused)
                 _batchesRefused?.Invoke();
             if (error is not (0 or Again))
