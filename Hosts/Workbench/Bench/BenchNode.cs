@@ -13,6 +13,7 @@ using ActorUdp.Workbench.Bench.Subjects.Actors;
 using ActorUdp.Workbench.Bench.Subjects.Raw;
 using ActorUdp.Workbench.Compare;
 using ActorUdp.Workbench.Lab;
+using ActorUdp.Workbench.Lab.Messages;
 
 namespace ActorUdp.Workbench.Bench;
 
@@ -33,6 +34,8 @@ internal sealed class BenchNode
 
     public async Task RunAsync()
     {
+        LoadNode.AddTo(_commands);
+        TcpFlows.AddTo(_commands);
         await _commands
             .On("listen", ListenAsync)
             .On("connect", async command => { _sending = await ConnectAsync((string)command["address"]!, OptionsOf(command)); })
@@ -67,9 +70,10 @@ internal sealed class BenchNode
         await DisconnectAsync();
     }
 
-    private static BenchOptions OptionsOf(JsonObject command) => command["options"].Deserialize<BenchOptions>()!;
+    public static BenchOptions OptionsOf(JsonObject command) => command["options"].Deserialize<BenchOptions>()!;
 
-    private static JsonObject Value<T>(T value) => new() { ["value"] = JsonSerializer.SerializeToNode(value) };
+    /// <summary>The result of a command that returns a single value.</summary>
+    public static JsonObject Value<T>(T value) => new() { ["value"] = JsonSerializer.SerializeToNode(value) };
 
     private static TimeSpan TimeOf(JsonObject command) => TimeSpan.FromSeconds((double)command["seconds"]!);
 

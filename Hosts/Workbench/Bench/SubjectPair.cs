@@ -18,12 +18,20 @@ internal sealed class SubjectPair : IAsyncDisposable
 
     private readonly CancellationToken _cancelled;
     private readonly List<NodeProcess> _processes = [];
+    private readonly bool _compilesOnce;
     private string _address = "";
     private BenchOptions _options;
 
     /// <summary>Starts the processes: on the hosts of a lab, or beside this one.</summary>
-    public SubjectPair(Subject subject, CancellationToken cancelled, LabPlan? lab = null)
+    /// <param name="subject">The transport.</param>
+    /// <param name="cancelled">Ends commands early.</param>
+    /// <param name="lab">The network; null: loopback.</param>
+    /// <param name="compilesOnce">
+    /// Code is optimized before its first call, so a short warm-up is enough. The highest rates are lower then.
+    /// </param>
+    public SubjectPair(Subject subject, CancellationToken cancelled, LabPlan? lab = null, bool compilesOnce = false)
     {
+        _compilesOnce = compilesOnce;
         (_options, _cancelled) = (new() { Kind = BenchKind.Throughput, Main = subject }, cancelled);
         (Receiver, Sender) = (Start("receiver", lab?.HostB), Start("sender", lab?.HostA));
     }
@@ -131,11 +139,14 @@ internal sealed class SubjectPair : IAsyncDisposable
 
     private static JsonNode Json(BenchOptions options) => JsonSerializer.SerializeToNode(options)!;
 
-    private NodeProcess Start(string name, string? host)
+    /// <summary>Starts a further process, in a network namespace or beside this one. It ends with the others.</summary>
+    public NodeProcess Start(string name, string? host)
     {
         var program = Subject == Subject.Orleans ? OrleansProgram.Start()
             : host is null ? NodeProcess.ProgramOf<SubjectPair>(BenchNode.VerbName)
             : LabNetwork.ProgramOn(host, BenchNode.VerbName);
+        if (_compilesOnce)
+            program.Environment["DOTNET_TieredCompilation"] = "0";
         _processes.Add(NodeProcess.Start($"the {name} of {SubjectNames.NameOf(Subject)}", program));
         return _processes[^1];
     }

@@ -1,7 +1,10 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Text.Json.Nodes;
 using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench;
+using ActorUdp.Workbench.Lab.Acceptance;
+using ActorUdp.Workbench.Lab.Messages;
 using ActorUdp.Workbench.Lab.Topology;
 using ActorUdp.Workbench.Replicas;
 
@@ -30,9 +33,7 @@ internal static class LabCommand
             "MS", 0, LabText.MaximumRttMs);
         var rate = Parsed(
             "--rate", "The rate of the path in each direction. Default: 100mbit.", "RATE", LabText.Rate, "1gbit, 512kbit, none");
-        var queue = Parsed(
-            "--queue", "The queue at the bottleneck: bytes, time or bandwidth-delay products. At least 16 packets. Default: bdp.",
-            "SIZE", LabText.Queue, "64KiB, 20ms, bdp, 0.5bdp");
+        var queue = QueueOption();
         var matrix = Parsed(
             "--matrix", "Measures each loss in percent with each round-trip time in milliseconds. Replaces --loss and --rtt.",
             "LOSSESxRTTS", LabText.Matrix, $"0,1,5x1,20,100, and at most {LabText.MaximumLossPercent}x{LabText.MaximumRttMs}");
@@ -49,7 +50,7 @@ internal static class LabCommand
             "SECONDS", 0, MaximumCutSeconds);
         var congestion = Parsed(
             "--congestion", "The congestion control of ActorUdp. Default: as configured.", "NAME", name => name, "cubic, bbr");
-        var markdown = new Option<bool>("--markdown") { Description = "Prints the table as Markdown." };
+        var markdown = MarkdownOption();
         var verb = new BenchVerb(
             "lab", "Compares ActorUdp with kernel TCP over an emulated path. Needs Linux and root. "
                 + "The exit code is 77 if something that it needs is missing.",
@@ -58,20 +59,17 @@ internal static class LabCommand
         {
             loss, rtt, jitter, rate, queue, matrix, versus, hosts, replicas, cut, congestion, markdown,
             MessageContent.Compression(), MessageContent.Option(MessageContent.Random),
+            new AkkaVerb().Command, AcceptanceVerb.Create(),
         };
         verb.Validators.Add(result =>
         {
             if (result.GetValue(replicas) && (result.GetResult(hosts) is not null || result.GetResult(cut) is not null))
                 result.AddError("--replicas can't be combined with --hosts and --cut");
-            if (result.GetValue(markdown) && result.GetValue<bool>("--json"))
-                result.AddError("--markdown and --json can't be combined");
+            CheckFormat(result);
         });
-        return verb.Does(async session =>
+        return verb.Does(session => RunAsync(session, async say =>
         {
             (var parsed, var options, var json, var cancelled) = session;
-            if (LabRequirements.Missing() is { Count: > 0 } missing)
-                return Skip(missing, json);
-            LabNetwork.RemoveLeftovers();
             options = parsed.GetValue(replicas)
                 ? options with { Kind = BenchKind.Replicas, Size = RaftMessage.UsualLength }
                 : options with { OnlyShard = 0, Size = Size };
@@ -86,7 +84,6 @@ internal static class LabCommand
                 cell => single with { LossPercent = cell.LossPercent, RttMs = cell.RttMs });
             PathMeasurement[] paths =
                 [.. cells.DefaultIfEmpty(single).Select(path => new PathMeasurement(path, options, cutTime, cancelled))];
-            Action<string> say = json ? _ => { } : Output.Note;
             say($"this takes about {Human.Duration(TimeSpan.FromSeconds(paths.Sum(path => path.Expected.TotalSeconds)))}");
             List<PathReport> reports = [];
             foreach (var path in paths)
@@ -97,11 +94,37 @@ internal static class LabCommand
                 Output.Json(JsonResult.Of(reports[0]));
             else
                 Output.Line(new JsonArray([.. reports.Select(JsonResult.Of)]).ToString());
-            return reports.TrueForAll(report => report.ActorUdp.Delivery.IsRight) ? ExitCode.Success : ExitCode.Failure;
-        });
+            return reports.TrueForAll(report => report.ActorUdp.Delivery.IsRight);
+        }));
     }
 
-    private static Option<T> Parsed<T>(string name, string help, string label, Func<string, T> read, string examples) => new(name)
+    /// <summary>Runs a measurement if this machine can, and returns the exit code.</summary>
+    /// <param name="session">The run of the verb.</param>
+    /// <param name="measure">Gets a function that reports progress, and returns whether ActorUdp has passed.</param>
+    public static async Task<int> RunAsync(BenchSession session, Func<Action<string>, Task<bool>> measure)
+    {
+        if (LabRequirements.Missing() is { Count: > 0 } missing)
+            return Skip(missing, session.IsJson);
+        LabNetwork.RemoveLeftovers();
+        return await measure(session.IsJson ? _ => { } : Output.Note) ? ExitCode.Success : ExitCode.Failure;
+    }
+
+    /// <summary>Refuses options before the name of a subcommand, because they would have no effect.</summary>
+    public static void CheckSubcommand(CommandResult result)
+    {
+        if ((result.Parent as CommandResult)?.Children.OfType<OptionResult>().FirstOrDefault(o => !o.Implicit) is { } early)
+            result.AddError($"write {early.Option.Name} after '{result.Command.Name}'");
+        CheckFormat(result);
+    }
+
+    public static Option<QueueSize?> QueueOption() => Parsed(
+        "--queue", "The queue at the bottleneck: bytes, time or bandwidth-delay products. At least 16 packets. Default: bdp.",
+        "SIZE", LabText.Queue, "64KiB, 20ms, bdp, 0.5bdp");
+
+    public static Option<bool> MarkdownOption() => new("--markdown") { Description = "Prints the table as Markdown." };
+
+    /// <summary>Creates an option whose value is invalid if <paramref name="read"/> returns null.</summary>
+    public static Option<T> Parsed<T>(string name, string help, string label, Func<string, T> read, string examples) => new(name)
     {
         Description = $"{help} Examples: {examples}.",
         HelpName = label,
@@ -113,6 +136,12 @@ internal static class LabCommand
             return value;
         },
     };
+
+    private static void CheckFormat(CommandResult result)
+    {
+        if (result.Children.OfType<OptionResult>().Count(o => o is { Implicit: false, Option.Name: "--markdown" or "--json" }) > 1)
+            result.AddError("--markdown and --json can't be combined");
+    }
 
     private static int Skip(IReadOnlyList<string> missing, bool json)
     {

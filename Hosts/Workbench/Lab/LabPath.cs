@@ -14,8 +14,8 @@ internal sealed record QueueSize(double Bytes = 0, double Milliseconds = 0, doub
 internal sealed record LabPath(
     double LossPercent = 0, double RttMs = 0, double JitterMs = 0, long BitsPerSecond = 0, int Hosts = 2)
 {
-    // The size of a full packet with its Ethernet header, as the traffic shaper counts it.
-    private const int PacketSize = 1514;
+    /// <summary>The size of a full packet with its Ethernet header, as the traffic shaper counts it.</summary>
+    public const int PacketSize = 1514;
 
     // A shorter queue would drop the bursts of any sender.
     private const int LeastQueuedPackets = 16;

@@ -26,6 +26,24 @@ internal static class LabText
         : DurationText.TryParse(text, out var time) ? new QueueSize(Milliseconds: time.TotalMilliseconds)
         : null;
 
+    /// <summary>Reads <c>25MB/s</c>, <c>200mbit</c> or <c>20000pps</c>.</summary>
+    public static Policer? Policer(string text) =>
+        Amount(text, ("pps", 1)) is >= 10 and <= 1e8 and double packets ? new Policer((long)packets, CountsPackets: true)
+        : (text.EndsWith("B/s", StringComparison.Ordinal) ? Amount(text[..^2], _bytes) : Rate(text) / 8)
+            is >= 15_000 and <= 1e10 and double bytes ? new Policer((long)bytes)
+        : null;
+
+    /// <summary>Reads <c>deep</c>, <c>shallow</c>, <c>64kB</c>, <c>5packets</c> or <c>20ms</c>.</summary>
+    public static BucketSize? Bucket(string text) => text == "deep" ? BucketSize.Deep
+        : text == "shallow" ? BucketSize.Shallow
+        : Amount(text, [("packets", Lab.Policer.Mtu), .. _bytes]) is { } bytes ? (bytes is > 0 and <= 1e9 ? new(bytes) : null)
+        : DurationText.TryParse(text, out var time) && time.TotalSeconds is > 0 and <= 10 ? new(0, time.TotalMilliseconds)
+        : null;
+
+    /// <summary>Reads a size that the setting <c>socket-receive-buffer</c> allows, such as <c>208KiB</c>.</summary>
+    public static long? ReceiveBuffer(string text) =>
+        Amount(text, _bytes) is >= 64 * 1024 and <= 1 << 30 and double bytes ? (long)bytes : null;
+
     /// <summary>
     /// Reads several paths: <c>0,1,5x1,20</c> is each loss of 0, 1 and 5 % with each round trip of 1 and 20 ms.
     /// </summary>

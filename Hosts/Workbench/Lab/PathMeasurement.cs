@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using System.Net.NetworkInformation;
 using System.Text.Json.Nodes;
 using ActorUdp.Cli.Processes;
@@ -78,11 +77,9 @@ internal sealed class PathMeasurement(LabPath path, BenchOptions options, TimeSp
                 options.TlsFolder is null ? Subject.Tcp : Subject.TcpTls,
                 ["connection of its own", .. options.Kind == BenchKind.Replicas ? [] : (string[])["the bulk's connection"]]));
         }
-        var load = double.Parse(File.ReadAllText("/proc/loadavg").Split(' ')[0], CultureInfo.InvariantCulture);
         return new PathReport(
             path, new PathProbe(probe.Answered, probe.P50Ms, probe.P99Ms, probe.MaxMs, await network.EndForwarderAsync()),
-            new LabConditions(Environment.ProcessorCount, load, options.Runs, path.WarmUp.TotalSeconds,
-                options.Time.TotalSeconds, cut.TotalSeconds),
+            LabConditions.Now(options.Runs, path.WarmUp, options.Time, cut),
             TransportFigures.Of(udp), tcp.Count > 0 ? TransportFigures.Of(tcp) : null);
     }
 

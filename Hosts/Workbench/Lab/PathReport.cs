@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Tcp;
@@ -11,7 +12,12 @@ internal sealed record PathProbe(long Answered, double P50Ms, double P99Ms, doub
 /// The conditions of a measurement. If the load is above the number of processors, the figures are not reliable.
 /// </summary>
 internal sealed record LabConditions(
-    int Processors, double LoadAverage, int Runs, double WarmUpSeconds, double Seconds, double CutSeconds);
+    int Processors, double LoadAverage, int Runs, double WarmUpSeconds, double Seconds, double CutSeconds)
+{
+    public static LabConditions Now(int runs, TimeSpan warmUp, TimeSpan time, TimeSpan cut) => new(
+        Environment.ProcessorCount, double.Parse(File.ReadAllText("/proc/loadavg").Split(' ')[0], CultureInfo.InvariantCulture),
+        runs, warmUp.TotalSeconds, time.TotalSeconds, cut.TotalSeconds);
+}
 
 /// <summary>The results for a path. The properties are the keys of <c>--json</c>.</summary>
 internal sealed record PathReport(

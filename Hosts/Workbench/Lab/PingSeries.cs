@@ -13,18 +13,18 @@ internal sealed class PingSeries
 {
     private const int PayloadLength = 16;
 
-    private static readonly long _interval = Stopwatch.Frequency / 100;
-
     private readonly PingLog _log = new([], []);
 
     /// <param name="open">Gets the handler of answers, and returns a function that sends a ping and may block.</param>
     /// <param name="ended">Ends the pings.</param>
-    public PingSeries(Func<MessageHandler, Action<byte[]>> open, CancellationToken ended)
+    /// <param name="perSecond">The number of pings per second.</param>
+    public PingSeries(Func<MessageHandler, Action<byte[]>> open, CancellationToken ended, int perSecond = 100)
     {
+        var interval = Stopwatch.Frequency / perSecond;
         var send = open(Answered);
         Background.Serve(() =>
         {
-            for (var due = Stopwatch.GetTimestamp() + _interval; !ended.IsCancellationRequested; due += _interval)
+            for (var due = Stopwatch.GetTimestamp() + interval; !ended.IsCancellationRequested; due += interval)
             {
                 // If this thread sleeps until the time, a late wake-up is not the transport's fault.
                 var isInTime = Stopwatch.GetTimestamp() < due;

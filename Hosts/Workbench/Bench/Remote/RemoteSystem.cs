@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Cli.Certificates;
+using ActorUdp.Configuration;
 using ActorUdp.Remote;
 using Akka.Actor.Setup;
 using Akka.Remote.Transport.DotNetty;
@@ -23,7 +24,7 @@ internal sealed class RemoteSystem : IAsyncDisposable
     private readonly ActivityListener? _spans;
     private long _datagramsOverTcp;
 
-    public RemoteSystem(BenchOptions options)
+    public RemoteSystem(BenchOptions options, string host = "127.0.0.1")
     {
         _path = options.Main switch { Subject.AkkaUdp => RemotePath.Udp, Subject.AkkaTcp => RemotePath.Tcp, _ => null };
         if (_path == RemotePath.Tcp)
@@ -62,7 +63,7 @@ internal sealed class RemoteSystem : IAsyncDisposable
               coordinated-shutdown.run-by-clr-shutdown-hook = off
               actor.provider = "{{provider}}"
               remote.dot-netty.tcp {
-                hostname = "127.0.0.1"
+                hostname = "{{host}}"
                 port = {{port}}
                 enable-ssl = {{(certificate is null ? "off" : "on")}}
                 maximum-frame-size = {{frame}}b
@@ -73,6 +74,8 @@ internal sealed class RemoteSystem : IAsyncDisposable
               cluster.failure-detector.acceptable-heartbeat-pause = 60 s
             }
             """);
+        if (_path is not null && options.ConfigFile is { } file)
+            config = config.WithFallback(ConfigurationFile.Load(file));
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
         if (certificate is not null)
             setup = setup.And(new DotNettySslSetup(certificate, false, true, CertificateValidation.PinnedCertificate(certificate.Thumbprint)));

@@ -28,6 +28,9 @@ internal sealed class LabPlan(LabPath path, int processId)
     /// <summary>The address of host b, to which the others send.</summary>
     public const string ServerAddress = "198.18.2.2";
 
+    /// <summary>The address of host a.</summary>
+    public const string ClientAddress = "198.18.1.2";
+
     private const int LossParts = 100_000;
 
     // Large enough for the fastest emulated paths, so that buffers don't limit TCP.

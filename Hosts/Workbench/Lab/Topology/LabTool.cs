@@ -15,11 +15,14 @@ internal sealed record LabTool(string Program, params string[] Arguments)
 
     /// <summary>Runs it to its end.</summary>
     /// <exception cref="CommandException">It failed. The message contains its output.</exception>
-    public void Run()
+    public void Run() => _ = Read();
+
+    /// <summary>Runs it to its end, and returns its standard output.</summary>
+    /// <exception cref="CommandException">It failed. The message contains its output.</exception>
+    public string Read()
     {
-        (var exitCode, _, var errors) = TryRun();
-        if (exitCode != 0)
-            throw new CommandException($"`{this}` failed: {errors.Trim()}");
+        (var exitCode, var output, var errors) = TryRun();
+        return exitCode == 0 ? output : throw new CommandException($"`{this}` failed: {errors.Trim()}");
     }
 
     /// <returns>Exit code, standard output and standard error.</returns>

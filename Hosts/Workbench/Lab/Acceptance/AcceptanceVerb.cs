@@ -1,0 +1,65 @@
+using System.CommandLine;
+using System.Globalization;
+using ActorUdp.Cli.Console;
+using ActorUdp.Workbench.Bench;
+using ActorUdp.Workbench.Lab.Messages;
+
+namespace ActorUdp.Workbench.Lab.Acceptance;
+
+/// <summary><c>actorudp lab acceptance</c>: measures the <see cref="AcceptanceTable"/>.</summary>
+internal static class AcceptanceVerb
+{
+    private static readonly string[] _columns = ["path", "figure", "value", "limit", "holds"];
+
+    public static Command Create()
+    {
+        var rows = ListOption.Create("--rows", "Only these rows", "all", "ROWS", AcceptanceTable.Rows, row => row.Name);
+        var rtts = ListOption.Create(
+            "--rtts", "Only these round-trip times in milliseconds", "all", "MS", AcceptanceTable.RttsMs,
+            rtt => rtt.ToString(CultureInfo.InvariantCulture));
+        var runs = Verb.Number("--runs", "The number of runs of each path. Default: 3, and 7 for Ask with loss.", "N", 1, 1_000);
+        var markdown = LabCommand.MarkdownOption();
+        var verb = new BenchVerb(
+            "acceptance", "Runs `lab akka` on policed, shared and lossy paths, and prints each figure beside its limit. "
+                + "All rows take about an hour. The exit code is 1 if a limit doesn't hold.",
+            AkkaMeasurement.Defaults, "--seconds", "--warm-up", "--config", "--set") { rows, rtts, runs, markdown };
+        verb.Validators.Add(LabCommand.CheckSubcommand);
+        return verb.Does(session => LabCommand.RunAsync(session, async say =>
+        {
+            var parsed = session.Parsed;
+            var cells = from row in parsed.GetValue(rows) ?? AcceptanceTable.Rows
+                        from rtt in parsed.GetValue(rtts) ?? AcceptanceTable.RttsMs
+                        from cell in row.CellsOf(rtt)
+                        select (row.Name, cell);
+            List<CellResult> results = [];
+            foreach ((var row, var cell) in cells)
+            {
+                var options = session.Options with
+                {
+                    Runs = parsed.GetValue(runs) ?? cell.Runs,
+                    Rivals = cell.NeedsDotNetty ? [Subject.Akka] : [],
+                };
+                var report = await new AkkaMeasurement(cell.Scenario, options, session.Cancelled).RunAsync(say);
+                Check[] checks = [.. cell.Judge(report), .. report.ActorUdp.Problems.Select(text => Check.AtMost(text, 1, 0))];
+                results.Add(new CellResult(row, $"{cell.Scenario}", checks, report));
+                say("  " + string.Join("; ", checks.Select(check => $"{check.Figure} {check.Value:0.00}{Mark(check)}")));
+            }
+            var holds = results.SelectMany(result => result.Checks).All(check => check.Holds != false);
+            if (session.IsJson)
+                Output.Json(JsonResult.Of(new { Status = holds ? "Ok" : "Failed", Cells = results }));
+            else
+                ResultTable.Print(_columns, results.SelectMany(Lines), parsed.GetValue(markdown));
+            return holds;
+        }));
+    }
+
+    private static string Mark(Check check) => check.Holds == false ? $" (NOT {check.Limit})" : "";
+
+    private static IEnumerable<string[]> Lines(CellResult result) => result.Checks.Select((check, i) => (string[])
+    [
+        i == 0 ? result.Path : "", check.Figure, $"{check.Value:0.00}", check.Limit,
+        check.Holds switch { true => "yes", false => "NO", null => "compare" },
+    ]);
+
+    private sealed record CellResult(string Row, string Path, Check[] Checks, AkkaReport Report);
+}

@@ -1,0 +1,141 @@
+using System.Diagnostics;
+using System.Text.Json;
+using ActorUdp.Cli.Processes;
+using ActorUdp.Workbench.Bench;
+using ActorUdp.Workbench.Lab.Topology;
+
+namespace ActorUdp.Workbench.Lab.Messages;
+
+/// <summary>
+/// Builds the network of a scenario, measures Akka's messages on each transport, and removes the network. The runs of a transport
+/// share their processes, but each has new actor systems, connections and TCP flows.
+/// </summary>
+/// <param name="scenario">The path and the traffic.</param>
+/// <param name="options">The transports, their settings, and the number and length of runs.</param>
+/// <param name="cancelled">Ends the measurement early. The network is removed then, too.</param>
+internal sealed class AkkaMeasurement(AkkaScenario scenario, BenchOptions options, CancellationToken cancelled)
+{
+    private static readonly TimeSpan _headStart = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan _answerLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan _look = TimeSpan.FromMilliseconds(100);
+
+    private readonly LabPlan _plan = new(scenario.Path, Environment.ProcessId);
+
+    /// <summary>What is measured without options.</summary>
+    public static BenchOptions Defaults { get; } = new()
+    {
+        Kind = BenchKind.Bulk,
+        Main = Subject.AkkaUdp,
+        Rivals = [Subject.Akka],
+        Size = AkkaScenario.LargeSize,
+        Runs = 1,
+        Time = TimeSpan.FromSeconds(5),
+        WarmUp = TimeSpan.FromSeconds(3),
+    };
+
+    /// <param name="say">Gets each step.</param>
+    public async Task<AkkaReport> RunAsync(Action<string> say)
+    {
+        await using var network = await LabNetwork.BuildAsync(_plan, cancelled);
+        new Bottleneck(_plan).Build(scenario.Policer).ToList().ForEach(tool => tool.Run());
+        var actorUdp = await MeasureAsync(Subject.AkkaUdp, step => say($"{scenario}: ActorUdp, {step}"));
+        var dotNetty = options.Rivals.Count == 0
+            ? null
+            : await MeasureAsync(Subject.Akka, step => say($"{scenario}: DotNetty, {step}"));
+        return new AkkaReport(
+            scenario, LabConditions.Now(options.Runs, options.WarmUp, options.Time, TimeSpan.Zero),
+            await network.EndForwarderAsync(), actorUdp, dotNetty);
+    }
+
+    private async Task<AkkaFigures> MeasureAsync(Subject subject, Action<string> say)
+    {
+        await using var pair = new SubjectPair(subject, cancelled, _plan, compilesOnce: true);
+        NodeProcess[] senders =
+            [pair.Sender, .. Enumerable.Range(2, scenario.Senders - 1).Select(i => pair.Start($"sender {i}", _plan.HostA))];
+        List<PeriodFigures[]> runs = [];
+        for (var run = 1; run <= options.Runs; run++)
+        {
+            say($"run {run} of {options.Runs}");
+            runs.Add(await RunOnceAsync(pair, senders));
+            if (run < options.Runs)
+                await Task.WhenAll(senders.Append(pair.Receiver).Select(node => pair.AskAsync(node, "akka-end")));
+        }
+        return new AkkaFigures(
+            PeriodFigures.Of([.. runs.Select(run => run[0])]),
+            scenario.AfterFlowsSeconds is null ? null : PeriodFigures.Of([.. runs.Select(run => run[1])]));
+    }
+
+    // Returns the figures beside the flows and, if wanted, those after them.
+    private async Task<PeriodFigures[]> RunOnceAsync(SubjectPair pair, NodeProcess[] senders)
+    {
+        await using var flows = new TcpFlows(scenario.Flows, _plan, cancelled);
+        var address = await StartNodesAsync(pair, senders);
+        if (scenario is { Flows: > 0, FlowsStartLate: false })
+        {
+            await flows.StartAsync();
+            await Task.Delay(_headStart, cancelled);
+        }
+        await Task.WhenAll(senders.Select((node, i) => pair.AskAsync(node, "akka-connect", ("address", address), ("sender", i))));
+        if (scenario.FlowsStartLate)
+            await flows.StartAsync();
+        await pair.AskAsync(pair.Sender, "akka-ask");
+        if (!scenario.OnlyAsks)
+            await Task.WhenAll(senders.Select(node => pair.AskAsync(node, "akka-tell")));
+
+        // The code for a look is compiled during the warm-up.
+        await LookAsync();
+        List<(Look From, Look To)> periods = [await WatchAsync(options.WarmUp)];
+        if (scenario.AfterFlowsSeconds is { } pause)
+        {
+            await flows.EndAsync();
+            periods.Add(await WatchAsync(TimeSpan.FromSeconds(pause)));
+        }
+        await Task.WhenAll(senders.Select(node => pair.AskAsync(node, "akka-stop")));
+        await flows.EndAsync();
+        var asks = await AnswersAsync(pair);
+        return [.. periods.Select(period => PeriodFigures.Between(period.From, period.To, asks, scenario))];
+
+        async Task<(Look, Look)> WatchAsync(TimeSpan pause)
+        {
+            await Task.Delay(pause, cancelled);
+            var from = await LookAsync();
+            await Task.Delay(options.Time, cancelled);
+            return (from, await LookAsync());
+        }
+
+        async Task<Look> LookAsync()
+        {
+            var began = Stopwatch.GetTimestamp();
+            var nodes = Task.WhenAll(senders.Prepend(pair.Receiver).Select(node => pair.AskAsync<NodeLook>(node, "akka-look")));
+            var neighbours = flows.LookAsync();
+            var packets = new Bottleneck(_plan).Count();
+            return new Look(began, await nodes, await neighbours, packets, Stopwatch.GetTimestamp());
+        }
+    }
+
+    // Returns the address of the receiver.
+    private async Task<string> StartNodesAsync(SubjectPair pair, NodeProcess[] senders)
+    {
+        var buffer = scenario.ReceiveBufferBytes is { } bytes ? $"actor-udp.socket-receive-buffer = {bytes} B\n" : "";
+        var own = options with
+        {
+            Main = pair.Subject,
+            Window = scenario.Window,
+            Content = MessageContent.Random,
+            Settings = buffer + options.Settings,
+        };
+        return (await Task.WhenAll(senders.Prepend(pair.Receiver).Select(node => pair.AskAsync<string>(
+            node, "akka-start", ("options", JsonSerializer.SerializeToNode(own)!), ("isReceiver", node == pair.Receiver)))))[0];
+    }
+
+    // Waits for the last answers, because they may be the slowest.
+    private async Task<PingLog> AnswersAsync(SubjectPair pair)
+    {
+        for (var started = Stopwatch.GetTimestamp(); ; await Task.Delay(_look, cancelled))
+        {
+            var log = await pair.AskAsync<PingLog>(pair.Sender, "akka-asked");
+            if (!log.Answered.Contains(0) || Stopwatch.GetElapsedTime(started) > _answerLimit)
+                return log;
+        }
+    }
+}

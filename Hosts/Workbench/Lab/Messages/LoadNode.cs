@@ -1,0 +1,125 @@
+using System.Diagnostics;
+using System.Runtime;
+using System.Text.Json.Nodes;
+using ActorUdp.Cli.Console;
+using ActorUdp.Cli.Processes;
+using ActorUdp.Remote;
+using ActorUdp.Workbench.Bench;
+using ActorUdp.Workbench.Bench.Records;
+using ActorUdp.Workbench.Bench.Remote;
+using ActorUdp.Workbench.Bench.Subjects;
+using ActorUdp.Workbench.Bench.Subjects.Actors;
+using ActorUdp.Workbench.Lab.Topology;
+
+namespace ActorUdp.Workbench.Lab.Messages;
+
+/// <summary>The state of a node at a moment.</summary>
+/// <param name="At">The moment, on the clock of <see cref="Stopwatch"/>.</param>
+/// <param name="Arrived">The number of large messages from each sender.</param>
+/// <param name="CompilingMs">How long the process has compiled code so far.</param>
+/// <param name="Statistics">ActorUdp's figures of the connection to the other node.</param>
+/// <param name="Problem">What was wrong since the previous look, or null.</param>
+internal sealed record NodeLook(long At, long[] Arrived, double CompilingMs, JsonObject? Statistics, string? Problem);
+
+/// <summary>The actor system in a process of <c>lab akka</c>: the receiver or a sender. Each run has a new one.</summary>
+internal sealed class LoadNode : IAsyncDisposable
+{
+    private const int Echoes = 8;
+
+    private static readonly TimeSpan _resolveLimit = TimeSpan.FromSeconds(60);
+
+    private readonly CancellationTokenSource _stopped = new();
+    private readonly ArrivalTally[] _arrivals = [.. Enumerable.Range(0, AkkaScenario.MaximumSenders).Select(_ => new ArrivalTally())];
+    private readonly BenchOptions _options;
+    private readonly RemoteSystem _node;
+    private IActorRef _teller = ActorRefs.Nobody;
+    private IActorRef _echo = ActorRefs.Nobody;
+    private PingSeries? _asks;
+
+    private LoadNode(BenchOptions options, bool isReceiver)
+    {
+        _options = options;
+        try
+        {
+            _node = new RemoteSystem(options, isReceiver ? LabPlan.ServerAddress : LabPlan.ClientAddress);
+        }
+        catch (ConfigurationException e)
+        {
+            throw new CommandException(e.Message, ExitCode.Failure, e);
+        }
+        for (var sender = 0; isReceiver && sender < _arrivals.Length; sender++)
+            _node.System.ActorOf(Props.Create<CountingActor>(_arrivals[sender], options.Grant), CounterOf(sender));
+        for (var echo = 0; isReceiver && echo < Echoes; echo++)
+            _node.System.ActorOf(Props.Create<OrderEcho>(_arrivals[0]), RemoteReceiver.EchoOf(echo));
+    }
+
+    /// <summary>Adds the commands that <see cref="AkkaMeasurement"/> sends.</summary>
+    public static void AddTo(ProcessCommands commands)
+    {
+        LoadNode node = null!;
+        commands
+            .On("akka-start", command =>
+            {
+                node = new LoadNode(BenchNode.OptionsOf(command), (bool)command["isReceiver"]!);
+                return BenchNode.Value(node._node.Address);
+            })
+            .On("akka-connect", command => node.ConnectAsync((string)command["address"]!, (int)command["sender"]!))
+            .On("akka-tell", command => { _ = TellingActor.RunAsync(node._teller, TimeSpan.FromDays(365), default); })
+            .On("akka-ask", command => node.StartAsking())
+            .On("akka-look", command => BenchNode.Value(node.Look()))
+            .On("akka-stop", command => node.StopAsync())
+            .On("akka-asked", command => BenchNode.Value(node._asks!.Log()))
+            .On("akka-end", command => node.DisposeAsync().AsTask());
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _node.DisposeAsync();
+        _stopped.Dispose();
+    }
+
+    private static string CounterOf(int sender) => $"{CountingActor.Recipient}{sender}";
+
+    private async Task ConnectAsync(string address, int sender)
+    {
+        var counter = await FindAsync(CounterOf(sender));
+        var large = ArrivalTally.CreateMessage(_options);
+        Func<long, object> create = _ => large;
+        _teller = _node.System.ActorOf(Props.Create<TellingActor>(counter, create, 1, _options));
+
+        // On the lane of the large messages, a question would wait for all of them, whatever the path does.
+        string[] echoes = [.. Enumerable.Range(0, Echoes).Select(RemoteReceiver.EchoOf)];
+        _echo = await FindAsync(echoes.FirstOrDefault(echo => LaneOf(echo) != LaneOf(CounterOf(sender)), echoes[0]));
+        await _node.WhenOnPathAsync(_stopped.Token);
+
+        Task<IActorRef> FindAsync(string name) => _node.System.ActorSelection($"{address}/user/{name}").ResolveOne(_resolveLimit);
+
+        int? LaneOf(string name) => UdpRemoting.Of(_node.System)?.ChannelOf($"/user/{name}");
+    }
+
+    private void StartAsking()
+    {
+        var order = MessageFormat.Default.Create(OrderNumber.Of(0));
+        _asks = new PingSeries(answered => ping => _ = AskAsync(() => answered(ping)), _stopped.Token, AkkaScenario.AsksPerSecond);
+
+        async Task AskAsync(Action answered)
+        {
+            await _echo.Ask<IOrder>(order);
+            answered();
+        }
+    }
+
+    private NodeLook Look() => new(
+        Stopwatch.GetTimestamp(), [.. _arrivals.Select(arrivals => arrivals.Messages)],
+        JitInfo.GetCompilationTime().TotalMilliseconds,
+        _options.Main == Subject.AkkaUdp && UdpTransport.Get(_node.System).Peers() is [var peer]
+            ? JsonResult.Of(peer.Statistics)
+            : null,
+        _node.CheckPath() ?? _arrivals[0].Problem);
+
+    private Task StopAsync()
+    {
+        _node.System.Stop(_teller);
+        return _stopped.CancelAsync();
+    }
+}
