@@ -139,7 +139,7 @@ internal static class LabCommand
 
     private static void CheckFormat(CommandResult result)
     {
-        if (result.Children.OfType<OptionResult>().Count(o => o is { Implicit: false, Option.Name: "--markdown" or "--json" }) > 1)
+        if (result.Children.Count(child => child is OptionResult { Implicit: false, Option.Name: "--markdown" or "--json" }) > 1)
             result.AddError("--markdown and --json can't be combined");
     }
 

@@ -69,6 +69,31 @@ public sealed class LabSpec
     }
 
     [LabFact]
+    public async Task Akka_messages_of_two_senders_share_a_policer_with_a_TCP_flow_until_it_ends()
+    {
+        await using var lab = CommandProcess.Run(
+            "lab", "akka", "--policer", "1000pps", "--bucket", "50packets", "--rtt", "2", "--senders", "2", "--flows", "1",
+            "--flows-start", "together", "--after-flows", "100ms", "--warm-up", "100ms", "--seconds", "2",
+            "--vs", "none", "--json");
+        (var exitCode, var output) = await lab.End();
+
+        Assert.True(exitCode == 0, lab.Errors + output);
+        var figures = JsonDocument.Parse(output).RootElement.GetProperty("actorUdp");
+        (var beside, var after) = (figures.GetProperty("measured"), figures.GetProperty("afterFlows"));
+        Assert.Equal(2, beside.GetProperty("sendersBytesPerSecond").GetArrayLength());
+        Assert.Equal(1, beside.GetProperty("flowsBytesPerSecond").GetArrayLength());
+        Assert.Equal(0, after.GetProperty("flowsBytesPerSecond").GetArrayLength());
+        Assert.InRange(beside.GetProperty("droppedShare").GetDouble(), double.Epsilon, 1);
+        Assert.InRange(after.GetProperty("shareOfRate").GetDouble(), double.Epsilon, 3);
+        Assert.InRange(after.GetProperty("asks").GetProperty("p50Ms").GetDouble(), 2, double.MaxValue);
+
+        // The policer sees single packets.
+        var packets = after.GetProperty("runs")[0].GetProperty("details").GetProperty("packets");
+        Assert.InRange(packets.GetProperty("offeredBytes").GetInt64() / packets.GetProperty("offered").GetInt64(), 1, 1500);
+        Assert.Empty(Namespaces(lab.Id));
+    }
+
+    [LabFact]
     public async Task Interrupted_it_leaves_nothing_behind()
     {
         await using var lab = CommandProcess.Run("lab", "--rtt", "1", "--loss", "0");

@@ -30,6 +30,8 @@ internal static class AcceptanceTable
     private const double ShortRttMs = 0.1;
     private const long LinkRate = 200_000_000;
 
+    private static readonly int[] _queueBytes = [64_000, 1_000_000];
+
     private static readonly Policer[] _policers =
     [
         .. from policer in (Policer[])[new(5_000_000), new(25_000_000), new(20_000, CountsPackets: true)]
@@ -92,11 +94,12 @@ internal static class AcceptanceTable
     ];
 
     private static LabPath[] Links(double rtt) =>
-        [.. ((int[])[64_000, 1_000_000]).Select(bytes => new LabPath(RttMs: rtt, BitsPerSecond: LinkRate) { Queue = new(bytes) })];
+        [.. _queueBytes.Select(bytes => new LabPath(RttMs: rtt, BitsPerSecond: LinkRate) { Queue = new(bytes) })];
 
     private static PeriodFigures Of(AkkaReport report) => report.ActorUdp.Measured;
 
-    private static Check Share(AkkaReport report, double limit) => Check.AtLeast("share of the rate", Of(report).ShareOfRate, limit);
+    private static Check Share(AkkaReport report, double limit) =>
+        Check.AtLeast("share of the rate", Of(report).ShareOfRate, limit);
 
     private static Check Dropped(AkkaReport report) => Check.AtMost("dropped, %", 100 * Of(report).DroppedShare, 5);
 

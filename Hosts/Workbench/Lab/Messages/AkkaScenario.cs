@@ -11,6 +11,11 @@ internal sealed record AkkaScenario(LabPath Path)
 
     public const int MaximumSenders = 8;
 
+    private const int MinimumWindow = 20;
+
+    // As much as a send queue of ActorUdp holds by default.
+    private const int MaximumWindow = 160;
+
     /// <summary>Polices the direction to the receiver. Null: there is none.</summary>
     public Policer? Policer { get; init; }
 
@@ -39,8 +44,9 @@ internal sealed record AkkaScenario(LabPath Path)
     /// How many large messages of a sender may be on their way: several times what the path and its queue hold, so that only the
     /// transport limits the rate.
     /// </summary>
-    public int Window => (int)Math.Clamp(
-        4 * ((BytesPerSecond * Path.RttMs / 1_000 ?? double.PositiveInfinity) + Path.QueueBytes) / LargeSize, 20, 160);
+    public int Window => BytesPerSecond is { } rate
+        ? (int)Math.Clamp(4 * ((rate * Path.RttMs / 1_000) + Path.QueueBytes) / LargeSize, MinimumWindow, MaximumWindow)
+        : MaximumWindow;
 
     public override string ToString() => string.Join(", ", ((string?[])
     [

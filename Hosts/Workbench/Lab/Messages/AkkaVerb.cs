@@ -54,7 +54,8 @@ internal sealed class AkkaVerb
     public AkkaVerb()
     {
         var verb = new BenchVerb(
-            "akka", "Sends Akka messages of 100 kB one way, and asks with a record 500 times a second, over ActorUdp and DotNetty.",
+            "akka",
+            "Sends Akka messages of 100 kB one way, and asks with a record 500 times a second, over ActorUdp and DotNetty.",
             AkkaMeasurement.Defaults, "--runs", "--seconds", "--warm-up", "--config", "--set", "--tls")
         {
             _loss, _rtt, _rate, _queue, _policer, _bucket, _flows, _flowsStart, _afterFlows, _senders, _receiveBuffer, _onlyAsk,
@@ -64,8 +65,7 @@ internal sealed class AkkaVerb
         verb.Validators.Add(LabCommand.CheckSubcommand);
         verb.Validators.Add(result =>
         {
-            foreach ((var option, var needed) in ((Option, Option)[])
-                [(_queue, _rate), (_bucket, _policer), (_flowsStart, _flows), (_afterFlows, _flows)])
+            foreach ((var option, var needed) in ((Option, Option)[])[(_queue, _rate), (_bucket, _policer), (_flowsStart, _flows)])
             {
                 if (Has(option) && !Has(needed))
                     result.AddError($"{option.Name} needs {needed.Name}");
@@ -93,7 +93,8 @@ internal sealed class AkkaVerb
 
     public AkkaScenario ScenarioOf(ParseResult parsed)
     {
-        var path = new LabPath(parsed.GetValue(_loss) ?? 0, parsed.GetValue(_rtt) ?? 2, BitsPerSecond: parsed.GetValue(_rate) ?? 0);
+        var path = new LabPath(
+            parsed.GetValue(_loss) ?? 0, parsed.GetValue(_rtt) ?? 2, BitsPerSecond: parsed.GetValue(_rate) ?? 0);
         return new AkkaScenario(path with { Queue = parsed.GetValue(_queue) ?? path.Queue })
         {
             Policer = parsed.GetValue(_policer) is { } policer

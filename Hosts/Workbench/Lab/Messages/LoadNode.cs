@@ -29,7 +29,8 @@ internal sealed class LoadNode : IAsyncDisposable
     private static readonly TimeSpan _resolveLimit = TimeSpan.FromSeconds(60);
 
     private readonly CancellationTokenSource _stopped = new();
-    private readonly ArrivalTally[] _arrivals = [.. Enumerable.Range(0, AkkaScenario.MaximumSenders).Select(_ => new ArrivalTally())];
+    private readonly ArrivalTally[] _arrivals =
+        [.. Enumerable.Range(0, AkkaScenario.MaximumSenders).Select(_ => new ArrivalTally())];
     private readonly BenchOptions _options;
     private readonly RemoteSystem _node;
     private IActorRef _teller = ActorRefs.Nobody;
@@ -100,7 +101,8 @@ internal sealed class LoadNode : IAsyncDisposable
     private void StartAsking()
     {
         var order = MessageFormat.Default.Create(OrderNumber.Of(0));
-        _asks = new PingSeries(answered => ping => _ = AskAsync(() => answered(ping)), _stopped.Token, AkkaScenario.AsksPerSecond);
+        _asks = new PingSeries(
+            answered => ping => _ = AskAsync(() => answered(ping)), _stopped.Token, AkkaScenario.AsksPerSecond);
 
         async Task AskAsync(Action answered)
         {

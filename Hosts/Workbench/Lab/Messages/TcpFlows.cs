@@ -31,8 +31,8 @@ internal sealed class TcpFlows(int count, LabPlan plan, CancellationToken cancel
                 Enumerable.Range(0, (int)command["count"]!).Select(_ => streams.Connect((string)command["address"]!)).ToList()
                     .ForEach(stream => Background.Serve(() => Send(stream)));
             })
-            .On("flows-look", command =>
-                BenchNode.Value(new FlowsLook(Stopwatch.GetTimestamp(), [.. flows.Select(flow => Volatile.Read(ref flow.Value))])));
+            .On("flows-look", command => BenchNode.Value(
+                new FlowsLook(Stopwatch.GetTimestamp(), [.. flows.Select(flow => Volatile.Read(ref flow.Value))])));
 
         void Receive(Stream stream)
         {

@@ -1,0 +1,46 @@
+using System.Diagnostics;
+using ActorUdp.Workbench.Lab.Acceptance;
+using ActorUdp.Workbench.Lab.Messages;
+using ActorUdp.Workbench.Lab.Topology;
+
+namespace ActorUdp.Specs.Workbench.Lab;
+
+public class AkkaFiguresSpec
+{
+    [Fact]
+    public void Figures_count_only_what_happened_between_two_looks()
+    {
+        var scenario = new AkkaScenario(new(BitsPerSecond: 200_000_000)) { Senders = 2, Flows = 2 };
+        var from = LookAt(10, [500, 500, 0], [1_000, 1_000], new(1_000, 0, 900, 50));
+        var to = LookAt(12, [660, 580, 0], [16_001_000, 8_001_000], new(2_000, 0, 930, 60));
+
+        var figures = PeriodFigures.Between(from, to, new([], []), scenario);
+
+        Assert.Equal([4e6, 8e6], figures.SendersBytesPerSecond);
+        Assert.Equal([4e6, 8e6], figures.FlowsBytesPerSecond);
+        Assert.Equal((0.48, 0.5, 0.04), (figures.ShareOfRate, figures.SlowestToFastest, figures.DroppedShare));
+        Assert.Equal(1, figures.RatioToFairShare!.Value, tolerance: 0.01);
+    }
+
+    [Theory]
+    [InlineData(0.9, 0.05, 36, 0, true)]
+    [InlineData(0.89, 0.05, 36, 0, false)]
+    [InlineData(0.9, 0.051, 36, 0, false)]
+    [InlineData(0.9, 0.05, 36.1, 0, false)]
+    [InlineData(0.9, 0.05, 1, 1, false)]
+    public void A_policed_path_passes_only_within_all_limits(double share, double dropped, double p99, int unanswered, bool holds)
+    {
+        var cell = AcceptanceTable.Rows.Single(row => row.Name == "policer").CellsOf(2).First();
+        var figures = new PeriodFigures(0, share, null, dropped, [0], 1, [], new(1, unanswered, 1, p99, p99));
+
+        var checks = cell.Judge(new AkkaReport(cell.Scenario, null!, null, new(PeriodFigures.Of([figures]), null), null));
+
+        Assert.Equal(holds, checks.All(check => check.Holds == true));
+    }
+
+    private static Look LookAt(int second, long[] arrived, long[] flows, PacketCounts packets)
+    {
+        var at = second * Stopwatch.Frequency;
+        return new Look(at, [new(at, arrived, 0, null, null)], new(at, flows), packets, at);
+    }
+}
