@@ -16,7 +16,7 @@ namespace ActorUdp.Workbench.Lab.Messages;
 internal sealed class AkkaMeasurement(AkkaScenario scenario, BenchOptions options, CancellationToken cancelled)
 {
     private static readonly TimeSpan _headStart = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan _answerLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan _pollLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan _look = TimeSpan.FromMilliseconds(100);
 
     private readonly LabPlan _plan = new(scenario.Path, Environment.ProcessId);
@@ -78,9 +78,7 @@ internal sealed class AkkaMeasurement(AkkaScenario scenario, BenchOptions option
         await Task.WhenAll(senders.Select((node, i) => pair.AskAsync(node, "akka-connect", ("address", address), ("sender", i))));
         if (scenario.FlowsStartLate)
             await flows.StartAsync();
-        await pair.AskAsync(pair.Sender, "akka-ask");
-        if (!scenario.OnlyAsks)
-            await Task.WhenAll(senders.Select(node => pair.AskAsync(node, "akka-tell")));
+        await StartMessagesAsync(pair, senders);
 
         // The code for a look is compiled during the warm-up.
         await LookAsync();
@@ -92,7 +90,9 @@ internal sealed class AkkaMeasurement(AkkaScenario scenario, BenchOptions option
         }
         await Task.WhenAll(senders.Select(node => pair.AskAsync(node, "akka-stop")));
         await flows.EndAsync();
-        var asks = await AnswersAsync(pair);
+
+        // The last answers may be the slowest.
+        var asks = await PollAsync<PingLog>(pair, pair.Sender, "akka-asked", log => !log.Answered.Contains(0));
         return [.. periods.Select(period => PeriodFigures.Between(period.From, period.To, asks, scenario))];
 
         async Task<(Look, Look)> WatchAsync(TimeSpan pause)
@@ -128,14 +128,25 @@ internal sealed class AkkaMeasurement(AkkaScenario scenario, BenchOptions option
             node, "akka-start", ("options", JsonSerializer.SerializeToNode(own)!), ("isReceiver", node == pair.Receiver)))))[0];
     }
 
-    // Waits for the last answers, because they may be the slowest.
-    private async Task<PingLog> AnswersAsync(SubjectPair pair)
+    // Returns when the first messages have arrived. Compiling their code takes seconds on a busy machine.
+    private async Task StartMessagesAsync(SubjectPair pair, NodeProcess[] senders)
+    {
+        await pair.AskAsync(pair.Sender, "akka-ask");
+        await PollAsync<PingLog>(pair, pair.Sender, "akka-asked", log => log.Answered.Exists(at => at != 0));
+        if (scenario.OnlyAsks)
+            return;
+        await Task.WhenAll(senders.Select(node => pair.AskAsync(node, "akka-tell")));
+        await PollAsync<NodeLook>(pair, pair.Receiver, "akka-look", look => !look.Arrived[..senders.Length].Contains(0));
+    }
+
+    // Repeats a command until its result is as expected, or for a limited time.
+    private async Task<T> PollAsync<T>(SubjectPair pair, NodeProcess node, string command, Func<T, bool> isDone)
     {
         for (var started = Stopwatch.GetTimestamp(); ; await Task.Delay(_look, cancelled))
         {
-            var log = await pair.AskAsync<PingLog>(pair.Sender, "akka-asked");
-            if (!log.Answered.Contains(0) || Stopwatch.GetElapsedTime(started) > _answerLimit)
-                return log;
+            var result = await pair.AskAsync<T>(node, command);
+            if (isDone(result) || Stopwatch.GetElapsedTime(started) > _pollLimit)
+                return result;
         }
     }
 }

@@ -65,7 +65,8 @@ internal sealed class AkkaVerb
         verb.Validators.Add(LabCommand.CheckSubcommand);
         verb.Validators.Add(result =>
         {
-            foreach ((var option, var needed) in ((Option, Option)[])[(_queue, _rate), (_bucket, _policer), (_flowsStart, _flows)])
+            (Option, Option)[] needs = [(_queue, _rate), (_bucket, _policer), (_flowsStart, _flows)];
+            foreach ((var option, var needed) in needs)
             {
                 if (Has(option) && !Has(needed))
                     result.AddError($"{option.Name} needs {needed.Name}");
