@@ -3,6 +3,7 @@ using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench;
 using ActorUdp.Workbench.Bench.Failover;
 using ActorUdp.Workbench.Compare;
+using ActorUdp.Workbench.Compare.Network;
 using ActorUdp.Workbench.Fuzz;
 using ActorUdp.Workbench.Lab;
 using ActorUdp.Workbench.Lab.Forwarding;
@@ -52,6 +53,7 @@ internal static class WorkbenchVerbs
     public static Command[] CreateHidden() =>
     [
         ProcessVerb.Create(BenchNode.VerbName, () => new BenchNode().RunAsync()),
+        ProcessVerb.Create(CompareNode.VerbName, () => new CompareNode().RunAsync()),
         ProcessVerb.Create(FailoverNode.VerbName, () => new FailoverNode().RunAsync()),
         TunForwarder.Create(),
         ProcessVerb.Create(NumberNode.VerbName, NumberNode.RunAsync),

@@ -6,6 +6,7 @@ using ActorUdp.Workbench.Bench.Nodes;
 using ActorUdp.Workbench.Bench.Rates;
 using ActorUdp.Workbench.Bench.Records;
 using ActorUdp.Workbench.Bench.Remote;
+using ActorUdp.Workbench.Compare.Network;
 
 namespace ActorUdp.Workbench.Compare;
 
@@ -17,19 +18,85 @@ internal static class CompareCommand
 
     public static Command Create()
     {
+        const int Port = CompareAddress.DefaultPort;
+        var listen = AddressOption(
+            "--listen",
+            minimumPort: 0,
+            "Waits at this address of this machine for one run of --peer, and then ends. ADDRESS is host or host:port; "
+                + $"the default port is {Port}. Uses that port (TCP), the next one (UDP and TCP), and the one after it (TCP). "
+                + "There is no authentication, so use it only in a network that you trust.");
+        var peer = AddressOption(
+            "--peer",
+            minimumPort: 1,
+            "Measures the network to the machine that runs --listen with this address, without Orleans. Takes about 2 minutes. "
+                + $"That machine must reach this one at the port after the given one (UDP and TCP), by default {Port + 1}.");
         var command = new Command(
-            "compare", "Compares ActorUdp with DotNetty and Orleans on this machine, and prints a page in Markdown. Takes about 4 minutes.");
-        command.SetAction(_ => Verb.RunAsync(json: false, async interrupt =>
+            "compare",
+            "Compares ActorUdp with DotNetty and Orleans on this machine, and prints a page in Markdown. Takes about 4 minutes. "
+                + "With --listen on one machine and --peer on another, it measures the network between them.")
         {
-            System.Console.Write((await MeasureAsync(interrupt.Token).ConfigureAwait(false)).ToMarkdown());
+            listen,
+            peer,
+        };
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(listen) is not null && result.GetResult(peer) is not null)
+                result.AddError("--listen and --peer can't be used together; use each on its own machine");
+        });
+        command.SetAction(parsed => Verb.RunAsync(json: false, async interrupt =>
+        {
+            WebSettings.Apply();
+            await RunAsync(parsed.GetValue(listen), parsed.GetValue(peer), interrupt.Token).ConfigureAwait(false);
             return ExitCode.Success;
         }));
         return command;
     }
 
+    private static Option<CompareAddress?> AddressOption(string name, int minimumPort, string description) => new(name)
+    {
+        Description = description,
+        HelpName = "ADDRESS",
+        CustomParser = result =>
+        {
+            try
+            {
+                return CompareAddress.Parse(result.Tokens[0].Value, minimumPort);
+            }
+            catch (FormatException e)
+            {
+                result.AddError($"invalid address '{result.Tokens[0].Value}' for {name}; {e.Message}");
+                return null;
+            }
+        },
+    };
+
+    private static async Task RunAsync(CompareAddress? listen, CompareAddress? peer, CancellationToken cancelled)
+    {
+        if (listen is not null)
+        {
+            try
+            {
+                await CompareListener.RunAsync(await listen.ResolveAsync(cancelled), _ => { }, cancelled);
+            }
+            catch (OperationCanceledException)
+            {
+                Output.Note("Interrupted. The listener has closed its ports.");
+                throw;
+            }
+        }
+        else if (peer is not null)
+        {
+            var page = await ComparePeer.RunAsync(await peer.ResolveAsync(cancelled), NetworkPlan.Default, cancelled);
+            System.Console.Write(page.ToMarkdown());
+        }
+        else
+        {
+            System.Console.Write((await MeasureAsync(cancelled)).ToMarkdown());
+        }
+    }
+
     private static async Task<ComparePage> MeasureAsync(CancellationToken cancelled)
     {
-        WebSettings.Apply();
         Output.Note("1 of 3: messages per second; leave the machine idle …");
         RecordReport records;
         RateReport latency;

@@ -88,12 +88,12 @@ internal sealed record ComparePage(string Settings, RecordReport Records, RateRe
 
     private static string Round(double rate) => $"{Math.Round(rate / 100) * 100:#,0}";
 
-    private static string Buffers() => File.Exists(BufferLimit) ? $" `net.core.rmem_max` is {File.ReadAllText(BufferLimit).Trim()}." : "";
+    internal static string Buffers() => File.Exists(BufferLimit) ? $" `net.core.rmem_max` is {File.ReadAllText(BufferLimit).Trim()}." : "";
 
-    private static string Table(IEnumerable<string> columns, IEnumerable<string[]> rows) =>
+    internal static string Table(IEnumerable<string> columns, IEnumerable<string[]> rows) =>
         string.Join('\n', rows.Prepend([.. columns.Select(_ => "---")]).Prepend([.. columns]).Select(row => $"| {string.Join(" | ", row)} |"));
 
-    private static string Processor() => BenchmarkDotNet.Environments.HostEnvironmentInfo.GetCurrent().Cpu.Value.ToShortBrandName();
+    internal static string Processor() => BenchmarkDotNet.Environments.HostEnvironmentInfo.GetCurrent().Cpu.Value.ToShortBrandName();
 
     private static bool IsPrecompiled()
     {
@@ -101,6 +101,6 @@ internal sealed record ComparePage(string Settings, RecordReport Records, RateRe
         return new PEHeaders(file).CorHeader!.ManagedNativeHeaderDirectory.Size > 0;
     }
 
-    private static string VersionOf(string file) =>
+    internal static string VersionOf(string file) =>
         FileVersionInfo.GetVersionInfo(file).ProductVersion?.Split('+', ' ')[0].TrimEnd('.') ?? "of an unknown version";
 }
