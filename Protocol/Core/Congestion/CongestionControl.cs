@@ -3,10 +3,13 @@ namespace ActorUdp;
 /// <summary>The congestion control algorithm.</summary>
 public enum CongestionControl : byte
 {
-    /// <summary>BBR (draft-ietf-ccwg-bbr), extended to react to round-trip times: short queues, tolerates random loss.</summary>
+    /// <summary>
+    /// BBR (draft-ietf-ccwg-bbr) with extensions: it keeps queues short, tolerates random loss, competes with TCP, and adapts to
+    /// policers.
+    /// </summary>
     Bbr,
 
-    /// <summary>CUBIC (RFC 9438) with HyStart++ (RFC 9406): for bottlenecks shared with TCP.</summary>
+    /// <summary>CUBIC (RFC 9438) with HyStart++ (RFC 9406): treats every loss as congestion.</summary>
     Cubic,
 
     /// <summary>A fixed window: for dedicated links.</summary>

@@ -12,6 +12,11 @@ internal interface ICongestionController
     /// <summary>The window for the control channel, at least <see cref="Window"/>.</summary>
     long ControlWindow => Window;
 
+    /// <summary>
+    /// Set if the path may drop bursts. Pacing is then as even as the timers allow, and makes up for at most this much of a pause.
+    /// </summary>
+    long? CatchUp => null;
+
     /// <summary>Creates the controller for a new connection.</summary>
     /// <param name="settings">Select the algorithm and limit its window.</param>
     /// <param name="datagramSize">The size of a full datagram in bytes.</param>
@@ -24,7 +29,7 @@ internal interface ICongestionController
         {
             CongestionControl.Fixed => new FixedCongestionController(settings.FixedWindow),
             CongestionControl.Cubic => new CubicCongestionController(datagramSize, settings.MaximumCongestionWindow),
-            _ => new BbrCongestionController(
+            _ => new SharingCongestionController(
                 datagramSize, settings.MaximumCongestionWindow, maximumAckDelay, seed, isSameMachine),
         };
 

@@ -21,6 +21,9 @@ internal sealed class Pacer(int datagramSize)
     /// <summary>The weight of a new lateness is 1/8.</summary>
     private const int LatenessWeight = 8;
 
+    /// <summary>A new lateness changes the median by at most this factor.</summary>
+    private const double MedianStep = 1.1;
+
     private double _tokens = CongestionWindow.InitialDatagrams * datagramSize;
     private double _rate;
     private double _burst;
@@ -29,6 +32,9 @@ internal sealed class Pacer(int datagramSize)
 
     // How late the owner usually is after NextTime.
     private double _lateness;
+
+    // The same without rare long pauses.
+    private double _medianLateness;
 
     /// <summary>The size of a full datagram.</summary>
     public int DatagramSize { get; set; } = datagramSize;
@@ -40,11 +46,14 @@ internal sealed class Pacer(int datagramSize)
     public bool MaySend(long now, ICongestionController congestion, RttEstimator rtt)
     {
         var lateness = _isEmpty ? now - NextTime : -1;
-        Refill(now, congestion.PacingRate(rtt), rtt.Smoothed);
+        Refill(now, congestion.PacingRate(rtt), rtt.Smoothed, congestion.CatchUp);
 
         // Afterwards, because a single late wake-up may come from a pause, and not from coarse timers.
         if (lateness >= 0)
+        {
             _lateness += (Math.Min(lateness, MaximumLateness) - _lateness) / LatenessWeight;
+            _medianLateness = Math.Clamp(lateness, _medianLateness / MedianStep, (_medianLateness + 1_000) * MedianStep);
+        }
         // Wait until a whole burst may go, even if something else woke the owner: small bursts cost more than they help.
         if (_tokens >= _burst - 1)
             _isEmpty = false;
@@ -57,7 +66,7 @@ internal sealed class Pacer(int datagramSize)
         _isEmpty |= _tokens <= 0;
     }
 
-    private void Refill(long now, double rate, long rtt)
+    private void Refill(long now, double rate, long rtt, long? catchUp)
     {
         _rate = Math.Max(rate, 1e-6);
         // At high rates, wake-ups are expensive and the hosts' own delays exceed the burst duration.
@@ -66,6 +75,12 @@ internal sealed class Pacer(int datagramSize)
         // How much a late wake-up can catch up. With coarse timers, each is late, by up to twice the average.
         var lateness = Math.Max(2 * Quantum * Math.Clamp(speed * speed, 1, 16), 2 * _lateness);
         var capacity = Math.Max(2 * _burst, _rate * lateness);
+        if (catchUp is { } longest)
+        {
+            _burst = Math.Max(MinimumBurstDatagrams * (double)DatagramSize, _rate * Quantum / 4);
+            capacity = _burst + Math.Max(_burst, Math.Max(longest, 2 * _medianLateness) * _rate);
+            _tokens = Math.Min(_tokens, capacity);
+        }
         // Forget control data sent ahead of the pace more than one round trip ago; it has left the network.
         _tokens = Math.Max(_tokens, -Math.Max(_burst, _rate * rtt));
         // Keep tokens earned at a higher rate.

@@ -274,8 +274,7 @@ internal sealed class SendSession
         _blocked.Write(ref writer, now);
         if (_pathToken is { } token && writer.TryPathResponse(token))
             _pathToken = null;
-        if (mode is Mode.Data or Mode.Control)
-            FillFromChannels(ref writer, ref packet, mode);
+        var isTail = mode is Mode.Data or Mode.Control && FillFromChannels(ref writer, ref packet, mode);
         if (now >= _closeAt && writer.TryClose(_closeReason.GetValueOrDefault()))
         {
             packet.IsClose = true;
@@ -289,10 +288,13 @@ internal sealed class SendSession
             _loss.OnApplicationLimited();
         packet.Size = writer.Finish();
         OnSent(ref packet, now);
+        if (isTail)
+            _loss.WatchTail(now);
         return packet.Size;
     }
 
-    private void FillFromChannels(ref DatagramWriter writer, ref SentPacket packet, Mode mode)
+    /// <returns>Whether the datagram is the last one for now, and asks for an acknowledgement without delay.</returns>
+    private bool FillFromChannels(ref DatagramWriter writer, ref SentPacket packet, Mode mode)
     {
         var isProbe = IsSuspended || _loss.ProbesWanted > 0;
         if (_channels.Fill(ref writer, ref packet, mode == Mode.Control))
@@ -300,6 +302,8 @@ internal sealed class SendSession
         // The last datagram of a flight must be acknowledged soon, because no other follows.
         if (!isProbe && writer.Remaining <= FullTolerance)
             writer.AckThreshold = _ackThreshold;
+        return !isProbe && packet.RangeCount > 0 && writer.Remaining > FullTolerance && _loss.ShouldWatchTail(packet.SentAt)
+            && writer.TryPing();
     }
 
     // The PING that follows reveals the loss of the probe within a round trip.

@@ -18,6 +18,8 @@ internal sealed class Link<T>(Random random)
     private long _order;
     private long _busyUntil;
     private long _lastArrival;
+    private double _spentTokens;
+    private long _spentAt;
 
     /// <summary>Conditions for datagrams that are sent from now on. Datagrams in transit are not affected.</summary>
     public LinkConditions Conditions { get; set; } = LinkConditions.Perfect;
@@ -43,8 +45,14 @@ internal sealed class Link<T>(Random random)
         var conditions = Conditions;
         _counters.Offered++;
         _counters.OfferedBytes += datagram.Length;
-        if (IsStopped(conditions, datagram, tag, now) || !TryQueue(conditions, datagram.Length, now, out var departure))
+        if (IsStopped(conditions, datagram, tag, now))
             return;
+        if (Occupy(datagram.Length, now) is not { } departure)
+        {
+            _counters.Overflowed++;
+            _counters.OverflowedBytes += datagram.Length;
+            return;
+        }
         Carry(conditions, datagram.ToArray(), tag, departure);
         if (!Chance(conditions.Duplication))
             return;
@@ -72,6 +80,22 @@ internal sealed class Link<T>(Random random)
         return true;
     }
 
+    /// <summary>Passes a packet through the policer and the queue. Other flows use this; their packets aren't counted.</summary>
+    /// <returns>When it leaves the bottleneck, in nanoseconds. Null if it is dropped.</returns>
+    public long? Occupy(int length, MonotonicNanos now)
+    {
+        var conditions = Conditions;
+        var size = length + conditions.Overhead;
+        if (conditions.Policer is { } policer && !TrySpend(policer, policer.CountsPackets ? 1 : size, now.Value))
+            return null;
+        if (conditions.Bandwidth == 0)
+            return now.Value;
+        var waiting = Math.Max(0, _busyUntil - now.Value) * (double)conditions.Bandwidth / MonotonicNanos.PerSecond;
+        if (waiting + size > conditions.Queue)
+            return null;
+        return _busyUntil = Math.Max(_busyUntil, now.Value) + size * MonotonicNanos.PerSecond / conditions.Bandwidth;
+    }
+
     /// <summary>Drops all datagrams in transit.</summary>
     public void Clear() => _underWay.Clear();
 
@@ -94,21 +118,13 @@ internal sealed class Link<T>(Random random)
         return true;
     }
 
-    private bool TryQueue(LinkConditions conditions, int length, MonotonicNanos now, out long departure)
+    private bool TrySpend(Policer policer, int tokens, long now)
     {
-        departure = now.Value;
-        if (conditions.Bandwidth == 0)
-            return true;
-        var size = length + conditions.Overhead;
-        var waiting = Math.Max(0, _busyUntil - now.Value) * (double)conditions.Bandwidth / MonotonicNanos.PerSecond;
-        if (waiting + size > conditions.Queue)
-        {
-            _counters.Overflowed++;
-            _counters.OverflowedBytes += length;
+        _spentTokens = Math.Max(0, _spentTokens - policer.Rate * (now - _spentAt) / MonotonicNanos.PerSecond);
+        _spentAt = now;
+        if (_spentTokens + tokens > policer.Bucket)
             return false;
-        }
-        _busyUntil = Math.Max(_busyUntil, now.Value) + size * MonotonicNanos.PerSecond / conditions.Bandwidth;
-        departure = _busyUntil;
+        _spentTokens += tokens;
         return true;
     }
 

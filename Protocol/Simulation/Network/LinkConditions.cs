@@ -53,4 +53,7 @@ public sealed record LinkConditions
 
     /// <summary>Whether every datagram is dropped.</summary>
     public bool IsCut { get; init; }
+
+    /// <summary>A policer in front of the queue. What it drops counts as overflowed. Null: there is none.</summary>
+    internal Policer? Policer { get; init; }
 }

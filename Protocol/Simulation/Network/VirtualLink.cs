@@ -53,6 +53,10 @@ internal sealed class VirtualLink<T>
         Schedule();
     }
 
+    /// <summary>Passes a packet of another flow through the bottleneck.</summary>
+    /// <returns>When it leaves, in nanoseconds. Null if it is dropped.</returns>
+    public long? Occupy(int length) => _link.Occupy(length, _clock.Now);
+
     private void Schedule()
     {
         if (_link.NextArrival is not { } next || next.Value >= _nextArrival)

@@ -4,6 +4,7 @@ using ActorUdp.Simulation.Faults;
 using ActorUdp.Simulation.Network;
 using ActorUdp.Simulation.Nodes;
 using ActorUdp.Simulation.Runs;
+using ActorUdp.Simulation.Time;
 using ActorUdp.Simulation.Worlds;
 
 namespace ActorUdp.Specs.Simulation.Scenarios;
@@ -14,17 +15,22 @@ namespace ActorUdp.Specs.Simulation.Scenarios;
 /// </summary>
 internal sealed class TwoNodes
 {
+    private const int MostSenders = 8;
+
     private readonly World _world;
+    private int _senders = 1;
 
     public TwoNodes(
         LinkConditions? conditions = null,
         ProtocolSettings? settings = null,
         ProtocolSettings? settingsOfB = null,
         int seed = 1,
-        TimeSpan tick = default)
+        TimeSpan tick = default,
+        TimeSpan hostDelay = default)
     {
         settings ??= ProtocolSettings.Default;
-        PlacePlan[] places = [Plan(settings, tick, 1), Plan(settingsOfB ?? settings, tick), Plan(settings, tick, 1)];
+        var sender = Plan(settings, tick, hostDelay, 1);
+        PlacePlan[] places = [sender, Plan(settingsOfB ?? settings, tick, hostDelay), .. Enumerable.Repeat(sender, MostSenders - 1)];
         var scenario = new Scenario { Places = places, Weights = [], ConditionRanges = new ConditionRanges() };
         _world = new World(scenario, new Random(seed), trace: null);
         Conditions = conditions ?? LinkConditions.Perfect;
@@ -67,6 +73,8 @@ internal sealed class TwoNodes
         set => AToB.Conditions = BToA.Conditions = value;
     }
 
+    public VirtualClock Clock => _world.Clock;
+
     public long NowNanos => _world.Clock.NowNanos;
 
     public TwoNodes Connected()
@@ -95,8 +103,9 @@ internal sealed class TwoNodes
     /// <summary>Starts another node on A's machine, which sends to B over the same link.</summary>
     public SenderLink AddSender()
     {
-        _world.Places[2].Start(new Address(0, 2));
-        return _world.Places[2].Node!.Senders.Single();
+        var place = _world.Places[++_senders];
+        place.Start(new Address(0, (ushort)(100 + _senders)));
+        return place.Node!.Senders.Single();
     }
 
     public void KillB() => _world.Places[1].Kill();
@@ -136,14 +145,15 @@ internal sealed class TwoNodes
         _world.Ledger.CheckSettled();
     }
 
-    // Exact timers and an unlimited inbox, so that only links delay or drop datagrams.
-    private static PlacePlan Plan(ProtocolSettings settings, TimeSpan tick, params int[] peers) => new()
+    // By default, exact timers and an unlimited inbox, so that only links delay or drop datagrams.
+    private static PlacePlan Plan(ProtocolSettings settings, TimeSpan tick, TimeSpan hostDelay, params int[] peers) => new()
     {
         Settings = settings,
         Peers = peers,
-        TurnDelay = 1,
-        TimerResolution = 1,
+        TurnDelay = Math.Max(1, (int)hostDelay.TotalNanoseconds / 2),
+        TimerResolution = Math.Max(1, (long)hostDelay.TotalNanoseconds),
         TimerTick = Math.Max(1, (long)tick.TotalNanoseconds),
         ReceiveQueue = int.MaxValue,
+        ReceiveBuffer = hostDelay == default ? 208 << 10 : 130 << 10,
     };
 }

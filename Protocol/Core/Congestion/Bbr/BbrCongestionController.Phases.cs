@@ -13,6 +13,12 @@ internal sealed partial class BbrCongestionController
     /// <summary>After each probe that found more bandwidth, the gain of the next one increases up to this.</summary>
     private const double MaximumUpGain = 2;
 
+    /// <summary>
+    /// After a queue of others has slowed the flow, the probe sends this many more datagrams per round trip. That favours slow flows, so
+    /// the shares of a bottleneck become equal.
+    /// </summary>
+    private const int CatchUpDatagrams = 20;
+
     /// <summary>A probe was successful if the bandwidth grew by this factor.</summary>
     private const double SuccessfulGrowth = 1.1;
     private const double UpWindowGain = 2.25;
@@ -57,6 +63,8 @@ internal sealed partial class BbrCongestionController
     private long _phaseStart;
     private int _cycles;
     private double _upGain = UpGain;
+    private double _catchUpGain;
+    private bool _hasMetOthers;
     private double _bandwidthBeforeUp;
     private long _cycleStart;
     private long _probeWait;
@@ -72,7 +80,7 @@ internal sealed partial class BbrCongestionController
     {
         BbrPhase.Startup => StartupGain,
         BbrPhase.Drain => DrainGain,
-        BbrPhase.ProbeUp => _upGain,
+        BbrPhase.ProbeUp => Math.Min(_upGain + _catchUpGain, MaximumUpGain),
         BbrPhase.ProbeDown => DownGain,
         BbrPhase.ProbeCruise when _isDrainingQueue => QueueBeta,
         _ => 1,
@@ -86,6 +94,16 @@ internal sealed partial class BbrCongestionController
         double.IsPositiveInfinity(_longTermInFlight)
             ? _longTermInFlight
             : Math.Max(_longTermInFlight * (1 - Headroom), MinimumWindow);
+
+    /// <summary>Skips Startup, because another controller has measured the path.</summary>
+    public void Resume(double bandwidth, long minimumRtt, long now)
+    {
+        _bandwidth.Add(bandwidth);
+        _delay.Replace(minimumRtt, now);
+        Enter(BbrPhase.Drain, now);
+        _window = InFlightAt(1);
+        SetPacingRate();
+    }
 
     private void UpdatePhase(in AckSample sample)
     {
@@ -223,6 +241,8 @@ internal sealed partial class BbrCongestionController
     private void EnterRefill(long now)
     {
         Enter(BbrPhase.ProbeRefill, now);
+        var round = Math.Max(_delay.Minimum, AverageRate.Span);
+        (_catchUpGain, _hasMetOthers) = (_hasMetOthers ? CatchUpDatagrams * _datagramSize / (Bandwidth * round) : 0, false);
         _shortTermBandwidth = double.PositiveInfinity;
         _isProbeSample = true;
     }

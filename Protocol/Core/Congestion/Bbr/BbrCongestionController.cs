@@ -45,6 +45,9 @@ internal sealed partial class BbrCongestionController(
     /// <summary>The flow keeps this share of its bandwidth, however long others maintain a queue.</summary>
     private const double MinimumBandwidthShare = 0.1;
 
+    /// <summary>The variation of the RTT is averaged over so many samples, so that a growing queue hardly counts.</summary>
+    private const int VariationSamples = 128;
+
     private readonly BandwidthFilter _bandwidth = new();
     private readonly BandwidthFilter _latestBandwidth = new();
     private readonly AverageRate _average = new();
@@ -54,6 +57,7 @@ internal sealed partial class BbrCongestionController(
     private double _shortTermBandwidth = double.PositiveInfinity;
     private double _longTermInFlight = double.PositiveInfinity;
     private double _pacingRate;
+    private double _variation;
     private double _window = CongestionWindow.InitialDatagrams * datagramSize;
     private int _datagramSize = datagramSize;
     private long _hostBacklog = PathDelay.MaximumHostBacklog;
@@ -81,7 +85,8 @@ internal sealed partial class BbrCongestionController(
     /// <summary>The share of packets that the path loses at any rate.</summary>
     public double RandomLossShare => _loss.Share;
 
-    private bool IsHostLimited => _delay.IsHostLimited;
+    /// <inheritdoc cref="PathDelay.IsHostLimited"/>
+    public bool IsHostLimited => _delay.IsHostLimited;
 
     /// <summary>
     /// The lowest bandwidth assumed within one machine. If it is busy, both processes wait for a processor, and the delivery rate
@@ -119,6 +124,8 @@ internal sealed partial class BbrCongestionController(
         UpdateRound(sample.Delivery);
         if (sample.HasRtt)
             _delay.OnSample(sample.Rtt.LatestAdjusted, sample.Now);
+        _variation += (sample.Rtt.Variation - _variation) / VariationSamples;
+        _delay.IsNoisy = _loss.Share >= RandomLoss.NoticeableShare || _variation > _delay.Minimum / 32.0;
         UpdateBandwidth(sample);
         _loss.OnDelivered(sample.Bytes);
         _aggregation.OnAcknowledged(sample.Now, sample.Bytes, Bandwidth, Window);
@@ -228,6 +235,9 @@ internal sealed partial class BbrCongestionController(
         if (!_isRoundQueued && loss != LossCause.Congestion)
             return;
         _isDrainingQueue |= _isRoundQueued;
+        // On short and slow paths, the flow's own bursts cause such queues, too.
+        _hasMetOthers |= _queuedRounds == 1 && Phase == BbrPhase.ProbeCruise && _phaseRounds > 1
+            && _delay.Tolerance(_bandwidth.Maximum) <= _delay.Minimum / 8.0;
         // Probe again soon, because the cause may disappear.
         _probeWait = Math.Min(_probeWait, now - _cycleStart + LimitedRounds * Math.Max(_delay.Minimum, AverageRate.Span));
         var minimum = MinimumBandwidthShare * _bandwidth.Maximum;

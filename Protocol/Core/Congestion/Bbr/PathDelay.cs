@@ -39,6 +39,9 @@ internal sealed class PathDelay(int datagramSize)
     /// <summary>The size of a full datagram.</summary>
     public int DatagramSize { get; set; } = datagramSize;
 
+    /// <summary>Whether the RTT varies without a queue, as on busy hosts and on paths that lose packets at random.</summary>
+    public bool IsNoisy { get; set; }
+
     /// <summary>The minimum RTT, or <see cref="long.MaxValue"/> before the first sample.</summary>
     public long Minimum { get; private set; } = long.MaxValue;
 
@@ -111,8 +114,9 @@ internal sealed class PathDelay(int datagramSize)
     public bool IsDrained(double bandwidth) => Recent <= Minimum + Tolerance(bandwidth) / 2;
 
     /// <summary>
-    /// How far the RTT may exceed the minimum before it counts as a queue. The largest of: an eighth of the minimum (as in RFC
-    /// 9406), the hosts' noise, and three datagrams at the bottleneck's rate. The noise grows with the rate.
+    /// How far the RTT may exceed the minimum before it counts as a queue. The largest of: a sixteenth of the minimum, or an
+    /// eighth (as in RFC 9406) if <see cref="IsNoisy"/>; the hosts' noise, which grows with the rate; and three datagrams at the
+    /// bottleneck's rate.
     /// </summary>
     public double Tolerance(double bandwidth)
     {
@@ -120,6 +124,6 @@ internal sealed class PathDelay(int datagramSize)
             return HostTolerance;
         var noise = HostNoise * Math.Clamp(bandwidth / Pacer.HighRate, 1, 8);
         var datagrams = bandwidth > 0 ? 3 * DatagramSize / bandwidth : 0;
-        return Math.Max(Minimum / 8.0, Math.Max(noise, datagrams));
+        return Math.Max(Minimum / (IsNoisy ? 8.0 : 16.0), Math.Max(noise, datagrams));
     }
 }

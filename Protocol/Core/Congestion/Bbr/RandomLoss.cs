@@ -6,6 +6,9 @@ namespace ActorUdp.Protocol;
 /// </summary>
 internal sealed class RandomLoss(int datagramSize)
 {
+    /// <summary>A lower <see cref="Share"/> may come from the flow's own probing.</summary>
+    public const double NoticeableShare = 0.003;
+
     /// <summary>The additional loss tolerated while probing for bandwidth (LossThresh in draft-ietf-ccwg-bbr).</summary>
     private const double Threshold = 0.02;
 

@@ -1,0 +1,197 @@
+using System.Globalization;
+using ActorUdp.Simulation.Network;
+
+namespace ActorUdp.Specs.Simulation.Efficiency;
+
+/// <summary>
+/// Paths that are policed or shared. Each seed draws a rate, a queue and a bucket, and the median of three runs counts. The
+/// variable ACTORUDP_PATH_SEEDS sets the number of seeds; the default is 1.
+/// </summary>
+public class SharedPathSpec
+{
+    private const double Payload = 0.96;
+
+    public static TheoryData<double, int> Paths { get; } = DrawPaths();
+
+    [Theory]
+    [MemberData(nameof(Paths))]
+    public void Behind_a_policer_a_node_gets_its_rate_with_few_losses_and_quick_requests(double rtt, int seed)
+    {
+        var (path, rate) = DrawPolicer(Draw(rtt, seed), leastBucketSeconds: 0.005);
+        var runs = new Runs(path, seed, run => Measure(new SharedRun(path, rtt, run).AddSender(), 5));
+
+        runs.AssertMedian(figures => figures.Goodput / rate, 0.9, 1.1);
+        runs.AssertMedian(figures => figures.Dropped, 0, 0.05);
+        runs.AssertMedian(figures => figures.RequestP99, 0, 30 + 3 * rtt);
+    }
+
+    /// <summary>With a small bucket, the modelled TCP spends its time in timeouts even when it is alone.</summary>
+    [Theory]
+    [MemberData(nameof(Paths))]
+    public void Behind_a_policer_a_node_and_a_TCP_flow_each_get_a_quarter(double rtt, int seed)
+    {
+        var (path, rate) = DrawPolicer(Draw(rtt, seed), leastBucketSeconds: 0.1);
+        var runs = new Runs(path, seed, run => Measure(Beside(path, rtt, flows: 1, run), 10));
+
+        runs.AssertMedian(figures => figures.Goodput / rate, 0.25, 1);
+        runs.AssertMedian(figures => figures.Flows[0] / rate, 0.25, 1);
+    }
+
+    [Theory]
+    [MemberData(nameof(Paths))]
+    public void Beside_TCP_flows_a_node_gets_its_share_and_afterwards_the_link_with_a_short_queue(double rtt, int seed)
+    {
+        var random = Draw(rtt, seed);
+        var (path, flows) = (DrawLink(random), random.Next(2) == 0 ? 1 : 4);
+        var afterwards = new Dictionary<int, SharedFigures>();
+        var runs = new Runs(path, seed, run =>
+        {
+            var shared = Beside(path, rtt, flows, run);
+            var figures = Measure(shared, 10);
+            shared.EndFlows();
+            shared.Run(5);
+            afterwards[run] = shared.Run(1);
+            return figures;
+        });
+
+        runs.AssertMedian(figures => figures.Goodput / (Payload * path.Bandwidth / (flows + 1)), 0.6, 1.6);
+        runs = new Runs(path, seed, run => afterwards[run]);
+        runs.AssertMedian(figures => figures.Goodput / path.Bandwidth, 0.9, 1);
+        // Up to 4 ms are in flight on purpose if the hosts may be the bottleneck.
+        runs.AssertMedian(figures => figures.RequestP99, 0, 1.5 * rtt + 5);
+    }
+
+    [Theory]
+    [MemberData(nameof(Paths))]
+    public void Nodes_that_send_to_one_share_the_link_and_lose_little(double rtt, int seed)
+    {
+        var random = Draw(rtt, seed);
+        var (path, senders) = (DrawLink(random), random.Next(2) == 0 ? 2 : 8);
+        var runs = new Runs(path, seed, run =>
+        {
+            var shared = new SharedRun(path, rtt, run);
+            for (var i = 0; i < senders; i++)
+                shared.AddSender().Run(0.01);
+            return Measure(shared, 10);
+        });
+
+        runs.AssertMedian(figures => figures.Goodput / path.Bandwidth, 0.85, 1);
+        runs.AssertMedian(figures => figures.Senders.Min() / figures.Senders.Max(), 0.5, 1);
+        runs.AssertMedian(figures => figures.Dropped, 0, 0.05);
+    }
+
+    /// <summary>Only the way there is measured, so it loses what both ways would lose.</summary>
+    [Theory]
+    [MemberData(nameof(Paths))]
+    public void A_lost_request_is_repeated_before_the_next_one_reveals_the_loss(double rtt, int seed)
+    {
+        var path = new LinkConditions { Loss = LossModel.Random(0.02) };
+        var runs = new Runs(path, seed, run => Measure(new SharedRun(path, rtt, run), 5));
+
+        runs.AssertMedian(figures => figures.RequestP99, 0, rtt < 1 ? 1 : 4 + 3 * rtt);
+    }
+
+    [Fact]
+    public void Pauses_of_the_hosts_are_not_taken_for_other_users_of_a_policer()
+    {
+        var path = new LinkConditions { Policer = new Policer(25e6, 25e6), Bandwidth = 250_000_000, Queue = 4 << 20 };
+        var runs = new Runs(path, 1, run => Measure(new SharedRun(path, 2, run) { IsBusy = true }.AddSender(), 5));
+
+        runs.AssertMedian(figures => figures.Goodput / 25e6, 0.9, 1.1);
+    }
+
+    [Theory]
+    [InlineData(0.01)]
+    [InlineData(0.05)]
+    public void Jitter_and_random_loss_are_not_taken_for_other_flows(double loss)
+    {
+        var path = new LinkConditions
+        {
+            Bandwidth = 12_500_000,
+            Queue = 256 << 10,
+            Loss = LossModel.Random(loss),
+            Jitter = TimeSpan.FromMilliseconds(2),
+            KeepsOrder = true,
+        };
+        var runs = new Runs(path, 1, run => Measure(new SharedRun(path, 20, run).AddSender(), 5));
+
+        runs.AssertMedian(figures => figures.Goodput / path.Bandwidth, 0.8, 1);
+    }
+
+    [Fact]
+    public void Bursts_of_losses_are_not_taken_for_a_policer()
+    {
+        var path = new LinkConditions { Bandwidth = 25_000_000, Queue = 256 << 10, Loss = LossModel.Bursts(0.01, 0.3, 0.8) };
+        var runs = new Runs(path, 1, run => Measure(new SharedRun(path, 20, run).AddSender(), 5));
+
+        runs.AssertMedian(figures => figures.Goodput / path.Bandwidth, 0.75, 1);
+    }
+
+    [Fact]
+    public void A_node_uses_the_link_again_when_the_policer_is_removed()
+    {
+        var path = new LinkConditions { Policer = new Policer(2e6, 100e3), Bandwidth = 25_000_000, Queue = 256 << 10 };
+        var shared = new SharedRun(path, 2, seed: 1).AddSender();
+        shared.Run(3);
+        shared.Change(link => link with { Policer = null });
+        shared.Run(12);
+
+        Assert.InRange(shared.Run(1).Goodput / path.Bandwidth, 0.9, 1);
+    }
+
+    private static TheoryData<double, int> DrawPaths()
+    {
+        var paths = new TheoryData<double, int>();
+        var seeds = int.Parse(Environment.GetEnvironmentVariable("ACTORUDP_PATH_SEEDS") ?? "1", CultureInfo.InvariantCulture);
+        for (var seed = 1; seed <= seeds; seed++)
+        {
+            foreach (var rtt in (double[])[0.1, 2, 20])
+                paths.Add(rtt, seed);
+        }
+        return paths;
+    }
+
+    private static Random Draw(double rtt, int seed) => new(1_000 * seed + (int)(10 * rtt));
+
+    private static double Between(Random random, double least, double most) => least * Math.Pow(most / least, random.NextDouble());
+
+    private static LinkConditions DrawLink(Random random) =>
+        new() { Bandwidth = (long)Between(random, 15e6, 35e6), Queue = (long)Between(random, 64e3, 1e6) };
+
+    private static (LinkConditions Path, double Rate) DrawPolicer(Random random, double leastBucketSeconds)
+    {
+        var (rate, countsPackets) = (Between(random, 5e6, 30e6), random.Next(3) == 0);
+        // Requests are small packets, but count like full ones.
+        var tokens = countsPackets ? rate / SharedRun.Packet + SharedRun.RequestsPerSecond : rate;
+        var policer = new Policer(tokens, tokens * Between(random, leastBucketSeconds, 1), countsPackets);
+        return (new LinkConditions { Policer = policer, Bandwidth = 250_000_000, Queue = 4 << 20 }, rate);
+    }
+
+    // In every other run, TCP is there first, so the node never sees the path alone.
+    private static SharedRun Beside(LinkConditions path, double rtt, int flows, int run)
+    {
+        var shared = new SharedRun(path, rtt, run);
+        _ = run % 2 == 0 ? shared.AddFlows(flows).Run(1) : shared.AddSender().Run(1);
+        return run % 2 == 0 ? shared.AddSender() : shared.AddFlows(flows);
+    }
+
+    private static SharedFigures Measure(SharedRun shared, double seconds)
+    {
+        shared.Run(3);
+        return shared.Run(seconds);
+    }
+
+    private sealed class Runs(LinkConditions path, int seed, Func<int, SharedFigures> run)
+    {
+        private readonly SharedFigures[] _figures = [.. Enumerable.Range(3 * seed, 3).Select(run)];
+
+        public void AssertMedian(Func<SharedFigures, double> figure, double least, double most)
+        {
+            var median = _figures.Select(figure).Order().ElementAt(1);
+            Assert.True(
+                median >= least && median <= most,
+                $"{median:f3} is not {least} to {most}; {path.Bandwidth} B/s, queue {path.Queue} B, {path.Policer}\n"
+                + string.Join<SharedFigures>("\n", _figures));
+        }
+    }
+}
