@@ -13,7 +13,8 @@ internal interface ICongestionController
     long ControlWindow => Window;
 
     /// <summary>
-    /// Set if the path may drop bursts. Pacing is then as even as the timers allow, and makes up for at most this much of a pause.
+    /// Set if the path may drop bursts. Pacing is then as even as the timers allow, and makes up for at most this
+    /// much of a pause.
     /// </summary>
     long? CatchUp => null;
 

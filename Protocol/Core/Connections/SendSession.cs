@@ -214,7 +214,9 @@ internal sealed class SendSession
     /// <summary>Whether the peer hasn't acknowledged a datagram that was sent after <see cref="AskIncarnation"/>.</summary>
     public bool AwaitsIncarnation => _askedSince != Deadline.Never;
 
-    /// <summary>Finds out whether the same incarnation of the peer still answers. What it has sent earlier doesn't count.</summary>
+    /// <summary>
+    /// Finds out whether the same incarnation of the peer still answers. What it has sent earlier doesn't count.
+    /// </summary>
     public void AskIncarnation()
     {
         _askedSince = _loss.NextNumber;

@@ -100,7 +100,9 @@ internal sealed class TcpFlow(VirtualClock clock, VirtualLink<DatagramRoute> lin
     private void Watch()
     {
         var mayProbe = _timeouts == 0 && _oldest >= _recoveryEnd && _next - _oldest > 1;
-        var timeout = mayProbe ? 2 * _rtt + 2 * MonotonicNanos.PerMillisecond : (_rtt + MinimumTimeout) << Math.Max(0, _timeouts - 1);
+        var timeout = mayProbe
+            ? 2 * _rtt + 2 * MonotonicNanos.PerMillisecond
+            : (_rtt + MinimumTimeout) << Math.Max(0, _timeouts - 1);
         if (clock.NowNanos >= _progressAt + timeout)
         {
             if (!mayProbe)

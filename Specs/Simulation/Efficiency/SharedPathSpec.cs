@@ -153,7 +153,8 @@ public class SharedPathSpec
 
     private static Random Draw(double rtt, int seed) => new(1_000 * seed + (int)(10 * rtt));
 
-    private static double Between(Random random, double least, double most) => least * Math.Pow(most / least, random.NextDouble());
+    private static double Between(Random random, double least, double most) =>
+        least * Math.Pow(most / least, random.NextDouble());
 
     private static LinkConditions DrawLink(Random random) =>
         new() { Bandwidth = (long)Between(random, 15e6, 35e6), Queue = (long)Between(random, 64e3, 1e6) };

@@ -30,7 +30,8 @@ internal sealed class TwoNodes
     {
         settings ??= ProtocolSettings.Default;
         var sender = Plan(settings, tick, hostDelay, 1);
-        PlacePlan[] places = [sender, Plan(settingsOfB ?? settings, tick, hostDelay), .. Enumerable.Repeat(sender, MostSenders - 1)];
+        PlacePlan[] places =
+            [sender, Plan(settingsOfB ?? settings, tick, hostDelay), .. Enumerable.Repeat(sender, MostSenders - 1)];
         var scenario = new Scenario { Places = places, Weights = [], ConditionRanges = new ConditionRanges() };
         _world = new World(scenario, new Random(seed), trace: null);
         Conditions = conditions ?? LinkConditions.Perfect;

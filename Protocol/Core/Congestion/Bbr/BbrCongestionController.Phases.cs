@@ -5,22 +5,16 @@ internal sealed partial class BbrCongestionController
 {
     private const double StartupGain = 2.77;
     private const double DrainGain = 0.5;
-
-    /// <summary>The draft's 0.9 takes three round trips to drain what ProbeBW_UP queued; this takes one.</summary>
-    private const double DownGain = 0.75;
+    private const double DownGain = 0.9;
     private const double UpGain = 1.25;
 
-    /// <summary>After each probe that found more bandwidth, the gain of the next one increases up to this.</summary>
+    /// <summary>
+    /// After a queue of others has slowed the flow, the probe sends this many more datagrams per round trip. That favours slow
+    /// flows, so the shares of a bottleneck become equal.
+    /// </summary>
+    private const int CatchUpDatagrams = 48;
     private const double MaximumUpGain = 2;
 
-    /// <summary>
-    /// After a queue of others has slowed the flow, the probe sends this many more datagrams per round trip. That favours slow flows, so
-    /// the shares of a bottleneck become equal.
-    /// </summary>
-    private const int CatchUpDatagrams = 20;
-
-    /// <summary>A probe was successful if the bandwidth grew by this factor.</summary>
-    private const double SuccessfulGrowth = 1.1;
     private const double UpWindowGain = 2.25;
     private const double DefaultWindowGain = 2;
     private const double ProbeRttGain = 0.5;
@@ -39,8 +33,8 @@ internal sealed partial class BbrCongestionController
     /// <summary>If a queue stays for this many rounds at a lower rate, the path may have become longer.</summary>
     private const int QueuedRoundsToProbeRtt = 12;
 
-    /// <summary>Bandwidth is probed after one to two times this. The draft waits two to three seconds.</summary>
-    private const long ProbeWait = MonotonicNanos.PerSecond;
+    /// <summary>Bandwidth is probed after this time, plus up to a second.</summary>
+    private const long ProbeWait = 2 * MonotonicNanos.PerSecond;
 
     /// <summary>The first probes follow each other quickly, because Startup may have ended too early.</summary>
     private const int QuickCycles = 3;
@@ -63,7 +57,6 @@ internal sealed partial class BbrCongestionController
     private long _phaseStart;
     private int _cycles;
     private double _upGain = UpGain;
-    private double _catchUpGain;
     private bool _hasMetOthers;
     private double _bandwidthBeforeUp;
     private long _cycleStart;
@@ -80,7 +73,7 @@ internal sealed partial class BbrCongestionController
     {
         BbrPhase.Startup => StartupGain,
         BbrPhase.Drain => DrainGain,
-        BbrPhase.ProbeUp => Math.Min(_upGain + _catchUpGain, MaximumUpGain),
+        BbrPhase.ProbeUp => _upGain,
         BbrPhase.ProbeDown => DownGain,
         BbrPhase.ProbeCruise when _isDrainingQueue => QueueBeta,
         _ => 1,
@@ -197,14 +190,11 @@ internal sealed partial class BbrCongestionController
 
     private void EnterDown(long now)
     {
-        // Startup or this probe may have ended too early. Probe again soon while that finds more bandwidth.
-        var wasSuccessful = Phase == BbrPhase.ProbeUp && _bandwidth.Maximum > SuccessfulGrowth * _bandwidthBeforeUp;
-        _upGain = wasSuccessful ? Math.Min(_upGain * UpGain, MaximumUpGain) : UpGain;
         Enter(BbrPhase.ProbeDown, now);
         _cycleStart = now;
-        _probeWait = ++_cycles <= QuickCycles || wasSuccessful
+        _probeWait = ++_cycles <= QuickCycles
             ? Math.Min(ProbeWait, QuickRounds * Math.Max(_delay.Minimum, AverageRate.Span))
-            : ProbeWait + (long)(NextRandom() * ProbeWait);
+            : ProbeWait + (long)(NextRandom() * MonotonicNanos.PerSecond);
     }
 
     private void RunDown(in AckSample sample)
@@ -242,7 +232,9 @@ internal sealed partial class BbrCongestionController
     {
         Enter(BbrPhase.ProbeRefill, now);
         var round = Math.Max(_delay.Minimum, AverageRate.Span);
-        (_catchUpGain, _hasMetOthers) = (_hasMetOthers ? CatchUpDatagrams * _datagramSize / (Bandwidth * round) : 0, false);
+        var catchUp = _hasMetOthers ? CatchUpDatagrams * _datagramSize / (Bandwidth * round) : 0;
+        _upGain = Math.Min(UpGain + catchUp, MaximumUpGain);
+        _hasMetOthers = false;
         _shortTermBandwidth = double.PositiveInfinity;
         _isProbeSample = true;
     }

@@ -8,7 +8,7 @@ namespace ActorUdp.Protocol;
 /// queue and limits the bandwidth to the latest delivery rate (<see cref="PathDelay"/>).</item>
 /// <item>Loss without a queue is congestion only if it depends on the sending rate (<see cref="RandomLoss"/>).</item>
 /// <item>On short paths the delivery rate is averaged over several round trips (<see cref="AverageRate"/>).</item>
-/// <item>ProbeRTT is rare, because short queues confirm the minimum RTT. Control messages may exceed its small window.</item>
+/// <item>ProbeRTT is short, and also follows a queue that stays. Control messages may exceed its small window.</item>
 /// </list>
 /// Bytes and nanoseconds. This file updates the model; the other part of the class has the state machine.
 /// </summary>
@@ -33,17 +33,11 @@ internal sealed partial class BbrCongestionController(
     /// <summary>The largest reduction of the bandwidth in one round trip with a queue or loss.</summary>
     private const double QueueBeta = 0.85;
 
-    /// <summary>The same if the queue is longer than the path.</summary>
-    private const double LongQueueBeta = 0.5;
-
     /// <summary>If the hosts are the bottleneck, the window limits sending and pacing only smooths it.</summary>
     private const double HostGain = 1.5;
 
     /// <summary>After loss on a path that seemed limited by the hosts, a network is assumed for this time.</summary>
     private const long NetworkMemory = 10 * MonotonicNanos.PerSecond;
-
-    /// <summary>The flow keeps this share of its bandwidth, however long others maintain a queue.</summary>
-    private const double MinimumBandwidthShare = 0.1;
 
     /// <summary>The variation of the RTT is averaged over so many samples, so that a growing queue hardly counts.</summary>
     private const int VariationSamples = 128;
@@ -235,22 +229,19 @@ internal sealed partial class BbrCongestionController(
         if (!_isRoundQueued && loss != LossCause.Congestion)
             return;
         _isDrainingQueue |= _isRoundQueued;
-        // On short and slow paths, the flow's own bursts cause such queues, too.
-        _hasMetOthers |= _queuedRounds == 1 && Phase == BbrPhase.ProbeCruise && _phaseRounds > 1
-            && _delay.Tolerance(_bandwidth.Maximum) <= _delay.Minimum / 8.0;
+        var tolerance = _delay.Tolerance(_bandwidth.Maximum);
+        // On short and slow paths, the flow's own bursts reach the tolerance, too.
+        _hasMetOthers |= _isRoundQueued && Phase == BbrPhase.ProbeCruise && _phaseRounds > 1
+            && (tolerance <= _delay.Minimum / 8.0 || _delay.Recent > _delay.Minimum + 1.5 * tolerance);
         // Probe again soon, because the cause may disappear.
         _probeWait = Math.Min(_probeWait, now - _cycleStart + LimitedRounds * Math.Max(_delay.Minimum, AverageRate.Span));
-        var minimum = MinimumBandwidthShare * _bandwidth.Maximum;
-        var isLongQueue = _isRoundQueued && _delay.Recent > 2 * _delay.Minimum + _delay.Tolerance(_bandwidth.Maximum);
-        var beta = isLongQueue ? LongQueueBeta : QueueBeta;
-        _shortTermBandwidth = Math.Max(minimum, Math.Min(Bandwidth, Math.Max(_latestBandwidth.Maximum, beta * Bandwidth)));
+        _shortTermBandwidth = Math.Min(Bandwidth, Math.Max(_latestBandwidth.Maximum, QueueBeta * Bandwidth));
     }
 
     private void SetPacingRate()
     {
         var gain = PacingGain;
-        // While probing, send more to compensate for random loss. Otherwise it would hide the gain.
-        var rate = gain * Bandwidth / (Phase == BbrPhase.ProbeUp ? 1 - _loss.Share : 1);
+        var rate = gain * Bandwidth;
         if (!_hasLeftStartup)
             _pacingRate = Math.Max(_pacingRate, rate);
         else if (IsHostLimited)

@@ -77,7 +77,7 @@ internal sealed class PathDelay(int datagramSize)
             latest = Math.Min(latest, rtt);
         }
         _roundMinimum = Math.Min(_roundMinimum, rtt);
-        if (rtt <= Minimum + (HasSample ? Minimum / 16 : 0))
+        if (rtt <= Minimum)
             _confirmedAt = now;
         Minimum = Math.Min(Minimum, rtt);
     }

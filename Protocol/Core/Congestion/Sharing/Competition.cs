@@ -15,6 +15,9 @@ internal sealed class Competition : ICongestionController
     /// <summary>The flow is alone if it has this share of the queue.</summary>
     private const double AloneShare = 0.75;
 
+    /// <summary>A test may find no share at all for a window of up to this many datagrams.</summary>
+    private const int HiddenDatagrams = 32;
+
     /// <summary>With a short queue, it must also have this share of its highest rate.</summary>
     private const double PeakShare = 0.85;
 
@@ -29,10 +32,13 @@ internal sealed class Competition : ICongestionController
     /// datagrams per second. Each loss reduces that.
     /// </summary>
     private const double InitialBoost = 200;
-    private const double BoostDecay = 0.6;
+    private const double BoostDecay = 0.5;
 
     /// <summary>The boost is full up to half of this share, and ends at it.</summary>
-    private const double BoostedShare = 0.4;
+    private const double BoostedShare = 0.33;
+
+    /// <summary>From this delay, losses are so rare that unequal shares last.</summary>
+    private const long LongQueue = 8 * MonotonicNanos.PerMillisecond;
 
     /// <summary>If the rate falls to this share of the initial one, the losses may be random after all.</summary>
     private const double LowestRateShare = 1 / 16.0;
@@ -71,7 +77,8 @@ internal sealed class Competition : ICongestionController
     /// <summary>Whether no other flows fill the queue.</summary>
     public bool IsOver { get; private set; }
 
-    public long Window => _test is { } test ? Math.Max((long)(_cubic.Window * (1 - test.Reduction)), MinimumWindow) : _cubic.Window;
+    public long Window =>
+        _test is { } test ? Math.Max((long)(_cubic.Window * (1 - test.Reduction)), MinimumWindow) : _cubic.Window;
 
     public long ControlWindow => _cubic.Window;
 
@@ -110,17 +117,20 @@ internal sealed class Competition : ICongestionController
 
     public void OnCongestion(long now, long minimumRtt) => _hasLost = IsConfirmed || !_ignoresLoss;
 
+    public void OnPersistentCongestion() => _cubic.OnPersistentCongestion();
+
+    public void OnSpuriousCongestion() => _cubic.OnSpuriousCongestion();
+
     private void Reduce(long now)
     {
         (_boost, _mayBeFalse) = (_boost * BoostDecay, false);
         _test?.HasLost = true;
         // Also on a short path, the window may fall below the initial one, as that of TCP does.
         _cubic.OnCongestion(now, minimumRtt: long.MaxValue);
+        // CUBIC returns quickly to its last window, which preserves unequal shares. With a long queue, that lasts many seconds.
+        if (_queue.Delay > LongQueue)
+            _cubic.Begin(_cubic.Window, now);
     }
-
-    public void OnPersistentCongestion() => _cubic.OnPersistentCongestion();
-
-    public void OnSpuriousCongestion() => _cubic.OnSpuriousCongestion();
 
     private void OnSpan(bool isLimited, long now)
     {
@@ -150,21 +160,22 @@ internal sealed class Competition : ICongestionController
         if (++test.Spans < TestSpans)
             return;
         _test = null;
-        // Other flows that lose packets shorten the queue, too. So a test with a loss proves nothing, and one may be wrong.
         var share = (test.Rtt - test.LowestRtt) / (test.Reduction * test.Rtt);
         var isAlone = !test.IsShared && (share >= AloneShare || (!IsConfirmed && !_queue.IsDelayed(test.LowestRtt)));
-        if (!test.HasLost || !isAlone)
+        // Other flows that lose packets shorten the queue, too. Flows that have just begun hide even a large share by growing.
+        var isSpoilt = isAlone ? test.HasLost : share <= 0 && _cubic.Window > HiddenDatagrams * _datagramSize;
+        if (!isSpoilt)
         {
+            // The first test is enough, because the share is 1 before it. Later, it takes two.
             IsOver |= isAlone && _share >= AloneShare;
             _share = test.IsShared ? Math.Min(share, _queue.Rate / _peakRate / 2) : share;
         }
         else if (!IsConfirmed)
         {
-            _share = 0.5;
+            _share = BoostedShare;
         }
         IsConfirmed |= !IsOver;
-        _testEndedAt = now;
-        _testAt = now + (isAlone ? TestInterval / 8 : TestInterval);
+        (_testEndedAt, _testAt) = (now, now + (isAlone || isSpoilt ? TestInterval / 8 : TestInterval));
     }
 
     /// <param name="Rtt">The RTT before the test.</param>

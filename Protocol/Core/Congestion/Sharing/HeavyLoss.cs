@@ -13,13 +13,17 @@ internal sealed class HeavyLoss
 
     private const int FewestPackets = 48;
 
-    /// <summary>An interval with so many packets belongs to a transfer, even if flow control limits it and the window doesn't.</summary>
+    /// <summary>
+    /// An interval with so many packets belongs to a transfer, even if flow control limits it and the window doesn't.
+    /// </summary>
     private const int TransferPackets = 4 * FewestPackets;
 
     /// <summary>Loss must last for so many intervals. It takes twice as many with a queue, which probing may overflow.</summary>
     private const int Intervals = 2;
 
-    /// <summary>Other flows may have spoilt a trial. So its result holds for this time at first, and twice as long when repeated.</summary>
+    /// <summary>
+    /// Other flows may have spoilt a trial. So its result holds for this time at first, and twice as long when repeated.
+    /// </summary>
     private const long ShortestMemory = MonotonicNanos.PerSecond;
     private const long LongestMemory = 16 * MonotonicNanos.PerSecond;
     private const double AveragedPackets = 2_000;

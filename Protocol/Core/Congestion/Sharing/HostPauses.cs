@@ -25,7 +25,8 @@ internal struct HostPauses
     public void OnAcknowledged(in AckSample sample)
     {
         var isLate = sample.HasRtt && sample.Rtt.LatestAdjusted > sample.Rtt.Smoothed + Pause;
-        if (sample.Now - _acknowledgedAt > Pause && (isLate || sample.Bytes >= BacklogBytes) && sample.Now - _pausedAt > ShortestDistance)
+        var hasPaused = sample.Now - _acknowledgedAt > Pause && (isLate || sample.Bytes >= BacklogBytes);
+        if (hasPaused && sample.Now - _pausedAt > ShortestDistance)
             _pausedAt = sample.Now;
         _acknowledgedAt = sample.Now;
     }

@@ -1,6 +1,8 @@
 namespace ActorUdp.Protocol;
 
-/// <summary>Counts what is delivered and lost in an interval, which begins with an acknowledgement. Bytes and nanoseconds.</summary>
+/// <summary>
+/// Counts what is delivered and lost in an interval, which begins with an acknowledgement. Bytes and nanoseconds.
+/// </summary>
 internal struct LossInterval
 {
     private long _startedAt;

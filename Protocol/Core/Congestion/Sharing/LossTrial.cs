@@ -28,7 +28,7 @@ internal sealed class LossTrial(LossyRate before, StandingQueue queue, int datag
     private const long ShortTime = 100 * MonotonicNanos.PerMillisecond;
     private const long LongestTime = MonotonicNanos.PerSecond;
 
-    /// <summary>The loss is random if this share of it remains.</summary>
+    /// <summary>The loss is not random if less than this share of it remains.</summary>
     private const double Remaining = 0.3;
 
     /// <summary>The same if TCP flows in the queue can explain the loss that remains.</summary>
@@ -37,6 +37,7 @@ internal sealed class LossTrial(LossyRate before, StandingQueue queue, int datag
     /// <summary>If the loss grows by this factor and is heavy, other flows have caused it.</summary>
     private const double Growing = 3;
 
+    /// <summary>Without a queue, the loss is random if it falls by less than so many standard deviations.</summary>
     private const double Deviations = 3;
 
     private readonly long _rttBefore = queue.Rtt;
@@ -60,7 +61,8 @@ internal sealed class LossTrial(LossyRate before, StandingQueue queue, int datag
         if (before.IsQueued || queue.IsDelayed(_rttBefore))
         {
             var least = Competition.TcpRate(Share, DatagramSize, queue.Rtt) > Rate ? RemainingBesideTcp : Remaining;
-            Source = remaining > least && (remaining < Growing || Share < HeavyLoss.LeastShare) ? LossSource.Random : LossSource.Queue;
+            var hasGrown = remaining >= Growing && Share >= HeavyLoss.LeastShare;
+            Source = remaining > least && !hasGrown ? LossSource.Random : LossSource.Queue;
         }
         else
         {

@@ -23,13 +23,19 @@ internal sealed class PolicedRate(LossyRate policed, double randomShare, int dat
     /// <summary>A flow that has yielded for so long doesn't know whether there still is a policer, and searches again.</summary>
     private const long SearchPause = 60 * MonotonicNanos.PerSecond;
 
-    /// <summary>Each of many flows would measure the whole policer, so a later search raises the capacity at most so much.</summary>
+    /// <summary>
+    /// Each of many flows would measure the whole policer, so a later search raises the capacity at most so much.
+    /// </summary>
     private const double LargestRaise = 1.5;
 
-    /// <summary>Other measurements raise the capacity only with this loss. With less, the bucket may not have been empty.</summary>
+    /// <summary>
+    /// Other measurements raise the capacity only with this loss. With less, the bucket may not have been empty.
+    /// </summary>
     private const double SaturatedLoss = 0.025;
 
-    /// <summary>The flow sends at this share of the measured rate. Loss below this share of the capacity is caused by others.</summary>
+    /// <summary>
+    /// The flow sends at this share of the measured rate. Loss below this share of the capacity is caused by others.
+    /// </summary>
     private const double LimitGain = 0.97;
 
     /// <summary>After a measurement, the bucket needs this time until it holds a burst again.</summary>

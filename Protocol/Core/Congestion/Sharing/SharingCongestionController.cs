@@ -64,7 +64,7 @@ internal sealed class SharingCongestionController : ICongestionController
     public void OnAcknowledged(in AckSample sample)
     {
         // Within one machine, queues and losses come from waiting for a processor.
-        if (_isSameMachine && _bbr.IsHostLimited)
+        if (_isSameMachine && Active == _bbr && _bbr.IsHostLimited)
         {
             _bbr.OnAcknowledged(sample);
             return;
@@ -118,7 +118,7 @@ internal sealed class SharingCongestionController : ICongestionController
             case Competition { IsConfirmed: true } when _doubt is { } loss:
                 return Try(loss, now);
             case Competition { IsOver: true }:
-            case PolicedRate rate when rate.IsOver || (rate.HasMeasured ? _queue.IsStandingLong : _queue.IsStanding || (_hasLost && _queue.IsGrowing)):
+            case PolicedRate rate when rate.IsOver || HasQueueInstead(rate):
                 return RenewBbr(now);
             case Competition when heavyLoss is { IsQueued: false } loss:
                 return Try(loss, now);
@@ -131,6 +131,10 @@ internal sealed class SharingCongestionController : ICongestionController
         }
     }
 
+    // Until the policer is measured, bursts of random losses may have misled the trial.
+    private bool HasQueueInstead(PolicedRate rate) =>
+        rate.HasMeasured ? _queue.IsStandingLong : _queue.IsStanding || (_hasLost && _queue.IsGrowing);
+
     // Other flows may fill a short queue, lose packets and back off before it counts as standing.
     private bool IsQueueFull(in AckSample sample) =>
         _hasLost && _queue.IsQueued && _bbr.Phase == BbrPhase.ProbeCruise && sample.IsWindowLimited;
@@ -139,7 +143,8 @@ internal sealed class SharingCongestionController : ICongestionController
     private ICongestionController TestQueue(long now)
     {
         var share = Math.Max(_bbr.RandomLossShare, _loss.LightShare);
-        var isLossy = share >= RandomLoss.NoticeableShare && Competition.TcpRate(share, _datagramSize, _queue.Rtt) < _queue.Rate / 2;
+        var isLossy = share >= RandomLoss.NoticeableShare
+            && Competition.TcpRate(share, _datagramSize, _queue.Rtt) < _queue.Rate / 2;
         if (isLossy && _loss.KnowsRandomLoss(now))
             return _bbr;
         _doubt = isLossy ? new LossyRate(_queue.Rate, share, IsQueued: true) : null;

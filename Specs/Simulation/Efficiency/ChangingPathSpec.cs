@@ -1,0 +1,64 @@
+using ActorUdp.Simulation.Network;
+
+namespace ActorUdp.Specs.Simulation.Efficiency;
+
+/// <summary>A transfer alone on a path that changes or isn't perfect. Each spec needs a difference from the BBR draft.</summary>
+public class ChangingPathSpec
+{
+    private const double Rate = 10e6;
+
+    private static readonly LinkConditions _link = new() { Bandwidth = (long)Rate, Queue = 1 << 20 };
+
+    [Fact]
+    public void A_transfer_recovers_soon_after_a_short_burst_of_other_flows() =>
+        AssertShare(0.8, seed =>
+        {
+            var run = Start(_link, 20, seed, seconds: 2);
+            run.AddFlows(4).Run(0.15);
+            run.EndFlows();
+            return run.Run(1.5);
+        });
+
+    [Fact]
+    public void A_transfer_adapts_when_a_lossy_path_becomes_longer() =>
+        AssertShare(0.6, seed =>
+        {
+            var run = Start(_link with { Loss = LossModel.Random(0.03) }, 20, seed, seconds: 3);
+            run.Change(link => link with { Latency = 3 * link.Latency });
+            return run.Run(4);
+        });
+
+    [Fact]
+    public void A_transfer_adapts_when_a_path_begins_to_lose_packets() =>
+        AssertShare(0.85 * 0.85, seed =>
+        {
+            var run = Start(_link, 20, seed, seconds: 2);
+            run.Change(link => link with { Loss = LossModel.Random(0.15) });
+            return run.Run(4);
+        });
+
+    [Fact]
+    public void A_transfer_starts_quickly_on_a_path_that_loses_a_fifth() =>
+        AssertShare(0.45 * 0.8, seed => Start(_link with { Loss = LossModel.Random(0.2) }, 50, seed, seconds: 0).Run(3));
+
+    [Fact]
+    public void Measuring_the_minimum_round_trip_time_costs_little_on_a_path_with_jitter() =>
+        AssertShare(0.935, seed =>
+            Start(_link with { Jitter = TimeSpan.FromMilliseconds(0.5), KeepsOrder = true }, 20, seed, seconds: 4).Run(8));
+
+    [Fact]
+    public void Requests_meet_a_short_queue_although_pauses_of_the_hosts_make_the_bandwidth_look_higher() =>
+        Assert.InRange(Median(seed => Start(_link, 1, seed, seconds: 1, isBusy: true).Run(4).RequestP99), 0, 8.5);
+
+    private static SharedRun Start(LinkConditions link, double rtt, int seed, double seconds, bool isBusy = false)
+    {
+        var run = new SharedRun(link, rtt, seed) { IsBusy = isBusy }.AddSender();
+        run.Run(seconds);
+        return run;
+    }
+
+    private static void AssertShare(double least, Func<int, SharedFigures> run) =>
+        Assert.InRange(Median(seed => run(seed).Goodput / Rate), least, 1);
+
+    private static double Median(Func<int, double> run) => Enumerable.Range(1, 3).Select(run).Order().ElementAt(1);
+}
