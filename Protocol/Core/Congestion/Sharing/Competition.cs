@@ -78,7 +78,7 @@ internal sealed class Competition : ICongestionController
     public bool IsOver { get; private set; }
 
     public long Window =>
-        _test is { } test ? Math.Max((long)(_cubic.Window * (1 - test.Reduction)), MinimumWindow) : _cubic.Window;
+        _test is { } test ? Math.Max((long)(TestedWindow(test) * (1 - test.Reduction)), MinimumWindow) : _cubic.Window;
 
     public long ControlWindow => _cubic.Window;
 
@@ -137,11 +137,13 @@ internal sealed class Competition : ICongestionController
         if (isLimited && _queue.IsQueued)
             _queuedAt = now;
         IsOver |= now - _queuedAt > QuietTime || _cubic.Window < LowestRateShare * _initialRate * _queue.Base;
+        // Until then, the RTT is still that of the last test, and another one would find no share.
+        var hasRefilled = now - _testEndedAt > TestSpans * _queue.Span;
         // Busy hosts can spoil a test. Other flows would have caused a loss before their queue disappears.
-        IsOver |= _test is null && now - _testEndedAt > TestSpans * _queue.Span && !_queue.IsQueued && _mayBeFalse;
+        IsOver |= _test is null && hasRefilled && !_queue.IsQueued && _mayBeFalse;
         if (_test is { } test)
             ContinueTest(test, now);
-        else if (now >= _testAt && _queue.IsQueued)
+        else if (now >= _testAt && hasRefilled && _queue.IsQueued)
             BeginTest(LargestReduction);
         else if (isLimited)
             _cubic.Add(_boost * Math.Clamp(2 * (1 - _share / BoostedShare), 0, 1) * _queue.Span / MonotonicNanos.PerSecond);
@@ -152,7 +154,11 @@ internal sealed class Competition : ICongestionController
         {
             // Bursts of other flows come and go in a short queue. They show in that the flow had a higher rate before.
             IsShared = _queue.Delay < _queue.Base / 4 && _queue.Rate < PeakShare * _peakRate,
+            InFlight = _queue.Rate * _queue.Rtt,
         };
+
+    // The RTT before a test belongs to an earlier window. Growth since then would hide the reduction.
+    private double TestedWindow(Test test) => Math.Clamp(test.InFlight, (1 - LargestReduction) * _cubic.Window, _cubic.Window);
 
     private void ContinueTest(Test test, long now)
     {
@@ -185,6 +191,9 @@ internal sealed class Competition : ICongestionController
         public long LowestRtt { get; set; } = Rtt;
 
         public bool IsShared { get; init; }
+
+        /// <summary>What was in flight when the RTT was measured.</summary>
+        public double InFlight { get; init; }
 
         public int Spans { get; set; }
 
