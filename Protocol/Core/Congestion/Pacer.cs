@@ -21,6 +21,8 @@ internal sealed class Pacer(int datagramSize)
     /// <summary>The weight of a new lateness is 1/8.</summary>
     private const int LatenessWeight = 8;
 
+    private const long CoarseLateness = 2 * MonotonicNanos.PerMillisecond;
+
     /// <summary>A new lateness changes the median by at most this factor.</summary>
     private const double MedianStep = 1.1;
 
@@ -78,7 +80,9 @@ internal sealed class Pacer(int datagramSize)
         if (catchUp is { } longest)
         {
             _burst = Math.Max(MinimumBurstDatagrams * (double)DatagramSize, _rate * Quantum / 4);
-            capacity = _burst + Math.Max(_burst, Math.Max(longest, 2 * _medianLateness) * _rate);
+            // A late wake-up must not cause a burst, unless the timers are so coarse that the rate would suffer.
+            var usual = longest > 0 || _lateness > CoarseLateness ? _lateness : _medianLateness;
+            capacity = _burst + Math.Max(_burst, Math.Max(longest, 2 * usual) * _rate);
             _tokens = Math.Min(_tokens, capacity);
         }
         // Forget control data sent ahead of the pace more than one round trip ago; it has left the network.

@@ -128,6 +128,31 @@ public class SharedPathSpec
     }
 
     [Fact]
+    public void With_the_timers_of_Windows_a_node_still_gets_the_rate_of_a_policer()
+    {
+        var path = new LinkConditions { Policer = new Policer(2e6, 1e6), Bandwidth = 25_000_000, Queue = 1 << 20 };
+        var runs = new Runs(path, 1, run => Measure(new SharedRun(path, 2, run, TimeSpan.FromMilliseconds(15.6)).AddSender(), 10));
+
+        runs.AssertMedian(figures => figures.Goodput / 2e6, 0.85, 1.1);
+    }
+
+    [Fact]
+    public void A_node_does_not_compete_with_its_own_queue_for_ever_after_the_bandwidth_has_fallen()
+    {
+        var path = new LinkConditions { Bandwidth = 2_500_000, Queue = 512 << 10 };
+        var runs = new Runs(path, 1, run =>
+        {
+            var shared = new SharedRun(path, 20, run).AddSender();
+            shared.Run(5);
+            shared.Change(link => link with { Bandwidth = 500_000 });
+            shared.Run(30);
+            return shared.Run(5);
+        });
+
+        runs.AssertMedian(figures => figures.RequestP99, 0, 100);
+    }
+
+    [Fact]
     public void A_node_uses_the_link_again_when_the_policer_is_removed()
     {
         var path = new LinkConditions { Policer = new Policer(2e6, 100e3), Bandwidth = 25_000_000, Queue = 256 << 10 };

@@ -33,11 +33,12 @@ internal sealed class SharedRun
     /// <param name="path">The direction of the large messages. The other one has the same latency and loss, and no limit.</param>
     /// <param name="milliseconds">The round-trip time without a queue.</param>
     /// <param name="seed">Determines losses and the delays of the hosts.</param>
-    public SharedRun(LinkConditions path, double milliseconds, int seed)
+    /// <param name="tick">Timers only fire at multiples of this time.</param>
+    public SharedRun(LinkConditions path, double milliseconds, int seed, TimeSpan tick = default)
     {
         _random = new Random(seed);
         path = path with { Latency = TimeSpan.FromMilliseconds(milliseconds / 2), Mtu = Packet - Headers, Overhead = Headers };
-        _nodes = new TwoNodes(path, seed: seed, hostDelay: TimeSpan.FromMicroseconds(60));
+        _nodes = new TwoNodes(path, seed: seed, tick: tick, hostDelay: TimeSpan.FromMicroseconds(60));
         _nodes.BToA.Conditions = path with { Bandwidth = 0, Policer = null };
         _nodes.Link.Account.OnDelivered = (channel, _) =>
         {

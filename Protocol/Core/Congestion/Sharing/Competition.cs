@@ -170,6 +170,13 @@ internal sealed class Competition : ICongestionController
         var isAlone = !test.IsShared && (share >= AloneShare || (!IsConfirmed && !_queue.IsDelayed(test.LowestRtt)));
         // Other flows that lose packets shorten the queue, too. Flows that have just begun hide even a large share by growing.
         var isSpoilt = isAlone ? test.HasLost : share <= 0 && _cubic.Window > HiddenDatagrams * _datagramSize;
+        // The flow may have had the path to itself, and the next loss in a long queue may be seconds away.
+        var modest = (long)(BoostedShare * _peakRate * test.Rtt);
+        if (!IsConfirmed && !isAlone && test.Rtt - _queue.Base > LongQueue && modest > HiddenDatagrams * _datagramSize)
+        {
+            _cubic.Begin(Math.Min(_cubic.Window, modest), now);
+            isSpoilt = true;
+        }
         if (!isSpoilt)
         {
             // The first test is enough, because the share is 1 before it. Later, it takes two.

@@ -7,7 +7,7 @@ namespace ActorUdp.Protocol;
 internal abstract class PacedController(int datagramSize, long maximum, double rate, long rtt, long startedAt)
     : ICongestionController
 {
-    private const long SlowestRound = 25 * MonotonicNanos.PerMillisecond;
+    private const long SlowestRound = 100 * MonotonicNanos.PerMillisecond;
 
     private LossInterval _interval;
     private long _changedAt = startedAt;

@@ -98,9 +98,9 @@ internal sealed class PolicedRate(LossyRate policed, double randomShare, int dat
 
     protected override void OnInterval(in LossInterval interval, double packets, long now)
     {
+        IsOver = Rate > (HasMeasured ? 3 : 16) * _capacity || now - _limitedAt > Memory;
         if (interval.IsLimited)
             _limitedAt = now;
-        IsOver = Rate > (HasMeasured ? 3 : 16) * _capacity || now - _limitedAt > Memory;
         WatchOverload(interval, now);
         _capacity = Math.Max(_capacity, LowestRate);
         var excess = Math.Max(0, interval.Share - Random);
