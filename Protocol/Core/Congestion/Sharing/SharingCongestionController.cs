@@ -50,10 +50,8 @@ internal sealed class SharingCongestionController : ICongestionController
     public void OnDatagramSize(int size)
     {
         // The losses before may have come from a path that dropped large datagrams.
-        if (size < _datagramSize && Active is LossTrial)
-            Active = _bbr;
         if (size < _datagramSize)
-            _loss.Restart();
+            ForgetLosses();
         _bbr.OnDatagramSize(_datagramSize = size);
         if (Active != _bbr)
             Active.OnDatagramSize(size);
@@ -98,7 +96,12 @@ internal sealed class SharingCongestionController : ICongestionController
 
     public void OnPersistentCongestion() => Active.OnPersistentCongestion();
 
-    public void OnSpuriousCongestion() => Active.OnSpuriousCongestion();
+    public void OnSpuriousCongestion()
+    {
+        // Reordered packets count as lost until they are acknowledged.
+        ForgetLosses();
+        Active.OnSpuriousCongestion();
+    }
 
     private ICongestionController Choose(in AckSample sample, LossyRate? heavyLoss)
     {
@@ -149,6 +152,13 @@ internal sealed class SharingCongestionController : ICongestionController
             return _bbr;
         _doubt = isLossy ? new LossyRate(_queue.Rate, share, IsQueued: true) : null;
         return new Competition(_queue, _queue.Rate, _datagramSize, _maximum, now).BeginWithTest(ignoresLoss: isLossy);
+    }
+
+    private void ForgetLosses()
+    {
+        _loss.Restart();
+        if (Active is LossTrial)
+            Active = _bbr;
     }
 
     private LossTrial Try(LossyRate loss, long now)
