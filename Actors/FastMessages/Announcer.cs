@@ -81,14 +81,14 @@ internal sealed class Announcer : UntypedActor, IWithTimers
 
     private void OnUnanswered(long token, Ask ask)
     {
-        var patience = _remoting.FormatPatience;
+        var patience = _remoting.Encoder.FormatPatience;
         if (!ask.Reader.IsCurrent)
         {
             // The same process may be connected again later.
             Close(token);
             ask.Reader.OnAbandoned(ask.Format);
         }
-        else if (ask.Waited + _interval >= patience && ask.Reader.Peer.Node.Responds)
+        else if (ask.Waited + _interval >= patience && ask.Reader.Peer.Snapshot.Responds)
         {
             Close(token);
             ask.Reader.GiveUpAnswers(_remoting, $"within {patience.TotalSeconds:0.###} s");
@@ -96,7 +96,7 @@ internal sealed class Announcer : UntypedActor, IWithTimers
         else
         {
             // While the node is silent, its connection decides how long messages wait.
-            if (ask.Reader.Peer.Node.Responds)
+            if (ask.Reader.Peer.Snapshot.Responds)
                 _open[token] = ask with { Waited = ask.Waited + _interval };
             Send(token, ask);
         }

@@ -68,7 +68,7 @@ internal sealed class FastFormats : IMessageFormats
         var content = type.Container is null ? message : ContentOf(message, ref type);
         if (content is null)
             return false;
-        var reader = peer.Reader;
+        var reader = peer.Snapshot.Reader;
         List<FormatOffer>? offers = null;
         foreach (var format in reader is { AcceptsFormats: false } ? [] : type.Formats)
         {
@@ -138,7 +138,7 @@ internal sealed class FastFormats : IMessageFormats
                 _remoting!.Log.Warning("Messages of type {0} keep Akka's format: {1}.", part.Type, problem);
         }
         foreach (var peer in _remoting!.Peers.Where(peer => peer.IsHolding))
-            peer.OnHolding();
+            peer.Wake();
     }
 
     /// <summary>The format of an object inside a message, where several types are allowed; null: it has none.</summary>

@@ -40,7 +40,7 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
 
         // Akka still sends some messages to nodes that have just left.
         var gate = (long)remoting.Provider.RemoteSettings.RetryGateClosedFor.TotalNanoseconds;
-        var awaited = remoting.Peers.Where(peer => peer.IsMissing && !remoting.Departed.HasLeft(peer.Node.Name, within: gate));
+        var awaited = remoting.Peers.Where(peer => peer.IsMissing && !remoting.Departed.HasLeft(peer.Name, within: gate));
         if (Names(awaited.Select(peer => peer.Address)) is { Length: > 0 } missing)
         {
             // Not unhealthy: this node works, and a load balancer must not remove all nodes because one has failed.

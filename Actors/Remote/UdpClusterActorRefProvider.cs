@@ -10,6 +10,7 @@ namespace ActorUdp.Remote;
 public sealed class UdpClusterActorRefProvider : ClusterActorRefProvider, IRemoteActorRefProvider, IRemotingProvider
 {
     private UdpRemoting? _remoting;
+    private ClusterFeatures? _features;
 
     /// <summary>Called by Akka when the actor system starts.</summary>
     /// <param name="systemName">The name of the actor system.</param>
@@ -21,19 +22,15 @@ public sealed class UdpClusterActorRefProvider : ClusterActorRefProvider, IRemot
         RemoteDefaults.AddTo(settings);
     }
 
-    IRemoting IRemotingProvider.Remoting => _remoting!;
+    IRemoting IRemotingProvider.Remoting => _remoting!.Binding;
 
     /// <inheritdoc/>
     public override void Init(ActorSystemImpl system)
     {
         _remoting = new UdpRemoting(system, this);
+        _remoting.Cluster = _features = new ClusterFeatures(_remoting);
         base.Init(system);
-        _remoting.Members = system.SystemActorOf(ClusterPeers.Props(_remoting), "actor-udp-cluster");
-        if (_remoting.Core.Settings.FastFailover)
-        {
-            FailoverInternals.Feature(system).Require();
-            _remoting.Failover = system.SystemActorOf(FastFailover.Props(_remoting), FastFailover.Name);
-        }
+        _features.Start();
         _remoting.Traces?.Start();
         RemotingInternals.Warn(_remoting);
     }
@@ -47,8 +44,7 @@ public sealed class UdpClusterActorRefProvider : ClusterActorRefProvider, IRemot
     {
         var actor = ActorOf(system, props, supervisor, path, systemService, deploy, lookupDeploy,
             _remoting!.Traces?.Prepare(props, path, deploy, lookupDeploy) != false && async);
-        if (_remoting.Failover is { } failover && FailoverInternals.IsHost(props))
-            failover.Tell(new FastFailover.HostStarted(actor, props), ActorRefs.NoSender);
+        _features!.OnActorCreated(actor, props);
         return actor;
     }
 

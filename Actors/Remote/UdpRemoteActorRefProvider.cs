@@ -17,7 +17,7 @@ public sealed class UdpRemoteActorRefProvider : RemoteActorRefProvider, IRemoteA
     public UdpRemoteActorRefProvider(string systemName, Settings settings, EventStream eventStream)
         : base(systemName, settings, eventStream) => RemoteDefaults.AddTo(settings);
 
-    IRemoting IRemotingProvider.Remoting => _remoting!;
+    IRemoting IRemotingProvider.Remoting => _remoting!.Binding;
 
     /// <inheritdoc/>
     public override void Init(ActorSystemImpl system)

@@ -134,7 +134,7 @@ public sealed class PeerChannel
         payload.Length >= PayloadCompressor.MinimumLength
         && _channel != ChannelKinds.UnreliableChannel
         && link.Connection is { Refusal: null } connection
-        && connection.AllowsCompression(connection.Epoch);
+        && connection.Terms.Allows(Features.Compression);
 
     /// <param name="payload">The payload.</param>
     /// <param name="owned">The same payload if it never changes; otherwise empty.</param>
@@ -176,7 +176,7 @@ public sealed class PeerChannel
         var message = new MessageWriter(link, _channel, stackalloc byte[TraceContext.Length + CompressedFormat.MaximumHeader + Envelope.MaximumLength]);
         if (IsTraced
             && TraceContext.Current is { } activity
-            && message.Connection.AllowsTraces(message.Epoch)
+            && message.Allows(Features.Traces)
             && payload.Length <= message.Connection.MaximumMessage(_channel) - Envelope.MaximumLength - TraceContext.Length)
         {
             TraceContext.Write(message.Head.Reserve(TraceContext.Length), activity);

@@ -25,6 +25,7 @@ public sealed class UdpTransport : IExtension
 
     private readonly TaskCompletionSource<PeerAddress> _bound = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly IActorRef _recipientWatcher;
+    private readonly StreamHost _streamHost;
     private readonly StreamSends _streams;
     private readonly Dictionary<string, StreamReceiver> _streamReceivers = [];
 
@@ -43,7 +44,10 @@ public sealed class UdpTransport : IExtension
                 Settings.Compression);
         }
         _recipientWatcher = system.SystemActorOf(RecipientWatcher.Props(_core.Recipients), "actor-udp-recipients");
-        _streams = new StreamSends(_core);
+        _streamHost = new StreamHost(_core.Clock, Settings, _core.Events, () => _core.IsShuttingDown);
+        _streams = new StreamSends(
+            _streamHost, _core.Recipients, _core.Environment.Random,
+            (peer, recipient, replyTo) => new PeerChannel(_core, peer, ChannelKind.Bulk, recipient, replyTo));
         RefuseStreams();
         remoting?.Attach(_core);
         try
@@ -73,7 +77,7 @@ public sealed class UdpTransport : IExtension
     public PeerAddress LocalAddress => _bound.Task.GetAwaiter().GetResult();
 
     /// <summary>The name of this node in the logs and events of its peers.</summary>
-    public string NodeName => _core.Identity.NodeName;
+    public string NodeName => _core.NodeName;
 
     /// <summary>The incarnation UID of this node. Each start chooses a new random number.</summary>
     public ulong Uid => _core.Uid;
@@ -93,8 +97,8 @@ public sealed class UdpTransport : IExtension
     /// </remarks>
     public Func<PeerAddress, ClientWebSocketOptions, CancellationToken, ValueTask>? ConfigureWebSocket
     {
-        get => _core.ConfigureWebSocket;
-        set => _core.ConfigureWebSocket = value;
+        get => _core.WebSockets.Configure;
+        set => _core.WebSockets.Configure = value;
     }
 
     /// <summary>The internals, for the TestKit and for specs.</summary>
@@ -256,7 +260,7 @@ public sealed class UdpTransport : IExtension
         lock (_streamReceivers)
         {
             var replaced = _streamReceivers.TryGetValue(name, out var earlier) ? earlier.DisposeAsync().AsTask() : Task.CompletedTask;
-            var receiver = new StreamReceiver(_core, store, name, replaced);
+            var receiver = new StreamReceiver(_streamHost, store, name, replaced);
             Register(name, receiver.OnMessage);
             if (_streamReceivers.Count == 0)
             {
@@ -308,7 +312,8 @@ public sealed class UdpTransport : IExtension
 
     /// <summary>The peers that this node sends to.</summary>
     public IReadOnlyList<PeerStatus> Peers() =>
-        [.. _core.Peers.Select(p => new PeerStatus(p.Peer, p.Connection.State, p.Connection.RemoteUid, p.Connection.Stats) { UsesTcp = p.UsesTcp })];
+        [.. _core.Peers.Where(p => !p.IsResting).Select(p =>
+            new PeerStatus(p.Peer, p.Connection.State, p.Connection.RemoteUid, p.Connection.Stats) { UsesTcp = p.UsesTcp })];
 
     private async Task<Done> EndStreamsAsync()
     {
@@ -325,7 +330,7 @@ public sealed class UdpTransport : IExtension
     /// </summary>
     private void RefuseStreams()
     {
-        var receiver = new StreamReceiver(_core, new RefusingStore(), StreamReceiver.DefaultName, Task.CompletedTask);
+        var receiver = new StreamReceiver(_streamHost, new RefusingStore(), StreamReceiver.DefaultName, Task.CompletedTask);
         var refusesAt = _core.Clock.Now.Plus(MonotonicNanos.ToNanos(_timeToReceive));
         Register(StreamReceiver.DefaultName, (in ReceivedPayload message) =>
         {

@@ -163,7 +163,7 @@ public sealed class MessagingSpec
         recipient.Tell(OrderPlaced.Create(1));
 
         await probe.ExpectMsgAsync(OrderPlaced.Create(1), Node.Timeout);
-        Assert.True(recipient.Peer.Reader!.AnswerOf(FastFormats.Of(a.System).FormatOfPart(typeof(OrderPlaced))!).IsYes);
+        Assert.True(recipient.Peer.Snapshot.Reader!.AnswerOf(FastFormats.Of(a.System).FormatOfPart(typeof(OrderPlaced))!).IsYes);
         Assert.False(log.HasMessages);
     }
 

@@ -40,8 +40,9 @@ public sealed class RollingChangeSpec
         var record = UdpRemoting.Of(a.System)!.Encoder.Encode(order, probe, recipient);
 
         // As if an earlier process at this address had accepted the bytes.
-        var earlier = new Incarnation(recipient.Peer, 1, acceptsFormats: true);
-        recipient.Peer.LaneOf(recipient.Channel).HoldFirst(() => [record with { Payload = [1, 2, 3], Reader = earlier, Choice = null }]);
+        var earlier = new Incarnation(recipient.Peer, 1, Protocol.Wire.Features.Formats);
+        recipient.Peer.Backlog.TryHold(
+            record with { Payload = [1, 2, 3], Reader = earlier, Choice = null }, recipient.Channel, out _);
 
         Assert.Equal(order, await probe.ExpectMsgAsync<OrderPlaced>(Node.Timeout));
     }

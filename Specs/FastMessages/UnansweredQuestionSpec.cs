@@ -75,7 +75,7 @@ public sealed class UnansweredQuestionSpec : IAsyncLifetime, IDisposable
     public async Task The_question_is_asked_again_after_a_time_without_a_connection()
     {
         // Like a process to which there is no connection at the moment, it isn't the one that gets the messages.
-        var process = new Incarnation(_target.Peer, 1, acceptsFormats: true);
+        var process = new Incarnation(_target.Peer, 1, Protocol.Wire.Features.Formats);
         var formats = FastFormats.Of(_sender.System);
         var format = formats.FormatOfPart(typeof(OrderPlaced))!;
         Assert.Null(formats.IsAccepted(process, [format]));

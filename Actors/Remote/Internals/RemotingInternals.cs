@@ -63,7 +63,7 @@ internal static class RemotingInternals
         if (system.Provider is UdpClusterActorRefProvider)
             ClusterFlag(system).CheckOrWarn(log, "Settings.HasCluster is false, although this node has Akka.Cluster.");
         JsonInternals.Warn(system, log);
-        if (remoting.AcceptsFormats)
+        if (remoting.Encoder.AcceptsFormats)
             FastMessagesInternals.Warn(log);
         if (remoting.Traces is not null)
             TraceInternals.Warn(log);

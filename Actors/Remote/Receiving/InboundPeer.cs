@@ -105,7 +105,7 @@ internal sealed class InboundPeer
         AfterDelivery(_ =>
         {
             if (Interlocked.Decrement(ref lanes) == 0)
-                Remoting.OnDelivered(this);
+                Remoting.Binding.OnDelivered(this);
         });
     }
 

@@ -5,380 +5,253 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote;
 
 /// <summary>
-/// A host and port that Akka's messages are sent to. It dials the link, and lets the messages follow its route. Usually, it has one
-/// <see cref="RemotePeer"/>: others have a wrong system name, or that of an earlier process. Thread-safe.
+/// Akka's part of a link. It lets the messages of its peers follow the route, and publishes their snapshots. Usually, it has one
+/// <see cref="RemotePeer"/>: others have a wrong system name, or that of an earlier process. Owned by the link's sender, except
+/// for <see cref="Peers"/>. When the link ends, each peer is retired, or moves to a new link.
 /// </summary>
-/// <param name="remoting">The remoting.</param>
-/// <param name="name">The transport's name for the node.</param>
-/// <param name="introducer">The connection whose messages name the node; null if the application does.</param>
-internal sealed class AkkaNode(UdpRemoting remoting, PeerAddress name, Introducer? introducer) : IRemoteNode
+internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNode
 {
-    // Longer than the intervals at which Akka sends heartbeats, and joins a cluster.
-    private const long Recently = 10 * MonotonicNanos.PerSecond;
+    /// <summary>The maximum number of system messages that wait for a peer. As many as in Akka.Remote.</summary>
+    private const int MaximumSystem = 20_000;
 
-    // Lanes take it while they hold their own lock, so nothing under it may wait for a lane.
-    private readonly Lock _lock = new();
     private volatile RemotePeer[] _peers = [];
-    private volatile Phase _phase;
-    private volatile PeerLink? _link;
-    private volatile Introducer? _introducer = introducer;
-    private long _heldAt = long.MinValue / 2;
 
     // The system that has answered that it doesn't have ActorUdp.
     private Address? _plain;
 
-    // The incarnation that the cluster has removed, or 0.
-    private volatile int _removedMember;
-
-    private enum Phase
-    {
-        // The route has no connection. Messages wait.
-        Waiting,
-        Connected,
-
-        // Akka's own remoting carries the messages. There is no link.
-        Plain,
-
-        // Messages wait until the next turn has told the route: the node has ActorUdp now, or is known by another name.
-        Switched,
-        Renamed,
-
-        // The table has forgotten this object.
-        Retired,
-    }
-
-    public PeerAddress Name => name;
-
-    public Introducer? Introducer => _introducer;
-
+    /// <summary>Any thread.</summary>
     public RemotePeer[] Peers => _peers;
 
-    public SentSystemMessages SystemMessages { get; } = new();
-
-    /// <summary>The last link. It may be removed, and is null before the first dial.</summary>
-    public PeerLink? Link => _link;
-
-    public bool IsConnected => _phase == Phase.Connected;
-
-    public bool IsPlain => _phase == Phase.Plain;
-
-    public bool Responds => _link is { Route.Responds: true };
-
-    public bool IsHolding => Array.Exists(_peers, peer => peer.IsHolding);
+    public bool IsExpected => Array.Exists(_peers, peer => peer.Backlog.IsUsed);
 
     /// <summary>Whether messages for the node aren't confirmed yet.</summary>
-    public bool IsAwaited => IsHolding || _link?.Connection.IsDrained == false;
-
-    /// <summary>Whether the node can't be reached, although there have been messages for it recently.</summary>
-    public bool IsUnavailable => !IsPlain && _link?.Waits.Unavailable is not null && Now - Volatile.Read(ref _heldAt) < Recently;
+    public bool IsAwaited => Array.Exists(_peers, peer => peer.IsHolding) || !link.Connection.IsDrained;
 
     /// <summary>Whether the cluster has removed the node, and no other process has connected from its address since then.</summary>
-    public bool IsRemovedMember => _removedMember is not 0 and int removed
-        && (Dialers is not [var latest, ..] || (int)(uint)latest.Connection.Peer.Uid == removed);
+    public bool IsRemovedMember => Array.Exists(_peers, peer => peer.Snapshot.Removed is { IsKnown: true } removed
+        && (link.Core.Peers.DialersAt(link.Peer) is not [var latest, ..] || AkkaUid.In(latest.Connection.Peer.Uid) == removed));
 
-    /// <summary>Akka's UID of the process that the last link was connected to, or 0.</summary>
-    public int Uid => (int)(uint)(_link?.Connection.RemoteUid ?? 0);
+    /// <summary>The process that the link was last connected to.</summary>
+    public AkkaUid Uid => AkkaUid.In(link.Connection.RemoteUid);
 
-    private long Now => remoting.Core.Clock.Now.Value;
+    /// <summary>The node of a link. Only its sender's turn may call this.</summary>
+    public static AkkaNode Of(PeerLink link) => (AkkaNode)link.Owner.Checked(link.Node!);
 
-    private InboundLink[] Dialers => remoting.Core.Peers.DialersAt(name);
-
-    /// <summary>Returns the peer with an address, and adds it if necessary. Null if this object is retired.</summary>
-    public RemotePeer? Add(Address address)
+    /// <summary>Takes a new peer, or one whose last link has ended.</summary>
+    /// <param name="peer">The peer.</param>
+    /// <param name="since">When it has asked for this link.</param>
+    /// <param name="now">The current time.</param>
+    public void Adopt(RemotePeer peer, MonotonicNanos since, MonotonicNanos now)
     {
-        lock (_lock)
-        {
-            if (_phase == Phase.Retired)
-                return null;
-            if (Array.Find(_peers, peer => peer.Address.Equals(address)) is { } known)
-                return known;
+        var wasConnected = link.Route.IsConnected;
+        link.Turn.Routing.OnNamed(link.Connection, isFirst: _peers is [], since, now);
+        _peers = [.. _peers, peer];
+        peer.Backlog.Owner = link.Owner;
+        peer.Snapshot = peer.Snapshot with { Link = link };
+        if (wasConnected)
+            QuarantineIfIncomplete();
 
-            // The connection may be to a process that has ended, and whose address this system has taken over.
-            if (_peers.Length > 0 && _phase is Phase.Waiting or Phase.Connected)
-                _phase = Phase.Renamed;
-            _peers = [.. _peers, new RemotePeer(remoting, this, address)];
-            _link?.Wake();
-            return remoting.List(_peers[^1]);
-        }
-    }
-
-    /// <summary>
-    /// The application or a connection refers to the node. The limits of the first connection that did so no longer apply if the
-    /// application does, or the node itself.
-    /// </summary>
-    public void OnNamed(Introducer? by)
-    {
-        if (_introducer is null || _introducer == by || by?.IsDialer(name) == false)
-            return;
-        lock (_lock)
-        {
-            // Another thread may have requested the node meanwhile.
-            if ((_introducer = _introducer is null ? null : by) is { } dialer)
-                _link?.Introductions.TryAdd(dialer);
-            else
-                _link?.Request(keeps: false);
-        }
-    }
-
-    /// <summary>Dials a member of the cluster before the first message.</summary>
-    public void OnMemberAdded()
-    {
-        _removedMember = 0;
-        Dial();
+        // Until now, new messages have woken the last link, or none.
+        link.Wake();
     }
 
     /// <summary>
     /// The cluster has removed the node. If it is still running, it gets messages until it ends: singletons hand over their state.
     /// Otherwise, nobody waits for it any more.
     /// </summary>
-    public void OnMemberRemoved(int uid)
+    public void OnMemberRemoved(RemotePeer peer, AkkaUid uid)
     {
-        if (_link is not { IsRemoved: false } link || (Uid != 0 && Uid != uid))
+        if (Uid.IsKnown && Uid != uid)
             return;
-        _removedMember = uid;
-        if (IsConnected && !link.Route.Responds && IsRemovedMember)
+        peer.Snapshot = peer.Snapshot with { Removed = uid };
+        if (link.Route is { IsConnected: true, Responds: false } && IsRemovedMember)
             link.Drop(UndeliveredReason.Closed);
-        link.Wake();
     }
 
-    /// <summary>A message waits.</summary>
-    public void OnHolding()
-    {
-        if (!IsConnected)
-            Volatile.Write(ref _heldAt, Now);
-
-        // The first link may be removed at this moment. If the next one is, too, the transport doesn't dial the node.
-        if ((IsConnected ? _link : Dial()) is { IsRemoved: true } && Dial() is { IsRemoved: true, Waits.Unavailable: { } why })
-        {
-            GiveUp(remoting.Core.IsShuttingDown ? UdpRemoting.ShuttingDown : new(UnsentReason.NoAnswer, why.Message), includesSystem: true);
-            Retire();
-        }
-        _link?.Wake();
-    }
-
-    /// <summary>A system message is lost, or may be. The process is quarantined if it answers again.</summary>
-    public void OnSystemLost()
-    {
-        if (Uid != 0)
-            remoting.Incomplete.Add(name, Uid);
-    }
+    /// <summary>The cluster has a new member at this address, or a process there has answered.</summary>
+    public void ForgetRemoval() => Array.ForEach(_peers, peer => peer.Snapshot = peer.Snapshot with { Removed = default });
 
     /// <summary>The node has answered that it doesn't have ActorUdp.</summary>
-    public void OnPlain(Address system)
+    public void OnTransportMissing(Address system, MonotonicNanos now)
     {
-        _link!.Drop(UndeliveredReason.PeerRestarted);
-        lock (_lock)
-            (_plain, _phase) = (system, Phase.Plain);
+        if (!link.Turn.Routing.OnTransportMissing(link.Connection, now))
+            return;
+        _plain = system;
+        Array.ForEach(_peers, peer => remoting.Events.Announce(peer.Address, isAssociated: false));
         remoting.Log.Info("{0} doesn't use ActorUdp. Messages to it use Akka.Remote.", system);
-
-        // Other peers must not wait for a long backlog.
-        ThreadPool.UnsafeQueueUserWorkItem(
-            static peers => Array.ForEach(peers, peer => peer.MovePlain()), _peers, preferLocal: false);
     }
 
     /// <summary>The node sends messages over this transport, so it has ActorUdp.</summary>
     /// <remarks>Messages that still travel through Akka's own remoting must arrive first. The answer to a question follows them.</remarks>
-    public void OnInbound()
+    public void OnInbound(MonotonicNanos now)
     {
-        if (TryChange(Phase.Plain, Phase.Switched))
-            Dial();
-        else if (_link is { } link)
-            link.Post(now => OnDialed(link, now));
+        link.Route.OnPeerDialed(now);
+        LeavePlain();
     }
 
     /// <summary>Akka's own connection to a system has ended. No message that travelled through it can arrive any more.</summary>
-    public void OnDisassociated(Address system)
+    public void OnDisassociated(Address system, MonotonicNanos now)
     {
-        if (!system.Equals(_plain))
-            return;
-        if (TryChange(Phase.Plain, Phase.Waiting) || TryChange(Phase.Switched, Phase.Waiting))
-            Dial();
-        else if (_link is { } link)
-            link.Post(now => link.Route.Fire(RouteInput.PlainEnded, now));
+        if (system.Equals(_plain))
+            link.Route.Fire(RouteInput.PlainEnded, now);
+        LeavePlain();
     }
 
-    /// <summary>
-    /// Whether the node responds and hasn't confirmed all messages. Or whether messages wait for a node that has just sent some
-    /// itself, and that will therefore respond soon.
-    /// </summary>
-    /// <param name="includes">Decides which links matter, once the path to the node is known.</param>
-    public bool IsSending(Func<PeerLink, bool> includes) => IsConnected
-        ? _link is { Route.Responds: true, Connection.State: OutboundState.Established } link && includes(link) && IsAwaited
-        : !IsPlain && IsHolding && Array.Exists(Dialers, dialer => dialer.LastTurn >= Now - Recently);
-
+    /// <summary>Makes dead letters of the waiting messages of all peers.</summary>
     /// <returns>The number of messages, without system messages.</returns>
-    public int GiveUp(Rejection why, bool includesSystem) => _peers.Sum(peer => peer.GiveUp(why, includesSystem));
+    public int GiveUp(Rejection why) => _peers.Sum(peer => GiveUp(peer, why, includesSystem: true));
 
-    /// <summary>Quarantines the process that the node was connected to.</summary>
-    public void Quarantine(string reason)
+    void IRemoteNode.Collect(MonotonicNanos now)
     {
-        foreach (var peer in Uid == 0 ? [] : _peers)
+        foreach (var peer in _peers)
         {
-            remoting.Log.Error("{0} is quarantined: {1}.", peer.Address, reason);
-            remoting.Quarantine(peer.Address, Uid);
+            peer.Backlog.TakePrepared();
+            if (peer.Backlog.Collect(now) is not { } since || link.Route.IsConnected)
+                continue;
+            peer.Snapshot = peer.Snapshot with { HeldAt = since };
+            link.Route.OnMessageWaits(new(since));
         }
     }
 
-    void IRemoteNode.OnTurn(RouteWork work, MonotonicNanos now)
+    bool IRemoteNode.OnTurn(RouteWork work, MonotonicNanos now)
     {
-        var link = _link!;
-        if (_phase != (link.Route.IsConnected ? Phase.Connected : Phase.Waiting) && !Follow(link, now))
-            return;
         var more = false;
         foreach (var peer in _peers)
-            more |= peer.MoveWaiting();
-
-        // After a pause, a new message waits for an answer again. That changes what the route has just decided.
-        if (more || (!IsConnected && link.Route.OnMessageWaits(new(Volatile.Read(ref _heldAt)))))
         {
-            link.Wake();
+            var backlog = peer.Backlog;
+            Publish(peer);
+            if (backlog.Move(link.Route.State))
+            {
+                more = true;
+            }
+            else if (backlog.SystemMessages > MaximumSystem)
+            {
+                remoting.Quarantines.Begin(_peers, Uid, $"more than {MaximumSystem} system messages wait for it");
+                GiveUp(peer, new(UnsentReason.Quarantined, ReasonText.NodeQuarantined), includesSystem: true);
+            }
+            else if (work.HasFlag(RouteWork.GiveUp) && peer.IsHolding)
+            {
+                // The route doesn't know how long a system message has waited, because its time begins again with later messages.
+                var isOverdue = backlog.HoldsSystemMessageSince(now.Value - remoting.Patience.System);
+                GiveUp(peer, peer.Report.WhyGivenUp(this), isOverdue || work.HasFlag(RouteWork.GiveUpSystem));
+            }
+            backlog.RenewOutdated();
+            backlog.HasSentSystemMessage = backlog.HasSentSystemMessage && !link.Connection.IsDrained;
         }
-        else if (work.HasFlag(RouteWork.GiveUp) && IsHolding)
-        {
-            foreach (var peer in _peers)
-                peer.GiveUp(peer.Report.WhyGivenUp, work.HasFlag(RouteWork.GiveUpSystem) || peer.HasOverdueSystemMessage);
-        }
-        SystemMessages.Confirm(link.Connection, static connection => connection.IsDrained);
+        return more;
     }
 
     void IRemoteNode.OnEvent(in ConnectionEvent happened)
     {
-        var peers = _peers;
         switch (happened.Kind)
         {
             case ConnectionEventKind.Connected:
-                _removedMember = 0;
-                remoting.Departed.Remove(name);
-                if (remoting.Incomplete.Contains(name, Uid))
-                    Quarantine("system messages to it were lost");
-                break;
-            case ConnectionEventKind.Restarted:
-                // The systems with earlier names no longer exist.
-                Retire(keepsNewest: true);
+                ForgetRemoval();
+                remoting.Departed.Remove(link.Peer);
+                QuarantineIfIncomplete();
                 break;
             case ConnectionEventKind.TlsFailed:
-                _link!.Route.OnTlsFailed(new(Now));
+                link.Route.OnTlsFailed(link.Core.Clock.Now);
                 break;
             case ConnectionEventKind.Rejected when happened.Text == OutboundConnection.BlockedHere:
                 // Akka's log says that all messages to it become dead letters.
-                GiveUp(new(UnsentReason.Quarantined, ReasonText.NodeQuarantined) { IsKnown = true }, includesSystem: true);
+                GiveUp(new(UnsentReason.Quarantined, ReasonText.NodeQuarantined) { IsKnown = true });
                 break;
             case ConnectionEventKind.Rejected when happened is { Reject: RejectReason.Refused, Text: RefusalText.Removed }:
-                remoting.Members?.Tell(new ClusterPeers.RemovedBy(name, (int)(uint)happened.PeerUid), ActorRefs.NoSender);
+                remoting.Cluster?.OnRemovedBy(link.Peer, AkkaUid.In(happened.PeerUid));
                 break;
-            case ConnectionEventKind.Undelivered
-                when SystemMessages.MayBeLost && happened.Undelivered != UndeliveredReason.PeerRestarted:
-                OnSystemLost();
+            case ConnectionEventKind.Undelivered when happened.Undelivered != UndeliveredReason.PeerRestarted
+                && Array.Exists(_peers, peer => peer.Backlog.HasSentSystemMessage):
+                remoting.Quarantines.OnSystemMessageLost(link.Peer, Uid);
                 break;
             case ConnectionEventKind.ClosedByPeer when happened.Close == CloseReason.Shutdown:
                 // Akka would log that it can't connect. If the node returns, it is reached over UDP at once.
-                remoting.Departed.Add(name);
+                remoting.Departed.Add(link.Peer);
                 break;
         }
-        foreach (var peer in peers)
-            peer.Report.OnEvent(happened);
+        foreach (var peer in _peers)
+            peer.Report.OnEvent(this, happened);
+
+        // The systems with earlier names no longer exist.
+        if (happened.Kind == ConnectionEventKind.Restarted && _peers is [.. var earlier, var newest])
+            _peers = [.. earlier.Where(peer => !TryRetire(peer)), newest];
     }
 
-    void IRemoteNode.SendAgain(PeerLink link, List<(int Channel, byte[] Message)> unread)
+    void IRemoteNode.SendAgain(List<(int Channel, byte[] Message)> unread)
     {
         // If several names of actor systems share the connection, all but one are wrong. Then the messages are reported as lost.
         if (_peers is [var peer])
-            new UnreadMessages(remoting, link).SendAgain(unread, peer);
+            new UnreadMessages(remoting, link, peer).SendAgain(unread);
     }
 
-    void IRemoteNode.OnRemoved()
+    void IRemoteNode.OnRemoved(string? refusal, MonotonicNanos now)
     {
-        TryChange(Phase.Connected, Phase.Waiting);
-        Retire();
-        if (IsHolding)
-            OnHolding();
-        else if (_phase == Phase.Switched)
-            Dial();
-    }
-
-    /// <summary>Returns the link, and dials the node if there is none. Null if messages don't use a link.</summary>
-    private PeerLink? Dial()
-    {
-        lock (_lock)
+        var why = link.Core.IsShuttingDown ? Rejection.ShuttingDown
+            : refusal is null ? (Rejection?)null
+            : new(UnsentReason.NoAnswer, refusal);
+        foreach (var peer in _peers)
         {
-            if (_phase is Phase.Plain or Phase.Retired)
-                return null;
-            if (_link is { IsRemoved: false })
-                return _link;
-            _phase = IsConnected ? Phase.Waiting : _phase;
-            _link = remoting.Core.Peers.Dial(name, _introducer, keeps: false);
-
-            // A channel may have waited for the node for a long time. This is the first message.
-            if (_phase == Phase.Waiting && _link is { LastTurn: not 0, Route.IsUndecided: true })
-                _phase = Phase.Renamed;
-            _link.Node = this;
-
-            // A channel may have opened it, and then no turn would come. This is also a fence for whether it is removed.
-            _link.Wake();
-            return _link;
-        }
-    }
-
-    /// <summary>Tells the route what has changed here, or follows its state. Returns false if another turn must come first.</summary>
-    private bool Follow(PeerLink link, MonotonicNanos now)
-    {
-        Phase earlier;
-        lock (_lock)
-        {
-            earlier = _phase;
-            if (earlier == Phase.Switched)
+            peer.Snapshot = peer.Snapshot with { State = RouteState.Asked, Terms = ConnectionTerms.None, EndPoint = null };
+            peer.Backlog.HasSentSystemMessage = false;
+            if (why is { } final)
             {
-                link.Route.OnPeerDialed(wasPlain: true, now);
+                peer.Backlog.Refuse(final, now);
+                GiveUp(peer, final, includesSystem: true);
+                remoting.Peers.Remove(peer);
             }
-            else if (earlier == Phase.Renamed)
+            else if (!TryRetire(peer))
             {
-                link.Route.OnRenamed(now);
-                if (link.Connection.RemoteConnectionId != 0)
-                    link.Connection.Verify(now, ulong.MaxValue);
+                // From this call on, another sender may own the peer.
+                peer.Dial();
             }
-            _phase = link.Route.IsConnected ? Phase.Connected : Phase.Waiting;
         }
-        if (link.Route.Responds)
-        {
-            Volatile.Write(ref _heldAt, long.MinValue / 2);
-            Array.ForEach(_peers, peer => peer.Report.OnConnected(usesUdp: !link.Route.UsesSecondPath));
-        }
-        link.Wake();
-        return link.Route.IsConnected;
+        _peers = [];
     }
 
-    /// <summary>An answer from before the node's transport started may have been processed first.</summary>
-    private void OnDialed(PeerLink link, MonotonicNanos now)
+    /// <summary>Publishes what has changed since the last turn.</summary>
+    private void Publish(RemotePeer peer)
     {
-        if (!TryChange(Phase.Plain, Phase.Switched))
-            link.Route.OnPeerDialed(wasPlain: false, now);
+        var (known, state, terms) = (peer.Snapshot, link.Route.State, link.Connection.Terms);
+        if (known.State == state && ReferenceEquals(known.Terms, terms) && ReferenceEquals(known.EndPoint, link.EndPoint))
+            return;
+        var isOther = terms.Uid != 0 && terms.Uid != known.Incarnation?.Uid;
+        peer.Snapshot = known with
+        {
+            State = state,
+            Terms = terms,
+            EndPoint = link.EndPoint,
+            Incarnation = isOther ? new Incarnation(peer, terms.Uid, terms.Features) : known.Incarnation,
+        };
+        if (state.Responds() && !known.IsConnected)
+            peer.Report.OnConnected(usesUdp: !link.Route.UsesSecondPath);
     }
 
-    private bool TryChange(Phase from, Phase to)
+    /// <summary>Stops messages to Akka's own remoting at once, if an input has ended that state.</summary>
+    private void LeavePlain()
     {
-        lock (_lock)
-        {
-            if (_phase != from)
-                return false;
-            _phase = to;
-            return true;
-        }
+        foreach (var peer in _peers.Where(peer => peer.Snapshot.IsPlain))
+            Publish(peer);
     }
 
-    /// <summary>Forgets the peers for which no message waits, and then this node.</summary>
-    public void Retire(bool keepsNewest = false)
+    private int GiveUp(RemotePeer peer, Rejection why, bool includesSystem)
     {
-        // Whoever holds a message after this fence sees that the node isn't connected, and waits for the lock.
-        Interlocked.MemoryBarrier();
-        lock (_lock)
-        {
-            if (_phase is not (Phase.Waiting or Phase.Renamed) || (!keepsNewest && _link is { IsRemoved: false }))
-                return;
-            var unused = Array.FindAll(keepsNewest ? _peers[..^1] : _peers, peer => peer.IsUnused);
-            _peers = [.. _peers.Except(unused)];
-            if (_peers.Length == 0)
-                _phase = Phase.Retired;
-            remoting.Unlist(this, unused);
-        }
+        if (includesSystem && peer.Backlog.SystemMessages > 0)
+            remoting.Quarantines.OnSystemMessageLost(link.Peer, Uid);
+        return peer.Backlog.GiveUp(why, includesSystem);
+    }
+
+    private void QuarantineIfIncomplete()
+    {
+        if (remoting.Quarantines.IsIncomplete(link.Peer, Uid))
+            remoting.Quarantines.Begin(_peers, Uid, "system messages to it were lost");
+    }
+
+    private bool TryRetire(RemotePeer peer)
+    {
+        if (peer.Backlog.IsUsed || !peer.Backlog.TryClose())
+            return false;
+        peer.Snapshot = new() { Link = link };
+        remoting.Peers.Remove(peer);
+        return true;
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
@@ -11,7 +12,9 @@ namespace ActorUdp.Remote;
 /// The second path of an Akka node. It asks through Akka's own remoting whether the node has ActorUdp: an <see cref="Identify"/> for
 /// <c>/system/actor-udp</c>. If it has, the same datagrams travel as Akka's messages. If not, Akka's remoting delivers the messages.
 /// </summary>
-internal sealed class AkkaSecondPath(UdpRemoting remoting, PeerLink link) : SecondPath(link)
+internal sealed class AkkaSecondPath(
+    UdpRemoting remoting, PeerLink link, AkkaSocket socket, ConcurrentDictionary<string,
+        AkkaSecondPath> questions) : SecondPath(link)
 {
     private const string Supervisor = "actor-udp";
 
@@ -21,9 +24,9 @@ internal sealed class AkkaSecondPath(UdpRemoting remoting, PeerLink link) : Seco
     private readonly HashSet<Address> _empty = [];
 
     // Names the open question. Other nodes can't guess it, because anyone may send an answer.
-    private volatile string? _question;
+    private string? _question;
 
-    public override RouteFacts Facts => Node is not { } node ? default : new()
+    public override RouteFacts Facts => Node is not { Peers: [_, ..] } node ? default : new()
     {
         AllowsSecondPath = node.IsAwaited && remoting.HasTcp,
 
@@ -34,46 +37,45 @@ internal sealed class AkkaSecondPath(UdpRemoting remoting, PeerLink link) : Seco
         IsRemoved = node.IsRemovedMember,
     };
 
-    private AkkaNode? Node => (AkkaNode?)Link.Node;
+    private AkkaNode Node => AkkaNode.Of(Link);
 
-    /// <summary>An answer has arrived at this node's supervisor.</summary>
-    /// <param name="remoting">The remoting.</param>
-    /// <param name="id">The question and the path of the actor. It may be any text.</param>
-    /// <param name="exists">Whether the actor exists.</param>
-    public static void OnAnswer(UdpRemoting remoting, string id, bool exists)
-    {
-        if (id.Split(' ') is [var question, var text]
-            && remoting.Questions.TryGetValue(question, out var path)
-            && ActorPath.TryParse(text, out var actor))
-        {
-            path.Link.Post(now => path.OnAnswer(question, actor, exists, now));
-        }
-    }
+    /// <summary>An answer has arrived at this node's supervisor: whether an actor exists. Any thread.</summary>
+    public void PostAnswer(string question, ActorPath actor, bool exists) =>
+        Link.Post(now => OnAnswer(question, actor, exists, now));
 
     /// <summary>
     /// Asks the node if it runs. Akka would keep a question to a node that is down. What starts there later would get it, and the
     /// end of this node would wait for it.
     /// </summary>
-    public override void Try() => Run(RunsAsync, (result, now) =>
+    public override void Try()
+    {
+        var isSettling = Link.Route.State == RouteState.Settling;
+        Run(() => RunsAsync(isSettling), OnChecked);
+    }
+
+    public override void OnRemoved() => Forget();
+
+    protected override void OnProbed(bool responds) =>
+        Array.ForEach(Node.Peers, peer => peer.Report.OnProbed(responds, HasSmallMtu));
+
+    private void OnChecked((bool Runs, string? TlsProblem) result, MonotonicNanos now)
     {
         if (result.TlsProblem is { } problem)
         {
             Link.Route.OnTlsFailed(now);
-            Array.ForEach(Node!.Peers, peer => peer.Report.OnTlsFailedOverTcp(problem));
+            Array.ForEach(Node.Peers, peer => peer.Report.OnTlsFailedOverTcp(problem));
         }
 
         // If the last question is still open, the port may belong to another program or system.
         if (!result.Runs || _question is not null)
             Link.Turn.Routing.OnMissing(Link.Connection, isRefused: false, now);
-        if (result.Runs)
+
+        // While messages use Akka's remoting, an answer wouldn't follow all of them.
+        if (result.Runs && Link.Route.State != RouteState.Plain)
             Ask();
-    });
+    }
 
-    public override void OnRemoved() => Forget();
-
-    protected override void OnProbed(bool responds) => Array.ForEach(Node!.Peers, peer => peer.Report.OnProbed(responds, HasSmallMtu));
-
-    private async Task<(bool Runs, string? TlsProblem)> RunsAsync()
+    private async Task<(bool Runs, string? TlsProblem)> RunsAsync(bool isSettling)
     {
         using var timeout = new CancellationTokenSource();
         try
@@ -83,8 +85,7 @@ internal sealed class AkkaSecondPath(UdpRemoting remoting, PeerLink link) : Seco
             var tls = remoting.Tls?.DialsTls == true ? remoting.Tls : null;
             if (tls is not null && !AllowsUdp)
                 return (true, null);
-            var asksOverUdp = tls is not null && Link.Route.State != RouteState.Settling;
-            if (asksOverUdp && await RespondsOverUdpAsync(addresses: 1).ConfigureAwait(false))
+            if (tls is not null && !isSettling && await RespondsOverUdpAsync(addresses: 1).ConfigureAwait(false))
                 return default;
 
             // .NET would look up the name on a thread of the pool, which a silent name server blocks.
@@ -112,11 +113,11 @@ internal sealed class AkkaSecondPath(UdpRemoting remoting, PeerLink link) : Seco
     private void Ask()
     {
         Forget();
-        remoting.Questions[_question = $"{Core.NewId()}"] = this;
+        questions[_question = $"{Core.NewId()}"] = this;
 
         // While Akka doesn't connect to a node, its dead letters answer that no actor exists there. The system guardian exists at
         // each node, so the answer about it shows who answers.
-        foreach (var peer in Node!.Peers)
+        foreach (var peer in Node.Peers)
         {
             using var behindMessages = peer.PlainLock.EnterScope();
             var guardian = UdpActorRef.At(remoting, peer.Address, RemotingInternals.Guardian);
@@ -135,7 +136,7 @@ internal sealed class AkkaSecondPath(UdpRemoting remoting, PeerLink link) : Seco
 
             // The path without UID remains valid when the node restarts.
             if (Link.OnSecondPathFound(now))
-                Detour = new ArrivalPath(remoting.Socket, new ActorAddress(SupervisorAt(actor.Address)));
+                Detour = new ArrivalPath(socket, new ActorAddress(SupervisorAt(actor.Address)));
         }
         else if (actor.Name == Supervisor)
         {
@@ -144,8 +145,7 @@ internal sealed class AkkaSecondPath(UdpRemoting remoting, PeerLink link) : Seco
         else if (exists && _empty.Contains(actor.Address))
         {
             Forget();
-            if (Link.Route.OnTransportMissing(now))
-                Node!.OnPlain(actor.Address);
+            Node.OnTransportMissing(actor.Address, now);
         }
     }
 
@@ -153,7 +153,7 @@ internal sealed class AkkaSecondPath(UdpRemoting remoting, PeerLink link) : Seco
 
     private void Forget()
     {
-        remoting.Questions.TryRemove(_question ?? "", out _);
+        questions.TryRemove(_question ?? "", out _);
         _question = null;
         _empty.Clear();
     }

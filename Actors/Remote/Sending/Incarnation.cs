@@ -1,12 +1,13 @@
 using System.Collections.Concurrent;
+using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Remote;
 
 /// <summary>A process at a node's address, and the formats that it accepts beside the default. Thread-safe.</summary>
 /// <param name="peer">The node.</param>
 /// <param name="uid">The UID of the process.</param>
-/// <param name="acceptsFormats">Whether it accepts others than the default.</param>
-internal sealed class Incarnation(RemotePeer peer, ulong uid, bool acceptsFormats)
+/// <param name="features">What it understands.</param>
+internal sealed class Incarnation(RemotePeer peer, ulong uid, Features features)
 {
     // The keys are formats that this node uses, so other nodes can't fill the table.
     private readonly ConcurrentDictionary<object, FormatAnswer> _answers = new();
@@ -16,10 +17,10 @@ internal sealed class Incarnation(RemotePeer peer, ulong uid, bool acceptsFormat
 
     public ulong Uid => uid;
 
-    public bool AcceptsFormats => acceptsFormats;
+    public bool AcceptsFormats => features.HasFlag(Features.Formats);
 
     /// <summary>Whether messages to the node still go to this process.</summary>
-    public bool IsCurrent => ReferenceEquals(peer.Reader, this);
+    public bool IsCurrent => ReferenceEquals(peer.Snapshot.Reader, this);
 
     /// <summary>Whether a question to the process is open.</summary>
     public bool IsAsked => !_isGivenUp && _answers.Values.Any(answer => answer.IsOpen);
@@ -36,14 +37,14 @@ internal sealed class Incarnation(RemotePeer peer, ulong uid, bool acceptsFormat
     public void OnAnswered(object format, bool isYes)
     {
         AnswerOf(format).OnAnswered(isYes);
-        peer.Node.Link?.Wake();
+        peer.Wake();
     }
 
     /// <summary>Nobody waits for the answer to a question any more. If messages still need it, they ask again.</summary>
     public void OnAbandoned(object format)
     {
         AnswerOf(format).OnAbandoned();
-        peer.Node.Link?.Wake();
+        peer.Wake();
     }
 
     /// <summary>Messages no longer wait for the process's answers. It only gets formats that it has already accepted.</summary>
@@ -57,7 +58,7 @@ internal sealed class Incarnation(RemotePeer peer, ulong uid, bool acceptsFormat
             "{0} hasn't said {1} which formats it accepts. Messages to this process keep Akka's format, except for types that it "
             + "has already accepted. Check that it can connect to {2}.",
             peer.Address, when, remoting.DefaultAddress);
-        peer.Node.Link?.Wake();
+        peer.Wake();
     }
 }
 

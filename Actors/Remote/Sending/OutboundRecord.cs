@@ -2,31 +2,6 @@ using ActorUdp.Messaging;
 
 namespace ActorUdp.Remote;
 
-/// <summary>The first byte of a record. docs/wire.md describes the formats.</summary>
-internal enum RecordKind : byte
-{
-    /// <summary>A message to an actor.</summary>
-    Message = 0x80,
-
-    /// <summary>A message that is delivered when all lanes have passed a marker. Later messages of its channel don't wait for it.</summary>
-    MessageAfterMarker = 0x81,
-
-    /// <summary>A message that opens a gate when it has been processed.</summary>
-    MessageForGate = 0x82,
-
-    /// <summary>A marker.</summary>
-    Marker = 0x83,
-
-    /// <summary>A gate. The lane waits until it is open.</summary>
-    Gate = 0x84,
-
-    /// <summary>A length, and one of the first three kinds with a compressed payload.</summary>
-    Compressed = 0x85,
-
-    /// <summary>A trace, and a message that may be compressed.</summary>
-    Traced = 0x86,
-}
-
 /// <summary>A message to an actor of another node, serialized, or a marker or gate between such messages.</summary>
 internal readonly struct OutboundRecord
 {
@@ -70,105 +45,53 @@ internal readonly struct OutboundRecord
     /// <summary>Whether the record contains a message.</summary>
     public bool HasMessage => Kind < RecordKind.Marker;
 
-    /// <summary>An estimate of the memory that the record uses while it waits. An object needs about twice as much as its payload.</summary>
-    public long Size => Overhead + (Choice?.Size ?? Payload?.Length ?? 0) + (Compressed?.Length ?? 0) + (Message is byte[]? 0 : 2L * (Payload?.Length ?? 0));
-}
+    public bool IsSystemMessage => IsSystem && HasMessage;
 
-/// <summary>A record that waits in a lane.</summary>
-/// <param name="Record">The record.</param>
-/// <param name="Order">Its place among those in all lanes of the peer.</param>
-/// <param name="Since">When a system message began to wait, in nanoseconds on the transport's clock.</param>
-internal readonly record struct HeldRecord(OutboundRecord Record, long Order, long Since);
+    /// <summary>The length of recipient, sender and type in bytes.</summary>
+    public int PartsLength =>
+        HasMessage ? Recipient.Encoded.Bytes.Length + (SenderPath?.Bytes.Length ?? 0) + Type.Bytes.Length : 0;
 
-/// <summary>The header of an ordinary message that consists of the kind and three numbers of one byte each. docs/wire.md describes the format.</summary>
-internal sealed class ShortHeader
-{
-    private const int MaximumNumber = 31;
+    /// <summary>
+    /// An estimate of the memory that the record uses while it waits. An object needs about twice as much as its payload.
+    /// </summary>
+    public long Size => Overhead + (Choice?.Size ?? Payload?.Length ?? 0) + (Compressed?.Length ?? 0)
+        + (Message is byte[]? 0 : 2L * (Payload?.Length ?? 0));
 
-    private EnvelopePart? _recipient;
-    private EnvelopePart? _sender;
-    private EnvelopePart? _type;
-    private int _channel;
-
-    /// <summary>The header in the order of bytes in memory.</summary>
-    public uint Bytes { get; private set; }
-
-    /// <summary>The connection on which it is valid; 0 for none.</summary>
-    public ulong Epoch { get; set; }
-
-    /// <summary>Whether a message has the same header, as far as the connection hasn't changed.</summary>
-    public bool IsFor(in OutboundRecord record, int channel) =>
-        ReferenceEquals(_recipient, record.Recipient.Encoded)
-        && ReferenceEquals(_sender, record.SenderPath)
-        && ReferenceEquals(_type, record.Type)
-        && _channel == channel
-        && Epoch != 0;
-
-    /// <summary>Writes the header of a message.</summary>
-    /// <returns>False if the receiver doesn't know all parts yet, or one of them has a longer number.</returns>
-    public bool TryRenew(in OutboundRecord record, int channel, ChannelNumbers? numbers)
-    {
-        Epoch = 0;
-        if (numbers is null)
-            return false;
-        var recipient = record.Recipient.Encoded;
-        Span<byte> bytes = [(byte)RecordKind.Message, 0, 0, 0];
-        if (!TryWrite(recipient, numbers.Headings, ref bytes[1])
-            || (record.SenderPath is not null && !TryWrite(record.SenderPath, numbers.Senders, ref bytes[2]))
-            || !TryWrite(record.Type, numbers.Headings, ref bytes[3]))
+    /// <summary>The same record in the format that was chosen for it.</summary>
+    public OutboundRecord With(in SerializedMessage chosen) =>
+        this with
         {
-            return false;
-        }
-        Bytes = BitConverter.ToUInt32(bytes);
-        (_recipient, _sender, _type, _channel, Epoch) = (recipient, record.SenderPath, record.Type, channel, numbers.Epoch);
-        return true;
-    }
-
-    private static bool TryWrite(EnvelopePart part, NumberTable table, ref byte target)
-    {
-        if (part.KnownNumberIn(table) is not { IsAnnounced: true, Number: <= MaximumNumber } number)
-            return false;
-        target = (byte)(2 * number.Number);
-        return true;
-    }
+            Payload = chosen.Payload,
+            Type = TypePart.Of(
+            chosen.Serializer, chosen.Manifest),
+            Reader = chosen.Reader,
+            Choice = null
+        };
 }
 
 /// <summary>
 /// A message that concerns several lanes, and its markers or gates on the other lanes. They are useful only on the same connection: a
-/// receiver must not wait for what was lost with an earlier one. Thread-safe.
+/// receiver must not wait for what was lost with an earlier one. Owned by the sender's turn.
 /// </summary>
-/// <param name="number">The number of the checkpoint, from 1.</param>
-internal sealed class Checkpoint(ulong number)
+internal sealed class Checkpoint
 {
-    private long _epoch;
+    private ulong _epoch;
 
     // Whether some part isn't on the same connection as the others.
-    private volatile bool _isSplit;
+    private bool _isSplit;
 
-    public ulong Number => number;
+    /// <summary>From 1; 0 until the sender has the first part.</summary>
+    public ulong Number { get; set; }
 
     /// <summary>Whether the first part was queued on a connection.</summary>
-    public bool IsQueued => Volatile.Read(ref _epoch) != 0;
+    public bool IsQueued => _epoch != 0;
 
-    /// <summary>The first part was queued on a connection.</summary>
-    public void OnQueued(ulong epoch)
-    {
-        var first = Interlocked.CompareExchange(ref _epoch, (long)epoch, 0);
-        if (first != 0 && first != (long)epoch)
-            _isSplit = true;
-    }
+    /// <summary>A part was queued on a connection.</summary>
+    public void OnQueued(ulong epoch) => (_isSplit, _epoch) = (!IsValidOn(epoch), epoch);
 
     /// <summary>The message isn't sent, so no lane may wait for it.</summary>
     public void Cancel() => _isSplit = true;
 
     /// <summary>Whether no part was queued on another connection.</summary>
-    public bool IsValidOn(ulong epoch) => !_isSplit && (ulong)Volatile.Read(ref _epoch) is var first && (first == 0 || first == epoch);
-}
-
-/// <summary>Counts checkpoints. Lock it from <see cref="Next"/> until all lanes have the parts, so that each lane gets them in order.</summary>
-internal sealed class CheckpointCounter
-{
-    private ulong _last;
-
-    public Checkpoint Next() => new(++_last);
+    public bool IsValidOn(ulong epoch) => !_isSplit && (_epoch == 0 || _epoch == epoch);
 }

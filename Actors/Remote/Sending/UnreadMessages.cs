@@ -8,12 +8,12 @@ namespace ActorUdp.Remote;
 /// Messages that no process has received: another one has replaced the one that they were sent to. Their records use numbers of a connection that has
 /// ended, so they are read and written again.
 /// </summary>
-internal sealed class UnreadMessages(UdpRemoting remoting, PeerLink link)
+internal sealed class UnreadMessages(UdpRemoting remoting, PeerLink link, RemotePeer peer)
 {
     private readonly TemporaryActors _temporary = new(remoting);
 
     /// <summary>Sends the messages of Akka's remoting to a node, and takes them out of the list.</summary>
-    public void SendAgain(List<(int Channel, byte[] Message)> unread, RemotePeer peer)
+    public void SendAgain(List<(int Channel, byte[] Message)> unread)
     {
         foreach (var channel in unread.Select(message => message.Channel).Distinct().ToArray())
         {
@@ -22,7 +22,11 @@ internal sealed class UnreadMessages(UdpRemoting remoting, PeerLink link)
             (var headings, var senders) = (numbers.Headings.ToParts(), numbers.Senders.ToParts());
             List<byte[]> messages = [];
             unread.RemoveAll(message => message.Channel == channel && TryTake(message.Message, messages));
-            peer.LaneOf(channel).HoldFirst(() => messages.Select(message => Read(message, headings, senders)));
+
+            // They come before all messages that wait.
+            var now = link.Core.Clock.Now.Value;
+            peer.Backlog.Prepare(channel, messages.Select((message, i) =>
+                new Held<OutboundRecord>(Read(message, headings, senders), channel, now, Order: long.MinValue + i)));
         }
     }
 
@@ -52,16 +56,15 @@ internal sealed class UnreadMessages(UdpRemoting remoting, PeerLink link)
         catch (Exception)
         {
             // Some serializers can't read what they have written.
-            new PeerEventTranslator(link).Publish(
-                new ConnectionEvent
-                {
-                    Kind = ConnectionEventKind.Undelivered,
-                    Undelivered = UndeliveredReason.PeerRestarted,
-                    Count = 1,
-                    Bytes = bytes.Length,
-                },
-                refusal: null);
-            return default;
+            var lost = new ConnectionEvent
+            {
+                Kind = ConnectionEventKind.Undelivered,
+                Undelivered = UndeliveredReason.PeerRestarted,
+                Count = 1,
+                Bytes = bytes.Length,
+            };
+            peer.Post((_, _) => new PeerEventTranslator(peer.Snapshot.Link!).Publish(lost, refusal: null));
+            return new() { Kind = RecordKind.Message };
         }
     }
 

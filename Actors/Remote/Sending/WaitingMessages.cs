@@ -1,78 +1,76 @@
 using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
+using ActorUdp.Protocol;
 
 namespace ActorUdp.Remote;
 
-/// <summary>Limits the messages that wait for a node outside the send queues. Thread-safe.</summary>
-internal sealed class WaitingMessages(UdpRemoting remoting, AkkaNode node)
+/// <summary>
+/// Limits the memory of the messages that wait for a peer outside the send queues. System messages are only counted, by the
+/// <see cref="AkkaNode"/>. Thread-safe.
+/// </summary>
+internal sealed class WaitingMessages(UdpRemoting remoting, RemotePeer peer)
 {
-    /// <summary>The maximum number of system messages. As many as in Akka.Remote.</summary>
-    private const int MaximumSystem = 20_000;
-
     private long _bytes;
-    private int _system;
     private int _unpublished;
 
     /// <summary>Whether messages were given up whose dead letters aren't published yet. The limits still count them.</summary>
     public bool HasDeadLetters => Volatile.Read(ref _unpublished) > 0;
 
-    /// <returns>Why the message can't wait; null if it can.</returns>
-    public Rejection? TryReserve(in OutboundRecord record)
+    /// <param name="record">A record that begins to wait.</param>
+    /// <param name="isForced">Whether it waits whatever the limits are.</param>
+    /// <returns>Why it can't wait; null if it can.</returns>
+    public Rejection? TryReserve(in OutboundRecord record, bool isForced)
     {
-        if (!record.HasMessage)
-        {
-            // Each message has at most one for each lane.
+        if (!Counts(record))
             return null;
-        }
-        if (record.IsSystem)
-        {
-            if (Interlocked.Increment(ref _system) <= MaximumSystem)
-                return null;
-            Interlocked.Decrement(ref _system);
-            node.Quarantine($"more than {MaximumSystem} system messages wait for it");
-            return new(UnsentReason.Quarantined, ReasonText.NodeQuarantined);
-        }
         var limit = remoting.Core.Settings.OverflowQueue;
-        var problem = Interlocked.Add(ref _bytes, record.Size) > limit
+        var (own, all) = (Interlocked.Add(ref _bytes, record.Size), remoting.Peers.Memory.Add(record.Size));
+        if (isForced || (own <= limit && all <= RemoteDefaults.MaximumWaiting))
+            return null;
+        Release(record);
+        return new(UnsentReason.QueueFull, own > limit
             ? $"{SettingUnits.Format(limit)} of messages already wait for this node (actor-udp.send-queue.overflow)"
                 + (HasDeadLetters ? ", or for the subscribers to dead letters" : "")
-            : !remoting.TryReserve(record.Size)
-            ? $"waiting messages already use half of this process's memory, {SettingUnits.Format(RemoteDefaults.MaximumWaiting)}"
-            : null;
-        if (problem is null)
-            return null;
-        Interlocked.Add(ref _bytes, -record.Size);
-        return new(UnsentReason.QueueFull, problem);
+            : $"waiting messages already use half of this process's memory, "
+                + SettingUnits.Format(RemoteDefaults.MaximumWaiting));
     }
 
-    /// <summary>A message waits that was accepted before, whatever the limits are.</summary>
-    public void Reserve(in OutboundRecord record) => Add(record, 1);
-
-    /// <summary>A message no longer waits.</summary>
-    public void Release(in OutboundRecord record) => Add(record, -1);
+    /// <summary>A record no longer waits.</summary>
+    public void Release(in OutboundRecord record)
+    {
+        if (!Counts(record))
+            return;
+        Interlocked.Add(ref _bytes, -record.Size);
+        remoting.Peers.Memory.Add(-record.Size);
+    }
 
     /// <summary>
-    /// Publishes dead letters for waiting messages, on another thread and in the order of sending. Each message keeps its share
-    /// of the limits until then, because subscribers may be slow.
+    /// Publishes dead letters for waiting records, on another thread and in this order. Each message keeps its share of the
+    /// limits until then, because subscribers may be slow.
     /// </summary>
-    public void GiveUp(List<HeldRecord> messages, Rejection why)
+    public void GiveUp(List<Held<OutboundRecord>> records, Rejection why)
     {
-        if (messages.Count == 0)
+        records.RemoveAll(held => held.Message is not { HasMessage: true, Payload: not null });
+        if (records.Count == 0)
             return;
-        messages.ForEach(_ => remoting.Core.Counters.Count(why.Reason));
+        records.ForEach(_ => remoting.Core.Counters.Count(why.Reason));
         Interlocked.Increment(ref _unpublished);
         remoting.Core.Events.RunAlways(() =>
         {
-            messages.Sort(static (one, other) => one.Order.CompareTo(other.Order));
-            for (var i = 0; i < messages.Count; i++)
+            for (var i = 0; i < records.Count; i++)
             {
-                (var record, messages[i]) = (messages[i].Record, default);
+                (var record, records[i]) = (records[i].Message, default);
                 Publish(record, why);
             }
+
+            // The peer may be forgotten now.
             if (Interlocked.Decrement(ref _unpublished) == 0)
-                node.Retire();
+                peer.Wake();
         });
     }
+
+    // Each message has at most one marker or gate for each lane.
+    private static bool Counts(in OutboundRecord record) => record is { HasMessage: true, IsSystem: false, Payload: not null };
 
     private void Publish(in OutboundRecord record, Rejection why)
     {
@@ -86,19 +84,15 @@ internal sealed class WaitingMessages(UdpRemoting remoting, AkkaNode node)
         }
         Release(record);
     }
+}
 
-    private void Add(in OutboundRecord record, int count)
-    {
-        if (!record.HasMessage)
-            return;
-        if (record.IsSystem)
-        {
-            Interlocked.Add(ref _system, count);
-        }
-        else
-        {
-            Interlocked.Add(ref _bytes, count * record.Size);
-            remoting.Release(-count * record.Size);
-        }
-    }
+/// <summary>The memory of the messages that wait for all peers together. Thread-safe.</summary>
+internal sealed class WaitingMemory
+{
+    private long _bytes;
+
+    public long Bytes => Volatile.Read(ref _bytes);
+
+    /// <returns>The new sum.</returns>
+    public long Add(long bytes) => Interlocked.Add(ref _bytes, bytes);
 }

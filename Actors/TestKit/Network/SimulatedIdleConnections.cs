@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using ActorUdp.Protocol;
 using ActorUdp.Sockets;
 
 namespace ActorUdp.TestKit.Network;
@@ -98,10 +99,11 @@ internal sealed class SimulatedIdleConnections(Fabric fabric)
     {
         public bool IsOwn(IPAddress address) => address.Equals(network.Host.Address);
 
-        public IDisposable Listen(IPEndPoint local, UInt128 ticket, int uid, out int port, CancellationToken stopped = default) =>
+        public IDisposable Listen(
+            IPEndPoint local, UInt128 ticket, AkkaUid uid, out int port, CancellationToken stopped = default) =>
             all.Listen(network, local.Port, ticket, out port, stopped);
 
-        public IDisposable Open(IPEndPoint remote, UInt128 ticket, int uid, Action<IdleState> report) =>
+        public IDisposable Open(IPEndPoint remote, UInt128 ticket, AkkaUid uid, Action<IdleState> report) =>
             all.Open(network.Host, remote, ticket, report);
     }
 }

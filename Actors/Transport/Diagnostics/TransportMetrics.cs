@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Text.Json;
-using ActorUdp.Endpoints;
-using ActorUdp.Sockets;
 
 namespace ActorUdp.Diagnostics;
 
@@ -26,7 +24,7 @@ internal static class TransportMetrics
     // One meter for the whole process: OpenTelemetry ends the metrics of all meters with the same name when one of them is
     // disposed.
     private static readonly Meter _meter = new(MeterName);
-    private static readonly ConcurrentDictionary<TransportCore, bool> _nodes = new();
+    private static readonly ConcurrentDictionary<MeteredNode, bool> _nodes = new();
 
     private static readonly Histogram<double> _rtt = _meter.CreateHistogram(
         "actorudp.peer.rtt",
@@ -67,8 +65,9 @@ internal static class TransportMetrics
         Counter("actorudp.message.retransmitted", "By", "Bytes of messages that were sent again.", node => node.SendTotals.Read().Retransmitted);
         Gauge("actorudp.queue.size", "By", "Messages that wait to be sent or confirmed.", "actorudp.queue.name", Queues);
         Gauge("actorudp.peer.connected", "{peer}", "Peers that this node can send to.", "network.transport", Connected);
-        Gauge("actorudp.peer.disconnected", "{peer}", "Peers that don't answer.", node => node.Peers.Count(peer => !IsConnected(peer)));
-        Gauge("actorudp.connection.inbound", "{connection}", "Connections from peers.", node => node.Connections.InboundCount);
+        Gauge("actorudp.peer.disconnected", "{peer}", "Peers that don't answer.", node =>
+            node.Peers().Count(peer => !IsConnected(peer.Stats)));
+        Gauge("actorudp.connection.inbound", "{connection}", "Connections from peers.", node => node.InboundConnections());
         Counter(
             "actorudp.network.io", "By", "UDP payload.", Direction, node => [("transmit", node.Counters.BytesSent), ("receive", node.Counters.BytesReceived)]);
         Counter(
@@ -90,26 +89,25 @@ internal static class TransportMetrics
     /// <summary>Whether somebody collects round-trip times, so that <see cref="RecordRtt"/> should be called.</summary>
     public static bool RecordsRtt => _rtt.Enabled;
 
-    private static IEnumerable<TransportCore> BoundNodes => _nodes.Keys.Where(node => node.LocalAddress is not null);
+    /// <summary>Publishes the counters of a node.</summary>
+    public static void Add(MeteredNode node) => _nodes[node] = true;
 
-    /// <summary>Publishes the counters of a node, once it has an address.</summary>
-    public static void Add(TransportCore node) => _nodes[node] = true;
+    public static void Remove(MeteredNode node) => _nodes.TryRemove(node, out _);
 
-    public static void Remove(TransportCore node) => _nodes.TryRemove(node, out _);
+    public static void RecordRtt(MeteredNode node, TimeSpan rtt) => Record(node, _rtt, rtt);
 
-    public static void RecordRtt(TransportCore node, TimeSpan rtt) => Record(node, _rtt, rtt);
-
-    public static void RecordFailover(TransportCore node, string member, Enum proof, TimeSpan duration) =>
+    public static void RecordFailover(MeteredNode node, string member, Enum proof, TimeSpan duration) =>
         Record(node, _failover, duration, new("actorudp.member.address", member), new("actorudp.failover.proof", NameOf(proof)));
 
     private static string NameOf(Enum value) => JsonNamingPolicy.SnakeCaseLower.ConvertName(value.ToString());
 
     private static void Record(
-        TransportCore node, Histogram<double> histogram, TimeSpan time, params KeyValuePair<string, object?>[] tags) => node.Events.Run(() =>
+        MeteredNode node, Histogram<double> histogram, TimeSpan time, params KeyValuePair<string, object?>[] tags) =>
+            node.Events.Run(() =>
     {
         try
         {
-            histogram.Record(time.TotalSeconds, [new(NodeName, node.Identity.NodeName), new(NodeAddress, node.LocalAddress.HostAndPort), .. tags]);
+            histogram.Record(time.TotalSeconds, [new(NodeName, node.Name), new(NodeAddress, node.Address), .. tags]);
         }
         catch (Exception e)
         {
@@ -118,29 +116,27 @@ internal static class TransportMetrics
         }
     });
 
-    private static bool IsConnected(PeerLink peer) => peer.Connection.State is OutboundState.Established or OutboundState.Closing;
+    private static bool IsConnected(OutboundStats peer) => peer.State is OutboundState.Established or OutboundState.Closing;
 
-    private static IEnumerable<(string, long)> Queues(TransportCore node)
+    private static IEnumerable<(string, long)> Queues(MeteredNode node)
     {
-        OutboundStats[] peers = [.. node.Peers.Select(peer => peer.Connection.Stats)];
+        OutboundStats[] peers = [.. node.Peers().Select(peer => peer.Stats)];
         return
         [
             ("control", peers.Sum(peer => peer.ControlQueuedBytes)),
             ("ordinary", peers.Sum(peer => peer.OrdinaryQueuedBytes)),
             ("bulk", peers.Sum(peer => peer.BulkQueuedBytes)),
-            ("overflow", node.Remoting?.WaitingBytes ?? 0),
+            ("overflow", node.WaitingBytes()),
         ];
     }
 
-    private static IEnumerable<(string, long)> Connected(TransportCore node)
+    private static IEnumerable<(string, long)> Connected(MeteredNode node)
     {
-        PeerLink[] peers = [.. node.Peers.Where(IsConnected)];
-        var tcp = peers.Count(peer => peer.UsesTcp);
-        var unix = peers.Count(peer => !peer.UsesTcp && peer.EndPoint is UnixEndPoint);
-        return [("udp", peers.Length - tcp - unix), ("tcp", tcp), ("unix", unix)];
+        var peers = node.Peers().Where(peer => IsConnected(peer.Stats)).ToLookup(peer => peer.Transport);
+        return ((string[])["udp", "tcp", "unix"]).Select(transport => (transport, peers[transport].LongCount()));
     }
 
-    private static IEnumerable<(string, long)> DroppedDatagrams(TransportCore node) =>
+    private static IEnumerable<(string, long)> DroppedDatagrams(MeteredNode node) =>
     [
         .. By<Verdict>(node.Counters.Of).Skip(1),
         ("receive_queue_full", node.Counters.InboxOverflows),
@@ -152,24 +148,27 @@ internal static class TransportMetrics
         where TReason : struct, Enum =>
         Enum.GetValues<TReason>().Select(reason => (prefix + NameOf(reason), count(reason)));
 
-    private static void Counter(string name, string unit, string description, Func<TransportCore, long> read) =>
+    private static void Counter(string name, string unit, string description, Func<MeteredNode, long> read) =>
         _meter.CreateObservableCounter(name, () => Measure(read), unit, description);
 
-    private static void Counter(string name, string unit, string description, string attribute, Func<TransportCore, IEnumerable<(string, long)>> read) =>
+    private static void Counter(
+        string name, string unit, string description, string attribute, Func<MeteredNode, IEnumerable<(string, long)>> read) =>
         _meter.CreateObservableCounter(name, () => Measure(attribute, read), unit, description);
 
-    private static void Gauge(string name, string unit, string description, Func<TransportCore, long> read) =>
+    private static void Gauge(string name, string unit, string description, Func<MeteredNode, long> read) =>
         _meter.CreateObservableUpDownCounter(name, () => Measure(read), unit, description);
 
-    private static void Gauge(string name, string unit, string description, string attribute, Func<TransportCore, IEnumerable<(string, long)>> read) =>
+    private static void Gauge(
+        string name, string unit, string description, string attribute, Func<MeteredNode, IEnumerable<(string, long)>> read) =>
         _meter.CreateObservableUpDownCounter(name, () => Measure(attribute, read), unit, description);
 
-    private static IEnumerable<Measurement<long>> Measure(Func<TransportCore, long> read) =>
-        BoundNodes.Select(node => new Measurement<long>(read(node), new(NodeName, node.Identity.NodeName), new(NodeAddress, node.LocalAddress.HostAndPort)));
+    private static IEnumerable<Measurement<long>> Measure(Func<MeteredNode, long> read) =>
+        _nodes.Keys.Select(node => new Measurement<long>(read(node), new(NodeName, node.Name), new(NodeAddress, node.Address)));
 
-    private static IEnumerable<Measurement<long>> Measure(string attribute, Func<TransportCore, IEnumerable<(string Value, long Count)>> read) =>
-        from node in BoundNodes
+    private static IEnumerable<Measurement<long>> Measure(
+        string attribute, Func<MeteredNode, IEnumerable<(string Value, long Count)>> read) =>
+        from node in _nodes.Keys
         from part in read(node)
         select new Measurement<long>(
-            part.Count, new(NodeName, node.Identity.NodeName), new(NodeAddress, node.LocalAddress.HostAndPort), new(attribute, part.Value));
+            part.Count, new(NodeName, node.Name), new(NodeAddress, node.Address), new(attribute, part.Value));
 }

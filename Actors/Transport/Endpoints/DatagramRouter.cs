@@ -8,7 +8,7 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Endpoints;
 
 /// <summary>
-/// Passes received datagrams to the link of their connection, and all others to the <see cref="TransportCore.Endpoint"/>. Each
+/// Passes received datagrams to the link of their connection, and all others to the <see cref="Handshakes.Endpoint"/>. Each
 /// socket has its own router, which only the thread that receives from that socket calls.
 /// </summary>
 /// <param name="core">The transport.</param>
@@ -31,10 +31,10 @@ internal sealed class DatagramRouter(TransportCore core, IDatagramSocket socket,
         var verdict = PacketHeader.Read(datagram, out var header);
         if (verdict == Verdict.Ok)
         {
-            var link = core.Connections.Find(header) ?? (header.Type == PacketType.Handshake ? core.ListenerLink : null);
+            var link = core.Connections.Find(header) ?? (header.Type == PacketType.Handshake ? core.Handshakes.Link : null);
             if (link is not null)
                 Hand(link, datagram, source, memory);
-            else if (header.Type == PacketType.Retry && core.Probes.TryGetValue(header.ConnectionId, out var probe))
+            else if (header.Type == PacketType.Retry && core.Handshakes.Probes.TryGetValue(header.ConnectionId, out var probe))
                 probe.TrySetResult();
             else
                 verdict = Answer(datagram, header, source);
@@ -75,7 +75,8 @@ internal sealed class DatagramRouter(TransportCore core, IDatagramSocket socket,
     private Verdict Answer(ReadOnlySpan<byte> datagram, in PacketHeader header, SocketAddress source)
     {
         Span<byte> reply = stackalloc byte[Datagram.HelloMinimumSize];
-        var result = core.Endpoint.Answer(datagram, header, source.Buffer.Span[..source.Size], core.Clock.Now, ref _limits, reply);
+        var endpoint = core.Handshakes.Endpoint;
+        var result = endpoint.Answer(datagram, header, source.Buffer.Span[..source.Size], core.Clock.Now, ref _limits, reply);
         if (result.ReplyLength > 0)
         {
             if (header.Type != PacketType.Hello)
@@ -84,9 +85,9 @@ internal sealed class DatagramRouter(TransportCore core, IDatagramSocket socket,
                 core.Counters.Sent(result.ReplyLength);
         }
         if (result.Rejection is { } rejection)
-            core.Reports.OnRejected(ArrivalPath.Copy(socket, source), rejection);
-        else if (result.Dialer is { } dialer && core.Endpoint.TryAdd(dialer, HostCounts.HostOf(source), ArrivalPath.Copy(socket, source)))
-            core.ListenerLink.Wake();
+            core.Reports.OnRejected(ArrivalPath.Copy(socket, source), rejection, endpoint.Handshake.Tls);
+        else if (result.Dialer is { } dialer && endpoint.TryAdd(dialer, HostCounts.HostOf(source), ArrivalPath.Copy(socket, source)))
+            core.Handshakes.Link.Wake();
         return result.Verdict;
     }
 }

@@ -27,6 +27,7 @@ internal abstract class EndpointActor(EndpointLink link, EndpointKind kind) : Un
 
     protected sealed override void OnReceive(object message)
     {
+        using var owned = link.Owner.Enter();
         switch (message)
         {
             case Wake:
@@ -65,13 +66,14 @@ internal abstract class EndpointActor(EndpointLink link, EndpointKind kind) : Un
 
     protected sealed override void PostRestart(Exception reason)
     {
+        using var owned = link.Owner.Enter();
         Core.Publish(new EndpointRestarted(link.Peer, kind, reason));
         var isUsable = reason is not ProtocolInvariantException || ReplaceBrokenState();
         if (!isUsable || link.Restarts.Next(Core.Clock.Now) is not { } delay)
         {
             var within = SettingUnits.Format(Core.Settings.RestartWithin);
             var cause = isUsable
-                ? $"more than {Core.Settings.RestartMaximum} failures within {within} (see {Core.Section}.restart)"
+                ? $"more than {Core.Settings.RestartMaximum} failures within {within} (see {SettingKeys.Section}.restart)"
                 : "its state is inconsistent; please report this bug";
             Log.Error(
                 "The {0} for {1} failed and stops: {2}. The connection closes; the next message opens a new one. Last failure: {3}",

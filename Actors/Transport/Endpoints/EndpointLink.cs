@@ -29,6 +29,9 @@ internal class EndpointLink : IDeadlineTarget, INoSerializationVerificationNeede
     /// <summary>The peer's address, or a name made from the connection ID if the peer advertises none.</summary>
     public PeerAddress Peer { get; }
 
+    /// <summary>Held by the actor during its turns, and by whoever removes a link without an actor.</summary>
+    public Owner Owner { get; } = new();
+
     public DatagramInbox Inbox { get; }
 
     public DeadlineTimer.Deadline Deadline { get; }

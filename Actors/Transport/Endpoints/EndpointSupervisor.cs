@@ -1,3 +1,5 @@
+using ActorUdp.Configuration;
+
 namespace ActorUdp.Endpoints;
 
 /// <summary>
@@ -33,17 +35,19 @@ internal sealed class EndpointSupervisor(TransportCore core) : UntypedActor, IWi
             reason,
             "The supervisor of {0} failed and restarts. All connections close; unacknowledged messages are reported as "
             + "MessagesUndelivered. The next message to a peer reconnects.",
-            core.Section);
+            SettingKeys.Section);
         _isRestarting = true;
+        if (message is StartSender { Link: { Actor: null } link })
+            core.Peers.Remove(link);
         base.PreRestart(reason, message);
     }
 
     // Links without a supervisor would never be served. Remove them and report their unacknowledged messages.
     protected override void PostStop()
     {
-        // Links that are created during a restart wait for the next instance.
+        // During a restart, the senders still run, and remove their own links. New links wait for the next instance.
         core.IsShuttingDown |= !_isRestarting;
-        foreach (var link in core.Peers)
+        foreach (var link in _isRestarting ? [] : core.Peers.ToArray())
             core.Peers.Remove(link);
         foreach (var link in core.Inbound)
             core.Peers.Remove(link);

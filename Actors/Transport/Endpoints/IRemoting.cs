@@ -1,5 +1,6 @@
 using ActorUdp.Configuration;
 using ActorUdp.Protocol;
+using ActorUdp.Protocol.Wire;
 using ActorUdp.Security;
 
 namespace ActorUdp.Endpoints;
@@ -24,9 +25,6 @@ internal interface IRemoting
     /// </summary>
     long WaitingBytes { get; }
 
-    /// <summary>Whether this node answers which formats it accepts for an application's messages.</summary>
-    bool AcceptsFormats { get; }
-
     /// <summary>The nodes that don't use this transport. Akka's own remoting carries their messages.</summary>
     IEnumerable<PeerAddress> PlainPeers { get; }
 
@@ -41,6 +39,9 @@ internal interface IRemoting
 
     /// <summary>The configuration path of the settings with this node's address.</summary>
     string Section { get; }
+
+    /// <summary>What this node understands beyond <see cref="Features.Always"/>.</summary>
+    Features FeaturesWith(UdpSettings settings);
 
     /// <summary>This node's incarnation UID, made from a random number.</summary>
     ulong UidFrom(ulong random);
@@ -57,6 +58,9 @@ internal interface IRemoting
     /// <summary>A message arrived. Its bytes are valid only during the call.</summary>
     void OnMessage(InboundLink link, in InboundMessage message);
 
+    /// <summary>Creates the remoting's part of a new link.</summary>
+    IRemoteNode NewNode(PeerLink link);
+
     /// <summary>Creates the second path of a new link.</summary>
     SecondPath NewSecondPath(PeerLink link);
 
@@ -71,19 +75,25 @@ internal interface IRemoting
 /// <summary>A node of Akka's remoting, whose messages wait outside the send queues of its link. The sender actor calls it.</summary>
 internal interface IRemoteNode
 {
-    /// <summary>Whether messages wait.</summary>
-    bool IsHolding { get; }
+    /// <summary>Whether messages wait, or their dead letters.</summary>
+    bool IsExpected { get; }
+
+    /// <inheritdoc cref="ISender.Collect"/>
+    void Collect(MonotonicNanos now);
 
     /// <summary>The route has decided, and datagrams are sent next. Waiting messages can be queued now.</summary>
-    void OnTurn(RouteWork work, MonotonicNanos now);
+    /// <returns>Whether more of them can be queued at once.</returns>
+    bool OnTurn(RouteWork work, MonotonicNanos now);
 
     void OnEvent(in ConnectionEvent happened);
 
     /// <summary>Sends messages again that no process has received, and takes them out of the list. See <see cref="OutboundConnection.TakesBack"/>.</summary>
-    void SendAgain(PeerLink link, List<(int Channel, byte[] Message)> unread);
+    void SendAgain(List<(int Channel, byte[] Message)> unread);
 
     /// <summary>The link is removed.</summary>
-    void OnRemoved();
+    /// <param name="refusal">Why the peer isn't dialed, now or with another link; null if it may be.</param>
+    /// <param name="now">The current time.</param>
+    void OnRemoved(string? refusal, MonotonicNanos now);
 }
 
 /// <summary>An actor reference provider whose references use this transport.</summary>

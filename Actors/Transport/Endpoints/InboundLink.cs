@@ -15,13 +15,14 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     {
         var path = (ArrivalPath)connection.ValidatedPath!;
         Connection = connection;
+        connection.Owner = Owner;
         AcceptedAt = core.Clock.Now.Value;
         Host = HostCounts.HostOf(path.Source);
         Introducer = new Introducer(Host, Peer, core);
         Path = path;
         // An encrypted Welcome is a part of the handshake.
         _welcomeRequest = connection.Peer.IsEncrypted ? null : path;
-        Decoder = new MessageDecoder(core, this);
+        Decoder = NewDecoder();
     }
 
     /// <summary>Owned by the receiver actor.</summary>
@@ -70,6 +71,15 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
             Wake();
         }
     }
+
+    public MessageDecoder NewDecoder() =>
+        new(this, Core.Recipients, Core.Counters, Core.Reports, Core.Protocol.MaximumMessageSize);
+
+    /// <summary>
+    /// A channel back to the dialer. It is limited like all peers that only received messages name. Thread-safe.
+    /// </summary>
+    public PeerChannel OpenReply(ChannelKind kind, string recipient) =>
+        new(Core, Peer, kind, recipient, replyTo: null, Introducer) { IsTraced = true };
 
     public void Evict()
     {

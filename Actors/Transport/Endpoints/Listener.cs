@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using ActorUdp.Configuration;
 using ActorUdp.Protocol.Wire;
 using ActorUdp.Security;
 using ActorUdp.Sockets;
@@ -29,7 +30,7 @@ internal sealed class Listener(TransportCore core) : UntypedActor
 
     protected override void PreStart()
     {
-        core.ListenerLink.Attach(Self);
+        core.Handshakes.Link.Attach(Self);
         Listen();
     }
 
@@ -53,7 +54,7 @@ internal sealed class Listener(TransportCore core) : UntypedActor
         switch (message)
         {
             case Wake:
-                core.ListenerLink.OnWake();
+                core.Handshakes.Link.OnWake();
                 Work();
                 break;
             case SocketStopped stopped:
@@ -129,15 +130,15 @@ internal sealed class Listener(TransportCore core) : UntypedActor
     /// <summary>Decides about dialers, and continues their TLS handshakes.</summary>
     private void Work()
     {
-        var endpoint = core.Endpoint;
+        var endpoint = core.Handshakes.Endpoint;
         var now = core.Clock.Now;
-        while (core.ListenerLink.Inbox.TryNext(out var datagram, out _))
+        while (core.Handshakes.Link.Inbox.TryNext(out var datagram, out _))
             core.Counters.Count(endpoint.Handshakes.OnDatagram(datagram, now));
         endpoint.Handshakes.OnTimeout(now);
         while (endpoint.PollAccepted(now, out var exchange) is { } connection)
             OnAccepted(new InboundLink(core, connection) { Certificate = (exchange as TlsExchange)?.PeerThumbprint });
         while (endpoint.Handshakes.PollRejected(out var handshake))
-            core.Reports.OnRejected((ArrivalPath)handshake.Path, handshake.Rejection!.Value);
+            core.Reports.OnRejected((ArrivalPath)handshake.Path, handshake.Rejection!.Value, endpoint.Handshake.Tls);
         while (endpoint.Handshakes.PollFailure(out var failure))
             core.Reports.OnFailedHandshake((ArrivalPath)failure.Path, failure.Failure);
         int length;
@@ -148,7 +149,7 @@ internal sealed class Listener(TransportCore core) : UntypedActor
             if (to.Socket.SendTo(_buffer.AsSpan(0, length), to.Source) == SocketError.Success)
                 core.Counters.Sent(length);
         }
-        core.ListenerLink.Deadline.Move(endpoint.Handshakes.NextTimeout);
+        core.Handshakes.Link.Deadline.Move(endpoint.Handshakes.NextTimeout);
     }
 
     private void OnAccepted(InboundLink link)
@@ -176,7 +177,7 @@ internal sealed class Listener(TransportCore core) : UntypedActor
     private void ReportSharedAddresses()
     {
         var recently = core.Clock.Now.Value - (long)(_sharedAddressDelay / 2).TotalNanoseconds;
-        var section = core.Remoting?.Section ?? core.Section;
+        var section = core.Remoting?.Section ?? SettingKeys.Section;
         var advertised = core.Inbound.Where(link => link.Connection.Peer.AdvertisedAddress.Length > 0);
         foreach (var links in advertised.GroupBy(link => link.Connection.Peer.AdvertisedAddress))
         {

@@ -49,8 +49,8 @@ internal sealed class ListenerSocket(TransportCore core) : IDatagramSocket
                 ? "another process has that port"
                 : e.Message;
             var remedy = local is UnixEndPoint && OperatingSystem.IsLinux()
-                ? $"Set {core.Section}.hostname to unix: and the path of a new file, in a folder that this process may write to."
-                : $"Set {core.Section}.hostname to an address of this machine and {core.Section}.port to a free port.";
+                ? $"Set actor-udp.hostname to unix: and the path of a new file, in a folder that this process may write to."
+                : $"Set actor-udp.hostname to an address of this machine and actor-udp.port to a free port.";
             throw new BindException($"Can't listen on {NameOf(local)}: {why}. {remedy}", e);
         }
         _bound = _current.LocalEndPoint;
@@ -119,7 +119,7 @@ internal sealed class ListenerSocket(TransportCore core) : IDatagramSocket
         {
             throw new BindException(
                 $"Can't listen on '{host}': the name does not resolve. "
-                + $"Set {core.Section}.hostname to an IP address or host name of this machine.",
+                + $"Set actor-udp.hostname to an IP address or host name of this machine.",
                 e);
         }
     }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using ActorUdp.Messaging;
 using ActorUdp.Protocol;
 
@@ -11,7 +12,7 @@ namespace ActorUdp.Endpoints;
 internal sealed class PeerLink : EndpointLink
 {
     private readonly TaskCompletionSource _removed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile OutboundConnection _connection;
+    private readonly SecondPath _secondPath;
     private volatile NumberedConnection _numbered;
     private volatile bool _isRemoved;
     private volatile bool _isRequested;
@@ -21,35 +22,36 @@ internal sealed class PeerLink : EndpointLink
     public PeerLink(TransportCore core, PeerAddress peer)
         : base(core, peer)
     {
-        (_connection, _numbered) = NewConnection();
+        _numbered = NewConnection();
         Introductions = new Introductions(peer);
         Waits = new PeerWaits(this);
         var remoting = peer.NeedsConnection ? null : core.Remoting;
-        SecondPath = remoting?.NewSecondPath(this) ?? new TcpSecondPath(this);
-        Route = new PeerRoute(remoting?.Patience, core.Clock.Now);
-        Turn = new PeerTurn(new PeerRouting(Route, SecondPath), core.Protocol, core.Clock.Now);
+        Node = remoting?.NewNode(this);
+        _secondPath = remoting?.NewSecondPath(this) ?? new TcpSecondPath(this);
+        var routing = new PeerRouting(new PeerRoute(remoting?.Patience, core.Clock.Now), _secondPath);
+        Turn = new PeerTurn(Owner, routing, core.Protocol, core.Clock.Now);
     }
 
     /// <summary>The connection. Any thread may use its thread-safe members; all others belong to the sender actor.</summary>
-    public OutboundConnection Connection => _connection;
+    public OutboundConnection Connection => _numbered.Connection;
 
     /// <summary>The connection and the numbers assigned on its channels.</summary>
     public NumberedConnection Numbered => _numbered;
 
     /// <summary>Decides how the peer is reached. It belongs to the sender actor; other threads use <see cref="Post"/>.</summary>
-    public PeerRoute Route { get; }
+    public PeerRoute Route => Turn.Routing.Route;
 
     public PeerTurn Turn { get; }
 
-    public SecondPath SecondPath { get; }
+    public SecondPath SecondPath => Owner.Checked(_secondPath);
 
     public PeerWaits Waits { get; }
 
     /// <summary>Limits what is sent to a peer that is known only from received messages.</summary>
     public Introductions Introductions { get; }
 
-    /// <summary>The node of Akka's remoting that sends through this link; null if only channels do.</summary>
-    public IRemoteNode? Node { get; set; }
+    /// <summary>The part of Akka's remoting; null without it.</summary>
+    public IRemoteNode? Node { get; }
 
     /// <summary>Called in each turn before datagrams are sent, so that consensus engines can queue their batches. Optional.</summary>
     public Action? BeforeTransmit { get; set; }
@@ -73,10 +75,20 @@ internal sealed class PeerLink : EndpointLink
     public bool IsRemoved => _isRemoved;
 
     /// <summary>Whether datagrams to the peer travel over TCP now.</summary>
-    public bool UsesTcp => (Peer.IsUnadvertised ? Core.Peers.PathTo(Peer) : SecondPath.Detour)?.IsTcp == true;
+    public bool UsesTcp => (Peer.IsUnadvertised ? Core.Peers.PathTo(Peer) : _secondPath.Detour)?.IsTcp == true;
+
+    public bool UsesUnixSocket =>
+        Peer.IsUnadvertised ? Core.Peers.PathTo(Peer)?.Source.Family == AddressFamily.Unix : Peer.UnixPath is not null;
+
+    /// <summary>Whether the link only remembers that Akka's own remoting carries the messages.</summary>
+    public bool IsResting => Connection.State == OutboundState.Idle && LastTurn != 0;
 
     /// <summary>The peer's last known address. Owned by the sender actor.</summary>
-    public IPEndPoint? EndPoint { get; set; }
+    public IPEndPoint? EndPoint
+    {
+        get => Owner.Checked(field);
+        set => field = Owner.Checked(value);
+    }
 
     /// <summary>When the peer's host last reported that its UDP port is closed.</summary>
     public MonotonicNanos PortClosedAt
@@ -114,7 +126,7 @@ internal sealed class PeerLink : EndpointLink
     {
         if (_isRemoved || Turn.IsDropped)
             return SendResult.Closed;
-        var result = _connection.Send(message, out var wake);
+        var result = Connection.Send(message, out var wake);
         if (wake)
             WakeToSend();
         return result;
@@ -130,10 +142,11 @@ internal sealed class PeerLink : EndpointLink
     }
 
     /// <inheritdoc cref="PeerTurn.Post"/>
-    public void Post(Action<MonotonicNanos> input)
+    public bool Post(Action<MonotonicNanos> input)
     {
-        Turn.Post(input);
+        var isPosted = Turn.Post(input);
         Wake();
+        return isPosted;
     }
 
     /// <inheritdoc cref="PeerTurn.OnRefused"/>
@@ -182,14 +195,17 @@ internal sealed class PeerLink : EndpointLink
         var old = Connection;
         if (!old.IsDrained)
             Waits.OnDrained(false);
-        (_connection, _numbered) = NewConnection();
+        _numbered = NewConnection();
         Core.SendTotals.Add(Connection);
         Core.SendTotals.Remove(old);
     }
 
     /// <summary>The table has removed the link, and no actor uses it.</summary>
-    public void OnRemoved(PeerUnavailableException why)
+    /// <param name="why">The reason for those who wait for it.</param>
+    /// <param name="isRefused">Whether it was never dialed, because of a limit or its address.</param>
+    public void OnRemoved(PeerUnavailableException why, bool isRefused)
     {
+        using var owned = Owner.Enter();
         Interlocked.Exchange(ref _isRemoved, true);
         Inbox.Close();
         Introductions.End();
@@ -206,14 +222,17 @@ internal sealed class PeerLink : EndpointLink
             // That was reported when it was detected.
         }
         Core.SendTotals.Remove(Connection);
-        Node?.OnRemoved();
+        Turn.End(Core.Clock.Now);
+
+        // The application may have requested the peer meanwhile, and then no limit applies.
+        Node?.OnRemoved(isRefused && (!IsRequested || Peer.IsUnadvertised) ? why.Message : null, Core.Clock.Now);
     }
 
-    private (OutboundConnection Connection, NumberedConnection Numbered) NewConnection()
+    private NumberedConnection NewConnection()
     {
-        var connection = Core.NewOutboundConnection(Peer, Wake);
+        var connection = Core.Handshakes.NewConnection(Peer, this);
         if (Core.Remoting is not null)
-            connection.TakesBack = unread => Node?.SendAgain(this, unread);
-        return (connection, new NumberedConnection(connection, Core.Protocol.ChannelCount));
+            connection.TakesBack = unread => Node?.SendAgain(unread);
+        return new NumberedConnection(connection, Core.Protocol.ChannelCount);
     }
 }

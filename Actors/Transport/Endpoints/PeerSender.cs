@@ -37,22 +37,26 @@ internal sealed class PeerSender : EndpointActor, ISender
 
     bool IPeerUse.IsKept => _link.IsKept;
 
-    bool IPeerUse.IsExpected => _link.Node?.IsHolding == true;
+    bool IPeerUse.IsExpected => _link.Node?.IsExpected == true;
+
+    bool IPeerUse.IsAwaited => _link.Waits.IsAwaited;
 
     private Refusal? Problem => _link.SecondPath.Problem ?? _socket.Problem;
 
     void ISender.OnEvent(in ConnectionEvent happened) => _events.Publish(happened, Problem);
 
+    void ISender.Collect(MonotonicNanos now) => _link.Node?.Collect(now);
+
     bool ISender.Transmit(RouteWork work, MonotonicNanos now)
     {
         var connection = _link.Connection;
-        _link.Node?.OnTurn(work, now);
+        var more = _link.Node?.OnTurn(work, now) == true;
         _link.BeforeTransmit?.Invoke();
         connection.IsMuted = !_socket.IsReady(connection, now);
         // A Retry also shows that the address has received a Hello.
         if (connection.IsPathValidated || connection.State == OutboundState.Proving)
             _link.Introductions.OnAnswered();
-        return !connection.IsMuted && Transmit(connection, now);
+        return (!connection.IsMuted && Transmit(connection, now)) || more;
     }
 
     void ISender.OnRefused()
@@ -76,7 +80,7 @@ internal sealed class PeerSender : EndpointActor, ISender
             && connection.Stats.Rtt is { Ticks: > 0 } rtt)
         {
             _rttRecordedAt = now.Value;
-            TransportMetrics.RecordRtt(Core, rtt);
+            TransportMetrics.RecordRtt(Core.Metered, rtt);
         }
         return isLong;
     }

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Collections.Concurrent;
+using ActorUdp.Protocol;
 using ActorUdp.Sockets;
 
 namespace ActorUdp.Endpoints;
@@ -38,13 +39,17 @@ internal sealed class PeerTable(TransportCore core) : IReadOnlyCollection<PeerLi
     /// <param name="peer">The peer's address.</param>
     /// <param name="introducer">The connection whose messages name the peer; null if the application requested it.</param>
     /// <param name="keeps">Whether to keep the connection if the application requested it (see <see cref="PeerLink.IsKept"/>).</param>
-    public PeerLink Dial(PeerAddress peer, Introducer? introducer = null, bool keeps = true)
+    /// <param name="input">Is called for certain by the owner of the link: in its next turn, or when it is removed.</param>
+    public PeerLink Dial(
+        PeerAddress peer, Introducer? introducer = null, bool keeps = true, Action<PeerLink, MonotonicNanos>? input = null)
     {
         PeerLink? created = null;
         var link = Find(peer) ?? _peers.GetOrAdd(peer, created = new PeerLink(core, peer));
         if (introducer is null)
             link.Request(keeps);
         var isAllowed = introducer is null || link.Introductions.TryAdd(introducer);
+        if (input is not null && !link.Post(now => input(link, now)))
+            return Dial(peer, introducer, keeps, input);
         if (link != created)
             return link;
 
@@ -56,7 +61,7 @@ internal sealed class PeerTable(TransportCore core) : IReadOnlyCollection<PeerLi
         if (peer.IsUnadvertised && PathTo(peer) is null)
             Remove(link, $"{peer} advertises no address and is not connected");
         else if (!isAllowed)
-            Remove(link, $"{peer} wasn't dialed: messages from one host already name {limit} peers ({core.Section}.maximum-inbound-connections-per-host)");
+            Remove(link, $"{peer} wasn't dialed: messages from one host already name {limit} peers (actor-udp.maximum-inbound-connections-per-host)");
         else if (core.IsShuttingDown)
             Remove(link);
         else
@@ -69,11 +74,13 @@ internal sealed class PeerTable(TransportCore core) : IReadOnlyCollection<PeerLi
     /// <param name="problem">Why it has never had an actor.</param>
     public void Remove(PeerLink link, string? problem = null)
     {
-        _peers.TryRemove(new(link.Peer, link));
+        if (!_peers.TryRemove(new(link.Peer, link)))
+            return;
         link.RoutedIds = core.Connections.Route(link, null, link.RoutedIds);
         link.OnRemoved(core.IsShuttingDown
             ? new(link.Peer, UnavailableReason.ShuttingDown, ReasonText.Of(UnavailableReason.ShuttingDown, ""))
-            : new(link.Peer, UnavailableReason.Closed, problem ?? $"the connection to {link.Peer} is closed"));
+            : new(link.Peer, UnavailableReason.Closed, problem ?? $"the connection to {link.Peer} is closed"),
+                isRefused: problem is not null);
     }
 
     /// <summary>Routes datagrams with the connection's IDs to its link. The sender calls it whenever they may have changed.</summary>

@@ -23,12 +23,15 @@ internal sealed class PeerWaits(PeerLink link)
     /// </summary>
     public Task WhenConnected()
     {
+        Task task;
         lock (_lock)
         {
-            return _unavailable is not null ? Task.FromException(_unavailable)
+            task = _unavailable is not null ? Task.FromException(_unavailable)
                 : link.Connection.State == OutboundState.Established ? Task.CompletedTask
                 : (_connected ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
         }
+        link.Wake();
+        return task;
     }
 
     /// <summary>
@@ -82,6 +85,10 @@ internal sealed class PeerWaits(PeerLink link)
     public void Check()
     {
         var connection = link.Connection;
+
+        // A connection that rests dials again for the next one who waits.
+        if (connection.State == OutboundState.Idle)
+            ForgetUnavailable();
         if (Volatile.Read(ref _drained) is not null && connection.IsDrained)
             OnDrained(true);
 

@@ -135,7 +135,7 @@ internal sealed class Ports(TransportCore core) : IDisposable
             listener.Dispose();
             var why = e.SocketErrorCode == SocketError.AddressAlreadyInUse ? "another process has that port" : e.Message;
             throw new BindException(
-                $"Can't listen on tcp://{local}: {why}. Set {core.Section}.port to a port that is free for UDP and TCP, or {core.Section}.path = udp.", e);
+                $"Can't listen on tcp://{local}: {why}. Set actor-udp.port to a port that is free for UDP and TCP, or actor-udp.path = udp.", e);
         }
     }
 

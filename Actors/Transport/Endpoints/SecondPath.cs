@@ -69,7 +69,8 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
             ended => link.Post(now =>
             {
                 _isBusy = false;
-                finish(ended.GetAwaiter().GetResult(), now);
+                if (!link.IsRemoved)
+                    finish(ended.GetAwaiter().GetResult(), now);
             }),
             TaskScheduler.Default);
     }
@@ -109,17 +110,17 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
     /// <summary>Whether the peer responds to a socket, whose datagrams a <see cref="DatagramRouter"/> receives.</summary>
     protected async Task<bool> RespondsAsync(IDatagramSocket socket, SocketAddress to)
     {
-        var dial = Core.NewOutboundConnection(link.Peer, () => { });
+        var dial = Core.Handshakes.NewConnection(link.Peer);
         dial.Open(Core.Clock.Now);
         var hello = new byte[Core.Protocol.LargestDatagram];
         var length = dial.PollTransmit(hello, Core.Clock.Now);
-        var answer = Core.Probes[dial.LocalConnectionId] = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        var answer = Core.Handshakes.Probes[dial.LocalConnectionId] = new(TaskCreationOptions.RunContinuationsAsynchronously);
         var error = socket.SendTo(hello.AsSpan(0, length), to);
         if (socket is not StreamSocket)
             HasSmallMtu = error == SocketError.MessageSize;
         if (error == SocketError.Success)
             await answer.Task.WaitAsync(_probeTimeout, Core.Environment.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        Core.Probes.TryRemove(dial.LocalConnectionId, out _);
+        Core.Handshakes.Probes.TryRemove(dial.LocalConnectionId, out _);
         return answer.Task.IsCompleted;
     }
 

@@ -37,7 +37,11 @@ internal sealed class TcpSecondPath(PeerLink link) : SecondPath(link)
 
     private bool IsGateway => Link.Peer.NeedsConnection;
 
-    public override void Try() => Run(TryAsync, OnAttempted);
+    public override void Try()
+    {
+        var current = Link.EndPoint?.Address;
+        Run(() => TryAsync(current), OnAttempted);
+    }
 
     public override void Leave()
     {
@@ -97,11 +101,11 @@ internal sealed class TcpSecondPath(PeerLink link) : SecondPath(link)
             Core.Log.Warning("{0} Further attempts follow.", attempt.Problem?.Text);
     }
 
-    private async Task<Attempt> TryAsync()
+    private async Task<Attempt> TryAsync(IPAddress? current)
     {
         if (IsGateway)
         {
-            (var gateway, var problem) = await WebSocketDialer.ConnectAsync(Core, Link.Peer).ConfigureAwait(false);
+            (var gateway, var problem) = await Core.WebSockets.ConnectAsync(Link.Peer).ConfigureAwait(false);
             return gateway is null ? new(null, IsRefused: true, new(UnavailableReason.Refused, problem)) : new(Start(gateway));
         }
         if (!Link.Introductions.TryBeginLookup(out var introducer))
@@ -109,7 +113,7 @@ internal sealed class TcpSecondPath(PeerLink link) : SecondPath(link)
         try
         {
             // After a failure, another address of the host name may work.
-            var resolved = await ResolveAsync(_lastAddress ?? Link.EndPoint?.Address, _lastAddress is not null).ConfigureAwait(false);
+            var resolved = await ResolveAsync(_lastAddress ?? current, _lastAddress is not null).ConfigureAwait(false);
             _lastAddress = resolved.Address;
             if (PeerLocation.Find(Link, resolved) is not { } endPoint || !MayDial(endPoint))
                 return default;

@@ -1,21 +1,17 @@
-using System.Collections.Concurrent;
-using System.Net.Sockets;
-using System.Net.WebSockets;
-using System.Security.Cryptography;
 using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
 using ActorUdp.Messaging;
 using ActorUdp.Protocol;
+using ActorUdp.Protocol.Wire;
 using ActorUdp.Security;
 using ActorUdp.Sockets;
 using ActorUdp.Timing;
-using Cookie = ActorUdp.Protocol.Wire.Cookie;
 
 namespace ActorUdp.Endpoints;
 
 /// <summary>
-/// Shared state of one transport: identity, clock, counters, and the parts that outlive the actors.
-/// Thread-safe.
+/// Creates the parts of one transport that outlive its actors, and ends them. Only the endpoints and the public API get it; other
+/// folders get the parts that they use. Thread-safe.
 /// </summary>
 internal sealed class TransportCore : IDisposable, INoSerializationVerificationNeeded
 {
@@ -32,7 +28,7 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
         Protocol = MachineLimits.Apply(remoting is null ? settings : WithHeaders(settings)).Validate();
         Environment = TransportEnvironment.Of(system);
         Clock = new TransportClock(Environment.Time);
-        Reports = new NodeLog(this);
+        Reports = new NodeLog(Clock, Counters, Events, Log);
         if (!Environment.Network.IsSimulated)
         {
             Thread = new EndpointThread(Clock, settings.IdleStrategy, "actor-udp", prefersBatches: remoting is not null);
@@ -47,6 +43,7 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
             BatchesRefused = Reports.OnBatchesRefused,
             Overflowed = Counters.SocketOverflow,
         };
+        WebSockets = new WebSocketDialer(Environment.Network, Environment.Time, Buffers.Pool, settings.IdleTimeout);
         Listener = new ListenerSocket(this);
         Ports = new Ports(this);
         Peers = new PeerTable(this);
@@ -57,13 +54,6 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
         Tls = remoting is null
             ? TlsContext.Create(settings, TlsOptionsOf(system), Events.Wrap(Logging.GetLogger(system.EventStream, "actor-udp")), Environment.Time)
             : remoting.Tls;
-        Identity = new LocalIdentity(Uid, settings.ClusterId, settings.NodeName.Length > 0 ? settings.NodeName : system.Name, "")
-        {
-            ApplicationVersion = (uint)settings.ApplicationVersion,
-            AcceptsFormats = remoting?.AcceptsFormats == true,
-            TracesActors = remoting is not null && settings.Traces,
-        };
-        TransportMetrics.Add(this);
 
         // Creates the source of the traces, about which .NET asks the application's listeners.
         _ = TraceContext.HasListeners;
@@ -82,9 +72,6 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
 
     /// <summary>How payloads are compressed on connections that this node dials, if the peer allows it.</summary>
     public Compression Compression => Protocol.CompressionOf(isEncrypted: Tls?.DialsTls == true);
-
-    /// <summary>The configuration path of the settings, for log and error messages.</summary>
-    public string Section { get; init; } = SettingKeys.Section;
 
     /// <summary>Akka's remoting on this transport, or null.</summary>
     public IRemoting? Remoting { get; }
@@ -114,25 +101,23 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
 
     public Ports Ports { get; }
 
-    /// <summary>Configures each WebSocket that this node opens. Null: the defaults of .NET.</summary>
-    public Func<PeerAddress, ClientWebSocketOptions, CancellationToken, ValueTask>? ConfigureWebSocket { get; set; }
+    public WebSocketDialer WebSockets { get; }
 
     /// <summary>The setting <c>path</c>. Akka's remoting has its own second path, and simulated networks have none.</summary>
     public PathKind Protocols => Remoting is null && !Environment.Network.IsSimulated ? Settings.Path : PathKind.Udp;
 
     public RecipientRegistry Recipients { get; } = new();
 
-    /// <summary>This node's identity in handshakes. The advertised address is added when the listener is bound.</summary>
-    public LocalIdentity Identity { get; private set; }
+    public string NodeName => Settings.NodeName.Length > 0 ? Settings.NodeName : System.Name;
 
     /// <summary>The connections by the IDs in datagrams.</summary>
     public ConnectionTable<EndpointLink, InboundLink> Connections { get; }
 
-    /// <summary>Decides about dialers. Null until the listener is bound.</summary>
-    public Endpoint<EndpointLink, InboundLink> Endpoint { get; private set; } = null!;
+    /// <summary>Null until the listener is bound.</summary>
+    public Handshakes Handshakes { get; private set; } = null!;
 
-    /// <summary>Wakes the listener actor, and queues the datagrams of TLS handshakes for it. Null until the listener is bound.</summary>
-    public EndpointLink ListenerLink { get; private set; } = null!;
+    /// <summary>Null until the listener is bound.</summary>
+    public MeteredNode Metered { get; private set; } = null!;
 
     /// <summary>This node's certificate and its rules for those of peers. Null without a certificate.</summary>
     public TlsContext? Tls { get; }
@@ -154,10 +139,7 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
     }
 
     /// <summary>The largest datagram in bytes that the sockets receive. Peers may send larger ones than this node does.</summary>
-    public int MaximumDatagram => ActorUdp.Protocol.Wire.Datagram.MaximumSize;
-
-    /// <summary>The probes of <see cref="SecondPath"/> that wait for their answer, by connection ID.</summary>
-    public ConcurrentDictionary<ulong, TaskCompletionSource> Probes { get; } = new();
+    public int MaximumDatagram => Datagram.MaximumSize;
 
     public PeerTable Peers { get; }
 
@@ -185,45 +167,24 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
     /// <returns>The supervisor.</returns>
     public IActorRef Start(string name)
     {
-        var local = AdvertisedAddress.Of(Settings, Listener.LocalEndPoint, out var advertise);
-        LocalAddress = local;
-        Identity = Identity with { AdvertisedAddress = advertise ? local.HostAndPort : "" };
-
-        // The same after a restart of the process, so that peers detect the restart at once. Without an advertised address, nothing distinguishes
-        // this node from others.
-        var secret = Settings.ResetSecret.Length > 0 ? Settings.ResetSecret : Tls?.ResetSecret ?? Settings.ClusterId;
-        var resetKey = advertise ? ListenerHandshake.DeriveResetKey(secret, local.HostAndPort) : RandomNumberGenerator.GetBytes(Cookie.KeySize);
-        var handshake = new ListenerHandshake(Protocol, Identity, RandomNumberGenerator.GetBytes(Cookie.KeySize), resetKey)
+        LocalAddress = AdvertisedAddress.Of(Settings, Listener.LocalEndPoint, out var advertise);
+        Handshakes = new Handshakes(this, advertise);
+        TransportMetrics.Add(Metered = new MeteredNode
         {
-            Tls = Tls is null ? TlsPolicy.Refused : Tls.AcceptsPlain ? TlsPolicy.Allowed : TlsPolicy.Required,
-        };
-        ListenerLink = new EndpointLink(this, local);
-        Endpoint = new(Protocol, Identity, handshake, Connections, NewId, path => Tls!.Accept(path.ToString()!, ListenerLink.Wake))
-        {
-            Refuses = dialer => Peers.Refuses(InboundLink.NameOf(dialer, dialer.ConnectionId), dialer.Uid),
-            WasRemoved = dialer => Remoting?.WasRemoved(InboundLink.NameOf(dialer, dialer.ConnectionId), dialer.Uid) == true,
-            FindOtherAddress = dialed => AdvertisedAddress.IsOwn(this, dialed) ? null : local.HostAndPort,
-        };
+            Name = NodeName,
+            Address = LocalAddress.HostAndPort,
+            Counters = Counters,
+            SendTotals = SendTotals,
+            Events = Events,
+            Log = Log,
+            Peers = () => Peers.Where(link => !link.IsResting)
+                .Select(link => (link.Connection.Stats, link.UsesTcp ? "tcp" : link.UsesUnixSocket ? "unix" : "udp")),
+            InboundConnections = () => Connections.InboundCount,
+            WaitingBytes = () => Remoting?.WaitingBytes ?? 0,
+        });
         Supervisor = System.SystemActorOf(EndpointSupervisor.Props(this), name);
         Ports.Start();
         return Supervisor;
-    }
-
-    /// <summary>Creates a connection, which dials later.</summary>
-    /// <param name="peer">The peer.</param>
-    /// <param name="wake">Called by any thread when the connection must be polled.</param>
-    public OutboundConnection NewOutboundConnection(PeerAddress peer, Action wake)
-    {
-        // A unix peer can't reach an IP address of this node with its socket, and the other way round. It answers the socket that
-        // dials it. WebSockets have a direction, too: the other end may be unable to open one.
-        var path = peer.IsUnadvertised ? Peers.PathTo(peer) : null;
-        var isUnix = path is null ? peer.UnixPath is not null : path.Source.Family == AddressFamily.Unix;
-        var isWebSocket = path is null ? peer.NeedsConnection : path.Socket is StreamSocket { IsWebSocket: true };
-        var isReachable = !isWebSocket && isUnix == (LocalAddress.UnixPath is not null);
-        var identity = isReachable ? Identity : Identity with { AdvertisedAddress = "" };
-        var dialed = peer.IsUnadvertised || isWebSocket ? "" : peer.HostAndPort;
-        OutboundTls? tls = Tls?.DialsTls == true ? new(() => Tls.Dial(peer, wake), dialed) : null;
-        return new(Protocol, identity, Connections.NewId, NewId(), Clock.Now, tls) { Refuses = uid => Peers.Refuses(peer, uid) };
     }
 
     public void Dispose()
@@ -232,7 +193,8 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
         Ports.Dispose();
         Thread?.Dispose();
         Timer.Dispose();
-        TransportMetrics.Remove(this);
+        if (Metered is not null)
+            TransportMetrics.Remove(Metered);
         Tls?.Dispose();
     }
 

@@ -2,16 +2,16 @@ using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
-using ActorUdp.Endpoints;
 using ActorUdp.Sockets;
+using ActorUdp.Timing;
 
 namespace ActorUdp;
 
 /// <summary>Counts, publishes and logs what happens to this node: to its sockets, to dialers, and to received messages. Thread-safe.</summary>
-internal sealed class NodeLog(TransportCore core)
+internal sealed class NodeLog(TransportClock clock, TransportCounters counters, EventQueue events, ILoggingAdapter log)
 {
-    private readonly LogLimiter<PeerAddress> _drops = new(core.Clock);
-    private readonly LogLimiter<Enum> _rejections = new(core.Clock);
+    private readonly LogLimiter<PeerAddress> _drops = new(clock);
+    private readonly LogLimiter<Enum> _rejections = new(clock);
     private int _clampReported;
 
     /// <summary>
@@ -22,11 +22,11 @@ internal sealed class NodeLog(TransportCore core)
     /// <param name="subject">The type or the recipient, whichever is the reason.</param>
     public void OnDropped(MessageDropped dropped, string subject = "")
     {
-        core.Counters.Count(dropped.Reason);
-        core.Events.PublishFrequent(dropped);
+        counters.Count(dropped.Reason);
+        events.PublishFrequent(dropped);
         if (_drops.IsDue(dropped.Peer, HashCode.Combine(dropped.Reason, subject)))
         {
-            core.Log.Warning(
+            log.Warning(
                 "A message from {0} is dropped: {1} {2}. Others like it are logged once a minute, and counted in {3}.",
                 dropped.Peer, dropped.Reason, SettingKind.Quote(dropped.Detail), TransportMetrics.Dropped);
         }
@@ -39,11 +39,11 @@ internal sealed class NodeLog(TransportCore core)
     public void OnFailedHandshake(ArrivalPath path, SecureExchangeFailure failure)
     {
         var peer = PeerAddress.Parse(path.ToString());
-        core.Counters.Count(failure.Problem);
-        core.Events.PublishFrequent(new TlsFailed(peer, IsInbound: true, failure.Problem, failure.Text));
+        counters.Count(failure.Problem);
+        events.PublishFrequent(new TlsFailed(peer, IsInbound: true, failure.Problem, failure.Text));
         if (_rejections.IsDue(failure.Problem, 0))
         {
-            core.Log.Warning(
+            log.Warning(
                 "{0} began a TLS handshake, which failed: {1} Others with the same reason are logged once a minute, and counted in {2}.",
                 peer.HostAndPort, SettingKind.Quote(failure.Text), TransportMetrics.RejectedHandshakes);
         }
@@ -53,21 +53,21 @@ internal sealed class NodeLog(TransportCore core)
     /// Reports a peer that was rejected because of its Hello. Peers cause this, so that only one a minute is logged for each
     /// reason.
     /// </summary>
-    public void OnRejected(ArrivalPath path, (RejectReason Reason, string Text) rejection)
+    public void OnRejected(ArrivalPath path, (RejectReason Reason, string Text) rejection, TlsPolicy tls)
     {
         if (rejection.Reason == RejectReason.TlsMismatch)
         {
-            OnFailedHandshake(path, core.Endpoint.Handshake.Tls == TlsPolicy.Required
+            OnFailedHandshake(path, tls == TlsPolicy.Required
                 ? new(SecureExchangeProblem.NoCertificate, "the node has dialed without TLS, which this node requires. Configure TLS there.", "")
                 : new(SecureExchangeProblem.NoAgreement, "the node has dialed with TLS, but this node has no certificate. Configure TLS here.", ""));
             return;
         }
         var peer = PeerAddress.Parse(path.ToString());
-        core.Counters.Count(rejection.Reason);
-        core.Events.PublishFrequent(new DialerRejected(peer, rejection.Reason, rejection.Text));
+        counters.Count(rejection.Reason);
+        events.PublishFrequent(new DialerRejected(peer, rejection.Reason, rejection.Text));
         if (_rejections.IsDue(rejection.Reason, 0))
         {
-            core.Log.Warning(
+            log.Warning(
                 "Rejected a connection from {0} ({1}): {2}. Others with the same reason are logged once a minute.",
                 peer.HostAndPort, rejection.Reason, SettingKind.Quote(rejection.Text));
         }
@@ -75,12 +75,12 @@ internal sealed class NodeLog(TransportCore core)
 
     public void OnSegmentationRefused(IPEndPoint socket, SocketError error)
     {
-        core.Counters.SegmentationRefused();
-        core.Log.Info(
+        counters.SegmentationRefused();
+        log.Info(
             "Segmentation offload is not available for socket {0} ({1}). Datagrams are sent one by one, which is slower. "
             + "'ethtool -K DEVICE tx on' may enable it.",
             socket, error);
-        core.Publish(new SegmentationRefused(socket, error));
+        events.Publish(new SegmentationRefused(socket, error));
     }
 
     public void OnClamped(string buffer, long requested, long granted)
@@ -88,16 +88,16 @@ internal sealed class NodeLog(TransportCore core)
         var bit = buffer == "receive" ? 1 : 2;
         if ((Interlocked.Or(ref _clampReported, bit) & bit) == 0)
         {
-            core.Log.Info(
+            log.Info(
                 "The system limits the socket {0} buffer to {1} bytes; {2}.socket-{0}-buffer is {3}. "
                 + "Raise the system's limit to avoid packet loss (Linux: net.core.rmem_max and net.core.wmem_max; "
                 + "macOS: kern.ipc.maxsockbuf).",
-                buffer, granted, core.Section, requested);
-            core.Publish(new SocketBufferClamped(buffer, requested, granted));
+                buffer, granted, SettingKeys.Section, requested);
+            events.Publish(new SocketBufferClamped(buffer, requested, granted));
         }
     }
 
-    public void OnBatchesRefused() => core.Log.Info(
+    public void OnBatchesRefused() => log.Info(
         "This system refuses to receive several datagrams with one call (recvmmsg), probably because of a container profile. "
         + "Each needs a call, which is slower.");
 }

@@ -9,9 +9,9 @@ namespace ActorUdp.Messaging;
 /// </summary>
 /// <param name="bytes">The heading.</param>
 /// <param name="replyKind">The kind of channel for replies.</param>
-/// <param name="core">The transport.</param>
+/// <param name="recipients">The recipients of this node.</param>
 /// <param name="link">The connection.</param>
-internal sealed class InboundHeading(byte[] bytes, ChannelKind replyKind, TransportCore core, InboundLink link)
+internal sealed class InboundHeading(byte[] bytes, ChannelKind replyKind, RecipientRegistry recipients, InboundLink link)
 {
     private Recipient? _recipient;
     private PeerChannel? _replyTo;
@@ -37,7 +37,7 @@ internal sealed class InboundHeading(byte[] bytes, ChannelKind replyKind, Transp
             if (_recipient is not { IsRevoked: false })
             {
                 Envelope.Split(bytes, out var name, out _);
-                _recipient = core.Recipients.Find(name);
+                _recipient = recipients.Find(name);
             }
             return _recipient;
         }
@@ -53,7 +53,7 @@ internal sealed class InboundHeading(byte[] bytes, ChannelKind replyKind, Transp
                 Envelope.Split(bytes, out _, out var name);
                 _replyTo = name.IsEmpty
                     ? null
-                    : new PeerChannel(core, link.Peer, replyKind, Encoding.UTF8.GetString(name), replyTo: null, link.Introducer) { IsTraced = true };
+                    : link.OpenReply(replyKind, Encoding.UTF8.GetString(name));
             }
             return _replyTo;
         }

@@ -12,7 +12,8 @@ namespace ActorUdp.Messaging;
 /// <see cref="MessageDropped"/>; the connection continues. Lives as long as the connection, like the numbers that the peer
 /// assigns. Owned by the receiver actor of the link.
 /// </summary>
-internal sealed class MessageDecoder(TransportCore core, InboundLink link)
+internal sealed class MessageDecoder(
+    InboundLink link, RecipientRegistry recipients, TransportCounters counters, NodeLog reports, int maximumMessage)
 {
     // Usually, only unreliable messages have headings without a number.
     private const int MaximumRecentHeadings = 16;
@@ -70,13 +71,13 @@ internal sealed class MessageDecoder(TransportCore core, InboundLink link)
             && TryReadLength(ref bytes, out var length)
             && Envelope.TryRead(bytes, out var number, out var full, out var payload)
             && FindHeading(message, number, full) is { } heading
-            && (length == 0 || CompressedFormat.IsAllowed(link.Connection.Compression, length, payload.Length, core.Protocol.MaximumMessageSize)))
+            && (length == 0 || CompressedFormat.IsAllowed(link.Connection.Compression, length, payload.Length, maximumMessage)))
         {
             Deliver(heading, message.Kind, payload, (int)length, traceParent);
         }
         else
         {
-            core.Counters.Count(Verdict.BadEnvelope);
+            counters.Count(Verdict.BadEnvelope);
             Drop(MessageDropReason.BadEnvelope, $"{message.Payload.Length} bytes");
         }
         if (IsPostponed)
@@ -91,7 +92,7 @@ internal sealed class MessageDecoder(TransportCore core, InboundLink link)
     {
         if (_delivered > 0)
         {
-            core.Counters.Delivered(_delivered);
+            counters.Delivered(_delivered);
             if (_deliveredToActors > 0)
                 EndpointThread.OnDelivered(_deliveredToActors);
             if (_hasMessages)
@@ -117,7 +118,7 @@ internal sealed class MessageDecoder(TransportCore core, InboundLink link)
         }
         var numbers = _numbers[message.Channel] ??= new InboundNumbers<InboundHeading>();
         if (!full.IsEmpty)
-            numbers.Assign(number, new InboundHeading(full.ToArray(), ReplyKind(message.Kind), core, link));
+            numbers.Assign(number, new InboundHeading(full.ToArray(), ReplyKind(message.Kind), recipients, link));
         return numbers.Find(number);
     }
 
@@ -129,7 +130,7 @@ internal sealed class MessageDecoder(TransportCore core, InboundLink link)
         // The last character of the recipient's name. Names often differ only there.
         ref var known = ref _recentHeadings[(full.Length + full[full[0]]) % MaximumRecentHeadings];
         if (known is null || !known.Matches(full, replyKind))
-            known = new InboundHeading(full.ToArray(), replyKind, core, link);
+            known = new InboundHeading(full.ToArray(), replyKind, recipients, link);
         return known;
     }
 
@@ -195,7 +196,7 @@ internal sealed class MessageDecoder(TransportCore core, InboundLink link)
         _decompressed += target.Length;
         if (CompressedFormat.TryDecompress(link.Connection.Compression, payload, target))
             return true;
-        core.Counters.Count(Verdict.BadEnvelope);
+        counters.Count(Verdict.BadEnvelope);
         Drop(MessageDropReason.BadEnvelope, $"{payload.Length} compressed bytes that aren't a payload of {target.Length} bytes");
         return false;
     }
@@ -250,5 +251,5 @@ internal sealed class MessageDecoder(TransportCore core, InboundLink link)
     }
 
     private void Drop(MessageDropReason reason, string detail, string subject = "") =>
-        core.Reports.OnDropped(new MessageDropped(link.Peer, reason, detail), subject);
+        reports.OnDropped(new MessageDropped(link.Peer, reason, detail), subject);
 }

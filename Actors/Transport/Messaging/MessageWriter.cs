@@ -38,6 +38,10 @@ internal ref struct MessageWriter
     /// <summary>The connection that the message needs; 0: any.</summary>
     public readonly ulong Epoch => Numbers?.Epoch ?? 0;
 
+    /// <summary>Whether the message may use a feature.</summary>
+    public readonly bool Allows(Features feature) =>
+        Connection.Terms is var terms && terms.Epoch == Epoch && terms.Allows(feature);
+
     /// <summary>Writes that the payload is compressed, if the connection allows it. Then send the compressed one.</summary>
     /// <param name="mark">The first byte of such a message.</param>
     /// <param name="length">The length of the payload before.</param>
@@ -45,7 +49,7 @@ internal ref struct MessageWriter
     public bool TryCompress(byte mark, int length, int maximumHead)
     {
         // The limit applies to the original message. If this one is above or close to it, the connection decides.
-        if (!Connection.AllowsCompression(Epoch) || length > Connection.MaximumMessage(_channel) - maximumHead)
+        if (!Allows(Features.Compression) || length > Connection.MaximumMessage(_channel) - maximumHead)
             return false;
         Head.Reserve(CompressedFormat.WriteHeader(Head.Rest, mark, length));
         return true;

@@ -1,4 +1,5 @@
 using System.Net;
+using ActorUdp.Protocol;
 
 namespace ActorUdp.Sockets;
 
@@ -36,8 +37,8 @@ internal interface IIdleConnections
     /// <summary>Accepts the connections of those who know a ticket, until the result is disposed.</summary>
     /// <remarks>When <c>stopped</c> is cancelled, their dialers get <see cref="IdleState.Stopped"/>.</remarks>
     /// <exception cref="System.Net.Sockets.SocketException">The address can't be bound.</exception>
-    IDisposable Listen(IPEndPoint local, UInt128 ticket, int uid, out int port, CancellationToken stopped = default);
+    IDisposable Listen(IPEndPoint local, UInt128 ticket, AkkaUid uid, out int port, CancellationToken stopped = default);
 
     /// <summary>Opens a connection, and reports on any thread what happens to it. Disposing resets it.</summary>
-    IDisposable Open(IPEndPoint remote, UInt128 ticket, int uid, Action<IdleState> report);
+    IDisposable Open(IPEndPoint remote, UInt128 ticket, AkkaUid uid, Action<IdleState> report);
 }

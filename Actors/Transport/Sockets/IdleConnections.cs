@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using ActorUdp.Protocol;
 
 namespace ActorUdp.Sockets;
 
@@ -15,7 +16,7 @@ internal sealed class IdleConnections(SocketOptions options) : IIdleConnections
 {
     private const int TicketSize = 16;
     private const int GreetingSize = TicketSize + sizeof(ushort);
-    private const int AnswerSize = sizeof(int) + 1;
+    private const int AnswerSize = AkkaUid.Size + 1;
     private const byte StoppedByte = 1;
 
     private static readonly TimeSpan _handshakeTimeout = TimeSpan.FromSeconds(5);
@@ -36,7 +37,7 @@ internal sealed class IdleConnections(SocketOptions options) : IIdleConnections
         }
     }
 
-    public IDisposable Listen(IPEndPoint local, UInt128 ticket, int uid, out int port, CancellationToken stopped = default)
+    public IDisposable Listen(IPEndPoint local, UInt128 ticket, AkkaUid uid, out int port, CancellationToken stopped = default)
     {
         var socket = new Socket(local.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
@@ -55,11 +56,11 @@ internal sealed class IdleConnections(SocketOptions options) : IIdleConnections
         return new Work(new Acceptor(socket, ticket, uid, options, stopped).RunAsync);
     }
 
-    public IDisposable Open(IPEndPoint remote, UInt128 ticket, int uid, Action<IdleState> report) =>
+    public IDisposable Open(IPEndPoint remote, UInt128 ticket, AkkaUid uid, Action<IdleState> report) =>
         new Work(async ended => report(await DialAsync(remote, ticket, uid, report, ended).ConfigureAwait(false)));
 
     private async Task<IdleState> DialAsync(
-        IPEndPoint remote, UInt128 ticket, int uid, Action<IdleState> report, CancellationToken ended)
+        IPEndPoint remote, UInt128 ticket, AkkaUid uid, Action<IdleState> report, CancellationToken ended)
     {
         Socket? socket = null;
         try
@@ -74,7 +75,7 @@ internal sealed class IdleConnections(SocketOptions options) : IIdleConnections
             BinaryPrimitives.WriteUInt16LittleEndian(greeting.AsSpan(TicketSize), (ushort)local.Port);
             await socket.SendAsync(greeting, handshake.Token).ConfigureAwait(false);
             if (await ReadAsync(socket, AnswerSize, handshake.Token).ConfigureAwait(false) is not { } answer
-                || BinaryPrimitives.ReadInt32LittleEndian(answer) != uid)
+                || AkkaUid.Read(answer) != uid)
             {
                 return IdleState.Broken;
             }
@@ -141,7 +142,7 @@ internal sealed class IdleConnections(SocketOptions options) : IIdleConnections
         public void Dispose() => _ended.Cancel();
     }
 
-    private sealed class Acceptor(Socket listener, UInt128 ticket, int uid, SocketOptions options, CancellationToken stopped)
+    private sealed class Acceptor(Socket listener, UInt128 ticket, AkkaUid uid, SocketOptions options, CancellationToken stopped)
     {
         // Connections without a ticket have their own limits, so that they can't displace those of members.
         private const int MaximumUnknownPerHost = 64;
@@ -202,7 +203,7 @@ internal sealed class IdleConnections(SocketOptions options) : IIdleConnections
                 {
                     KeepAlive(socket, options);
                     var answer = new byte[AnswerSize];
-                    BinaryPrimitives.WriteInt32LittleEndian(answer, uid);
+                    uid.Write(answer);
 
                     // A proxy connects from a port of its own.
                     answer[^1] = Convert.ToByte(BinaryPrimitives.ReadUInt16LittleEndian(greeting.AsSpan(TicketSize)) == source.Port);

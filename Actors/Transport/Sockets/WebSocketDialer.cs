@@ -1,13 +1,11 @@
 using System.Net;
 using System.Net.WebSockets;
-using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
-using ActorUdp.Endpoints;
 
 namespace ActorUdp.Sockets;
 
 /// <summary>Opens WebSockets to the gateways of peers.</summary>
-internal static partial class WebSocketDialer
+internal sealed partial class WebSocketDialer(IDatagramNetwork network, TimeProvider time, ReceivePool pool, TimeSpan idleTimeout)
 {
     /// <summary>The subprotocol. A server that accepts it is a gateway, not another program.</summary>
     public const string Subprotocol = "actor-udp";
@@ -21,38 +19,40 @@ internal static partial class WebSocketDialer
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(15);
 
     // Some load balancers recognize a client by a cookie, and lead it to the same server again.
-    private static readonly ConditionalWeakTable<TransportCore, CookieContainer> _cookies = [];
+    private readonly CookieContainer _cookies = new();
+
+    /// <summary>Configures each WebSocket that this node opens. Null: the defaults of .NET.</summary>
+    public Func<PeerAddress, ClientWebSocketOptions, CancellationToken, ValueTask>? Configure { get; set; }
 
     /// <summary>Connects to a gateway.</summary>
     /// <returns>The connection, or why there is none.</returns>
-    public static async Task<(StreamSocket? Path, string Problem)> ConnectAsync(TransportCore core, PeerAddress gateway)
+    public async Task<(StreamSocket? Path, string Problem)> ConnectAsync(PeerAddress gateway)
     {
-        if (core.Environment.Network.IsSimulated)
+        if (network.IsSimulated)
             return (null, $"{gateway} can't be reached: a simulated network has no WebSockets.");
-        var cookies = _cookies.GetOrCreateValue(core);
         var socket = new ClientWebSocket();
-        using var timeout = new CancellationTokenSource(_timeout, core.Environment.Time);
+        using var timeout = new CancellationTokenSource(_timeout, time);
         try
         {
             socket.Options.AddSubProtocol(Subprotocol);
             socket.Options.CollectHttpResponseDetails = true;
-            socket.Options.Cookies = cookies;
+            socket.Options.Cookies = _cookies;
 
             // With this header, ASP.NET Core and others answer 401 instead of leading to a page for logging in.
             socket.Options.SetRequestHeader("X-Requested-With", "XMLHttpRequest");
-            if (core.ConfigureWebSocket is { } configure)
+            if (Configure is { } configure)
                 await configure(gateway, socket.Options, timeout.Token).AsTask().WaitAsync(timeout.Token).ConfigureAwait(false);
             await socket.ConnectAsync(gateway.WebSocketUri!, timeout.Token).ConfigureAwait(false);
             if (socket.SubProtocol != Subprotocol)
                 throw new WebSocketException("another program accepts WebSockets there");
             var stream = WebSocketStream.Create(socket, WebSocketMessageType.Binary, CloseTimeout);
-            return (new StreamSocket(stream, new GatewayAddress(gateway), core.Buffers.Pool, core.Environment.Time, core.Settings.IdleTimeout, core.Settings.IdleTimeout), "");
+            return (new StreamSocket(stream, new GatewayAddress(gateway), pool, time, idleTimeout, idleTimeout), "");
         }
         catch (Exception e)
         {
             var isRefused = socket.HttpStatusCode is not 0 and not HttpStatusCode.SwitchingProtocols;
             if (isRefused)
-                Forget(cookies.GetCookies(gateway.WebSocketUri!));
+                Forget(_cookies.GetCookies(gateway.WebSocketUri!));
 
             // .NET's message about a proxy contains the password for it, and ends with a quotation mark too many.
             var problem = isRefused

@@ -1,13 +1,12 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Security.Cryptography;
-using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 
 namespace ActorUdp.Streams;
 
 /// <summary>Receives one stream. The transport's thread queues chunks, and a task stores them.</summary>
-internal sealed class StreamReceive(TransportCore core, ulong host, StreamOffer offer, IncomingStream stream, PeerChannel sender)
+internal sealed class StreamReceive(StreamHost node, ulong host, StreamOffer offer, IncomingStream stream, PeerChannel sender)
 {
     private readonly Lock _lock = new();
 
@@ -16,9 +15,9 @@ internal sealed class StreamReceive(TransportCore core, ulong host, StreamOffer 
     private readonly Pipe _received = new(new PipeOptions(pauseWriterThreshold: 0, minimumSegmentSize: 64 * 1024, useSynchronizationContext: true));
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stopped = new();
-    private readonly MonotonicNanos _started = core.Clock.Now;
+    private readonly MonotonicNanos _started = node.Clock.Now;
     private PeerChannel _sender = sender;
-    private long _heard = core.Clock.Now.Value;
+    private long _heard = node.Clock.Now.Value;
 
     public ulong Host => host;
 
@@ -51,7 +50,7 @@ internal sealed class StreamReceive(TransportCore core, ulong host, StreamOffer 
 
     public void OnFrame(StreamFrame frame, PeerChannel from)
     {
-        Volatile.Write(ref _heard, core.Clock.Now.Value);
+        Volatile.Write(ref _heard, node.Clock.Now.Value);
         lock (_lock)
         {
             _sender = from;
@@ -66,7 +65,7 @@ internal sealed class StreamReceive(TransportCore core, ulong host, StreamOffer 
 
     public void OnChunk(long offset, ReadOnlySpan<byte> bytes)
     {
-        Volatile.Write(ref _heard, core.Clock.Now.Value);
+        Volatile.Write(ref _heard, node.Clock.Now.Value);
         lock (_lock)
         {
             var added = _stopped.IsCancellationRequested ? 0 : stream.OnChunk(offset, bytes.Length);
@@ -128,9 +127,9 @@ internal sealed class StreamReceive(TransportCore core, ulong host, StreamOffer 
         }
         _ended.SetResult();
         Answer();
-        core.Publish(End switch
+        node.Events.Publish(End switch
         {
-            StreamFrame.Completed => new StreamReceived(offer.Peer, offer.Name, stream.Stored, core.Clock.Now - _started),
+            StreamFrame.Completed => new StreamReceived(offer.Peer, offer.Name, stream.Stored, node.Clock.Now - _started),
             StreamFrame.Refuse refuse => new StreamInterrupted(offer.Peer, offer.Name, refuse.Reason, refuse.Text),
             _ => new StreamInterrupted(offer.Peer, offer.Name, null, $"nothing was received for a long time; {stream.Stored} bytes are kept"),
         });

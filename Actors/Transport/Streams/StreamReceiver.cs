@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 using ActorUdp.Sockets;
 using ActorUdp.Streams;
@@ -29,7 +28,7 @@ public sealed class StreamReceiver : IAsyncDisposable
     // A sender that gives up at the last moment must not find its stream ended.
     private static readonly TimeSpan _silenceMargin = TimeSpan.FromSeconds(5);
 
-    private readonly TransportCore _core;
+    private readonly StreamHost _node;
     private readonly StreamStore _store;
     private readonly Lock _lock = new();
     private readonly Dictionary<Guid, StreamReceive> _active = [];
@@ -39,17 +38,18 @@ public sealed class StreamReceiver : IAsyncDisposable
     private readonly Task _replaced;
     private bool _isDisposed;
 
-    /// <param name="core">The transport.</param>
+    /// <param name="node">The transport.</param>
     /// <param name="store">The store.</param>
     /// <param name="name">The name.</param>
     /// <param name="replaced">The end of an earlier receiver, which may use the same store.</param>
-    internal StreamReceiver(TransportCore core, StreamStore store, string name, Task replaced)
+    internal StreamReceiver(StreamHost node, StreamStore store, string name, Task replaced)
     {
-        _core = core;
+        _node = node;
         _store = store;
         _replaced = replaced;
         Name = name;
-        _silenceCheck = core.Environment.Time.CreateTimer(_ => EndSilent(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _silenceCheck = node.Clock.Provider.CreateTimer(_ =>
+            EndSilent(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>The name that other nodes send to.</summary>
@@ -169,7 +169,7 @@ public sealed class StreamReceiver : IAsyncDisposable
             earlier = ActiveWith(content);
             var isLarge = ofHost < MaximumLargeWindowsPerHost && _active.Count < MaximumLargeWindows;
             stream = new StreamReceive(
-                _core,
+                _node,
                 host,
                 new StreamOffer(content, peer, offer.Name, offer.Length < 0 ? null : offer.Length, offer.Metadata),
                 new IncomingStream(offer, isLarge ? LargeWindow : SmallWindow),
@@ -204,7 +204,7 @@ public sealed class StreamReceiver : IAsyncDisposable
 
     private void EndSilent()
     {
-        var limit = _core.Clock.Now.Plus(-MonotonicNanos.ToNanos(_core.Settings.GiveUpTimeout + _silenceMargin));
+        var limit = _node.Clock.Now.Plus(-MonotonicNanos.ToNanos(_node.Settings.GiveUpTimeout + _silenceMargin));
         StreamReceive[] silent;
         lock (_lock)
             silent = [.. _active.Values.Where(s => s.Heard < limit)];

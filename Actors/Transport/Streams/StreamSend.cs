@@ -1,5 +1,4 @@
 using System.Threading.Channels;
-using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 
 namespace ActorUdp.Streams;
@@ -15,7 +14,7 @@ internal sealed class StreamSend : IAsyncDisposable
     private readonly Channel<StreamFrame?> _inbox = Channel.CreateBounded<StreamFrame?>(
         new BoundedChannelOptions(MaximumWaitingFrames) { SingleReader = true, FullMode = BoundedChannelFullMode.DropWrite });
 
-    private readonly TransportCore _core;
+    private readonly StreamHost _node;
     private readonly PeerChannel _channel;
     private readonly StreamContent _content;
     private readonly StreamOptions _options;
@@ -28,13 +27,14 @@ internal sealed class StreamSend : IAsyncDisposable
     private Task? _reading;
     private long _sent;
 
-    public StreamSend(TransportCore core, PeerChannel channel, Guid id, string name, StreamContent content, StreamOptions options, StreamRateLimit hostLimit)
+    public StreamSend(StreamHost node, PeerChannel channel, Guid id, string name, StreamContent content, StreamOptions options,
+        StreamRateLimit hostLimit)
     {
-        _core = core;
+        _node = node;
         _channel = channel;
         _content = content;
         _options = options;
-        _started = core.Clock.Now;
+        _started = node.Clock.Now;
         _limits = options.RateLimit is null ? [hostLimit] : [hostLimit, options.RateLimit];
         _stream = new OutgoingStream(
             id,
@@ -42,10 +42,10 @@ internal sealed class StreamSend : IAsyncDisposable
             name,
             content.Length,
             options.Metadata,
-            options.GiveUpTimeout ?? core.Settings.GiveUpTimeout,
+            options.GiveUpTimeout ?? node.Settings.GiveUpTimeout,
             _started);
         _window = new StreamWindow(id, content, ChunkLength(_limits));
-        _ticks = core.Environment.Time.CreateTimer(_ => _inbox.Writer.TryWrite(null), null, _tick, _tick);
+        _ticks = node.Clock.Provider.CreateTimer(_ => _inbox.Writer.TryWrite(null), null, _tick, _tick);
     }
 
     /// <summary>Called by any thread with the receiver's answers.</summary>
@@ -60,7 +60,7 @@ internal sealed class StreamSend : IAsyncDisposable
                 // WhenAny below completes normally.
                 cancellationToken.ThrowIfCancellationRequested();
                 ReadInbox();
-                if (_stream.PollFrame(_core.Clock.Now) is { } frame)
+                if (_stream.PollFrame(_node.Clock.Now) is { } frame)
                 {
                     await SendAsync(frame.Encode(), cancellationToken).ConfigureAwait(true);
                 }
@@ -86,7 +86,8 @@ internal sealed class StreamSend : IAsyncDisposable
         if (outcome.Status is StreamStatus.ContentFailed)
             Cancel(outcome.Text);
         return new StreamResult(
-            outcome.Status, outcome.Refusal, outcome.Text, _stream.Stored, _sent, _window.Hash, (int)_stream.Attempts, _core.Clock.Now - _started);
+            outcome.Status, outcome.Refusal, outcome.Text, _stream.Stored, _sent, _window.Hash, (int)_stream.Attempts,
+                _node.Clock.Now - _started);
     }
 
     public async ValueTask DisposeAsync()
@@ -110,7 +111,7 @@ internal sealed class StreamSend : IAsyncDisposable
             if (frame is not null)
             {
                 var stored = _stream.Stored;
-                _stream.OnFrame(frame, _core.Clock.Now);
+                _stream.OnFrame(frame, _node.Clock.Now);
                 if (_stream.Stored != stored)
                     _options.Progress?.Report(_stream.Stored);
             }
@@ -147,9 +148,9 @@ internal sealed class StreamSend : IAsyncDisposable
             return false;
         foreach (var limit in _limits)
         {
-            var wait = limit.Reserve(chunk.Length, _core.Clock.Now - MonotonicNanos.Zero);
+            var wait = limit.Reserve(chunk.Length, _node.Clock.Now - MonotonicNanos.Zero);
             if (wait > TimeSpan.Zero)
-                await Task.Delay(wait, _core.Environment.Time, cancellationToken).ConfigureAwait(true);
+                await Task.Delay(wait, _node.Clock.Provider, cancellationToken).ConfigureAwait(true);
         }
         if (await SendAsync(chunk.Message, cancellationToken).ConfigureAwait(true))
         {
@@ -168,10 +169,10 @@ internal sealed class StreamSend : IAsyncDisposable
     private async ValueTask<bool> SendAsync(ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
     {
         var result = await _channel.SendOwnedAsync(message, cancellationToken).ConfigureAwait(true);
-        if (_core.IsShuttingDown)
+        if (_node.IsShuttingDown())
             _stream.Fail(StreamStatus.Unreachable, "this node is shutting down");
         else if (result != SendResult.Accepted)
-            _stream.OnLost(_core.Clock.Now);
+            _stream.OnLost(_node.Clock.Now);
         return result == SendResult.Accepted;
     }
 

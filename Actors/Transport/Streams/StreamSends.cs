@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using System.Text;
-using ActorUdp.Endpoints;
 using ActorUdp.Messaging;
 using ActorUdp.Protocol;
 
@@ -17,12 +17,20 @@ internal sealed class StreamSends
     private readonly ConcurrentDictionary<Guid, StreamSend> _active = new();
     private readonly ConcurrentDictionary<string, StreamRateLimit> _hostLimits = new(StringComparer.OrdinalIgnoreCase);
 
-    private readonly TransportCore _core;
+    private readonly StreamHost _node;
+    private readonly RandomNumberGenerator _random;
+    private readonly Func<PeerAddress, string, string, PeerChannel> _open;
 
-    public StreamSends(TransportCore core)
+    /// <param name="node">The node.</param>
+    /// <param name="recipients">Gets the recipient for replies.</param>
+    /// <param name="random">Makes the IDs of streams.</param>
+    /// <param name="open">Opens a bulk channel to a recipient at a peer, with a name for replies.</param>
+    public StreamSends(
+        StreamHost node, RecipientRegistry recipients, RandomNumberGenerator random, Func<PeerAddress, string, string,
+            PeerChannel> open)
     {
-        _core = core;
-        core.Recipients.Register(ReplyName, new Recipient(OnReply) { IsOfStreams = true });
+        (_node, _random, _open) = (node, random, open);
+        recipients.Register(ReplyName, new Recipient(OnReply) { IsOfStreams = true });
     }
 
     /// <param name="peer">The receiver.</param>
@@ -40,9 +48,9 @@ internal sealed class StreamSends
         if (options.GiveUpTimeout is { } timeout && (timeout <= TimeSpan.Zero || timeout > _longestTimeout))
             throw new ArgumentException($"The {nameof(StreamOptions.GiveUpTimeout)} of the stream is {timeout}; allowed is up to {_longestTimeout}.");
         var id = NewId();
-        var channel = new PeerChannel(_core, peer, ChannelKind.Bulk, options.Recipient, ReplyName);
+        var channel = _open(peer, options.Recipient, ReplyName);
         var content = open();
-        var send = new StreamSend(_core, channel, id, name, content, options, HostLimit(peer));
+        var send = new StreamSend(_node, channel, id, name, content, options, HostLimit(peer));
         await using (send.ConfigureAwait(false))
         {
             _active[id] = send;
@@ -67,12 +75,12 @@ internal sealed class StreamSends
     private Guid NewId()
     {
         Span<byte> bytes = stackalloc byte[16];
-        _core.Environment.Random.GetBytes(bytes);
+        _random.GetBytes(bytes);
         return new Guid(bytes);
     }
 
     private StreamRateLimit HostLimit(PeerAddress peer) =>
-        _hostLimits.GetOrAdd(peer.Host, static (_, rate) => new StreamRateLimit(rate), _core.Settings.StreamRateLimit);
+        _hostLimits.GetOrAdd(peer.Host, static (_, rate) => new StreamRateLimit(rate), _node.Settings.StreamRateLimit);
 
     private void OnReply(in ReceivedPayload message)
     {

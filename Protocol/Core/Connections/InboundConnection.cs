@@ -18,8 +18,7 @@ internal sealed class InboundConnection
     private readonly ProtocolSettings _settings;
     private readonly byte[] _nodeName;
     private readonly ulong _uid;
-    private readonly bool _acceptsFormats;
-    private readonly bool _tracesActors;
+    private readonly Features _features;
     private readonly ResetToken _resetToken;
     private readonly long _idleTimeout;
     private readonly ReceivedPackets _received = new();
@@ -74,8 +73,7 @@ internal sealed class InboundConnection
         _settings = settings.Validate();
         _nodeName = Encoding.UTF8.GetBytes(identity.NodeName);
         _uid = identity.Uid;
-        _acceptsFormats = identity.AcceptsFormats;
-        _tracesActors = identity.TracesActors;
+        _features = identity.Features;
         _resetToken = resetToken;
         _idleTimeout = MonotonicNanos.ToNanos(settings.IdleTimeout);
         _channels = new ReceiveChannels(settings, peer.OrdinaryLanes);
@@ -95,6 +93,9 @@ internal sealed class InboundConnection
 
     /// <summary>How the dialer may compress payloads.</summary>
     public Compression Compression => _settings.CompressionOf(Peer.IsEncrypted);
+
+    /// <summary>If set, only its turns may pass inputs to the connection.</summary>
+    public Owner? Owner { get; set; }
 
     /// <summary>Where to send the datagram that <see cref="PollTransmit"/> wrote last.</summary>
     public object? Destination { get; private set; }
@@ -169,10 +170,7 @@ internal sealed class InboundConnection
             (ushort)(MonotonicNanos.ToNanos(_settings.MaximumAckDelay) / MonotonicNanos.PerMicrosecond),
         DatagramSize = (ushort)_settings.LargestDatagram,
         Compression = Compression,
-        AllowsTraces = true,
-        AllowsSiblings = true,
-        AcceptsFormats = _acceptsFormats,
-        TracesActors = _tracesActors,
+        Features = _features,
         MaximumMessageSize = (uint)_settings.MaximumMessageSize,
         InitialWindow = (uint)_channels.InitialWindow,
         ConnectionId = LocalConnectionId,
@@ -186,6 +184,7 @@ internal sealed class InboundConnection
     /// <returns>The verdict, to be counted.</returns>
     public Verdict OnDatagram(in ReceivedDatagram datagram)
     {
+        Owner?.Check();
         _now = datagram.Now.Value;
         var verdict = Peer.Protection.Open(datagram.Bytes, _now, out var header, out var body);
         if (verdict == Verdict.Ok)
@@ -213,6 +212,7 @@ internal sealed class InboundConnection
     /// <param name="now">The current time.</param>
     public void OnTimeout(MonotonicNanos now)
     {
+        Owner?.Check();
         _now = now.Value;
         if (_isEnded)
             return;
@@ -242,6 +242,7 @@ internal sealed class InboundConnection
     /// <returns>The length of the datagram; 0 if there is nothing to send now.</returns>
     public int PollTransmit(Span<byte> target, MonotonicNanos now)
     {
+        Owner?.Check();
         if (_path.IsChallengeDue)
             return WriteChallenge(target);
         Destination = _path.Validated;
@@ -303,6 +304,7 @@ internal sealed class InboundConnection
     /// <param name="now">The current time.</param>
     public void Close(CloseReason reason, MonotonicNanos now)
     {
+        Owner?.Check();
         if (_closeReason is not null || _isEnded)
             return;
         _closeReason = reason;

@@ -1,3 +1,5 @@
+using ActorUdp.Protocol.Wire;
+
 namespace ActorUdp.Protocol;
 
 /// <summary>The identity of this node. Peers receive it in the handshake.</summary>
@@ -14,9 +16,6 @@ internal sealed record LocalIdentity(ulong Uid, string ClusterId, string NodeNam
     /// <summary>The version of the application. Nodes with different versions refuse connections from each other.</summary>
     public uint ApplicationVersion { get; init; }
 
-    /// <summary>Whether this node answers which formats it accepts for an application's messages.</summary>
-    public bool AcceptsFormats { get; init; }
-
-    /// <summary>Whether this node continues the traces of Akka's messages.</summary>
-    public bool TracesActors { get; init; }
+    /// <summary>What this node understands.</summary>
+    public Features Features { get; init; } = Features.Always;
 }

@@ -25,6 +25,7 @@ internal sealed partial class OutboundConnection
     /// </summary>
     private void DetectSuspension(long now)
     {
+        Owner?.Check();
         if (now - _calledAt >= SuspensionThreshold)
         {
             var due = FindNextTimeout();
@@ -106,6 +107,8 @@ internal sealed partial class OutboundConnection
             return OnRejected(RejectReason.Refused, welcome.Uid, BlockedHere, now, isByUs: true);
         if (!TryMove(OutboundInput.WelcomeReceived, out _))
             return Verdict.UnexpectedType;
+        var isCompressed = welcome.Compression != Compression.Off
+            && _settings.CompressionOf(isEncrypted: _tls is not null) == welcome.Compression;
         var terms = new SessionTerms(
             welcome.ConnectionId,
             welcome.Uid,
@@ -115,11 +118,7 @@ internal sealed partial class OutboundConnection
             welcome.InitialWindow,
             welcome.MaximumAckDelayMicroseconds * MonotonicNanos.PerMicrosecond,
             rttSample,
-            welcome.Compression,
-            welcome.AllowsTraces,
-            welcome.AllowsSiblings,
-            welcome.AcceptsFormats,
-            welcome.TracesActors,
+            welcome.Features | (isCompressed ? Features.Compression : Features.None),
             IsSameMachine,
             protection);
         _peerMaximumMessage = (int)Math.Min(welcome.MaximumMessageSize, int.MaxValue);
@@ -185,7 +184,7 @@ internal sealed partial class OutboundConnection
         {
             // It is still the same one.
             _channels.Release(LocalConnectionId);
-            Volatile.Write(ref _epoch, LocalConnectionId);
+            _terms = _terms with { Epoch = LocalConnectionId };
         }
         // Another incarnation has connected, and this one ends: held messages are for the other one.
         if (close is not null && session.AwaitsIncarnation && Fire(OutboundInput.PeerReplaced, now))

@@ -29,6 +29,7 @@ internal sealed partial class OutboundConnection
     /// <returns>False if the input is illegal in this state.</returns>
     private bool TryMove(OutboundInput input, out OutboundAction action)
     {
+        Owner?.Check();
         var isLegal = HandshakeTable.TryFind(_state, input, out var transition);
         if (isLegal)
             _state = transition.Next;
@@ -100,6 +101,9 @@ internal sealed partial class OutboundConnection
             case OutboundAction.SendClose:
                 _session!.SendClose(_closeReason.GetValueOrDefault(), now);
                 break;
+            case OutboundAction.Forget:
+                Forget();
+                break;
             case OutboundAction.Finish:
                 Finish();
                 break;
@@ -127,7 +131,7 @@ internal sealed partial class OutboundConnection
         _waitingSince = Deadline.Never;
         _lastReject = default;
         var previous = RemoteUid;
-        RemoteUid = terms.Uid;
+        _terms = new(Epoch: 0, terms.Uid, terms.Features);
         var isRestart = previous != 0 && previous != terms.Uid;
         if (isRestart && _unread.Count > 0)
             GiveBackUnread();
@@ -136,14 +140,7 @@ internal sealed partial class OutboundConnection
         _session = new SendSession(_settings, _channels, terms, LocalConnectionId, now);
         if (_knownDatagramSize != 0)
             _session.OnPathChanged(_knownDatagramSize, now);
-        var isCompressed = terms.Compression != Compression.Off
-            && _settings.CompressionOf(isEncrypted: _tls is not null) == terms.Compression;
-        Volatile.Write(ref _compressedEpoch, isCompressed ? LocalConnectionId : 0);
-        Volatile.Write(ref _tracedEpoch, terms.AllowsTraces ? LocalConnectionId : 0);
-        Volatile.Write(ref _siblingEpoch, terms.AllowsSiblings ? LocalConnectionId : 0);
-        Volatile.Write(ref _formatEpoch, terms.AcceptsFormats ? LocalConnectionId : 0);
-        Volatile.Write(ref _actorTraceEpoch, terms.TracesActors ? LocalConnectionId : 0);
-        Volatile.Write(ref _epoch, LocalConnectionId);
+        _terms = new(LocalConnectionId, terms.Uid, terms.Features);
         if (isRestart)
             _events.Enqueue(new ConnectionEvent { Kind = ConnectionEventKind.Restarted, OldUid = previous, PeerUid = terms.Uid });
         _events.Enqueue(new ConnectionEvent
@@ -222,26 +219,43 @@ internal sealed partial class OutboundConnection
             Fire(OutboundInput.Drained, now);
     }
 
+    private void Forget()
+    {
+        EndAll();
+        (_terms, _lastReject, _isRefusalReported) = (ConnectionTerms.None, default, false);
+        _dialer.ResetBackOff();
+        _gate.Resume();
+
+        // Nothing is polled any more, and the next message must wake the owner.
+        Interlocked.Exchange(ref _admission, (int)Admission.Anything);
+    }
+
     private void Finish()
     {
         _gate.Close();
         _channels.Seal();
-        EndSession();
-        EndHandshake();
-        _dialer.End();
-        ReportLostConnection(UndeliveredReason.ConnectionForgotten);
-        ReportDropped(_undelivered);
-        _flushDeadline = _backOffUntil = _waitingSince = Deadline.Never;
+        EndAll();
+
         // Low watermarks must be reported before the last event.
         _watch.Collect(_events);
         _events.Enqueue(new ConnectionEvent { Kind = ConnectionEventKind.Closed });
         _channels.Trim();
     }
 
+    private void EndAll()
+    {
+        EndSession();
+        EndHandshake();
+        _dialer.End();
+        ReportLostConnection(UndeliveredReason.ConnectionForgotten);
+        ReportDropped(_undelivered);
+        _flushDeadline = _backOffUntil = _waitingSince = Deadline.Never;
+    }
+
     private void EndSession()
     {
         // The caller also drops the queues, which ends their epoch, before another session can begin.
-        Volatile.Write(ref _epoch, 0);
+        _terms = _terms with { Epoch = 0 };
         if (_session is { } session)
             _counters.Absorb(session.Loss, session.Mtu);
         _session = null;

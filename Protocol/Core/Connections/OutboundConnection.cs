@@ -28,12 +28,7 @@ internal sealed partial class OutboundConnection
     private long _expectedUntil = long.MinValue;
     private long _heardAt = long.MinValue / 2;
     private ulong _heardUid;
-    private ulong _epoch;
-    private ulong _compressedEpoch;
-    private ulong _tracedEpoch;
-    private ulong _siblingEpoch;
-    private ulong _formatEpoch;
-    private ulong _actorTraceEpoch;
+    private volatile ConnectionTerms _terms = ConnectionTerms.None;
 
     /// <summary>Creates a connection. It dials after <see cref="Open"/>.</summary>
     /// <param name="settings">Valid settings.</param>
@@ -72,14 +67,17 @@ internal sealed partial class OutboundConnection
     /// <summary>The connection ID in datagrams to the peer, or 0 without a connection.</summary>
     public ulong RemoteConnectionId => _session?.Terms.ConnectionId ?? 0;
 
-    /// <summary>
-    /// Identifies the current connection for <see cref="OutboundMessage.Epoch"/>, or 0 without a connection. It is unique across
-    /// all connections. Any thread.
-    /// </summary>
-    public ulong Epoch => Volatile.Read(ref _epoch);
+    /// <summary>The current connection, or what is known from the last one. Any thread.</summary>
+    public ConnectionTerms Terms => _terms;
 
-    /// <summary>The peer's incarnation at the last connection, or 0 before the first.</summary>
-    public ulong RemoteUid { get; private set; }
+    /// <summary>The <see cref="ConnectionTerms.Epoch"/>. Any thread.</summary>
+    public ulong Epoch => _terms.Epoch;
+
+    /// <summary>The <see cref="ConnectionTerms.Uid"/>. Any thread.</summary>
+    public ulong RemoteUid => _terms.Uid;
+
+    /// <summary>If set, only its turns may pass inputs to the connection.</summary>
+    public Owner? Owner { get; init; }
 
     /// <summary>The incarnation that has last sent valid Data, and when. Any thread.</summary>
     public (ulong Uid, MonotonicNanos At) Heard
@@ -215,32 +213,8 @@ internal sealed partial class OutboundConnection
     /// <param name="channel">The channel.</param>
     public bool IsFull(int channel) => _logs[channel].IsFull;
 
-    /// <summary>
-    /// Whether both ends allow compressed payloads on the connection with this <see cref="Epoch"/>. A message with one must have
-    /// this epoch. Any thread.
-    /// </summary>
-    /// <param name="epoch">The epoch, or 0 for none.</param>
-    public bool AllowsCompression(ulong epoch) => epoch != 0 && epoch == Volatile.Read(ref _compressedEpoch);
-
-    /// <summary>
-    /// Whether the peer understands messages with a trace context on the connection with this <see cref="Epoch"/>. Such a message
-    /// must have this epoch. Any thread.
-    /// </summary>
-    /// <param name="epoch">The epoch, or 0 for none.</param>
-    public bool AllowsTraces(ulong epoch) => epoch != 0 && epoch == Volatile.Read(ref _tracedEpoch);
-
-    /// <summary>Like <see cref="AllowsTraces"/>, for references to an actor beside another one.</summary>
-    /// <param name="epoch">The epoch, or 0 for none.</param>
-    public bool AllowsSiblings(ulong epoch) => epoch != 0 && epoch == Volatile.Read(ref _siblingEpoch);
-
     /// <summary>Bytes of memory that the send queues keep for reuse.</summary>
     internal long SpareBytes => _logs.Sum(log => log.SpareBytes);
-
-    /// <summary>Like <see cref="AllowsTraces"/>, for questions which formats the peer accepts.</summary>
-    public bool AcceptsFormats(ulong epoch) => epoch != 0 && epoch == Volatile.Read(ref _formatEpoch);
-
-    /// <summary>Like <see cref="AllowsTraces"/>, for the traces of Akka's messages.</summary>
-    public bool TracesActors(ulong epoch) => epoch != 0 && epoch == Volatile.Read(ref _actorTraceEpoch);
 
     /// <summary>Starts dialing. Idempotent.</summary>
     /// <param name="now">The current time.</param>
@@ -289,12 +263,13 @@ internal sealed partial class OutboundConnection
     /// </param>
     public void Verify(MonotonicNanos now, ulong uid = 0)
     {
+        Owner?.Check();
         _expectedUntil = now.Value + MonotonicNanos.ToNanos(_settings.HandshakeTimeout);
         if (_session is { } session)
         {
             if (uid != 0 && uid != session.Terms.Uid)
             {
-                Volatile.Write(ref _epoch, 0);
+                _terms = _terms with { Epoch = 0 };
                 _channels.Hold();
                 session.AskIncarnation();
             }
@@ -334,6 +309,7 @@ internal sealed partial class OutboundConnection
     /// <param name="datagramSize">The size of datagrams on the new path; 0: not known.</param>
     public void OnPathChanged(MonotonicNanos now, int datagramSize = 0)
     {
+        Owner?.Check();
         _knownDatagramSize = datagramSize;
         if (_session is not { } session)
             return;
@@ -393,6 +369,7 @@ internal sealed partial class OutboundConnection
     /// <returns>False if there is none.</returns>
     public bool PollEvent(out ConnectionEvent e)
     {
+        Owner?.Check();
         e = _events.Count > 0 ? _events.Dequeue() : default;
         return e.Kind != ConnectionEventKind.None;
     }
@@ -405,6 +382,7 @@ internal sealed partial class OutboundConnection
     /// <param name="now">The current time.</param>
     public void Close(CloseReason reason, MonotonicNanos now)
     {
+        Owner?.Check();
         if (_closeReason is not null)
             return;
         _closeReason = reason;
@@ -417,8 +395,22 @@ internal sealed partial class OutboundConnection
     /// <param name="now">The current time.</param>
     public void Abort(UndeliveredReason reason, MonotonicNanos now)
     {
+        Owner?.Check();
         _undelivered = reason;
         Fire(OutboundInput.Aborted, now.Value);
+    }
+
+    /// <summary>
+    /// Forgets the peer, and sends nothing until <see cref="Open"/> is called again. Reports unacknowledged messages as
+    /// undelivered. A connection that is closing ends.
+    /// </summary>
+    /// <param name="reason">The reason to report.</param>
+    /// <param name="now">The current time.</param>
+    public void Rest(UndeliveredReason reason, MonotonicNanos now)
+    {
+        Owner?.Check();
+        _undelivered = reason;
+        Fire(_closeReason is null ? OutboundInput.Rest : OutboundInput.Aborted, now.Value);
     }
 
     private ByteLog LogOf(int channel) => channel == ChannelKinds.UnreliableChannel ? _channels.Unreliable.Log : _logs[channel];

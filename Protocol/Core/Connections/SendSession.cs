@@ -12,11 +12,7 @@ internal readonly record struct SessionTerms(
     long InitialWindow,
     long MaximumAckDelay,
     long RttSample,
-    Compression Compression,
-    bool AllowsTraces,
-    bool AllowsSiblings,
-    bool AcceptsFormats,
-    bool TracesActors,
+    Features Features,
     bool IsSameMachine,
     PacketProtection Protection);
 

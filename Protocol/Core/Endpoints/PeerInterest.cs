@@ -24,6 +24,9 @@ internal interface IPeerUse
 
     /// <summary>Whether messages wait for the peer outside the connection.</summary>
     bool IsExpected { get; }
+
+    /// <summary>Whether the application waits until the peer is connected.</summary>
+    bool IsAwaited => false;
 }
 
 /// <summary>Decides how long the connection to a peer is kept: as long as somebody wants it. Pure, like <see cref="PeerRoute"/>.</summary>

@@ -53,7 +53,7 @@ internal sealed record Patience(long Answer, long Gate, long System);
 
 /// <summary>
 /// Decides how one peer is reached, and how long messages wait for it. A pure state machine (see <see cref="RouteTable"/>): what happens and the
-/// time are arguments. The second path carries the same datagrams over TCP. One thread at a time may call it; any thread may read its state.
+/// time are arguments. The second path carries the same datagrams over TCP. Owned by the sender.
 /// </summary>
 /// <param name="patience">How long messages wait; null: the connection alone decides that.</param>
 /// <param name="now">The current time.</param>
@@ -93,7 +93,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
 
     private const long Never = long.MinValue / 2;
 
-    private volatile RouteState _state = RouteState.Asked;
+    private RouteState _state = RouteState.Asked;
     private long _silentSince = now.Value;
     private long _waitingSince = now.Value;
     private long _triedAt = Never;
@@ -112,19 +112,19 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     /// <summary>Whether this node can send over UDP.</summary>
     public bool AllowsUdp { get; set; } = true;
 
-    /// <summary>The state. Any thread.</summary>
+    /// <summary>The state.</summary>
     public RouteState State => _state;
 
-    /// <summary>Whether there is a connection, although the peer may be silent. Any thread.</summary>
-    public bool IsConnected => _state is RouteState.Udp or RouteState.UdpSilent or RouteState.SecondPath or RouteState.SecondPathSilent;
+    /// <summary>Whether there is a connection, although the peer may be silent.</summary>
+    public bool IsConnected => _state.IsConnected();
 
-    /// <summary>Whether the peer answers. Any thread.</summary>
-    public bool Responds => _state is RouteState.Udp or RouteState.SecondPath;
+    /// <summary>Whether the peer answers.</summary>
+    public bool Responds => _state.Responds();
 
-    /// <summary>Whether it isn't known yet whether and how the peer answers. Messages wait. Any thread.</summary>
+    /// <summary>Whether it isn't known yet whether and how the peer answers. Messages wait.</summary>
     public bool IsUndecided => !IsConnected && _state != RouteState.Plain;
 
-    /// <summary>Whether datagrams use the second path. Any thread.</summary>
+    /// <summary>Whether datagrams use the second path.</summary>
     public bool UsesSecondPath => _state is RouteState.AskedOnSecondPath or RouteState.SecondPath or RouteState.SecondPathSilent;
 
     /// <summary>What is known about the peer. The owner sets it before it calls a method.</summary>
@@ -172,8 +172,10 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
             _silentSince = now.Value;
         if (!wasUndecided && IsUndecided)
             _waitingSince = now.Value;
-        if (Responds)
+        if (Responds || next == RouteState.Plain)
             (_probedAt, _emptyAnswers, _wasMissing, _holdsRefusal) = (now.Value, 0, false, false);
+        if (next == RouteState.Plain)
+            (_triedAt, _gaveUpAt, _isTrying) = (Never, Never, false);
         return true;
     }
 
@@ -247,18 +249,16 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     public void OnTransportAnswered(MonotonicNanos now)
     {
         _emptyAnswers = 0;
-        Fire(PlainEnded, now);
+        if (_state == RouteState.Settling)
+            Fire(PlainEnded, now);
     }
 
     /// <summary>The peer has connected to this node.</summary>
-    /// <param name="wasPlain">Whether Akka's own remoting has carried the messages to it until now.</param>
-    /// <param name="now">The current time.</param>
-    public void OnPeerDialed(bool wasPlain, MonotonicNanos now)
+    public void OnPeerDialed(MonotonicNanos now)
     {
         // The answer to an open question may be from before its transport started.
         _emptyAnswers = -1;
-        if (wasPlain && Fire(TransportFound, now))
-            _triedAt = Never;
+        Fire(TransportFound, now);
 
         // Replies wait for a path, although earlier messages were given up. Not for ever: another node may claim this address.
         if (IsUndecided && now.Value - _expectedAt >= 2 * patience?.Answer)

@@ -89,6 +89,34 @@ internal sealed class PeerRouting(PeerRoute route, ISecondPath second)
             connection.OnRefused(now);
     }
 
+    /// <summary>The peer has answered through Akka's own remoting that it doesn't have this transport.</summary>
+    /// <returns>Whether that remoting carries the messages from now on.</returns>
+    public bool OnTransportMissing(OutboundConnection connection, MonotonicNanos now)
+    {
+        if (!route.OnTransportMissing(now))
+            return false;
+        connection.Rest(UndeliveredReason.PeerRestarted, now);
+        return true;
+    }
+
+    /// <summary>Messages name an actor system at the peer's address that no earlier message on this link has named.</summary>
+    /// <param name="connection">The connection.</param>
+    /// <param name="isFirst">
+    /// Whether they are the first ones. A channel may have waited for the peer for a long time before.
+    /// </param>
+    /// <param name="since">When the first of them was sent.</param>
+    /// <param name="now">The current time.</param>
+    public void OnNamed(OutboundConnection connection, bool isFirst, MonotonicNanos since, MonotonicNanos now)
+    {
+        if (isFirst && !route.IsUndecided)
+            return;
+
+        // The connection may be to a process that has ended, and whose address this system has taken over.
+        route.OnRenamed(since);
+        if (connection.RemoteConnectionId != 0)
+            connection.Verify(now, ulong.MaxValue);
+    }
+
     private void LeaveUnusedPath(OutboundConnection connection, MonotonicNanos now)
     {
         if (!_usesSecondPath || route.UsesSecondPath)

@@ -8,6 +8,11 @@ internal interface ISender : IPeerUse
     /// <summary>Passes received datagrams to the connection. Returns true if some are left.</summary>
     bool Receive(MonotonicNanos now);
 
+    /// <summary>Takes what other threads have left for the peer outside the connection, before the route decides.</summary>
+    void Collect(MonotonicNanos now)
+    {
+    }
+
     /// <summary>Sends the datagrams of the connection. Returns true if some are left.</summary>
     /// <param name="work">Whether the route gives up the messages that wait outside the connection.</param>
     /// <param name="now">The current time.</param>
@@ -34,27 +39,29 @@ internal interface ISender : IPeerUse
 /// The order of the work for one peer, and the requests that wait for the next turn. Pure. Any thread may make a request, and must
 /// then wake the sender.
 /// </summary>
+/// <param name="owner">Held during each turn.</param>
 /// <param name="routing">Chooses the path.</param>
 /// <param name="settings">Valid settings.</param>
 /// <param name="now">The current time.</param>
-internal sealed class PeerTurn(PeerRouting routing, ProtocolSettings settings, MonotonicNanos now)
+internal sealed class PeerTurn(Owner owner, PeerRouting routing, ProtocolSettings settings, MonotonicNanos now)
 {
     private readonly PeerInterest _interest = new(MonotonicNanos.ToNanos(settings.IdleTimeout), now);
-    private readonly Lock _lock = new();
-    private volatile Action<MonotonicNanos>? _posted;
+    private readonly InputQueue<Action<MonotonicNanos>> _posted = new();
     private volatile StrongBox<CloseReason>? _close;
     private volatile StrongBox<UndeliveredReason>? _drop;
     private bool _isRefused;
     private ulong _dialedBy;
     private long _flushEnd = Deadline.Never;
 
-    public PeerRouting Routing => routing;
+    public PeerRouting Routing => owner.Checked(routing);
 
     /// <summary>Whether the connection ends in the next turn, so that it must accept no messages. Any thread.</summary>
     public bool IsDropped => _drop is not null;
 
     /// <summary>Whether the connection closes or ends. Any thread.</summary>
     public bool IsEnding => IsDropped || _close is not null;
+
+    private bool IsPlain => routing.Route.State == RouteState.Plain;
 
     /// <summary>Requests to flush and close the connection.</summary>
     public void Close(CloseReason reason) => _close ??= new(reason);
@@ -76,11 +83,11 @@ internal sealed class PeerTurn(PeerRouting routing, ProtocolSettings settings, M
     }
 
     /// <summary>Requests a call in the next turn, with its time.</summary>
-    public void Post(Action<MonotonicNanos> input)
-    {
-        lock (_lock)
-            _posted += input;
-    }
+    /// <returns>False if the sender has ended. Otherwise the call is certain.</returns>
+    public bool Post(Action<MonotonicNanos> input) => _posted.TryAdd(input, out _);
+
+    /// <summary>The sender has ended. Makes the calls that are left, and refuses others.</summary>
+    public void End(MonotonicNanos now) => RunPosted(now, isLast: true);
 
     /// <summary>When the next turn is due although nothing has happened; null: never.</summary>
     /// <param name="connection">The connection.</param>
@@ -96,7 +103,8 @@ internal sealed class PeerTurn(PeerRouting routing, ProtocolSettings settings, M
     /// <returns>Whether another turn must follow at once.</returns>
     public bool Run(ISender sender, OutboundConnection connection, MonotonicNanos now)
     {
-        if (connection.State == OutboundState.Idle)
+        owner.Check();
+        if (MustOpen(sender, connection))
             connection.Open(now);
         var more = sender.Receive(now);
         ApplyRequests(sender, connection, now);
@@ -110,6 +118,9 @@ internal sealed class PeerTurn(PeerRouting routing, ProtocolSettings settings, M
         more |= sender.Transmit(routing.Poll(connection, now), now);
         switch (Volatile.Read(ref _dialedBy) != 0 ? Interest.Wanted : _interest.Poll(connection, sender, now))
         {
+            case Interest.Ended when IsPlain:
+                connection.Rest(UndeliveredReason.GaveUp, now);
+                break;
             case Interest.Ended:
                 connection.Abort(UndeliveredReason.GaveUp, now);
                 break;
@@ -118,7 +129,7 @@ internal sealed class PeerTurn(PeerRouting routing, ProtocolSettings settings, M
                 more = true;
                 break;
         }
-        return PublishEvents(sender, connection) || more;
+        return PublishEvents(sender, connection) || more || MustOpen(sender, connection);
     }
 
     /// <summary>Returns whether there were any.</summary>
@@ -131,15 +142,21 @@ internal sealed class PeerTurn(PeerRouting routing, ProtocolSettings settings, M
         return hasEvents;
     }
 
+    /// <summary>A peer without this transport is dialed only for channels.</summary>
+    private bool MustOpen(ISender sender, OutboundConnection connection) =>
+        connection.State == OutboundState.Idle && (!IsPlain || !connection.IsDrained || sender.IsAwaited);
+
+    private void RunPosted(MonotonicNanos now, bool isLast)
+    {
+        owner.Checked(_posted).Collect(closes: isLast);
+        while (_posted.TryTake(out var input))
+            input(now);
+    }
+
     private void ApplyRequests(ISender sender, OutboundConnection connection, MonotonicNanos now)
     {
-        if (_posted is not null)
-        {
-            Action<MonotonicNanos> inputs;
-            lock (_lock)
-                (inputs, _posted) = (_posted, null);
-            inputs(now);
-        }
+        RunPosted(now, isLast: false);
+        sender.Collect(now);
         if (_close is { } close)
         {
             _flushEnd = Math.Min(_flushEnd, now.Value + MonotonicNanos.ToNanos(settings.ShutdownFlushTimeout));

@@ -29,7 +29,9 @@ internal enum RouteState : byte
     /// <summary>The peer has answered on the second path, but doesn't any more.</summary>
     SecondPathSilent,
 
-    /// <summary>The peer doesn't have this transport. Akka's own remoting carries its messages, and the connection ends.</summary>
+    /// <summary>
+    /// The peer doesn't have this transport. Akka's own remoting carries its messages, and the connection rests.
+    /// </summary>
     Plain,
 }
 
@@ -97,10 +99,18 @@ internal static class RouteTable
         (SecondPathSilent, UdpAnswered) => UdpSilent,
         (SecondPathSilent, TransportMissing) => Plain,
 
-        (not Settling, TransportFound) => Settling,
+        (Plain, TransportFound) => Settling,
+        (Plain, PlainEnded) => Asked,
+
         (Settling, PlainEnded) => Asked,
         (Settling, TransportMissing) => Plain,
 
         _ => null,
     };
+
+    /// <summary>Whether there is a connection, although the peer may be silent.</summary>
+    public static bool IsConnected(this RouteState state) => state is Udp or UdpSilent or SecondPath or SecondPathSilent;
+
+    /// <summary>Whether the peer answers.</summary>
+    public static bool Responds(this RouteState state) => state is Udp or SecondPath;
 }

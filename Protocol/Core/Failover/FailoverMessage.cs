@@ -2,64 +2,95 @@ using System.Buffers.Binary;
 
 namespace ActorUdp.Protocol;
 
-/// <summary>The kinds of <see cref="FailoverMessage"/>. Others are ignored.</summary>
-internal enum FailoverKind : byte
-{
-    /// <summary>Asks for the failover port. Data is the IP address that the sender dials.</summary>
-    Request = 1,
-
-    /// <summary>Number is the port and Data the ticket. Value is 1 if the address belongs to the sender, otherwise 0.</summary>
-    Offer = 2,
-
-    /// <summary>Asks for a vote about Subject. Value is 1 if the sender has a proof. Number identifies its suspicion.</summary>
-    Question = 3,
-
-    /// <summary>
-    /// Value is the <see cref="Vote"/>, and <see cref="FailoverMessage.IsRemoved"/>. Data says for how many milliseconds no
-    /// singleton may be started early.
-    /// </summary>
-    Answer = 4,
-
-    /// <summary>Only makes the receiver hear the sender.</summary>
-    Beat = 5,
-}
-
-/// <summary>A message between the members of a cluster about the ends of processes (docs/wire.md).</summary>
-/// <param name="Kind">The kind.</param>
-/// <param name="From">Akka's UID of the sender.</param>
+/// <summary>
+/// A message between the members of a cluster about the ends of processes. All kinds have the same fields on the wire
+/// (docs/wire.md), and only this class knows what they mean.
+/// </summary>
+/// <param name="From">The sender.</param>
 /// <param name="Secret">A random number that the asker sends only to this member. Replies must repeat it.</param>
-/// <param name="Subject">Akka's UID of the suspect, or 0.</param>
-/// <param name="Value">Depends on the kind.</param>
-/// <param name="Number">Depends on the kind.</param>
-/// <param name="Data">Depends on the kind.</param>
-internal readonly record struct FailoverMessage(
-    FailoverKind Kind, int From, ulong Secret, int Subject = 0, byte Value = 0, int Number = 0, UInt128 Data = default)
+internal abstract record FailoverMessage(AkkaUid From, ulong Secret)
 {
     public const int Size = 38;
 
-    /// <summary>A bit of the value of an answer: the suspect isn't a member for the sender any more.</summary>
-    public const byte IsRemoved = 0x80;
+    private const byte RemovedBit = 0x80;
 
-    /// <summary>Accepts any bytes. Later versions may append fields.</summary>
-    /// <returns>Null if there are too few.</returns>
-    public static FailoverMessage? Read(ReadOnlySpan<byte> bytes) => bytes.Length < Size ? null : new(
-        (FailoverKind)bytes[0],
-        BinaryPrimitives.ReadInt32LittleEndian(bytes[2..]),
-        BinaryPrimitives.ReadUInt64LittleEndian(bytes[6..]),
-        BinaryPrimitives.ReadInt32LittleEndian(bytes[14..]),
-        bytes[1],
-        BinaryPrimitives.ReadInt32LittleEndian(bytes[18..]),
-        BinaryPrimitives.ReadUInt128LittleEndian(bytes[22..]));
+    private enum Kind : byte
+    {
+        Request = 1,
+        Offer = 2,
+        Question = 3,
+        Answer = 4,
+        Beat = 5,
+    }
 
-    public byte[] ToBytes()
+    /// <summary>Accepts any bytes. Later versions may append fields, and add kinds.</summary>
+    /// <returns>Null if there are too few, or the kind is unknown.</returns>
+    public static FailoverMessage? Read(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.Length < Size)
+            return null;
+        var value = bytes[1];
+        var from = AkkaUid.Read(bytes[2..]);
+        var secret = BinaryPrimitives.ReadUInt64LittleEndian(bytes[6..]);
+        var subject = AkkaUid.Read(bytes[14..]);
+        var number = BinaryPrimitives.ReadInt32LittleEndian(bytes[18..]);
+        var data = BinaryPrimitives.ReadUInt128LittleEndian(bytes[22..]);
+        return (Kind)bytes[0] switch
+        {
+            Kind.Request => new Request(from, secret, Address: data),
+            Kind.Offer => new Offer(from, secret, Port: number, Ticket: data, IsOwnAddress: value == 1),
+            Kind.Question => new Question(from, secret, subject, Ballot: number, HasProof: value == 1),
+            Kind.Answer => new Answer(
+                from, secret, subject, Ballot: number, (Vote)(value & ~RemovedBit), (value & RemovedBit) != 0,
+                DoubtMilliseconds: (long)UInt128.Min(data, long.MaxValue)),
+            Kind.Beat => new Beat(from),
+            _ => null,
+        };
+    }
+
+    public byte[] ToBytes() => this switch
+    {
+        Request request => Write(Kind.Request, data: request.Address),
+        Offer offer => Write(Kind.Offer, Convert.ToByte(offer.IsOwnAddress), number: offer.Port, data: offer.Ticket),
+        Question question => Write(Kind.Question, Convert.ToByte(question.HasProof), question.Suspect, question.Ballot),
+        Answer answer => Write(
+            Kind.Answer, (byte)((byte)answer.Vote | (answer.HasSeenRemoval ? RemovedBit : 0)), answer.Suspect, answer.Ballot,
+            (ulong)answer.DoubtMilliseconds),
+        _ => Write(Kind.Beat),
+    };
+
+    private byte[] Write(Kind kind, byte value = 0, AkkaUid subject = default, int number = 0, UInt128 data = default)
     {
         var bytes = new byte[Size];
-        (bytes[0], bytes[1]) = ((byte)Kind, Value);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(2), From);
+        (bytes[0], bytes[1]) = ((byte)kind, value);
+        From.Write(bytes.AsSpan(2));
         BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(6), Secret);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(14), Subject);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(18), Number);
-        BinaryPrimitives.WriteUInt128LittleEndian(bytes.AsSpan(22), Data);
+        subject.Write(bytes.AsSpan(14));
+        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(18), number);
+        BinaryPrimitives.WriteUInt128LittleEndian(bytes.AsSpan(22), data);
         return bytes;
     }
+
+    /// <summary>Asks for the failover port at the IP address that the sender dials.</summary>
+    public sealed record Request(AkkaUid From, ulong Secret, UInt128 Address) : FailoverMessage(From, Secret);
+
+    /// <summary>
+    /// Names the failover port and its ticket, and says whether the dialed address belongs to the sender's machine.
+    /// </summary>
+    public sealed record Offer(AkkaUid From, ulong Secret, int Port, UInt128 Ticket, bool IsOwnAddress)
+        : FailoverMessage(From, Secret);
+
+    /// <summary>Asks for a vote about a suspect. The number of the ballot identifies the sender's suspicion.</summary>
+    public sealed record Question(AkkaUid From, ulong Secret, AkkaUid Suspect, int Ballot, bool HasProof)
+        : FailoverMessage(From, Secret);
+
+    /// <summary>
+    /// A vote. It also says whether the sender has seen the suspect's removal, and for how long no singleton may start early.
+    /// </summary>
+    public sealed record Answer(
+        AkkaUid From, ulong Secret, AkkaUid Suspect, int Ballot, Vote Vote, bool HasSeenRemoval, long DoubtMilliseconds)
+        : FailoverMessage(From, Secret);
+
+    /// <summary>Only makes the receiver hear the sender.</summary>
+    public sealed record Beat(AkkaUid From) : FailoverMessage(From, Secret: 0);
 }

@@ -33,7 +33,7 @@ internal sealed class Suspicion<TMember>(TMember self, TMember suspect, Monotoni
 {
     /// <summary>
     /// How long a member must hear nothing from the suspect before it votes, in addition to two round trips. Longer than the
-    /// interval of <see cref="FailoverKind.Beat"/>, so that a suspect is heard even if no question reaches it.
+    /// interval of <see cref="FailoverMessage.Beat"/>, so that a suspect is heard even if no question reaches it.
     /// </summary>
     public const long Quiet = 250 * MonotonicNanos.PerMillisecond;
 

@@ -59,6 +59,9 @@ internal enum OutboundInput : byte
 
     /// <summary>The owner wants to close at once.</summary>
     Aborted,
+
+    /// <summary>The owner needs no connection until it opens it again.</summary>
+    Rest,
 }
 
 /// <summary>Actions of the state machine of an outbound connection.</summary>
@@ -116,6 +119,9 @@ internal enum OutboundAction : byte
 
     /// <summary>Reports unacknowledged messages and the end of the connection.</summary>
     Finish,
+
+    /// <summary>Reports unacknowledged messages, and forgets the peer.</summary>
+    Forget,
 }
 
 /// <summary>One row of the table.</summary>
@@ -170,6 +176,7 @@ internal static class HandshakeTable
         (Dialing, Drained, Closed, OutboundAction.Finish),
         (Dialing, FlushTimedOut, Closed, OutboundAction.Finish),
         (Dialing, Aborted, Closed, OutboundAction.Finish),
+        (Dialing, Rest, Idle, OutboundAction.Forget),
 
         (Proving, RetryReceived, Proving, OutboundAction.RenewCookie),
         (Proving, PeerReplaced, Dialing, OutboundAction.Dial),
@@ -182,6 +189,7 @@ internal static class HandshakeTable
         (Proving, Drained, Closed, OutboundAction.Finish),
         (Proving, FlushTimedOut, Closed, OutboundAction.Finish),
         (Proving, Aborted, Closed, OutboundAction.Finish),
+        (Proving, Rest, Idle, OutboundAction.Forget),
 
         (Established, DataReceived, Established, OutboundAction.None),
         (Established, ResetReceived, Dialing, OutboundAction.Redial),
@@ -192,6 +200,7 @@ internal static class HandshakeTable
         (Established, GiveUp, BackingOff, OutboundAction.DropConnection),
         (Established, CloseRequested, Closing, OutboundAction.Flush),
         (Established, Aborted, Closed, OutboundAction.Finish),
+        (Established, Rest, Idle, OutboundAction.Forget),
 
         (Suspended, DataReceived, Established, OutboundAction.Resume),
         (Suspended, ResetReceived, Dialing, OutboundAction.Redial),
@@ -201,6 +210,7 @@ internal static class HandshakeTable
         (Suspended, GiveUp, BackingOff, OutboundAction.DropConnection),
         (Suspended, CloseRequested, Closing, OutboundAction.Flush),
         (Suspended, Aborted, Closed, OutboundAction.Finish),
+        (Suspended, Rest, Idle, OutboundAction.Forget),
 
         (BackingOff, BackOffElapsed, Dialing, OutboundAction.Dial),
         (BackingOff, GiveUp, BackingOff, OutboundAction.ReportGivenUp),
@@ -208,6 +218,7 @@ internal static class HandshakeTable
         (BackingOff, Drained, Closed, OutboundAction.Finish),
         (BackingOff, FlushTimedOut, Closed, OutboundAction.Finish),
         (BackingOff, Aborted, Closed, OutboundAction.Finish),
+        (BackingOff, Rest, Idle, OutboundAction.Forget),
 
         (Closing, DataReceived, Closing, OutboundAction.None),
         (Closing, Refused, Closing, OutboundAction.ProbeSoon),

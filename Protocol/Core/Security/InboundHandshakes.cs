@@ -49,6 +49,11 @@ internal sealed class InboundHandshakes(
     /// <summary>The number of dialers whose handshakes run or haven't begun yet.</summary>
     public int Count => Running + _waiting.Count;
 
+    /// <summary>
+    /// The number of handshakes that are over, and are kept because their last datagrams may have to be repeated.
+    /// </summary>
+    public int Kept => _handshakes.Count - Running;
+
     /// <summary>When <see cref="OnTimeout"/> must be called, or null.</summary>
     public MonotonicNanos? NextTimeout
     {
@@ -117,7 +122,7 @@ internal sealed class InboundHandshakes(
             else if (!handshake.IsOver && handshake.Stream.Exchange is { } exchange)
                 Advance(handshake, exchange, now.Value);
         }
-        while (_handshakes.Count - Running > Maximum)
+        while (Kept > Maximum)
         {
             // Peers that still need their answer come last.
             Remove(_handshakes.Find(known => known.IsDelivered || (known.IsOver && known.Stream.Exchange!.Failure is not null))

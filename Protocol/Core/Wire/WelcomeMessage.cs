@@ -18,11 +18,7 @@ internal readonly ref struct WelcomeMessage
     /// <summary>The offset of the accepted compression in the body: u8.</summary>
     public const int CompressionOffset = 6;
 
-    /// <summary>
-    /// The offset of the features in the body: u8. Bit 0: messages may have a trace context. Bit 1: a record may
-    /// name an actor by one beside it. Bit 2: the node says which formats it accepts for messages. Bit 3: Akka's messages may
-    /// have a trace. Dialers ignore the others.
-    /// </summary>
+    /// <summary>The offset of the features in the body: u8. Dialers ignore those that they don't know.</summary>
     public const int FeaturesOffset = 7;
 
     /// <summary>The offset of the maximum message size in the body: u32.</summary>
@@ -43,11 +39,6 @@ internal readonly ref struct WelcomeMessage
     /// <summary>The offset of the length of the listener's name in the body: u8; the name follows.</summary>
     public const int NodeNameOffset = 48;
 
-    private const byte TraceFeature = 1;
-    private const byte SiblingFeature = 2;
-    private const byte FormatFeature = 4;
-    private const byte ActorTraceFeature = 8;
-
     /// <summary>The protocol version that the listener chose from the dialer's range, at least 1.</summary>
     public byte Version { get; init; }
 
@@ -67,17 +58,8 @@ internal readonly ref struct WelcomeMessage
     /// <summary>How the dialer may compress payloads.</summary>
     public Compression Compression { get; init; }
 
-    /// <summary>Whether the listener understands messages with a trace context.</summary>
-    public bool AllowsTraces { get; init; }
-
-    /// <summary>Whether the listener understands references to an actor beside another one.</summary>
-    public bool AllowsSiblings { get; init; }
-
-    /// <summary>Whether the listener answers which formats it accepts for an application's messages.</summary>
-    public bool AcceptsFormats { get; init; }
-
-    /// <summary>Whether the listener continues the traces of Akka's messages.</summary>
-    public bool TracesActors { get; init; }
+    /// <summary>What the listener understands.</summary>
+    public Features Features { get; init; }
 
     /// <summary>The largest message that the listener accepts, in bytes, at least 1.</summary>
     public uint MaximumMessageSize { get; init; }
@@ -113,7 +95,7 @@ internal readonly ref struct WelcomeMessage
         var ackDelay = reader.ReadUInt16();
         var datagramSize = reader.ReadUInt16();
         var compression = (Compression)reader.ReadByte();
-        var features = reader.ReadByte();
+        var features = (Features)reader.ReadByte();
         var welcome = new WelcomeMessage
         {
             Version = version,
@@ -121,10 +103,7 @@ internal readonly ref struct WelcomeMessage
             MaximumAckDelayMicroseconds = ackDelay,
             DatagramSize = datagramSize,
             Compression = compression,
-            AllowsTraces = (features & TraceFeature) != 0,
-            AllowsSiblings = (features & SiblingFeature) != 0,
-            AcceptsFormats = (features & FormatFeature) != 0,
-            TracesActors = (features & ActorTraceFeature) != 0,
+            Features = features,
             MaximumMessageSize = reader.ReadUInt32(),
             InitialWindow = reader.ReadUInt32(),
             ConnectionId = reader.ReadUInt64(),
@@ -158,8 +137,7 @@ internal readonly ref struct WelcomeMessage
         writer.WriteUInt16(MaximumAckDelayMicroseconds);
         writer.WriteUInt16(DatagramSize);
         writer.WriteByte((byte)Compression);
-        writer.WriteByte((byte)((AllowsTraces ? TraceFeature : 0) | (AllowsSiblings ? SiblingFeature : 0)
-            | (AcceptsFormats ? FormatFeature : 0) | (TracesActors ? ActorTraceFeature : 0)));
+        writer.WriteByte((byte)Features);
         writer.WriteUInt32(MaximumMessageSize);
         writer.WriteUInt32(InitialWindow);
         writer.WriteUInt64(ConnectionId);

@@ -23,6 +23,9 @@ internal abstract class EndpointLink(SimulatedNode node)
 
     public SimulatedNode Node => node;
 
+    /// <summary>Held during each turn.</summary>
+    public Owner Owner { get; } = new();
+
     /// <summary>The IDs under which the node finds an outbound connection.</summary>
     public (ulong Own, ulong Remote) RoutedIds { get; set; }
 
@@ -127,7 +130,8 @@ internal abstract class EndpointLink(SimulatedNode node)
         }
         _isWakePending = false;
         MadeProgress = false;
-        Work();
+        using (Owner.Enter())
+            Work();
         _idleTimers = _isTimerWork && !MadeProgress ? _idleTimers + 1 : 0;
         _isTimerWork = false;
         if (_idleTimers > MaximumIdleTimers)

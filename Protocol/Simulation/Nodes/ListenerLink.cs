@@ -10,15 +10,16 @@ internal sealed class ListenerLink(SimulatedNode node) : EndpointLink(node)
         var handshakes = Node.Endpoint.Handshakes;
         while (TryTake() is var (datagram, _, source))
             Node.CountVerdict(handshakes.OnDatagram(datagram, Now), datagram, source);
-        var count = handshakes.Count;
+        var before = (handshakes.Count, handshakes.Kept);
         handshakes.OnTimeout(Now);
-        MadeProgress |= handshakes.Count != count;
+        MadeProgress |= (handshakes.Count, handshakes.Kept) != before;
         while (Node.Endpoint.PollAccepted(Now, out _) is { } connection)
         {
             MadeProgress = true;
             if (Node.IsShuttingDown || Node.Refuses(connection.Peer.Uid))
                 throw new SimulationException($"{this} accepts {connection.Peer.NodeName}, although the node shuts down or refuses it");
             var link = new ReceiverLink(Node, connection);
+            connection.Owner = link.Owner;
             Node.Connections.Add(link);
             var sender = Node.Senders.FirstOrDefault(sender => $"{sender.Name}" == connection.Peer.AdvertisedAddress);
             if (sender?.Connection.IsInDoubt(connection.Peer.Uid) == true)

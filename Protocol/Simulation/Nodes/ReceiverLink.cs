@@ -43,6 +43,7 @@ internal sealed class ReceiverLink(SimulatedNode node, InboundConnection connect
     /// <summary>Sends one CLOSE and ends, as the actor does when its node shuts down.</summary>
     public void Close(CloseReason reason)
     {
+        using var owned = Owner.Enter();
         connection.Close(reason, Now);
         Transmit();
         End();

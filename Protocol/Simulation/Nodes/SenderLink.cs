@@ -33,6 +33,7 @@ internal sealed class SenderLink : EndpointLink, ISender
         _search = new AddressSearch(HasHostName);
         Connection = new OutboundConnection(node.Settings, node.Identity, node.NewId, (ulong)node.Random.Next(), node.Clock.Now, node.NewTls(name))
         {
+            Owner = Owner,
             Refuses = node.Refuses,
             TakesBack = unread => Account!.TakeBack(unread),
         };
@@ -40,7 +41,7 @@ internal sealed class SenderLink : EndpointLink, ISender
         _check = new SenderCheck(this);
         _socket = NewSocket();
         _second = new SecondPath(this);
-        Turn = new PeerTurn(new PeerRouting(new PeerRoute(patience: null, Now), _second), node.Settings, Now);
+        Turn = new PeerTurn(Owner, new PeerRouting(new PeerRoute(patience: null, Now), _second), node.Settings, Now);
     }
 
     /// <summary>Whether both nodes have a second path.</summary>

@@ -3,6 +3,7 @@ using ActorUdp.Protocol.Wire;
 using ActorUdp.Simulation.Faults;
 using ActorUdp.Simulation.Nodes;
 using ActorUdp.Simulation.Tracing;
+using ActorUdp.Simulation.Upgrades;
 using ActorUdp.Simulation.Worlds;
 
 namespace ActorUdp.Simulation.Runs;
@@ -47,6 +48,7 @@ internal sealed class SimulationRun
         try
         {
             run.Run();
+            new UpgradeRun(new Random(Mix(~seed)), trace).Run();
         }
         catch (Exception e)
         {

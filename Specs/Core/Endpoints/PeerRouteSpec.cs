@@ -125,7 +125,7 @@ public sealed class PeerRouteSpec
         _route.OnTransportMissing(At(1));
         _route.OnTransportMissing(At(1.3));
 
-        _route.OnPeerDialed(wasPlain: true, At(5));
+        _route.OnPeerDialed(At(5));
         _route.Observe(responds: true, At(5.1));
         Assert.True(_route.IsUndecided);
 
@@ -192,7 +192,7 @@ public sealed class PeerRouteSpec
     {
         Poll(default, At(15));
 
-        _route.OnPeerDialed(wasPlain: false, At(20));
+        _route.OnPeerDialed(At(20));
 
         Assert.Equal(RouteWork.None, Poll(default, At(34)));
         Assert.Equal(RouteWork.GiveUp, Poll(default, At(35)));
@@ -238,7 +238,7 @@ public sealed class PeerRouteSpec
                     now = Math.Max(now, (double)due.Value / MonotonicNanos.PerSecond);
                 }
             }
-            route.OnPeerDialed(route.State == RouteState.Plain, At(now));
+            route.OnPeerDialed(At(now));
             route.OnTransportAnswered(At(now));
             route.Observe(responds: true, At(now));
             Assert.True(route.IsConnected, $"life {life}: {route.State}");
@@ -259,7 +259,7 @@ public sealed class PeerRouteSpec
                 route.OnSecondPathMissing();
                 break;
             case 3:
-                route.OnPeerDialed(wasPlain: random.Next(2) == 0, now);
+                route.OnPeerDialed(now);
                 break;
             case 4:
                 route.OnTransportMissing(now);

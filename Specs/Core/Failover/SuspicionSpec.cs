@@ -117,7 +117,8 @@ public sealed class SuspicionSpec
     [Fact]
     public void Messages_have_a_fixed_format()
     {
-        var message = new FailoverMessage(FailoverKind.Answer, From: 2, Secret: 3, Subject: -4, Value: 0x83, Number: 5, Data: 6);
+        var message = new FailoverMessage.Answer(
+            From: 2, Secret: 3, Suspect: -4, Ballot: 5, (Vote)3, HasSeenRemoval: true, DoubtMilliseconds: 6);
         var bytes = Convert.FromHexString(
             "0483" + "02000000" + "0300000000000000" + "FCFFFFFF" + "05000000" + "06".PadRight(32, '0'));
 

@@ -6,6 +6,10 @@ public class HandshakeTableSpec
 {
     private static readonly HashSet<(OutboundState, OutboundInput)> _legal =
     [
+        .. ((OutboundState[])[
+            OutboundState.Dialing, OutboundState.Proving, OutboundState.Established, OutboundState.Suspended,
+                OutboundState.BackingOff,
+        ]).SelectMany(state => In(state, OutboundInput.Rest)),
         .. In(OutboundState.Idle, OutboundInput.Open, OutboundInput.CloseRequested, OutboundInput.Aborted),
         .. In(
             OutboundState.Dialing, OutboundInput.RetryReceived, OutboundInput.RejectReceived, OutboundInput.Refused,

@@ -23,7 +23,7 @@ public sealed class UdpProbeSpec : NodesSpec
         var answer = new TaskCompletionSource<int?>(TaskCreationOptions.RunContinuationsAsynchronously);
         var core = UdpTransport.Get(system).Core;
         using var probe = new UdpProbe(
-            core, target.LocalAddress, target.Core.Listener.LocalEndPoint, uid => answer.TrySetResult(uid));
+            core, target.LocalAddress, target.Core.Listener.LocalEndPoint, uid => answer.TrySetResult(uid?.Value));
 
         probe.Send();
 

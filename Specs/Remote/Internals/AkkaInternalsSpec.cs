@@ -44,7 +44,7 @@ public sealed class AkkaInternalsSpec
                 return probe.ExpectMsg<ActorIdentity>(_timeout).Subject is not null;
             },
             () => $"Akka has no actor {path}.");
-        Assert.Equal(ChannelIds.Control, UdpRemoting.Of(node.System)!.ChannelOf(path));
+        Assert.Equal(ChannelIds.Control, UdpActorRef.ChannelOf(UdpRemoting.Of(node.System)!, path));
     }
 
     [Fact]

@@ -44,7 +44,7 @@ public sealed class DotNettyNodeSpec : NodesSpec
 
         for (var i = 0; i < Backlog; i++)
             targets[i % targets.Length].Tell(i);
-        Assert.True(SpinWait.SpinUntil(() => ((UdpActorRef)targets[0]).Peer.Node.IsPlain, _timeout));
+        Assert.True(SpinWait.SpinUntil(() => ((UdpActorRef)targets[0]).Peer.Snapshot.IsPlain, _timeout));
         for (var i = Backlog; i < Backlog + Later; i++)
             targets[i % targets.Length].Tell(i);
 
@@ -58,23 +58,60 @@ public sealed class DotNettyNodeSpec : NodesSpec
         var firewall = new Firewall { IsClosed = true };
         RemoteNode a = Start("a", Remoting.Udp, UdpOnly, firewall: firewall), b = Start("b", Remoting.Udp, UdpOnly);
         var probe = b.Probe("target");
-        a.System.ActorOf(Props.Create<Worker>().WithDeploy(new Deploy(new RemoteScope(b.Address))));
+        var deadLetters = a.Subscribe(typeof(AllDeadLetters));
+        a.System.ActorOf(Props.Create<Heavy>(new string('x', 100_000)).WithDeploy(new Deploy(new RemoteScope(b.Address))));
         a.Provider.ResolveActorRef($"{b.Address}/system/target").Tell("later");
-        var node = UdpRemoting.Of(a.System)!.PeerOf(b.Address).Node;
+        var peer = UdpRemoting.Of(a.System)!.Peers.Of(b.Address);
+        var moved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        // Akka's own remoting refuses the deployment, and the dead letter is the moment to change back.
+        // Akka's own remoting refuses the deployment, which is so large that it ends the turn. Then the route changes back.
         await a.Provider.Transport.Shutdown().WaitAsync(_timeout);
-        Subscriber.Add<AllDeadLetters>(a, letter =>
+        peer.Post((_, _) =>
         {
-            if (letter.Message.GetType().Name == "DaemonMsgCreate")
-            {
-                node.OnDisassociated(b.Address);
-                firewall.IsClosed = false;
-            }
+            peer.Backlog.Move(RouteState.Plain);
+            moved.SetResult();
         });
-        node.Link!.Post(_ => node.OnPlain(b.Address));
+        await moved.Task.WaitAsync(_timeout);
+        await deadLetters.FishForMessageAsync<AllDeadLetters>(letter =>
+            letter.Message.GetType().Name == "DaemonMsgCreate", _timeout);
+        firewall.IsClosed = false;
 
         await probe.ExpectMsgAsync("later", _timeout);
+    }
+
+    [Fact]
+    public async Task The_link_to_the_node_rests_until_a_channel_needs_it()
+    {
+        RemoteNode a = Start("a", Remoting.Udp, Settings), old = Start("old", Remoting.DotNetty, Settings);
+        await a.Reaches(old);
+        var (transport, peer) = (UdpTransport.Get(a.System), UdpRemoting.Of(a.System)!.Peers.Of(old.Address));
+        var link = peer.Link();
+
+        Assert.True(link.IsResting);
+        Assert.Empty(transport.Peers());
+
+        // Nobody listens at its UDP port.
+        await Assert.ThrowsAsync<PeerUnavailableException>(() => transport.ConnectAsync(peer.Name).WaitAsync(_timeout));
+        Assert.Single(transport.Peers());
+        Assert.True(peer.Snapshot.IsPlain);
+        await a.Reaches(old);
+    }
+
+    [Fact]
+    public async Task The_node_is_forgotten_when_it_has_ended()
+    {
+        RemoteNode a = Start("a", Remoting.Udp, Settings), old = Start("old", Remoting.DotNetty, Settings);
+        await a.Reaches(old);
+        var remoting = UdpRemoting.Of(a.System)!;
+
+        await old.DisposeAsync();
+
+        await Eventually.Holds(() => remoting.Peers.Count + remoting.Core.Peers.Count == 0, () => "It is still known.");
+    }
+
+    private sealed class Heavy(string load) : UntypedActor
+    {
+        protected override void OnReceive(object message) => Sender.Tell(load);
     }
 
     private sealed class Boss(Address at, IActorRef probe) : UntypedActor

@@ -75,7 +75,7 @@ public sealed class PathSpec : TwoPathsSpec
         addresses.SetResult([IPAddress.Loopback]);
         await a.HasPath(b.Address, RemotePath.Udp);
         await messages.Stop();
-        Assert.Equal(IPAddress.Loopback, UdpTransport.Get(a.System).Core.Peers.Single().EndPoint!.Address);
+        Assert.Equal(IPAddress.Loopback, UdpRemoting.Of(a.System)!.Peers.Single().Snapshot.EndPoint!.Address);
     }
 
     [Fact]

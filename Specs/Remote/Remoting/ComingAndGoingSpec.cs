@@ -101,7 +101,8 @@ public sealed class ComingAndGoingSpec
 
         var remoting = UdpRemoting.Of(asker.System)!;
         await Eventually.Holds(
-            () => remoting.FindPeer(next.Address)?.Node.Peers.Length == 1 && remoting.FindPeer(old.Address) is null,
+            () => remoting.Peers.Find(next.Address) is { } peer && remoting.Peers.At(peer.Name).Length == 1
+                && remoting.Peers.Find(old.Address) is null,
             () => "It still serves the old one.");
     }
 
@@ -117,13 +118,13 @@ public sealed class ComingAndGoingSpec
         var deadLetters = node.Subscribe(typeof(DeadLetter));
         var busy = new Address("akka.tcp", "busy", "127.0.0.1", ((IPEndPoint)tcp.LocalEndpoint).Port);
         node.Provider.ResolveActorRef($"{busy}/user/x").Tell("waits");
-        var peer = UdpRemoting.Of(node.System)!.PeerOf(busy);
+        var peer = UdpRemoting.Of(node.System)!.Peers.Of(busy);
 
         firewall.Skip(TimeSpan.FromSeconds(10));
         for (var i = 0; i < 3; i++)
         {
             var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            peer.Node.Link!.Post(_ => turn.SetResult());
+            peer.Link().Post(_ => turn.SetResult());
             await turn.Task.WaitAsync(_timeout);
         }
         Assert.True(peer.IsHolding);

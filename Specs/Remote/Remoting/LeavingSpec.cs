@@ -55,7 +55,7 @@ public sealed class LeavingSpec
 
         await Eventually.Holds(
             () => others.All(node => UdpRemoting.Of(node.System) is { } remoting
-                && remoting.FindPeer(address) is null
+                && remoting.Peers.Find(address) is null
                 && remoting.Core.Peers.All(peer => peer.Peer.Port != address.Port)),
             () => "The other members still try to reach it.");
     }
@@ -75,11 +75,10 @@ public sealed class LeavingSpec
 
         // The first dial takes some time, because only TCP works.
         firewall.IsClosed = true;
-        var peer = UdpRemoting.Of(node.System)!.PeerOf(next.Address);
-        peer.Node.OnMemberAdded();
-        peer.Node.OnMemberRemoved(RemovedUid);
+        var peer = UdpRemoting.Of(node.System)!.Peers.Of(next.Address);
+        peer.Post((known, _) => known.OnMemberRemoved(peer, RemovedUid));
         if (isMember)
-            peer.Node.OnMemberAdded();
+            peer.Post((known, _) => known.ForgetRemoval());
         node.Provider.ResolveActorRef($"{next.Address}{there.Ref.Path.ToStringWithoutAddress()}").Tell("waits");
         await there.ExpectMsgAsync("waits", _timeout);
     }

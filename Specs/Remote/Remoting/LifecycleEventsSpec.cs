@@ -35,7 +35,7 @@ public sealed class LifecycleEventsSpec : NodesSpec
         if (UdpRemoting.Of(a.System) is { } udp)
         {
             // Akka is slow: its event arrives when the connection has ended, and the transport's events are published.
-            var link = udp.FindPeer(b.Address)!.Node.Link!;
+            var link = udp.Peers.Find(b.Address)!.Link();
             Subscriber.Add<QuarantinedEvent>(a, _ =>
             {
                 SpinWait.SpinUntil(() => link.IsRemoved, _timeout);

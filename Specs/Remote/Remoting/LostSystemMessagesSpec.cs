@@ -17,31 +17,6 @@ public sealed class LostSystemMessagesSpec : NodesSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public void A_message_counts_although_the_turn_has_just_found_everything_confirmed()
-    {
-        var messages = new SentSystemMessages();
-        Send();
-
-        messages.Confirm(0, _ =>
-        {
-            // Another thread, after the turn has looked at the connection.
-            Send();
-            return true;
-        });
-        Assert.True(messages.MayBeLost);
-
-        messages.Confirm(0, _ => true);
-        Assert.False(messages.MayBeLost);
-
-        void Send()
-        {
-            messages.BeginQueuing();
-            Assert.True(messages.MayBeLost);
-            messages.EndQueuing(isQueued: true);
-        }
-    }
-
-    [Fact]
     public async Task A_message_counts_although_the_node_was_forgotten_while_it_was_sent()
     {
         var firewall = new Firewall();
@@ -53,19 +28,20 @@ public sealed class LostSystemMessagesSpec : NodesSpec
         await Eventually.Holds(
             () =>
             {
-                forgotten.Node.Link!.Drop(UndeliveredReason.Closed);
+                forgotten.Link().Drop(UndeliveredReason.Closed);
                 return forgotten.IsRetired;
             },
             () => "The node isn't forgotten.");
         await a.Reaches(b);
-        var node = recipient.Peer.Node;
-        await Eventually.Holds(() => !node.IsAwaited, () => "Messages aren't confirmed.");
+        var (peer, link) = (recipient.Peer, recipient.Peer.Link());
+        await Eventually.Holds(() => !peer.IsHolding && link.Connection.IsDrained, () => "Messages aren't confirmed.");
 
         firewall.IsClosed = true;
         forgotten.Send(new Terminate(), null, recipient);
-        node.Link!.Drop(UndeliveredReason.GaveUp);
+        await Eventually.Holds(() => !peer.IsHolding, () => "The message isn't queued.");
+        link.Drop(UndeliveredReason.GaveUp);
 
-        await Eventually.Holds(() => remoting.Incomplete.Contains(node.Name, b.Uid), () => "The loss isn't noticed.");
+        await Eventually.Holds(() => remoting.Quarantines.IsIncomplete(peer.Name, b.Uid), () => "The loss isn't noticed.");
     }
 
     [Fact]
@@ -76,7 +52,7 @@ public sealed class LostSystemMessagesSpec : NodesSpec
         var recipient = (UdpActorRef)a.Provider.ResolveActorRef($"{b.Address}/user/shop");
         var deadLetters = a.Subscribe(typeof(AllDeadLetters));
         recipient.SendSystemMessage(new Terminate());
-        var link = recipient.Peer.Node.Link!;
+        var link = recipient.Peer.Link();
 
         // Four minutes. Akka's initial-system-message-delivery-timeout is three.
         for (var i = 0; i < 24; i++)

@@ -49,11 +49,11 @@ public sealed class PeerTableSpec : IAsyncLifetime
         using var peer = Connect();
         var echo = _node.Echo("echo");
         peer.SendRecord(Records.Message(PathOf(echo), $"{other.Address}/user/x", [1]));
-        await Eventually.Holds(() => Remoting.FindPeer(other.Address) is not null, () => "The node wasn't named.");
+        await Eventually.Holds(() => Remoting.Peers.Find(other.Address) is not null, () => "The node wasn't named.");
 
         await _node.Resolve(other, "echo");
 
-        Assert.True(Remoting.FindPeer(other.Address)!.Node.Link!.IsRequested);
+        Assert.True(Remoting.Peers.Find(other.Address)!.Link().IsRequested);
     }
 
     [Fact]
@@ -64,7 +64,7 @@ public sealed class PeerTableSpec : IAsyncLifetime
         using var closed = new ClosedPorts();
         Address missing = new("akka.tcp", "x", "127.0.0.1", closed.Next());
         _node.Provider.ResolveActorRef($"{missing}/user/x").Tell("lost");
-        var other = Remoting.PeerOf(missing);
+        var other = Remoting.Peers.Of(missing);
 
         var attempts = 0;
         await Eventually.Holds(
@@ -73,7 +73,7 @@ public sealed class PeerTableSpec : IAsyncLifetime
                 var question = 2 + (2 * (attempts++ % 5));
                 Answer(peer, new ActorIdentity($"{question} {missing}/system/actor-udp", null));
                 Answer(peer, new ActorIdentity($"{question} {missing}/system", deadLetters));
-                Assert.False(other.Node.IsPlain);
+                Assert.False(other.Snapshot.IsPlain);
                 return deadLetters.HasMessages;
             },
             () => "The message isn't given up.");
@@ -87,7 +87,7 @@ public sealed class PeerTableSpec : IAsyncLifetime
         var echo = await _node.Resolve(other, "echo");
         for (var i = 0; i < 10; i++)
         {
-            var link = Remoting.PeerOf(other.Address).Node.Link!;
+            var link = Remoting.Peers.Of(other.Address).Link();
             var closed = link.Close(CloseReason.Requested);
             await Eventually.Holds(
                 () => link.Connection.State != OutboundState.Established || closed.IsCompleted,
@@ -126,7 +126,7 @@ public sealed class PeerTableSpec : IAsyncLifetime
             for (var j = 0; j < 100; j++)
                 target.Tell(++sent);
             await AllConfirmed(other);
-            var link = Remoting.PeerOf(other.Address).Node.Link!;
+            var link = Remoting.Peers.Of(other.Address).Link();
             if (isClosed)
             {
                 await link.Close(CloseReason.Requested);
@@ -145,7 +145,8 @@ public sealed class PeerTableSpec : IAsyncLifetime
     }
 
     private Task AllConfirmed(RemoteNode other) => Eventually.Holds(
-        () => Remoting.PeerOf(other.Address).Node is { IsConnected: true, IsHolding: false, Link.Connection: { Epoch: not 0, IsDrained: true } },
+        () => Remoting.Peers.Of(other.Address) is
+        { IsHolding: false, Snapshot: { IsConnected: true, Link.Connection: { Epoch: not 0, IsDrained: true } } },
         () => "Messages are not confirmed.");
 
     private sealed record SlowlyRead(int Number)

@@ -37,12 +37,12 @@ public sealed class SerializationChecksSpec : NodesSpec
         await Eventually.Holds(
             () =>
             {
-                foreach (var question in remoting.Questions.Keys)
+                foreach (var question in remoting.Binding.Questions.Keys)
                 {
                     remoting.Core.Supervisor.Tell(new ActorIdentity($"{question} {other}/system/actor-udp", ActorRefs.Nobody));
                     remoting.Core.Supervisor.Tell(new ActorIdentity($"{question} {other}/system", guardian));
                 }
-                Assert.NotEqual(true, remoting.FindPeer(other)?.Node.Link?.UsesTcp);
+                Assert.NotEqual(true, remoting.Peers.Find(other)?.Snapshot.Link?.UsesTcp);
                 return node.PathTo(other) == RemotePath.AkkaRemote;
             },
             () => "The answer counts as one of the node.");

@@ -84,7 +84,7 @@ public sealed class ShutdownSpec
             () =>
             {
                 recipient.Tell(++sent);
-                return UdpRemoting.Of(a.System)!.PeerOf(b.Address).IsHolding;
+                return UdpRemoting.Of(a.System)!.Peers.Of(b.Address).IsHolding;
             },
             () => "No message waits.");
 

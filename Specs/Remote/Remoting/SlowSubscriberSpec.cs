@@ -27,13 +27,14 @@ public sealed class SlowSubscriberSpec : NodesSpec
             {
                 for (var i = 0; i < Fitting; i++)
                     target.Tell(new string('x', 10_000));
-                await Eventually.Holds(() => remoting.FindPeer(missing) is not { IsHolding: true }, () => "Messages still wait.");
+                await Eventually.Holds(() => remoting.Peers.Find(missing) is not { IsHolding: true }, () =>
+                    "Messages still wait.");
                 Assert.InRange((round * Fitting) - Volatile.Read(ref published), 0, Fitting);
             }
         }
         await Eventually.Holds(() => Volatile.Read(ref published) == 3 * Fitting, () => $"Only {published} are dead letters.");
         await Eventually.Holds(
-            () => remoting.WaitingBytes == 0 && remoting.FindPeer(missing) is null, () => "The node isn't forgotten.");
+            () => remoting.Peers.Memory.Bytes == 0 && remoting.Peers.Find(missing) is null, () => "The node isn't forgotten.");
     }
 
     [Fact]

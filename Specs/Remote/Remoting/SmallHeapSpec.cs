@@ -38,8 +38,8 @@ public sealed class SmallHeapSpec
         var target = (UdpActorRef)a.Provider.ResolveActorRef($"{b.Address}/system/target");
         for (var i = 0; i < Messages; i++)
             target.Tell(i);
-        var lane = target.Peer.LaneOf(target.Channel);
-        Assert.True(lane.Capacity >= Messages);
+        var lane = target.Peer.Backlog;
+        await Eventually.Holds(() => lane.Capacity >= Messages, () => "The messages don't wait.");
 
         firewall.IsClosed = false;
 

@@ -92,8 +92,8 @@ public sealed class RemoteTraceSpec(TracedNodes nodes) : NodesSpec
         if (remoting == Remoting.Udp)
         {
             // Like nodes of 0.1.0 and 0.2.0, it doesn't announce the feature.
-            var connection = UdpRemoting.Of(nodes.A.System)!.PeerOf(other.Address).Node.Link!.Connection;
-            Assert.False(connection.TracesActors(connection.Epoch));
+            var connection = UdpRemoting.Of(nodes.A.System)!.Peers.Of(other.Address).Link().Connection;
+            Assert.False(connection.Terms.Allows(Protocol.Wire.Features.ActorTraces));
         }
     }
 

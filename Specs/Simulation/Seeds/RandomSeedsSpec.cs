@@ -37,6 +37,7 @@ public class RandomSeedsSpec(ITestOutputHelper output)
     [InlineData(3_018_218)] // bytes in flight were too low after a path MTU probe had been forgotten
     [InlineData(306_498)] // many short gaps exceeded the limit of the reassembly
     [InlineData(42_482)] // the sender ran all the time while CLOSE waited behind too many datagrams
+    [InlineData(180_071_401)] // the simulator took the expiry of ended TLS handshakes for timers without an effect
     public void Seeds_that_once_failed_pass(int seed) =>
         Assert.Null(SimulationBatch.Run(seed, 1, 1).Failure);
 

@@ -57,7 +57,7 @@ public sealed class PortsSpec
         node.Udp.RegisterEcho();
         using var socket = await Connect(node);
         var core = other.Udp.Core;
-        var dial = core.NewOutboundConnection(node.Address, () => { });
+        var dial = core.Handshakes.NewConnection(node.Address);
         dial.Open(core.Clock.Now);
         var hello = Poll();
         dial.OnDatagram(new(await Exchange(hello), core.Clock.Now, isFromPeer: true));

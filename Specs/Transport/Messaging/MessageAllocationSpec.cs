@@ -1,4 +1,3 @@
-using ActorUdp.Messaging;
 using Envelope = ActorUdp.Messaging.Envelope;
 
 namespace ActorUdp.Specs.Transport.Messaging;
@@ -112,7 +111,7 @@ public sealed class MessageAllocationSpec : IAsyncLifetime
     private long LeastAllocatedByReceiving(string recipient, ChannelKind kind)
     {
         // The decoder of no receiver, but with the connection from a to b.
-        var decoder = new MessageDecoder(_b.Udp.Core, _b.Udp.Core.Inbound.Single());
+        var decoder = _b.Udp.Core.Inbound.Single().NewDecoder();
         var isReliable = kind != ChannelKind.Unreliable;
         var channel = isReliable ? ChannelIds.FirstOrdinary : ChannelKinds.UnreliableChannel;
         var message = Message(isReliable ? 1 : 0, Envelope.Heading(recipient, "replies"));

@@ -263,8 +263,9 @@ public sealed class StreamFaultSpec : IAsyncLifetime
         var offer = new StreamFrame.Offer(Guid.NewGuid(), 1, Guid.NewGuid(), StreamFrame.Offer.UnknownLength, "name", default);
         var stream = new IncomingStream(offer, Chunks);
         stream.OnOpened(0);
+        var core = _receiver.Udp.Core;
         var receive = new StreamReceive(
-            _receiver.Udp.Core,
+            new StreamHost(core.Clock, core.Settings, core.Events, () => false),
             host: 0,
             new StreamOffer(offer.Content, _sender.Address, offer.Name, null, default),
             stream,

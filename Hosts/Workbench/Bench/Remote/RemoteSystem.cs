@@ -104,7 +104,7 @@ internal sealed class RemoteSystem : IAsyncDisposable
         if (_path is null)
             return null;
         var before = _datagramsOverTcp;
-        _datagramsOverTcp = UdpRemoting.Of(System)!.Socket.Sent;
+        _datagramsOverTcp = UdpRemoting.Of(System)!.Binding.Socket.Sent;
         return FindStray() is { } stray ? $"messages to {stray.Address} took {stray.Path}, not {_path}"
             : _path == RemotePath.Udp && _datagramsOverTcp != before ? $"{_datagramsOverTcp - before} datagrams took TCP"
             : null;

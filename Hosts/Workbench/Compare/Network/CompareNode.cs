@@ -47,7 +47,7 @@ internal sealed class CompareNode
         if (UdpRemoting.Of(_system!) is not { } remoting)
             return true;
         var before = _datagramsOverTcp;
-        _datagramsOverTcp = remoting.Socket.Sent;
+        _datagramsOverTcp = remoting.Binding.Socket.Sent;
         return _datagramsOverTcp != before || RemotePeerStatus.Of(_system!).Any(peer => peer.Path == RemotePath.AkkaRemote);
     }
 }

@@ -105,8 +105,7 @@ internal static class HandshakeMessageTarget
         Must.Hold(
             again.Version == welcome.Version && again.OrdinaryLanes == welcome.OrdinaryLanes
             && again.MaximumAckDelayMicroseconds == welcome.MaximumAckDelayMicroseconds && again.DatagramSize == welcome.DatagramSize
-            && again.Compression == welcome.Compression && again.AllowsTraces == welcome.AllowsTraces && again.AllowsSiblings == welcome.AllowsSiblings
-            && again.AcceptsFormats == welcome.AcceptsFormats && again.TracesActors == welcome.TracesActors
+            && again.Compression == welcome.Compression && again.Features == welcome.Features
             && again.MaximumMessageSize == welcome.MaximumMessageSize && again.InitialWindow == welcome.InitialWindow
             && again.ConnectionId == welcome.ConnectionId && again.Uid == welcome.Uid && again.ResetToken.Matches(welcome.ResetToken)
             && again.NodeName.SequenceEqual(welcome.NodeName),

@@ -95,7 +95,7 @@ internal sealed class LoadNode : IAsyncDisposable
 
         Task<IActorRef> FindAsync(string name) => _node.System.ActorSelection($"{address}/user/{name}").ResolveOne(_resolveLimit);
 
-        int? LaneOf(string name) => UdpRemoting.Of(_node.System)?.ChannelOf($"/user/{name}");
+        int? LaneOf(string name) => UdpRemoting.Of(_node.System) is { } udp ? UdpActorRef.ChannelOf(udp, $"/user/{name}") : null;
     }
 
     private void StartAsking()

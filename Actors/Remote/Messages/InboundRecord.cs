@@ -4,7 +4,34 @@ using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Remote;
 
-/// <summary>A received record. Refers to the received bytes. docs/wire.md describes the format.</summary>
+/// <summary>The first byte of a record. docs/wire.md describes the formats.</summary>
+internal enum RecordKind : byte
+{
+    /// <summary>A message to an actor.</summary>
+    Message = 0x80,
+
+    /// <summary>
+    /// A message that is delivered when all lanes have passed a marker. Later messages of its channel don't wait for it.
+    /// </summary>
+    MessageAfterMarker = 0x81,
+
+    /// <summary>A message that opens a gate when it has been processed.</summary>
+    MessageForGate = 0x82,
+
+    /// <summary>A marker.</summary>
+    Marker = 0x83,
+
+    /// <summary>A gate. The lane waits until it is open.</summary>
+    Gate = 0x84,
+
+    /// <summary>A length, and one of the first three kinds with a compressed payload.</summary>
+    Compressed = 0x85,
+
+    /// <summary>A trace, and a message that may be compressed.</summary>
+    Traced = 0x86,
+}
+
+/// <summary>A received record, as <see cref="RecordWriter"/> has written it. Refers to the received bytes.</summary>
 internal readonly ref struct InboundRecord
 {
     public RecordKind Kind { get; private init; }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Endpoints;
+using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
 using ActorUdp.Sockets;
 using Packet = ActorUdp.Protocol.Wire.Datagram;
@@ -14,7 +15,7 @@ internal sealed class UdpProbe : IDatagramHandler, IDisposable
     private readonly SocketAddress _to;
     private readonly byte[] _hello;
     private readonly ulong _id;
-    private readonly Action<int?> _report;
+    private readonly Action<AkkaUid?> _report;
     private IDatagramSocket _socket;
 
     // Set by the receiving thread.
@@ -25,9 +26,9 @@ internal sealed class UdpProbe : IDatagramHandler, IDisposable
     /// <param name="to">Its address.</param>
     /// <param name="report">Gets Akka's UID of the process that answers; null if the port is closed.</param>
     /// <exception cref="SocketException">There is no route, or no socket.</exception>
-    public UdpProbe(TransportCore core, PeerAddress peer, IPEndPoint to, Action<int?> report)
+    public UdpProbe(TransportCore core, PeerAddress peer, IPEndPoint to, Action<AkkaUid?> report)
     {
-        var dial = core.NewOutboundConnection(peer, () => { });
+        var dial = core.Handshakes.NewConnection(peer);
         dial.Open(core.Clock.Now);
         var buffer = new byte[core.Protocol.LargestDatagram];
         _hello = buffer[..dial.PollTransmit(buffer, core.Clock.Now)];
@@ -58,7 +59,7 @@ internal sealed class UdpProbe : IDatagramHandler, IDisposable
             && header.ConnectionId == _id
             && RetryMessage.Read(body, out var retry) == Verdict.Ok)
         {
-            _report((int)(uint)retry.Uid);
+            _report(AkkaUid.In(retry.Uid));
         }
     }
 

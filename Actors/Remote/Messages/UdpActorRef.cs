@@ -1,6 +1,8 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using ActorUdp.Endpoints;
 using ActorUdp.Messaging;
+using ActorUdp.Protocol.Wire;
 using Akka.Dispatch.SysMsg;
 
 namespace ActorUdp.Remote;
@@ -30,7 +32,7 @@ internal sealed class UdpActorRef : RemoteActorRef
         _remoting = remoting;
         _introducer = InboundPeer.Introducing;
         var elements = path.ToStringWithoutAddress();
-        Channel = remoting.ChannelOf(elements);
+        Channel = ChannelOf(remoting, elements);
         IsSupervisor = elements == SupervisorPath;
         IsDaemon = elements == DaemonPath;
     }
@@ -47,7 +49,7 @@ internal sealed class UdpActorRef : RemoteActorRef
     /// <summary>Whether this is the actor that creates remotely deployed actors.</summary>
     public bool IsDaemon { get; }
 
-    public RemotePeer Peer => _peer is { IsRetired: false } peer ? peer : _peer = _remoting.PeerOf(Path.Address, _introducer);
+    public RemotePeer Peer => _peer is { IsRetired: false } peer ? peer : _peer = _remoting.Peers.Of(Path.Address, _introducer);
 
     /// <summary>The path for messages. Actors that answer one question are used only once.</summary>
     public EnvelopePart Encoded
@@ -70,14 +72,18 @@ internal sealed class UdpActorRef : RemoteActorRef
     public static bool IsTemporary(ActorPath path) =>
         path.Parent is { Name: RemotingInternals.Temporary } parent && parent.Parent is RootActorPath;
 
+    /// <summary>The channel for a message. One to a selection stays in order with messages to the selected actor.</summary>
+    public int ChannelFor(object message) =>
+        message is ActorSelectionMessage selection ? ChannelOf(
+            _remoting, PathOf(selection, Path.ToStringWithoutAddress())) : Channel;
+
     public override IActorRef GetChild(IReadOnlyList<string> name) =>
         name is [] or ["..", ..] ? base.GetChild(name) : new UdpActorRef(_remoting, LocalAddressToUse, Path / name);
 
     public override void SendSystemMessage(ISystemMessage message)
     {
         base.SendSystemMessage(message);
-        if (_remoting.Failover is { } failover && FastFailover.RegionWatched.Of(message) is { } watched)
-            failover.Tell(watched, ActorRefs.NoSender);
+        _remoting.Cluster?.OnSystemMessage(message);
     }
 
     public override void Stop()
@@ -85,6 +91,19 @@ internal sealed class UdpActorRef : RemoteActorRef
         base.Stop();
         if (Parent is ActorRefWithCell { Underlying: ActorCell parent })
             _ = ReleaseAsync(parent);
+    }
+
+    /// <summary>Only the recipient determines the channel, so that messages from one node to one actor stay in order.</summary>
+    /// <param name="remoting">The remoting.</param>
+    /// <param name="path">The path without address and UID.</param>
+    public static int ChannelOf(UdpRemoting remoting, string path)
+    {
+        // What decides whether a node is alive must not wait for anything else. /remote receives remote deployments.
+        // The announcer answers which formats this node accepts, and messages on other channels wait for that.
+        if (RemotingInternals.IsControl(path) || path == IMessageFormats.Announcer || remoting.Cluster?.Owns(path) == true)
+            return ChannelIds.Control;
+        return ChannelIds.OrdinaryFor(
+            ChannelIds.HashOf(MemoryMarshal.AsBytes(path.AsSpan())), remoting.Core.Protocol.OrdinaryLanes);
     }
 
     /// <summary>
@@ -95,7 +114,8 @@ internal sealed class UdpActorRef : RemoteActorRef
     {
         while (parent.ChildrenContainer.Contains(this))
         {
-            if (_remoting.Provider.Guardian.Cell.ChildrenContainer.IsTerminating && _remoting.FindPeer(Path.Address) is null or { IsMissing: true })
+            if (_remoting.Provider.Guardian.Cell.ChildrenContainer.IsTerminating
+                && _remoting.Peers.Find(Path.Address) is null or { IsMissing: true })
             {
                 Parent.SendSystemMessage(new DeathWatchNotification(this, existenceConfirmed: true, addressTerminated: true));
                 return;

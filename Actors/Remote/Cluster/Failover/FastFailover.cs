@@ -152,37 +152,44 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     private void OnMessage(FailoverMessage message, KnownMember from, MonotonicNanos now)
     {
         // Anybody may claim to be a member. So replies go to the member's own address, and count only with their secret.
-        var subject = _known.Values.FirstOrDefault(other => other.Id.Uid == message.Subject);
-        switch (message.Kind)
+        switch (message)
         {
-            case FailoverKind.Request when _port.Offer(message) is { } offer:
+            case FailoverMessage.Request request when _port.Offer(request) is { } offer:
                 from.Watch.Send(offer);
                 break;
-            case FailoverKind.Offer:
-                from.Watch.OnOffer(message);
+            case FailoverMessage.Offer offer:
+                from.Watch.OnOffer(offer);
                 break;
-            case FailoverKind.Question:
-                if (message.Value == 1 && subject is { RemovedAt: null } or { MayRun: true })
-                {
-                    subject.Watch.Suspect(now);
-                    subject.Ballot!.IsReported = true;
-                }
-                subject?.Watch.Observe(now);
-                var vote = message.Subject == Me.Uid ? Vote.Alive
-                    : subject?.Watch.Suspicion?.VoteAt(now) ?? (subject is { RemovedAt: null } ? Vote.Listening : Vote.Unknown);
-                var value = (byte)((byte)vote | (subject is { RemovedAt: null } ? 0 : FailoverMessage.IsRemoved));
-                var waits = (ulong)(_succession.DoubtLeft(except: subject, now) / MonotonicNanos.PerMillisecond);
-                from.Watch.Send(message with { Kind = FailoverKind.Answer, From = Me.Uid, Value = value, Data = waits });
+            case FailoverMessage.Question question:
+                from.Watch.Send(AnswerTo(question, now));
                 break;
-            case FailoverKind.Answer when message.Secret == from.Watch.Secret && subject?.Ballot is { } ballot
-                && ballot.Number == message.Number:
+            case FailoverMessage.Answer answer when answer.Secret == from.Watch.Secret
+                && Find(answer.Suspect) is { Ballot: { } ballot } suspect && ballot.Number == answer.Ballot:
                 ballot.Open.Remove(from.Id);
-                subject.Watch.Suspicion!.OnVote(from.Id, (Vote)(message.Value & ~FailoverMessage.IsRemoved), now);
-                var milliseconds = (long)UInt128.Min(message.Data, (ulong)(_hosts.Margin / MonotonicNanos.PerMillisecond));
-                var doubtEnds = now.Value + (milliseconds * MonotonicNanos.PerMillisecond);
-                ballot.Answers[from] = new(now, (message.Value & FailoverMessage.IsRemoved) != 0, doubtEnds);
+                suspect.Watch.Suspicion!.OnVote(from.Id, answer.Vote, now);
+                var milliseconds = Math.Min(answer.DoubtMilliseconds, _hosts.Margin / MonotonicNanos.PerMillisecond);
+                ballot.Answers[from] = new(
+                    now, answer.HasSeenRemoval, now.Value + (milliseconds * MonotonicNanos.PerMillisecond));
                 break;
         }
+    }
+
+    private KnownMember? Find(AkkaUid uid) => _known.Values.FirstOrDefault(other => other.Id.Uid == uid);
+
+    private FailoverMessage.Answer AnswerTo(FailoverMessage.Question question, MonotonicNanos now)
+    {
+        var suspect = Find(question.Suspect);
+        if (question.HasProof && suspect is { RemovedAt: null } or { MayRun: true })
+        {
+            suspect.Watch.Suspect(now);
+            suspect.Ballot!.IsReported = true;
+        }
+        suspect?.Watch.Observe(now);
+        var isMember = suspect is { RemovedAt: null };
+        var vote = question.Suspect == Me.Uid ? Vote.Alive
+            : suspect?.Watch.Suspicion?.VoteAt(now) ?? (isMember ? Vote.Listening : Vote.Unknown);
+        var doubt = _succession.DoubtLeft(except: suspect, now) / MonotonicNanos.PerMillisecond;
+        return new(Me.Uid, question.Secret, question.Suspect, question.Ballot, vote, HasSeenRemoval: !isMember, doubt);
     }
 
     /// <param name="isTick">Whether questions are repeated.</param>
@@ -236,7 +243,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
         KnownMember[] listeners = [.. Members.Where(other =>
             other is { IsUnreachable: false, Member.Status: MemberStatus.Up, Watch: { HasFeature: true, Suspicion: null } })];
         if (listeners.Length > 0)
-            listeners[_beats = (_beats + 1) % listeners.Length].Watch.Send(new(FailoverKind.Beat, Me.Uid, Secret: 0));
+            listeners[_beats = (_beats + 1) % listeners.Length].Watch.Send(new FailoverMessage.Beat(Me.Uid));
     }
 
     private void Examine(KnownMember suspect, Suspicion<UniqueAddress> suspicion, Ballot ballot, bool isTick, MonotonicNanos now)
@@ -249,8 +256,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
             // The suspect is asked, too: it contradicts if it runs. After the removal, the answers say whether singletons may
             // start.
             ballot.HasAsked = true;
-            var question = new FailoverMessage(
-                FailoverKind.Question, Me.Uid, Secret: 0, suspect.Id.Uid, Convert.ToByte(suspicion.HasProof), ballot.Number);
+            var question = new FailoverMessage.Question(Me.Uid, Secret: 0, suspect.Id.Uid, ballot.Number, suspicion.HasProof);
             var asked = voters.Where(voter => suspicion.Result is null || IsOutdated(voter));
             foreach (var voter in asked.Where(voter => ballot.Open.Add(voter.Id)))
                 voter.Watch.Send(question with { Secret = voter.Watch.Secret });

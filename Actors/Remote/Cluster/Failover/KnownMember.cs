@@ -6,9 +6,6 @@ namespace ActorUdp.Remote;
 /// <summary>Another member, or one that was removed a short time ago. Owned by <see cref="FastFailover"/>.</summary>
 internal sealed class KnownMember(Member member, MemberWatch watch)
 {
-    private Suspicion<UniqueAddress>? _polled;
-    private Ballot? _ballot;
-
     /// <summary>With the last status before any removal.</summary>
     public Member Member { get; set; } = member;
 
@@ -48,15 +45,7 @@ internal sealed class KnownMember(Member member, MemberWatch watch)
     public FailoverStep Explained { get; set; }
 
     /// <summary>The questions about the current suspicion; null if there is none.</summary>
-    public Ballot? Ballot
-    {
-        get
-        {
-            if (!ReferenceEquals(_polled, watch.Suspicion))
-                (_polled, _ballot) = (watch.Suspicion, watch.Suspicion is null ? null : new Ballot());
-            return _ballot;
-        }
-    }
+    public Ballot? Ballot => watch.Ballot;
 
     public void OnRemoved(ClusterEvent.MemberRemoved removed, MonotonicNanos now) => (Removal, RemovedAt) = (removed, now);
 

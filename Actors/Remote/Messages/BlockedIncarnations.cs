@@ -1,3 +1,5 @@
+using ActorUdp.Protocol;
+
 namespace ActorUdp.Remote;
 
 /// <summary>The quarantined incarnations of nodes. A new entry replaces the oldest one when there are too many. Thread-safe.</summary>
@@ -6,12 +8,12 @@ internal sealed class BlockedIncarnations
     private const int Maximum = 10_000;
 
     private readonly Lock _lock = new();
-    private readonly HashSet<(PeerAddress Peer, int Uid)> _entries = [];
-    private readonly Queue<(PeerAddress Peer, int Uid)> _byAge = new();
+    private readonly HashSet<(PeerAddress Peer, AkkaUid Uid)> _entries = [];
+    private readonly Queue<(PeerAddress Peer, AkkaUid Uid)> _byAge = new();
     private volatile bool _isEmpty = true;
 
     /// <returns>False if the incarnation was already blocked.</returns>
-    public bool Add(PeerAddress peer, int uid)
+    public bool Add(PeerAddress peer, AkkaUid uid)
     {
         lock (_lock)
         {
@@ -25,7 +27,7 @@ internal sealed class BlockedIncarnations
         }
     }
 
-    public bool Contains(PeerAddress peer, int uid)
+    public bool Contains(PeerAddress peer, AkkaUid uid)
     {
         if (_isEmpty)
             return false;

@@ -18,6 +18,7 @@ internal sealed class LifecycleEvents : MinimalActorRef
     private readonly LogLevel _logLevel;
     private readonly ConditionalWeakTable<RemotingLifecycleEvent, object?> _own = [];
     private readonly Lock _lock = new();
+    private readonly HashSet<Address> _associated = [];
     private readonly List<RemotingLifecycleEvent> _postponed = [];
     private int _quarantines;
     private volatile bool _hasEnded;
@@ -63,6 +64,18 @@ internal sealed class LifecycleEvents : MinimalActorRef
             _quarantines++;
     }
 
+    /// <summary>Publishes the event that Akka publishes when a connection begins or ends, unless nothing has changed.</summary>
+    public void Announce(Address node, bool isAssociated)
+    {
+        lock (_lock)
+        {
+            if (isAssociated && _associated.Add(node))
+                Publish(new AssociatedEvent(_remoting.DefaultAddress, node, inbound: false));
+            else if (!isAssociated && _associated.Remove(node))
+                Publish(new DisassociatedEvent(_remoting.DefaultAddress, node, inbound: false));
+        }
+    }
+
     /// <summary>The <see cref="QuarantinedEvent"/> is published, or there is none.</summary>
     public void EndQuarantine()
     {
@@ -76,10 +89,9 @@ internal sealed class LifecycleEvents : MinimalActorRef
 
     protected override void TellInternal(object message, IActorRef sender)
     {
-        foreach (var peer in _remoting.Peers)
-            peer.Report.Announce(isAssociated: false);
         lock (_lock)
         {
+            Array.ForEach([.. _associated], (Address node) => Announce(node, isAssociated: false));
             EnqueuePostponed();
             _hasEnded = true;
         }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using ActorUdp.Timing;
 
 namespace ActorUdp.Remote;
 
@@ -7,7 +6,7 @@ namespace ActorUdp.Remote;
 /// Nodes that have shut down in order. For a while, messages to them are expected: those of a cluster that hasn't removed them yet, for example.
 /// Thread-safe.
 /// </summary>
-internal sealed class DepartedNodes(TransportClock clock)
+internal sealed class DepartedNodes(UdpRemoting remoting)
 {
     private const int Maximum = 1_000;
 
@@ -17,7 +16,7 @@ internal sealed class DepartedNodes(TransportClock clock)
     {
         if (_left.Count >= Maximum)
             _left.Clear();
-        _left[node] = clock.Now.Value;
+        _left[node] = remoting.Core.Clock.Now.Value;
     }
 
     /// <summary>A process at the address answers again.</summary>
@@ -27,5 +26,5 @@ internal sealed class DepartedNodes(TransportClock clock)
     public long? LeftAt(PeerAddress node) => _left.TryGetValue(node, out var left) ? left : null;
 
     /// <summary>Whether the node has left within a time in nanoseconds.</summary>
-    public bool HasLeft(PeerAddress node, long within) => clock.Now.Value - LeftAt(node) < within;
+    public bool HasLeft(PeerAddress node, long within) => remoting.Core.Clock.Now.Value - LeftAt(node) < within;
 }

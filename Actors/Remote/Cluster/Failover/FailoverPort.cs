@@ -7,7 +7,7 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote;
 
 /// <summary>The TCP port for the idle connections of other members. Owned by <see cref="FastFailover"/>.</summary>
-internal sealed class FailoverPort(TransportCore core, ILoggingAdapter log, int uid) : IDisposable
+internal sealed class FailoverPort(TransportCore core, ILoggingAdapter log, AkkaUid uid) : IDisposable
 {
     private readonly UInt128 _ticket = new(core.NewId(), core.NewId());
     private readonly CancellationTokenSource _stopped = new();
@@ -17,7 +17,7 @@ internal sealed class FailoverPort(TransportCore core, ILoggingAdapter log, int 
 
     private IPAddress Bound => core.Listener.LocalEndPoint.Address;
 
-    /// <summary>An IP address as in <see cref="FailoverKind.Request"/>.</summary>
+    /// <summary>An IP address as in <see cref="FailoverMessage.Request"/>.</summary>
     public static UInt128 Encode(IPAddress address) =>
         BinaryPrimitives.ReadUInt128LittleEndian(address.MapToIPv6().GetAddressBytes());
 
@@ -44,17 +44,17 @@ internal sealed class FailoverPort(TransportCore core, ILoggingAdapter log, int 
     }
 
     /// <summary>Answers the request of a member. Null while the port can't be opened.</summary>
-    public FailoverMessage? Offer(in FailoverMessage request)
+    public FailoverMessage.Offer? Offer(FailoverMessage.Request request)
     {
         if (!TryOpen())
             return null;
         var bytes = new byte[16];
-        BinaryPrimitives.WriteUInt128LittleEndian(bytes, request.Data);
+        BinaryPrimitives.WriteUInt128LittleEndian(bytes, request.Address);
         var dialed = new IPAddress(bytes) is { IsIPv4MappedToIPv6: true } mapped ? mapped.MapToIPv4() : new IPAddress(bytes);
         var isOwn = Bound.Equals(IPAddress.Any) || Bound.Equals(IPAddress.IPv6Any)
             ? core.Environment.Network.IdleConnections.IsOwn(dialed)
-            : Encode(Bound) == request.Data;
-        return new(FailoverKind.Offer, uid, request.Secret, Value: Convert.ToByte(isOwn), Number: _port, Data: _ticket);
+            : Encode(Bound) == request.Address;
+        return new(uid, request.Secret, _port, _ticket, isOwn);
     }
 
     /// <summary>See <see cref="Sockets.IdleState.Stopped"/>.</summary>

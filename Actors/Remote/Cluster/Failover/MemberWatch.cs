@@ -49,6 +49,9 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
 
     public Suspicion<UniqueAddress>? Suspicion { get; private set; }
 
+    /// <summary>What this node has asked and done because of the suspicion; null if there is none.</summary>
+    public Ballot? Ballot { get; private set; }
+
     public bool IsOpen { get; private set; }
 
     /// <summary>Whether the connection has ever been open.</summary>
@@ -60,6 +63,8 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
     private TransportCore Core => remoting.Core;
 
     private PeerLink? Link => AkkaAddresses.TryToPeer(member.Address, out var peer) ? Core.Peers.Find(peer) : null;
+
+    private PeerSnapshot? Known => remoting.Peers.Find(member.Address)?.Snapshot;
 
     private UdpActorRef Actor => UdpActorRef.At(remoting, member.Address, RemotingInternals.Guardian, FastFailover.Name);
 
@@ -89,26 +94,29 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
             Report("it doesn't have actor-udp.fast-failover", LogLevel.InfoLevel);
     }
 
-    public void OnOffer(in FailoverMessage offer)
+    public void OnOffer(FailoverMessage.Offer offer)
     {
-        if (_requested is null || offer.Secret != _requestSecret || offer.Number is not (> 0 and <= ushort.MaxValue)
+        if (_requested is null || offer.Secret != _requestSecret || offer.Port is not (> 0 and <= ushort.MaxValue)
             || _connection is not null || Suspicion is not null)
         {
             return;
         }
-        if (offer.Value != 1)
+        if (!offer.IsOwnAddress)
         {
             OnIndirect($"{_requested.Address} isn't an address of its machine");
             return;
         }
-        _target = (_requested, new(_requested.Address, offer.Number), offer.Data);
+        _target = (_requested, new(_requested.Address, offer.Port), offer.Ticket);
         Open();
     }
 
     /// <summary>Begins a suspicion unless there is one.</summary>
-    public Suspicion<UniqueAddress> Suspect(MonotonicNanos now) =>
-        Suspicion ??= new(
+    public Suspicion<UniqueAddress> Suspect(MonotonicNanos now)
+    {
+        Ballot ??= new();
+        return Suspicion ??= new(
             self, member, now, Math.Min(MonotonicNanos.ToNanos(Link?.Connection.Stats.Rtt ?? default), MonotonicNanos.PerSecond));
+    }
 
     /// <summary>Tells the suspicion what the transport has seen, and forgets it when it is over.</summary>
     public void Observe(MonotonicNanos now)
@@ -123,11 +131,11 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
                 suspicion.OnHeard(at);
 
             // A host sends few refusals, and the link's own datagrams may get all of them.
-            if (_target?.Udp.Equals(link.EndPoint) == true)
+            if (Known is { } known && known.Link == link && _target?.Udp.Equals(known.EndPoint) == true)
                 suspicion.OnUdpRefused(link.PortClosedAt);
         }
         if (suspicion.IsOver(now))
-            Suspicion = null;
+            (Suspicion, Ballot) = (null, null);
         if (Suspicion?.NeedsConfirmation != true)
             EndProbe();
     }
@@ -145,7 +153,7 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
             {
                 if (uid is null)
                     suspicion.OnUdpRefused(now);
-                else if (uid == member.Uid)
+                else if (uid.Value == member.Uid)
                     suspicion.OnAlive(now);
                 else
                     suspicion.OnReplaced();
@@ -166,15 +174,16 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
         EndProbe();
     }
 
-    private bool IsMember(ulong uid) => (int)(uint)uid == member.Uid;
+    private bool IsMember(ulong uid) => AkkaUid.In(uid) == member.Uid;
 
     private void Attempt(MonotonicNanos now)
     {
-        if (remoting.FindPeer(member.Address) is { Node.IsPlain: true })
+        var known = Known;
+        if (known is { IsPlain: true })
         {
             OnIdentified(hasFeature: false);
         }
-        else if (Link is not { Route.Responds: true } link)
+        else if (known is not { Responds: true })
         {
             // Questions would only pile up, and other lines of the log say why.
             _failingSince = Deadline.Never;
@@ -190,13 +199,13 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
             _failingSince = Math.Min(_failingSince, now.Value);
             if (now.Value - _failingSince >= Patience)
                 Report(_target is var (_, tcp, _) ? $"its fast-failover-port {tcp} can't be reached" : "it offers no TCP port");
-            if (link.EndPoint is not { } dialed)
+            if (known.EndPoint is not { } dialed)
                 return;
 
             // An offer only applies to the address that it was asked for.
             if (!dialed.Equals(_requested))
                 (_requested, _requestSecret) = (dialed, Core.NewId());
-            Send(new(FailoverKind.Request, self.Uid, _requestSecret, Data: FailoverPort.Encode(dialed.Address)));
+            Send(new FailoverMessage.Request(self.Uid, _requestSecret, FailoverPort.Encode(dialed.Address)));
         }
     }
 
@@ -252,7 +261,8 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
                 break;
             case IdleState.Closed:
                 // A contradiction is about an earlier time.
-                Suspicion = Suspicion is { IsContradicted: true } ? null : Suspicion;
+                if (Suspicion is { IsContradicted: true })
+                    (Suspicion, Ballot) = (null, null);
                 Suspect(now).OnClosed(now);
                 Confirm();
                 break;

@@ -43,7 +43,7 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
         switch (message)
         {
             case QuarantinedEvent quarantined:
-                remoting.Block(quarantined.Address, quarantined.Uid);
+                remoting.Quarantines.Block(quarantined.Address, quarantined.Uid);
                 IsNew(quarantined.Address, quarantined.Uid);
                 break;
             case Quarantining { IsProcessed: false } request:
@@ -54,13 +54,13 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
                 break;
             case Quarantining request:
                 if (IsNew(request.Address, request.Uid))
-                    remoting.Events.Publish(new QuarantinedEvent(request.Address, request.Uid));
+                    remoting.Events.Publish(new QuarantinedEvent(request.Address, request.Uid.Value));
                 remoting.Events.EndQuarantine();
                 break;
             case AssociationEvent ended and (DisassociatedEvent or AssociationErrorEvent):
                 // The event may also be about a connection of this transport.
-                if (remoting.FindPeer(ended.RemoteAddress) is { } peer && !remoting.Events.IsOwn(ended))
-                    peer.Node.OnDisassociated(peer.Address);
+                if (remoting.Peers.Find(ended.RemoteAddress) is { } peer && !remoting.Events.IsOwn(ended))
+                    peer.Post((node, now) => node.OnDisassociated(peer.Address, now));
                 break;
             case TerminationHook:
                 _guardian = Sender;
@@ -79,7 +79,8 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
         }
     }
 
-    private bool IsNew(Address address, int uid) => AkkaAddresses.TryToPeer(address, out var peer) && _announced.Add(peer, uid);
+    private bool IsNew(Address address, AkkaUid uid) =>
+        AkkaAddresses.TryToPeer(address, out var peer) && _announced.Add(peer, uid);
 
     private void ShutDownIfReady()
     {
@@ -119,12 +120,12 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
         var core = remoting.Core;
         var (start, wait) = (core.Clock.Now.Value, (long)remoting.Provider.RemoteSettings.FlushWait.TotalNanoseconds);
         while (core.Clock.Now.Value - start is var waited && waited < wait
-            && remoting.Peers.Where(peer => peer.Node.IsSending(includes)).ToArray() is [_, ..] peers)
+            && remoting.Peers.Where(peer => peer.IsSending(includes)).ToArray() is [_, ..] peers)
         {
             // Messages that wait for their format need the rest of the time.
             foreach (var peer in waited >= Math.Min(wait / 2, FormatWait) ? peers : [])
             {
-                if (peer.Reader is { IsAsked: true } reader)
+                if (peer.Snapshot.Reader is { IsAsked: true } reader)
                     reader.GiveUpAnswers(remoting, "before this node's shutdown");
             }
             await Task.Delay(_pollInterval, core.Environment.Time).ConfigureAwait(false);
@@ -133,6 +134,6 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
     }
 
     /// <summary>Akka's own remoting was told to quarantine an incarnation.</summary>
-    public sealed record Quarantining(Address Address, int Uid, bool IsProcessed = false)
+    public sealed record Quarantining(Address Address, AkkaUid Uid, bool IsProcessed = false)
         : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 }

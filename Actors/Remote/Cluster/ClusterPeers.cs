@@ -1,3 +1,4 @@
+using ActorUdp.Protocol;
 using Akka.Cluster;
 
 namespace ActorUdp.Remote;
@@ -36,17 +37,18 @@ internal sealed class ClusterPeers(UdpRemoting remoting) : UntypedActor, IWithTi
                 break;
             case ClusterEvent.MemberRemoved removed:
                 if (AkkaAddresses.TryToPeer(removed.Member.Address, out var name))
-                    remoting.Removed.Add(name, removed.Member.UniqueAddress.Uid);
-                remoting.FindPeer(removed.Member.Address)?.Node.OnMemberRemoved(removed.Member.UniqueAddress.Uid);
+                    remoting.Quarantines.Removed.Add(name, removed.Member.UniqueAddress.Uid);
+                if (remoting.Peers.Find(removed.Member.Address) is { } peer)
+                    peer.Post((node, _) => node.OnMemberRemoved(peer, removed.Member.UniqueAddress.Uid));
                 break;
             case ClusterEvent.IMemberEvent { Member: { Status: MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up } member }
                 when !member.Address.Equals(_cluster.SelfAddress):
-                remoting.PeerOf(member.Address).Node.OnMemberAdded();
+                remoting.Peers.Of(member.Address).Post(static (node, _) => node.ForgetRemoval());
                 break;
             case Tick:
                 foreach (var member in _cluster.State.Members)
                 {
-                    if (remoting.FindPeer(member.Address) is { Node: { IsConnected: true, Link: { } link } })
+                    if (remoting.Peers.Find(member.Address)?.Snapshot is { IsConnected: true, Link: { } link })
                     {
                         var statistics = link.Connection.Stats;
                         Context.System.EventStream.Publish(
@@ -74,7 +76,7 @@ internal sealed class ClusterPeers(UdpRemoting remoting) : UntypedActor, IWithTi
     }
 
     /// <summary>A node has rejected this one, because the cluster has removed it.</summary>
-    public sealed record RemovedBy(PeerAddress Name, int Uid) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+    public sealed record RemovedBy(PeerAddress Name, AkkaUid Uid) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
     private sealed record Tick : INoSerializationVerificationNeeded;
 }

@@ -47,7 +47,7 @@ internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
                 "Fast failover can't release a lease. If {0} held one for {1}, the next host waits until it expires.",
                 address, leased);
         }
-        TransportMetrics.RecordFailover(remoting.Core, $"{address.Host}:{address.Port}", proof, duration);
+        TransportMetrics.RecordFailover(remoting.Core.Metered, $"{address.Host}:{address.Port}", proof, duration);
         remoting.System.EventStream.Publish(new FailoverCompleted(ended.Id, proof, duration));
     }
 

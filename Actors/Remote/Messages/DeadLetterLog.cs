@@ -1,4 +1,6 @@
 using ActorUdp.Diagnostics;
+using ActorUdp.Endpoints;
+using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Remote;
 
@@ -8,12 +10,24 @@ namespace ActorUdp.Remote;
 /// </summary>
 internal sealed class DeadLetterLog(UdpRemoting remoting)
 {
-    private readonly LogLimiter<Address> _lines = new(remoting.Core.Clock);
+    private readonly Lazy<LogLimiter<Address>> _lines = new(() => new(remoting.Core.Clock));
 
+    /// <summary>Counts a message that isn't sent, and publishes its dead letter.</summary>
+    public void Reject(object message, IActorRef? sender, UdpActorRef recipient, Rejection why)
+    {
+        remoting.Core.Counters.Count(why.Reason);
+
+        // Subscribers may be called on the thread that publishes.
+        if (EndpointThread.IsCurrent)
+            remoting.Core.Events.RunForDeadLetter(() => Publish(message, sender, recipient, why));
+        else
+            Publish(message, sender, recipient, why);
+    }
+
+    /// <summary>Publishes a dead letter on this thread.</summary>
     public void Publish(object message, IActorRef? sender, UdpActorRef recipient, Rejection why)
     {
-        // Fast failover expects that its questions to a dead node are lost, and reports the result itself.
-        if (remoting.Failover is not null && recipient.Path is { Name: FastFailover.Name, Depth: 2 })
+        if (recipient.Channel == ChannelIds.Control && remoting.Cluster?.Owns(recipient.Path.ToStringWithoutAddress()) == true)
             return;
         if (sender is TracedSender traced)
         {
@@ -39,7 +53,7 @@ internal sealed class DeadLetterLog(UdpRemoting remoting)
         while (content is IWrappedMessage envelope)
             content = envelope.Message;
         var isAboutType = why.Reason is UnsentReason.NotSerializable or UnsentReason.MessageTooLarge;
-        if (_lines.IsDue(recipient.Path.Address, HashCode.Combine(why.Reason, isAboutType ? content.GetType() : null)))
+        if (_lines.Value.IsDue(recipient.Path.Address, HashCode.Combine(why.Reason, isAboutType ? content.GetType() : null)))
         {
             var path = message is ActorSelectionMessage selection ? UdpActorRef.PathOf(selection, recipient.Path.ToString()) : recipient.Path.ToString();
             remoting.Log.Warning(
@@ -56,6 +70,14 @@ internal sealed class DeadLetterLog(UdpRemoting remoting)
 /// <param name="Cause">The exception of a serializer, for the log.</param>
 internal readonly record struct Rejection(UnsentReason Reason, string Text, Exception? Cause = null)
 {
+    public static readonly Rejection ShuttingDown = new(UnsentReason.ShuttingDown, "this node is shutting down");
+
+    public static readonly Rejection TooLarge =
+        new(UnsentReason.MessageTooLarge,
+            "it exceeds the node's actor-udp.maximum-message-size, or its path or type is too long");
+
     /// <summary>Whether the log needs no line, because it already says why the node is gone.</summary>
     public bool IsKnown { get; init; }
+
+    public static Rejection NotSerializable(Exception cause) => new(UnsentReason.NotSerializable, "its serializer failed", cause);
 }

@@ -68,7 +68,7 @@ internal static class AkkaTls
             };
             shared.HasAccepted = (peer, thumbprint) => (peer is null ? remoting.Core.Peers.AsEnumerable() : remoting.Core.Peers.Find(peer) is { } link ? [link] : []).Any(
                 known => known.Certificate == thumbprint && known.Connection.State == OutboundState.Established);
-            shared.NameOf = peer => remoting.FindNode(peer)?.Peers is [var node, ..]
+            shared.NameOf = peer => remoting.Peers.At(peer) is [var node, ..]
                 ? node.Address.WithProtocol("ssl.tcp").ToString()
                 : peer.HostAndPort;
         }

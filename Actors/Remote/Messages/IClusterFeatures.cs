@@ -1,0 +1,23 @@
+using ActorUdp.Protocol;
+using Akka.Dispatch.SysMsg;
+
+namespace ActorUdp.Remote;
+
+/// <summary>All that the path of messages knows about the features in the folder <c>Cluster</c>. Thread-safe.</summary>
+internal interface IClusterFeatures
+{
+    /// <summary>
+    /// Whether a path, without an address, is that of a feature's actor. Messages to it use the control lane, and the feature
+    /// reports their loss itself.
+    /// </summary>
+    bool Owns(string path);
+
+    /// <summary>Called for each message to another node. Returns true if a feature takes it, and may send it later.</summary>
+    bool TryTake(object message, IActorRef? sender, UdpActorRef recipient);
+
+    /// <summary>Called for each system message to an actor of another node, also if Akka's remote watcher takes it.</summary>
+    void OnSystemMessage(ISystemMessage message);
+
+    /// <summary>A process has refused this node, because the cluster has removed this node.</summary>
+    void OnRemovedBy(PeerAddress name, AkkaUid uid);
+}

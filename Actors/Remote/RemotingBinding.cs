@@ -1,0 +1,112 @@
+using System.Collections.Concurrent;
+using ActorUdp.Configuration;
+using ActorUdp.Endpoints;
+using ActorUdp.Protocol;
+using ActorUdp.Protocol.Wire;
+using ActorUdp.Security;
+
+namespace ActorUdp.Remote;
+
+/// <summary>The remoting as the transport sees it: its settings, and where links and received messages go. Thread-safe.</summary>
+internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
+{
+    // The last connection of each dialer, until it has ended and all its messages are delivered. A dialer that gives up a
+    // connection begins another one without closing it.
+    private readonly ConcurrentDictionary<(ulong Host, PeerAddress Peer, ulong Uid), InboundPeer> _latest = new();
+
+    public UdpRemoting Remoting => remoting;
+
+    /// <summary>Null until the transport is about to start.</summary>
+    public TransportCore Core { get; private set; } = null!;
+
+    public AkkaSocket Socket { get; } = new(remoting);
+
+    /// <summary>The open questions whether a node has ActorUdp.</summary>
+    public ConcurrentDictionary<string, AkkaSecondPath> Questions { get; } = new();
+
+    public TlsContext? Tls => remoting.Tls;
+
+    public long WaitingBytes => remoting.Peers.Memory.Bytes;
+
+    public Patience Patience => remoting.Patience;
+
+    public string Section => remoting.Provider.RemoteSettings.TransportNames[0];
+
+    public UdpSettings Defaults =>
+        field ??= RemoteDefaults.Create(remoting.System.Settings.Config, Section, remoting.DefaultAddress);
+
+    public IEnumerable<PeerAddress> PlainPeers => remoting.Peers.Where(peer => peer.Snapshot.IsPlain).Select(peer => peer.Name);
+
+    public Features FeaturesWith(UdpSettings settings) =>
+        (remoting.Encoder.AcceptsFormats ? Features.Formats : Features.None)
+            | (settings.Traces ? Features.ActorTraces : Features.None);
+
+    public ulong UidFrom(ulong random) => new AkkaUid(AddressUidExtension.Uid(remoting.System)).Extend(random);
+
+    public bool WasRemoved(PeerAddress peer, ulong uid) => remoting.Quarantines.Removed.Contains(peer, AkkaUid.In(uid));
+
+    public void Attach(TransportCore core)
+    {
+        Core = core;
+        remoting.Encoder.MaximumMessage = (int)core.Settings.MaximumMessageSize;
+        core.Peers.Refuses = (peer, uid) => remoting.Quarantines.IsBlocked(peer, AkkaUid.In(uid));
+    }
+
+    public void OnBindFailed(BindException cause) => remoting.Log.Warning(
+        "UDP port {0} can't be opened: {1}. Stop the process that uses it. This node tries again each second. Until then, {2}.",
+        Core.Settings.Port, cause.InnerException?.Message,
+        remoting.HasTcp ? "all messages use TCP" : "this node can't exchange messages");
+
+    public IRemoteNode NewNode(PeerLink link) => new AkkaNode(remoting, link);
+
+    public SecondPath NewSecondPath(PeerLink link) => new AkkaSecondPath(remoting, link, Socket, Questions);
+
+    public void OnMessage(InboundLink link, in InboundMessage message)
+    {
+        var peer = (InboundPeer?)link.RemotingState;
+        if (peer is null)
+        {
+            link.RemotingState = peer = new InboundPeer(remoting, link, _latest.GetValueOrDefault(DialerOf(link)));
+            _latest[DialerOf(link)] = peer;
+            foreach (var known in remoting.Peers.At(link.Peer))
+                known.Post(static (node, now) => node.OnInbound(now));
+        }
+        peer.OnMessage(message);
+    }
+
+    public void OnEnded(InboundLink link)
+    {
+        if (link.RemotingState is InboundPeer { HasEnded: false } peer)
+            peer.End();
+    }
+
+    /// <summary>All messages of a connection that has ended are delivered.</summary>
+    public void OnDelivered(InboundPeer peer) => _latest.TryRemove(new(DialerOf(peer.Link), peer));
+
+    public bool OnSupervisorMessage(object message, IActorRef sender)
+    {
+        switch (message)
+        {
+            case byte[] datagram:
+                Socket.OnDatagram(datagram, sender);
+                return true;
+            case ActorIdentity { MessageId: string id } answer:
+                // The question, and the path of the actor. It may be any text.
+                if (id.Split(' ') is [var question, var text]
+                    && Questions.TryGetValue(question, out var path)
+                    && ActorPath.TryParse(text, out var actor))
+                {
+                    path.PostAnswer(question, actor, AkkaAddresses.IsAtNode(answer.Subject));
+                }
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    /// <summary>
+    /// The dialer of a connection. The host is part of it, because others may claim to be the same incarnation.
+    /// </summary>
+    private static (ulong Host, PeerAddress Peer, ulong Uid) DialerOf(InboundLink link) =>
+        (link.Host, link.Peer, link.Connection.Peer.Uid);
+}

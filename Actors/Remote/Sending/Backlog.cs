@@ -1,0 +1,199 @@
+using ActorUdp.Protocol;
+using ActorUdp.Protocol.Wire;
+
+namespace ActorUdp.Remote;
+
+/// <summary>
+/// The records that wait for a peer: for its path, for room in a send queue, or for their format. System messages and checkpoints
+/// always pass through here, so that only the sender's turn follows them. Owned by that turn, except for <see cref="TryHold"/>.
+/// </summary>
+internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<OutboundRecord>(remoting.Core.Protocol.ChannelCount)
+{
+    // So many records of the control lane may exceed the limits. Heartbeats wait for a turn behind each system message.
+    private const int ControlReserve = 16;
+
+    private readonly WaitingMessages _limits = new(remoting, peer);
+
+    // Messages that other threads serialize, the oldest request first.
+    private readonly Queue<(int Lane, Task<Held<OutboundRecord>[]> Records)> _prepared = new();
+
+    // Why no other object takes the messages after this one is closed.
+    private Rejection? _refusal;
+
+    /// <summary>How many system messages wait.</summary>
+    public int SystemMessages { get; private set; }
+
+    /// <summary>Whether the connection may have system messages that aren't confirmed. The node resets it.</summary>
+    public bool HasSentSystemMessage { get; set; }
+
+    /// <summary>Whether the peer must not be forgotten, because its limits still count messages.</summary>
+    public bool IsUsed => IsHolding || _limits.HasDeadLetters;
+
+    /// <summary>Lets a record wait. Any thread.</summary>
+    /// <param name="record">The record.</param>
+    /// <param name="lane">Its lane.</param>
+    /// <param name="refusal">Why it can't wait; null if the peer is only retired.</param>
+    public bool TryHold(in OutboundRecord record, int lane, out Rejection? refusal)
+    {
+        refusal = _limits.TryReserve(record, isForced: lane == ChannelIds.Control && CountOf(lane) < ControlReserve);
+        if (refusal is not null)
+            return false;
+        if (TryAdd(record, lane, remoting.Core.Clock.Now.Value))
+            return true;
+        _limits.Release(record);
+        refusal = _refusal;
+        return false;
+    }
+
+    /// <summary>Whether the first record of a lane belongs to a system message, and has waited since a time or longer.</summary>
+    public bool HoldsSystemMessageSince(long time) => Firsts.Any(first => first.Message.IsSystem && first.Since <= time);
+
+    /// <summary>
+    /// Lets messages wait before all others of a lane. The thread pool creates them, because serializers call the application.
+    /// </summary>
+    public void Prepare(int lane, IEnumerable<Held<OutboundRecord>> create)
+    {
+        Pause(lane);
+        var records = new TaskCompletionSource<Held<OutboundRecord>[]>();
+        _prepared.Enqueue((lane, records.Task));
+        ThreadPool.UnsafeQueueUserWorkItem(
+            _ =>
+            {
+                Held<OutboundRecord>[] created = [.. create];
+                Array.ForEach(created, held => _limits.TryReserve(held.Message, isForced: true));
+                records.SetResult(created);
+                Wake();
+            },
+            null);
+    }
+
+    /// <summary>Puts the prepared messages into their lanes.</summary>
+    public void TakePrepared()
+    {
+        while (_prepared.TryPeek(out var next) && next.Records.IsCompleted)
+        {
+            // Without a payload, a message was already reported as lost.
+            var records = _prepared.Dequeue()
+                .Records.Result.ToLookup(held => held.Message is { HasMessage: true, Payload: null });
+            foreach (var lost in records[true])
+                lost.Message.Checkpoint?.Cancel();
+            Resume(next.Lane, [.. records[false]]);
+        }
+    }
+
+    /// <summary>Makes dead letters of the waiting messages.</summary>
+    /// <param name="why">The reason.</param>
+    /// <param name="includesSystem">Whether to give up system messages, too.</param>
+    /// <returns>The number of messages, without system messages.</returns>
+    public int GiveUp(Rejection why, bool includesSystem)
+    {
+        var records = Remove(held => includesSystem || !held.Message.IsSystem);
+        records.ForEach(held => OnLeft(held.Message, isSent: false));
+        var count = records.Count(held => held.Message is { HasMessage: true, IsSystem: false });
+        _limits.GiveUp(records, why);
+        return count;
+    }
+
+    /// <summary>Refuses all later messages, and gives up those that are being prepared. The caller gives up the others.</summary>
+    public void Refuse(Rejection why, MonotonicNanos now)
+    {
+        _refusal = why;
+        Collect(now, closes: true);
+        while (_prepared.TryDequeue(out var late))
+            late.Records.ContinueWith(records => _limits.GiveUp([.. records.Result], why), TaskScheduler.Default);
+    }
+
+    protected override void Wake() => peer.Wake();
+
+    protected override long SizeOf(in OutboundRecord message) => message.Size;
+
+    protected override void OnArrived(in OutboundRecord message)
+    {
+        // In the order of arrival, because gates open in the order of their numbers.
+        if (message.Checkpoint is { Number: 0 } checkpoint)
+            checkpoint.Number = remoting.Peers.NextCheckpoint();
+        SystemMessages += message.IsSystemMessage ? 1 : 0;
+    }
+
+    protected override bool TryQueue(in Held<OutboundRecord> held)
+    {
+        var (record, known) = (held.Message, peer.Snapshot);
+        try
+        {
+            if (record.Choice is { } choice)
+            {
+                if (known.Reader is not { } reader || choice.For(reader) is not { } chosen)
+                    return false;
+                record = record.With(chosen);
+            }
+        }
+        catch (Exception e)
+        {
+            return Drop(held, Rejection.NotSerializable(e));
+        }
+        switch (RecordWriter.Send(record, held.Lane, known))
+        {
+            case SendResult.Accepted:
+                HasSentSystemMessage |= record.IsSystemMessage;
+                OnLeft(held.Message, isSent: true);
+                _limits.Release(held.Message);
+                return true;
+            case SendResult.TooLarge:
+                return Drop(held, Rejection.TooLarge);
+            default:
+                return false;
+        }
+    }
+
+    protected override void SendPlain(in Held<OutboundRecord> held)
+    {
+        var record = held.Message;
+        if (record.HasMessage && !remoting.TrySendPlain(record.Message, record.Sender, record.Recipient))
+        {
+            Drop(held, Rejection.ShuttingDown);
+            return;
+        }
+
+        // Other parts of its checkpoint may still travel over this transport.
+        OnLeft(record, isSent: false);
+        _limits.Release(record);
+    }
+
+    /// <summary>
+    /// Serializes the messages of each lane again whose first one is for a process that another one has replaced.
+    /// </summary>
+    public void RenewOutdated()
+    {
+        if (peer.Snapshot.Reader is not { } current || !remoting.Encoder.AcceptsFormats || !IsHolding)
+            return;
+        foreach (var lane in Firsts.Where(IsOutdated).Select(first => first.Lane).ToArray())
+        {
+            var records = Remove(held => held.Lane == lane);
+            SystemMessages -= records.Count(held => held.Message.IsSystemMessage);
+            records.ForEach(held => _limits.Release(held.Message));
+            Prepare(lane, records.Select(held => IsOutdated(held) ? held with { Message = EncodeAgain(held.Message) } : held));
+        }
+
+        bool IsOutdated(Held<OutboundRecord> held) => held.Message.Reader is { } reader && reader.Uid != current.Uid;
+    }
+
+    private OutboundRecord EncodeAgain(in OutboundRecord record) =>
+        remoting.Encoder.Encode(
+            record.Message, record.Sender, record.Recipient) with
+        { Kind = record.Kind, Checkpoint = record.Checkpoint };
+
+    /// <summary>A message that can never be sent must not block its lane.</summary>
+    private bool Drop(in Held<OutboundRecord> held, Rejection why)
+    {
+        OnLeft(held.Message, isSent: false);
+        _limits.GiveUp([held], why);
+        return true;
+    }
+
+    private void OnLeft(in OutboundRecord record, bool isSent)
+    {
+        SystemMessages -= record.IsSystemMessage ? 1 : 0;
+        if (!isSent)
+            record.Checkpoint?.Cancel();
+    }
+}

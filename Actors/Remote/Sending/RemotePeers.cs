@@ -1,0 +1,54 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using ActorUdp.Endpoints;
+
+namespace ActorUdp.Remote;
+
+/// <summary>The actor systems that this one sends to, by their addresses, and what they have in common. Thread-safe.</summary>
+internal sealed class RemotePeers(UdpRemoting remoting) : IReadOnlyCollection<RemotePeer>
+{
+    private readonly ConcurrentDictionary<Address, RemotePeer> _peers = new();
+    private ulong _checkpoints;
+
+    public int Count => _peers.Count;
+
+    public WaitingMemory Memory { get; } = new();
+
+    public RemotePeer? Find(Address address) => _peers.GetValueOrDefault(address);
+
+    /// <summary>The peers with a host and port, once the sender of its link has taken them.</summary>
+    public RemotePeer[] At(PeerAddress name) => remoting.Core.Peers.Find(name)?.Node is AkkaNode node ? node.Peers : [];
+
+    /// <summary>Returns the peer with an address. A new one is dialed.</summary>
+    /// <param name="address">The address.</param>
+    /// <param name="introducer">The connection whose messages name the node; null if the application does.</param>
+    public RemotePeer Of(Address address, Introducer? introducer = null)
+    {
+        RemotePeer? peer;
+        while ((peer = Find(address)) is not { IsRetired: false })
+        {
+            if (peer is not null)
+                Remove(peer);
+            if (_peers.TryAdd(address, peer = new RemotePeer(remoting, address, introducer)))
+            {
+                peer.Dial();
+                return peer;
+            }
+        }
+        if (introducer is null && peer.Snapshot.Link is not { IsRequested: true })
+            remoting.Core.Peers.Find(peer.Name)?.Request(keeps: false);
+        return peer;
+    }
+
+    /// <summary>Removes a retired peer.</summary>
+    public void Remove(RemotePeer peer) => _peers.TryRemove(new(peer.Address, peer));
+
+    /// <summary>
+    /// The next number for a <see cref="Checkpoint"/>. It is shared, because two addresses may mean the same node.
+    /// </summary>
+    public ulong NextCheckpoint() => Interlocked.Increment(ref _checkpoints);
+
+    public IEnumerator<RemotePeer> GetEnumerator() => _peers.Values.GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+}

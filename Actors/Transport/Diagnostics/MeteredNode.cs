@@ -1,0 +1,26 @@
+namespace ActorUdp.Diagnostics;
+
+/// <summary>What <see cref="TransportMetrics"/> reads of a transport that has an address. Thread-safe.</summary>
+internal sealed class MeteredNode
+{
+    public required string Name { get; init; }
+
+    public required string Address { get; init; }
+
+    public required TransportCounters Counters { get; init; }
+
+    public required SendTotals SendTotals { get; init; }
+
+    /// <summary>Runs the application's listeners for measurements.</summary>
+    public required EventQueue Events { get; init; }
+
+    public required ILoggingAdapter Log { get; init; }
+
+    /// <summary>The connections that the node has dialed, and what carries each: "udp", "tcp" or "unix".</summary>
+    public required Func<IEnumerable<(OutboundStats Stats, string Transport)>> Peers { get; init; }
+
+    public required Func<long> InboundConnections { get; init; }
+
+    /// <summary>The size of the messages that wait outside the send queues.</summary>
+    public required Func<long> WaitingBytes { get; init; }
+}

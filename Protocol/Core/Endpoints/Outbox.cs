@@ -1,0 +1,257 @@
+namespace ActorUdp.Protocol;
+
+/// <summary>How a new message to a peer travels.</summary>
+internal enum Way
+{
+    /// <summary>It waits in the <see cref="Outbox{T}"/>.</summary>
+    Outbox,
+
+    /// <summary>Its sender queues it on the connection. If that fails, it waits.</summary>
+    Connection,
+
+    /// <summary>Its sender passes it to Akka's own remoting.</summary>
+    Plain,
+}
+
+/// <summary>A message that waits.</summary>
+/// <param name="Message">The message.</param>
+/// <param name="Lane">Its lane.</param>
+/// <param name="Since">When it began to wait, in nanoseconds.</param>
+/// <param name="Order">Its place among those in all lanes.</param>
+internal readonly record struct Held<T>(T Message, int Lane, long Since, long Order = 0);
+
+/// <summary>
+/// The messages that wait for a peer, and their order. On the connection, each lane keeps its own order. Akka's own remoting has
+/// no lanes, so it gets the messages in the order of sending. Pure. Any thread may add messages and inputs. All else belongs to
+/// the sender's turn.
+/// </summary>
+/// <param name="lanes">The number of lanes.</param>
+internal abstract class Outbox<T>(int lanes)
+{
+    // How much one turn moves from a lane, in the unit of SizeOf.
+    private const int MaximumMoved = 256 << 10;
+
+    // For how many messages a lane keeps its memory after a backlog.
+    private const int MaximumKept = 4_096;
+
+    private readonly InputQueue<(Held<T> Held, Action<MonotonicNanos>? Input)> _arrivals = new();
+    private readonly Queue<Held<T>>[] _lanes = [.. Enumerable.Range(0, lanes).Select(_ => new Queue<Held<T>>())];
+    private readonly int[] _pauses = new int[lanes];
+
+    // What new messages must not overtake: the messages and pauses of each lane, and last the inputs. A message counts from
+    // before it is added until after it has left.
+    private readonly int[] _counts = new int[lanes + 1];
+    private long _order;
+
+    /// <summary>The sender that owns it now. Another one takes over if messages outlive a link.</summary>
+    public Owner Owner { get; set; } = new();
+
+    /// <summary>Whether messages or inputs wait. Any thread.</summary>
+    public bool IsHolding
+    {
+        get
+        {
+            for (var lane = 0; lane <= lanes; lane++)
+            {
+                if (CountOf(lane) != 0)
+                    return true;
+            }
+            return false;
+        }
+    }
+
+    /// <summary>Whether it refuses messages and inputs for good. Any thread.</summary>
+    public bool IsClosed => _arrivals.IsClosed;
+
+    /// <summary>For how many messages the lanes have memory.</summary>
+    public int Capacity => _lanes.Sum(lane => lane.Capacity);
+
+    /// <summary>The first message of each lane that has one, and isn't paused.</summary>
+    protected IEnumerable<Held<T>> Firsts =>
+        Owner.Checked(_lanes).Where((lane, index) => lane.Count > 0 && _pauses[index] == 0).Select(lane => lane.Peek());
+
+    /// <summary>How many messages wait in a lane. Any thread.</summary>
+    public int CountOf(int lane) => Volatile.Read(ref _counts[lane]);
+
+    /// <summary>Decides how a new message travels. Any thread.</summary>
+    /// <param name="state">The state of the route, as the sender's turn has published it.</param>
+    /// <param name="lane">The lane of the message.</param>
+    public Way WayOf(RouteState state, int lane) =>
+        state.IsConnected() ? (CountOf(lane) == 0 ? Way.Connection : Way.Outbox)
+        : state == RouteState.Plain && !IsHolding ? Way.Plain
+        : Way.Outbox;
+
+    /// <summary>Lets a message wait, unless the outbox is closed. Any thread.</summary>
+    public bool TryAdd(in T message, int lane, long now) => TryAdd(new(message, lane, now), input: null);
+
+    /// <summary>
+    /// Requests a call in the next turn, unless the outbox is closed. It may change the route, so no message is passed to Akka's
+    /// own remoting until then. Any thread.
+    /// </summary>
+    public bool TryPost(Action<MonotonicNanos> input) => TryAdd(new(default!, lanes, 0), input);
+
+    /// <summary>Runs the inputs, and sorts new messages into their lanes.</summary>
+    /// <param name="now">The current time.</param>
+    /// <param name="closes">Whether to refuse later messages and inputs.</param>
+    /// <returns>When the newest of these messages began to wait; null if there is none.</returns>
+    public long? Collect(MonotonicNanos now, bool closes = false)
+    {
+        Owner.Check();
+        long? newest = null;
+        _arrivals.Collect(closes);
+        while (_arrivals.TryTake(out var arrival))
+        {
+            if (arrival.Input is { } input)
+            {
+                Run(input, now);
+                continue;
+            }
+            OnArrived(arrival.Held.Message);
+            _lanes[arrival.Held.Lane].Enqueue(arrival.Held with { Order = ++_order });
+            newest = arrival.Held.Since;
+        }
+        return newest;
+    }
+
+    /// <summary>Sends some of the waiting messages on the route's path, if it has one.</summary>
+    /// <returns>Whether more of them can be sent at once.</returns>
+    public bool Move(RouteState state)
+    {
+        Owner.Check();
+        if (state == RouteState.Plain)
+            return MovePlain();
+        var more = false;
+        for (var lane = 0; lane < lanes && state.IsConnected(); lane++)
+            more |= _lanes[lane].Count > 0 && MoveLane(lane);
+        return more;
+    }
+
+    /// <summary>Takes messages out, in the order of sending.</summary>
+    public List<Held<T>> Remove(Func<Held<T>, bool> includes)
+    {
+        List<Held<T>> removed = [];
+        foreach (var lane in Owner.Checked(_lanes))
+        {
+            for (var left = lane.Count; left > 0; left--)
+            {
+                var held = lane.Dequeue();
+                if (includes(held))
+                    removed.Add(held);
+                else
+                    lane.Enqueue(held);
+            }
+        }
+        removed.Sort(static (one, other) => one.Order.CompareTo(other.Order));
+        foreach (var lane in removed.CountBy(held => held.Lane))
+            OnLeft(lane.Key, lane.Value);
+        return removed;
+    }
+
+    /// <summary>
+    /// Lets all messages of a lane wait, because earlier ones are being prepared. <see cref="Resume"/> must follow.
+    /// </summary>
+    public void Pause(int lane)
+    {
+        Owner.Checked(_pauses)[lane]++;
+        Interlocked.Increment(ref _counts[lane]);
+    }
+
+    /// <summary>Ends a pause, and puts messages before all others of the lane.</summary>
+    public void Resume(int lane, IReadOnlyCollection<Held<T>> first)
+    {
+        Owner.Checked(_pauses)[lane]--;
+        foreach (var held in first)
+            OnArrived(held.Message);
+        _lanes[lane] = new([.. first, .. _lanes[lane]]);
+        Interlocked.Add(ref _counts[lane], first.Count - 1);
+    }
+
+    /// <summary>Closes the outbox if nothing waits.</summary>
+    public bool TryClose() => !IsHolding && Owner.Checked(_arrivals).TryClose();
+
+    /// <summary>Asks for a turn of the owner. Any thread.</summary>
+    protected abstract void Wake();
+
+    /// <summary>An estimate of a message's size in bytes.</summary>
+    protected abstract long SizeOf(in T message);
+
+    /// <summary>A message has entered its lane.</summary>
+    protected abstract void OnArrived(in T message);
+
+    /// <summary>Queues a message on the connection, or reports that it is lost. Returns false if it must wait.</summary>
+    protected abstract bool TryQueue(in Held<T> held);
+
+    /// <summary>Passes a message to Akka's own remoting, or reports that it is lost.</summary>
+    protected abstract void SendPlain(in Held<T> held);
+
+    private bool TryAdd(in Held<T> held, Action<MonotonicNanos>? input)
+    {
+        Interlocked.Increment(ref _counts[held.Lane]);
+        var isAdded = _arrivals.TryAdd((held, input), out var isFirst);
+        if (!isAdded)
+            Interlocked.Decrement(ref _counts[held.Lane]);
+        else if (isFirst)
+            Wake();
+        return isAdded;
+    }
+
+    private void Run(Action<MonotonicNanos> input, MonotonicNanos now)
+    {
+        try
+        {
+            input(now);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _counts[lanes]);
+        }
+    }
+
+    private bool MoveLane(int lane)
+    {
+        var (count, size) = (0, 0L);
+        try
+        {
+            for (; size <= MaximumMoved && _pauses[lane] == 0 && _lanes[lane].TryPeek(out var first) && TryQueue(first); count++)
+                size += SizeOf(_lanes[lane].Dequeue().Message);
+            return size > MaximumMoved;
+        }
+        finally
+        {
+            OnLeft(lane, count);
+        }
+    }
+
+    private bool MovePlain()
+    {
+        for (long size = 0; size <= MaximumMoved;)
+        {
+            if (EarliestLane() is not { } lane)
+                return false;
+            var held = lane.Peek();
+            SendPlain(held);
+            size += SizeOf(lane.Dequeue().Message);
+            OnLeft(held.Lane, 1);
+        }
+        return true;
+    }
+
+    /// <summary>The lane with the earliest message; null if there is none, or an earlier one may still be prepared.</summary>
+    private Queue<Held<T>>? EarliestLane()
+    {
+        Queue<Held<T>>? earliest = null;
+        foreach (var lane in _pauses.AsSpan().ContainsAnyExcept(0) ? [] : _lanes)
+        {
+            if (lane.Count > 0 && (earliest is null || lane.Peek().Order < earliest.Peek().Order))
+                earliest = lane;
+        }
+        return earliest;
+    }
+
+    private void OnLeft(int lane, int count)
+    {
+        Interlocked.Add(ref _counts[lane], -count);
+        if (_lanes[lane] is { Capacity: > MaximumKept, Count: <= MaximumKept / 2 } emptied)
+            emptied.TrimExcess(MaximumKept);
+    }
+}

@@ -1,0 +1,31 @@
+namespace ActorUdp.Protocol.Wire;
+
+/// <summary>
+/// What a listener understands beyond version 1 of the wire. Its Welcome has the lowest eight bits (docs/wire.md), and dialers
+/// use a feature only on connections that have it.
+/// </summary>
+[Flags]
+internal enum Features
+{
+    None = 0,
+
+    /// <summary>Messages of channels may have a trace context.</summary>
+    Traces = 1,
+
+    /// <summary>A record may name an actor by one beside it.</summary>
+    Siblings = 2,
+
+    /// <summary>The listener answers which formats it accepts for an application's messages.</summary>
+    Formats = 4,
+
+    /// <summary>The listener continues the traces of Akka's messages.</summary>
+    ActorTraces = 8,
+
+    /// <summary>
+    /// Payloads may be compressed. The dialer sets it if the Welcome names the same compression as its own settings.
+    /// </summary>
+    Compression = 0x100,
+
+    /// <summary>What every node of this version has.</summary>
+    Always = Traces | Siblings,
+}
