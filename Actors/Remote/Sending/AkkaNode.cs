@@ -77,6 +77,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
         if (!link.Turn.Routing.OnTransportMissing(link.Connection, now))
             return;
         _plain = system;
+        link.Introductions.OnResting();
         Array.ForEach(_peers, peer => remoting.Events.Announce(peer.Address, isAssociated: false));
         remoting.Log.Info("{0} doesn't use ActorUdp. Messages to it use Akka.Remote.", system);
     }
@@ -124,7 +125,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
             {
                 more = true;
             }
-            else if (backlog.SystemMessages > MaximumSystem)
+            else if (backlog.SystemMessages > MaximumSystem && Uid.IsKnown)
             {
                 remoting.Quarantines.Begin(_peers, Uid, $"more than {MaximumSystem} system messages wait for it");
                 GiveUp(peer, new(UnsentReason.Quarantined, ReasonText.NodeQuarantined), includesSystem: true);
@@ -135,6 +136,9 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
                 var isOverdue = backlog.HoldsSystemMessageSince(now.Value - remoting.Patience.System);
                 GiveUp(peer, peer.Report.WhyGivenUp(this), isOverdue || work.HasFlag(RouteWork.GiveUpSystem));
             }
+            var refuses = backlog.SystemMessages >= MaximumSystem && !Uid.IsKnown && link.Route.IsUndecided;
+            if (refuses != peer.Snapshot.RefusesSystemMessages)
+                peer.Snapshot = peer.Snapshot with { RefusesSystemMessages = refuses };
             backlog.RenewOutdated();
             backlog.HasSentSystemMessage = backlog.HasSentSystemMessage && !link.Connection.IsDrained;
         }

@@ -1,3 +1,4 @@
+using ActorUdp.Diagnostics;
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
 
@@ -35,7 +36,13 @@ internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<Ou
     /// <param name="refusal">Why it can't wait; null if the peer is only retired.</param>
     public bool TryHold(in OutboundRecord record, int lane, out Rejection? refusal)
     {
-        refusal = _limits.TryReserve(record, isForced: lane == ChannelIds.Control && CountOf(lane) < ControlReserve);
+        // A record that only waits for a turn gets the room of the queue that will take it. That of Akka's remoting has no limit.
+        var known = peer.Snapshot;
+        var isForced = known.IsPlain || (lane == ChannelIds.Control && CountOf(lane) < ControlReserve);
+        var hasRoom = known.Responds && !known.Link!.Connection.IsFull(lane);
+        refusal = record.IsSystemMessage && known.RefusesSystemMessages
+            ? new(UnsentReason.QueueFull, "too many system messages already wait for this node")
+            : _limits.TryReserve(record, isForced, extra: hasRoom ? remoting.Core.Settings.OrdinarySendQueue : 0);
         if (refusal is not null)
             return false;
         if (TryAdd(record, lane, remoting.Core.Clock.Now.Value))

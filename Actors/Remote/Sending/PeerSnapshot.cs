@@ -33,6 +33,9 @@ internal sealed record PeerSnapshot
     /// <summary>The process that the cluster has removed, unless another one has answered since then.</summary>
     public AkkaUid Removed { get; init; }
 
+    /// <summary>Whether too many of them wait for a first answer. There is no process yet that could be quarantined.</summary>
+    public bool RefusesSystemMessages { get; init; }
+
     public bool IsConnected => State.IsConnected();
 
     public bool Responds => State.Responds();

@@ -18,13 +18,14 @@ internal sealed class WaitingMessages(UdpRemoting remoting, RemotePeer peer)
 
     /// <param name="record">A record that begins to wait.</param>
     /// <param name="isForced">Whether it waits whatever the limits are.</param>
+    /// <param name="extra">By how many bytes it may exceed them.</param>
     /// <returns>Why it can't wait; null if it can.</returns>
-    public Rejection? TryReserve(in OutboundRecord record, bool isForced)
+    public Rejection? TryReserve(in OutboundRecord record, bool isForced, long extra = 0)
     {
         if (!Counts(record))
             return null;
         var limit = remoting.Core.Settings.OverflowQueue;
-        var (own, all) = (Interlocked.Add(ref _bytes, record.Size), remoting.Peers.Memory.Add(record.Size));
+        var (own, all) = (Interlocked.Add(ref _bytes, record.Size) - extra, remoting.Peers.Memory.Add(record.Size) - extra);
         if (isForced || (own <= limit && all <= RemoteDefaults.MaximumWaiting))
             return null;
         Release(record);

@@ -13,6 +13,9 @@ internal sealed class Introductions(PeerAddress peer)
 
     // With the bytes that each has reserved for the peer.
     private readonly Dictionary<Introducer, long> _introducers = [];
+
+    // Those whose host counts the peer among the ones that it has named.
+    private readonly List<Introducer> _counting = [];
     private volatile bool _isUnlimited;
 
     /// <returns>False if messages of the introducer's host have named too many peers.</returns>
@@ -22,7 +25,13 @@ internal sealed class Introductions(PeerAddress peer)
             return true;
         lock (_lock)
         {
-            return _isUnlimited || _introducers.ContainsKey(introducer) || (introducer.TryAdd(peer) && _introducers.TryAdd(introducer, 0));
+            if (_isUnlimited || _introducers.ContainsKey(introducer))
+                return true;
+            if (!introducer.TryAdd(peer))
+                return false;
+            _introducers.Add(introducer, 0);
+            _counting.Add(introducer);
+            return true;
         }
     }
 
@@ -100,14 +109,23 @@ internal sealed class Introductions(PeerAddress peer)
         }
     }
 
+    /// <summary>The peer isn't dialed any more, so it makes room for another one. What is sent to it remains limited.</summary>
+    public void OnResting()
+    {
+        lock (_lock)
+        {
+            _counting.ForEach(introducer => introducer.Remove(peer));
+            _counting.Clear();
+        }
+    }
+
     /// <summary>The application requests the peer, or it was removed.</summary>
     public void End()
     {
         lock (_lock)
         {
             _isUnlimited = true;
-            foreach (var introducer in _introducers.Keys)
-                introducer.Remove(peer);
+            OnResting();
             _introducers.Clear();
         }
     }

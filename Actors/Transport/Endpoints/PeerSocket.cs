@@ -55,6 +55,13 @@ internal sealed class PeerSocket(PeerLink link) : IDisposable
         TakeDetour(connection, now);
         if (_detour is not null || !link.SecondPath.AllowsUdp)
             return _detour is not null;
+        if (connection.State == OutboundState.Idle)
+        {
+            // A connection that rests needs no file descriptor.
+            _own?.Dispose();
+            (_own, _socket) = (null, null);
+            return false;
+        }
         if (_search.Poll(connection, _socket is not null, IsBroken, now) is { } avoidsCurrent)
             Resolve(avoidsCurrent);
         var isReady = _socket is not null && !_search.MustWait(now);

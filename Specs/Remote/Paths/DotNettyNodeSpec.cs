@@ -1,4 +1,5 @@
 using ActorUdp.Remote;
+using Akka.Dispatch.SysMsg;
 
 namespace ActorUdp.Specs.Remote.Paths;
 
@@ -107,6 +108,81 @@ public sealed class DotNettyNodeSpec : NodesSpec
         await old.DisposeAsync();
 
         await Eventually.Holds(() => remoting.Peers.Count + remoting.Core.Peers.Count == 0, () => "It is still known.");
+    }
+
+    [Fact]
+    public async Task A_link_that_rests_has_no_socket()
+    {
+        var firewall = new Firewall();
+        RemoteNode a = Start("a", Remoting.Udp, Settings, firewall: firewall), old = Start("old", Remoting.DotNetty, Settings);
+        var listening = firewall.OpenSockets;
+
+        await a.Reaches(old);
+
+        await Eventually.Holds(() => firewall.OpenSockets == listening, () => "The link keeps its socket.");
+    }
+
+    [Fact]
+    public async Task Replies_reach_more_of_these_nodes_than_one_host_may_have_dialed()
+    {
+        var a = Start("a", Remoting.Udp, $"{Settings}\nactor-udp.maximum-inbound-connections-per-host = 1");
+        var gateway = Start("gateway", Remoting.Udp, Settings);
+        a.Echo("echo");
+        var echo = await gateway.Resolve(a, "echo");
+
+        for (var i = 0; i < 2; i++)
+        {
+            var client = Start("client", Remoting.DotNetty, Settings);
+            var probe = client.Probe("probe");
+            echo.Tell("reply", gateway.Provider.ResolveActorRef($"{client.Address}/system/probe"));
+            await probe.ExpectMsgAsync("reply", _timeout);
+        }
+    }
+
+    [Theory]
+    [InlineData(Remoting.Udp)]
+    [InlineData(Remoting.DotNetty)]
+    public async Task Messages_that_only_wait_for_a_turn_may_exceed_the_limit(Remoting remoting)
+    {
+        const int Messages = 15;
+        var a = Start("a", Remoting.Udp, $"{Settings}\nactor-udp.send-queue.overflow = 1 MiB");
+        var b = Start("b", remoting, Settings);
+        var (probe, stopped) = (b.Probe("probe"), a.Probe());
+        var target = (UdpActorRef)a.Provider.ResolveActorRef($"{b.Address}/system/probe");
+        await a.Reaches(b);
+
+        // They all arrive before the next turn, behind the end of a watched actor.
+        target.Peer.Post((_, _) =>
+        {
+            target.SendSystemMessage(new DeathWatchNotification(stopped, existenceConfirmed: true, addressTerminated: false));
+            for (var i = 0; i < Messages; i++)
+                target.Tell(new byte[100_000]);
+        });
+
+        for (var i = 0; i < Messages; i++)
+            await probe.ExpectMsgAsync<byte[]>(_timeout);
+    }
+
+    [Fact]
+    public async Task Too_many_system_messages_before_the_first_answer_cost_no_earlier_message()
+    {
+        var firewall = new Firewall { IsClosed = true };
+        var a = Start("a", Remoting.Udp, $"{Settings}\n{UdpOnly}", firewall: firewall);
+        var b = Start("b", Remoting.Udp, UdpOnly);
+        var probe = b.Probe("probe");
+        var target = (UdpActorRef)a.Provider.ResolveActorRef($"{b.Address}/system/probe");
+        var missing = (UdpActorRef)a.Provider.ResolveActorRef($"{b.Address}/user/missing");
+        target.Tell("first");
+
+        for (var i = 0; i < 20_100; i++)
+            missing.SendSystemMessage(new Terminate());
+        await Eventually.Holds(() => target.Peer.Snapshot.RefusesSystemMessages, () => "There is no limit.");
+        var deadLetters = a.Subscribe(typeof(AllDeadLetters));
+        missing.SendSystemMessage(new Terminate());
+        await deadLetters.ExpectMsgAsync<AllDeadLetters>(_timeout);
+        firewall.IsClosed = false;
+
+        await probe.ExpectMsgAsync("first", _timeout);
     }
 
     private sealed class Heavy(string load) : UntypedActor

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Endpoints;
@@ -11,6 +12,7 @@ namespace ActorUdp.Specs.Remote;
 internal sealed class Firewall
 {
     private readonly Clock _clock = new();
+    private readonly ConcurrentBag<Socket> _sockets = [];
     private volatile bool _isClosed;
     private bool _isAttached;
     private Action? _beforeDatagram;
@@ -28,7 +30,10 @@ internal sealed class Firewall
     public IPAddress? Nat { get; init; }
 
     /// <summary>The network of the node.</summary>
-    public FaultyNetwork Network => new() { Socket = inner => new Socket(inner, this), Names = Names };
+    public FaultyNetwork Network => new() { Socket = Wrap, Names = Names };
+
+    /// <summary>How many UDP sockets the node has.</summary>
+    public int OpenSockets => _sockets.Count(socket => !socket.IsDisposed);
 
     /// <summary>Opens the firewall, and calls an action before the next datagram passes.</summary>
     public void Open(Action beforeDatagram)
@@ -55,8 +60,23 @@ internal sealed class Firewall
         return [];
     });
 
-    private sealed class Socket(IDatagramSocket inner, Firewall firewall) : FaultySocket(inner)
+    private Socket Wrap(IDatagramSocket inner)
     {
+        var socket = new Socket(inner, this);
+        _sockets.Add(socket);
+        return socket;
+    }
+
+    private sealed class Socket(IDatagramSocket inner, Firewall firewall) : FaultySocket(inner), IDisposable
+    {
+        public bool IsDisposed { get; private set; }
+
+        public new void Dispose()
+        {
+            IsDisposed = true;
+            base.Dispose();
+        }
+
         public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
         {
             sent = train.Length;
