@@ -1,4 +1,5 @@
 using System.CommandLine;
+using ActorUdp.Workbench.Bench.Deploy;
 using ActorUdp.Workbench.Bench.Failover;
 using ActorUdp.Workbench.Bench.Flood;
 using ActorUdp.Workbench.Bench.Nodes;
@@ -32,6 +33,7 @@ internal static class BenchCommand
         RemoteVerb.Create(),
         Stream(),
         Failover(),
+        DeployVerb.Create(),
         NodesVerb.Create(),
     };
 

@@ -5,10 +5,12 @@ using ActorUdp.Workbench.Lab.Topology;
 
 namespace ActorUdp.Workbench.Bench.Failover;
 
-/// <summary>Controls the process of a <see cref="FailoverNode"/>. Disposing kills it.</summary>
+/// <summary>Controls the process of a <see cref="FailoverNode"/>, or of a similar node. Disposing kills it.</summary>
 /// <param name="cancelled">Cancels all waiting.</param>
 /// <param name="networkNamespace">Where it runs; null: beside this process.</param>
-internal sealed class FailoverMember(CancellationToken cancelled, string? networkNamespace = null) : IDisposable
+/// <param name="verb">The hidden verb that runs the node.</param>
+internal sealed class FailoverMember(
+    CancellationToken cancelled, string? networkNamespace = null, string verb = FailoverNode.VerbName) : IDisposable
 {
     public static readonly string WithActorUdp =
         $"akka.actor.provider = \"{typeof(UdpClusterActorRefProvider).FullName}, ActorUdp.Remote\"\n";
@@ -16,8 +18,8 @@ internal sealed class FailoverMember(CancellationToken cancelled, string? networ
     private static readonly TimeSpan _limit = TimeSpan.FromMinutes(3);
 
     public NodeProcess Process { get; } = NodeProcess.Start("a member", networkNamespace is null
-        ? NodeProcess.ProgramOf<FailoverNode>(FailoverNode.VerbName)
-        : LabNetwork.ProgramOn(networkNamespace, FailoverNode.VerbName));
+        ? NodeProcess.ProgramOf<FailoverNode>(verb)
+        : LabNetwork.ProgramOn(networkNamespace, verb));
 
     /// <summary>In Akka's format.</summary>
     public string Address { get; private set; } = "";

@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
-using ActorUdp.Cli.Node;
 using ActorUdp.Cli.Processes;
-using ActorUdp.Remote;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.Singleton;
@@ -27,7 +25,7 @@ internal sealed class FailoverNode
 
     public Task RunAsync() => _commands
         .On("start", Start)
-        .On("regions", command => RegionsAsync((int)command["count"]!))
+        .On("regions", command => MemberSystem.RegionsAsync(_region, (int)command["count"]!))
         .On("singleton", StartSingleton)
         .On("leave", Leave)
         .On("answers", _ => AnswersAsync())
@@ -35,40 +33,16 @@ internal sealed class FailoverNode
         .On("processor", _ => new JsonObject { ["seconds"] = Environment.CpuUsage.TotalTime.TotalSeconds })
         .RunAsync();
 
-    /// <summary>Waits until the coordinator knows so many regions.</summary>
-    private async Task RegionsAsync(int count)
-    {
-        while (true)
-        {
-            var asked = _region.Ask<CurrentRegions>(GetCurrentRegions.Instance, 10 * _interval);
-            await Task.WhenAny(asked).ConfigureAwait(false);
-            if (asked.IsCompletedSuccessfully && (await asked.ConfigureAwait(false)).Regions.Count == count)
-                return;
-            await Task.Delay(_interval).ConfigureAwait(false);
-        }
-    }
-
     private JsonObject Start(JsonObject command)
     {
-        _system = ActorSystem.Create("shop", $$"""
-            {{StderrLogger.Settings}}
-            akka { loglevel = ERROR, actor.provider = cluster, cluster.sharding.state-store-mode = ddata }
-            {{(string)command["settings"]!}}
-            """);
-        var events = _system.ActorOf(Props.Create<Reporter>());
-        foreach (var type in (Type[])[typeof(MemberEnded), typeof(Akka.Event.LogEvent)])
-            _system.EventStream.Subscribe(events, type);
-        var cluster = Cluster.Get(_system);
-        cluster.Subscribe(
-            events, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.UnreachableMember));
-        cluster.JoinSeedNodes((string?)command["seed"] is { Length: > 0 } seed ? [Address.Parse(seed)] : [cluster.SelfAddress]);
+        _system = MemberSystem.Join((string)command["settings"]!, (string?)command["seed"], typeof(Akka.Event.LogEvent));
         if ((bool)command["entities"]!)
         {
             _region = ClusterSharding.Get(_system).Start(
                 "orders", Props.Create<Entity>(this), ClusterShardingSettings.Create(_system),
                 HashCodeMessageExtractor.Create(Shards, message => (message as Request)?.Entity));
         }
-        return new JsonObject { ["address"] = cluster.SelfAddress.ToString() };
+        return new JsonObject { ["address"] = Cluster.Get(_system).SelfAddress.ToString() };
     }
 
     /// <summary>Adds a singleton that never finishes its hand-over. Call it before the first request.</summary>
@@ -148,21 +122,6 @@ internal sealed class FailoverNode
                     singleton?.Tell(new Request(nameof(Singleton), _round));
                     break;
             }
-        }
-    }
-
-    private sealed class Reporter : UntypedActor
-    {
-        protected override void OnReceive(object message)
-        {
-            var (name, text) = message switch
-            {
-                MemberEnded ended => (nameof(MemberEnded), ended.Member.Address.ToString()),
-                ClusterEvent.IMemberEvent happened => (message.GetType().Name, happened.Member.Address.ToString()),
-                ClusterEvent.UnreachableMember lost => (message.GetType().Name, lost.Member.Address.ToString()),
-                _ => ("Log", $"{(message as Akka.Event.LogEvent)?.Message}"),
-            };
-            ProcessCommands.Tell(new JsonObject { ["event"] = name, ["text"] = text });
         }
     }
 }

@@ -1,0 +1,112 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using ActorUdp.Cli.Console;
+
+namespace ActorUdp.Workbench.Bench.Deploy;
+
+/// <summary><c>actorudp bench deploy</c>: counts the commands that are lost while the nodes of a cluster are replaced.</summary>
+/// <param name="plan">What each transport does.</param>
+/// <param name="isVerbose">Whether the result has the timelines also if ActorUdp made no fault.</param>
+internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
+{
+    private const int DefaultReplacements = 25;
+
+    private DeployResult _actorUdp = null!;
+    private DeployResult? _dotNetty;
+
+    private IEnumerable<(string Name, DeployResult Result)> Results =>
+        _dotNetty is null ? [("ActorUdp", _actorUdp)] : [("ActorUdp", _actorUdp), ("DotNetty", _dotNetty)];
+
+    public static BenchVerb Create()
+    {
+        var defaults = new BenchOptions { Kind = BenchKind.Region, Rivals = [Subject.Akka] };
+        var replacements = Verb.Number(
+            "--replacements", $"How often a node is replaced. Default: {DefaultReplacements}.", "N", 1, 1_000);
+        var rivals = ListOption.Create(
+            "--vs", "The transport to compare with, or none", SubjectNames.NameOf(Subject.Akka), "RIVAL", defaults.Rivals,
+            SubjectNames.NameOf, canBeNone: true);
+        var stateStore = ListOption.OneOf(
+            "--state-store", "Where the shard coordinator keeps its state: ddata or persistence. Default: ddata.", "MODE",
+            "ddata", "persistence");
+        var verbose = new Option<bool>("--verbose")
+        {
+            Description = "Lists the steps, warnings, faults and long waits with their times. A fault of ActorUdp does, too.",
+        };
+        return new BenchVerb(
+            "deploy", "Counts the commands to persistent entities that are lost, repeated or overtaken while nodes are replaced.",
+            defaults, "--set") { replacements, rivals, stateStore, verbose }.Does(async session =>
+        {
+            var plan = new DeployPlan(
+                session.Parsed.GetValue(replacements) ?? DefaultReplacements, session.Parsed.GetValue(stateStore) ?? "ddata",
+                session.Options.Settings);
+            var report = new DeployVerb(plan, session.Parsed.GetValue(verbose));
+            await session.MeasureAsync(
+                plan.Replacements * session.Options.Subjects.Count(), progress => report.RunAsync(session, progress),
+                "replacing nodes").ConfigureAwait(false);
+            if (session.IsJson)
+                Output.Json(report.ToJson());
+            return report._actorUdp.Verdict.IsFlawless ? ExitCode.Success : ExitCode.Failure;
+        });
+    }
+
+    public void Print()
+    {
+        foreach (var (name, result) in Results.Where(run => HasTimeline(run.Result)))
+        {
+            System.Console.WriteLine($"{name}: the replacement, the time since it began, and what happened. Node 0 is the proxy.");
+            System.Console.WriteLine($"{string.Join('\n', result.Timeline.ToLines())}\n");
+        }
+        System.Console.WriteLine(
+            $"{DeployRun.Workers} nodes and a proxy in processes, {DeployNode.EntityIds.Count} persistent entities. "
+            + $"Replacements: {plan.Replacements}; journal: {FileJournal.CallTime.TotalMilliseconds} ms for each call; "
+            + $"state store: {plan.StateStore}");
+        (string Title, Func<DeployResult, string> Of)[] figures =
+        [
+            ("commands", result => Human.Count(result.Verdict.Sent)),
+            ("per second", result => Human.Count((long)result.Rate)),
+            ("lost", result => Human.Count(result.Verdict.Lost.Count)),
+            ("repeated", result => Human.Count(result.Verdict.Repeated.Count)),
+            ("overtaken", result => Human.Count(result.Verdict.Overtaken.Count)),
+            ("sequence numbers written twice", result => Human.Count(result.Verdict.Conflicts.Count)),
+            ($"waits above {Timeline.LongWait.TotalSeconds} s", result => Human.Count(result.LongWaits)),
+            ("longest wait", result => $"{result.LongestWait.TotalSeconds:0.00} s"),
+        ];
+        ResultTable.Print(
+            ["", .. Results.Select(run => run.Name)],
+            figures.Select(figure => (string[])[figure.Title, .. Results.Select(run => figure.Of(run.Result))]));
+    }
+
+    public JsonObject ToJson() => JsonResult.Of(new
+    {
+        plan.Replacements,
+        plan.StateStore,
+        ActorUdp = FiguresOf(_actorUdp),
+        DotNetty = _dotNetty is null ? null : FiguresOf(_dotNetty),
+    });
+
+    private object FiguresOf(DeployResult result) => new
+    {
+        Commands = result.Verdict.Sent,
+        PerSecond = result.Rate,
+        Lost = result.Verdict.Lost.Count,
+        Repeated = result.Verdict.Repeated.Count,
+        Overtaken = result.Verdict.Overtaken.Count,
+        SequenceNumbersWrittenTwice = result.Verdict.Conflicts.Count,
+        result.LongWaits,
+        LongestWaitSeconds = result.LongestWait.TotalSeconds,
+        Timeline = HasTimeline(result) ? result.Timeline.ToLines() : null,
+    };
+
+    private bool HasTimeline(DeployResult result) => isVerbose || (result == _actorUdp && !result.Verdict.IsFlawless);
+
+    private async Task<DeployVerb> RunAsync(BenchSession session, IWorkProgress progress)
+    {
+        var replaced = 0;
+        Task<DeployResult> MeasureAsync(bool isUdp) =>
+            DeployRun.MeasureAsync(plan, isUdp, () => progress.Report(++replaced), session.Cancelled);
+        _actorUdp = await MeasureAsync(isUdp: true).ConfigureAwait(false);
+        if (session.Options.Rivals.Count > 0)
+            _dotNetty = await MeasureAsync(isUdp: false).ConfigureAwait(false);
+        return this;
+    }
+}
