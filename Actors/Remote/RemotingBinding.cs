@@ -39,7 +39,8 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
 
     public Features FeaturesWith(UdpSettings settings) =>
         (remoting.Encoder.AcceptsFormats ? Features.Formats : Features.None)
-            | (settings.Traces ? Features.ActorTraces : Features.None);
+            | (settings.Traces ? Features.ActorTraces : Features.None)
+        | (remoting.Cluster?.Prepare(settings) ?? Features.None);
 
     public ulong UidFrom(ulong random) => new AkkaUid(AddressUidExtension.Uid(remoting.System)).Extend(random);
 

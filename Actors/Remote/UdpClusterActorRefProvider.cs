@@ -42,9 +42,10 @@ public sealed class UdpClusterActorRefProvider : ClusterActorRefProvider, IRemot
         ActorSystemImpl system, Props props, IInternalActorRef supervisor, ActorPath path, bool systemService, Deploy deploy,
         bool lookupDeploy, bool async)
     {
-        var actor = ActorOf(system, props, supervisor, path, systemService, deploy, lookupDeploy,
-            _remoting!.Traces?.Prepare(props, path, deploy, lookupDeploy) != false && async);
-        _features!.OnActorCreated(actor, props);
+        var isAsync = _remoting!.Traces?.Prepare(props, path, deploy, lookupDeploy) != false && async;
+        var actor = _features!.HandOff?.TryCreate(system, props, supervisor, path)
+            ?? ActorOf(system, props, supervisor, path, systemService, deploy, lookupDeploy, isAsync);
+        _features.OnActorCreated(actor, props);
         return actor;
     }
 

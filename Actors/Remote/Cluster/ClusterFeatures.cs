@@ -1,4 +1,6 @@
+using ActorUdp.Configuration;
 using ActorUdp.Protocol;
+using ActorUdp.Protocol.Wire;
 using Akka.Dispatch.SysMsg;
 
 namespace ActorUdp.Remote;
@@ -10,6 +12,18 @@ internal sealed class ClusterFeatures(UdpRemoting remoting) : IClusterFeatures
 
     // Null without that setting.
     private IActorRef? _failover;
+
+    /// <summary>Null if <c>lossless-hand-off</c> is off, or can't work.</summary>
+    public HandOffContext? HandOff { get; private set; }
+
+    public Features Prepare(UdpSettings settings)
+    {
+        const string Consequence = "The feature is off, so messages may be lost when a shard moves.";
+        if (!settings.LosslessHandOff || !HandOffInternals.Feature(remoting.System).CheckOrWarn(remoting.Log, Consequence))
+            return Features.None;
+        HandOff = new HandOffContext(remoting);
+        return Features.HandOff;
+    }
 
     /// <summary>Called once, when the cluster has started.</summary>
     public void Start()

@@ -71,13 +71,19 @@ internal static class TraceInternals
             .. _answers.Select(name => AkkaEntry.Type($"{AkkaEntry.Persistence}.{name}", AkkaEntry.Persistence)),
             AkkaEntry.Type(Resequencer, AkkaEntry.Persistence),
             AkkaEntry.Type($"{typeof(FSMBase).FullName}+{Timer}"),
-            FieldOfPersistent($"the collection {Persistent}.{Handlers}", typeof(ICollection)),
-            FieldOfPersistent($"a stash in a field of {Persistent}", typeof(IStash)),
+            .. FieldsOfPersistent(),
 
             // A search for a namespace would load all types of its assembly.
             .. Ends.Select(end => AkkaEntry.Later($"actors in {end.Prefix}*", end.Package)),
             AkkaEntry.Later($"actors in {AkkaEntry.Cluster}", AkkaEntry.Cluster),
         ]);
+
+    /// <summary>What <see cref="KeepingFieldsOf"/> must find in a persistent actor.</summary>
+    public static AkkaEntry[] FieldsOfPersistent() =>
+    [
+        FieldOfPersistent($"the collection {Persistent}.{Handlers}", typeof(ICollection)),
+        FieldOfPersistent($"a stash in a field of {Persistent}", typeof(IStash)),
+    ];
 
     public static void Warn(ILoggingAdapter log)
     {

@@ -1,4 +1,6 @@
+using ActorUdp.Configuration;
 using ActorUdp.Protocol;
+using ActorUdp.Protocol.Wire;
 using Akka.Dispatch.SysMsg;
 
 namespace ActorUdp.Remote;
@@ -6,6 +8,9 @@ namespace ActorUdp.Remote;
 /// <summary>All that the path of messages knows about the features in the folder <c>Cluster</c>. Thread-safe.</summary>
 internal interface IClusterFeatures
 {
+    /// <summary>The transport is about to start. Returns what other nodes must know about the features.</summary>
+    Features Prepare(UdpSettings settings);
+
     /// <summary>
     /// Whether a path, without an address, is that of a feature's actor. Messages to it use the control lane, and the feature
     /// reports their loss itself.

@@ -61,7 +61,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
     /// </summary>
     public void OnMemberRemoved(RemotePeer peer, AkkaUid uid)
     {
-        if (Uid.IsKnown && Uid != uid)
+        if ((Uid.IsKnown && Uid != uid) || link.Route.State == RouteState.Plain)
             return;
         peer.Snapshot = peer.Snapshot with { Removed = uid };
         if (link.Route is { IsConnected: true, Responds: false } && IsRemovedMember)

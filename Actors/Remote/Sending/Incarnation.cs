@@ -17,6 +17,8 @@ internal sealed class Incarnation(RemotePeer peer, ulong uid, Features features)
 
     public ulong Uid => uid;
 
+    public Features Features => features;
+
     public bool AcceptsFormats => features.HasFlag(Features.Formats);
 
     /// <summary>Whether messages to the node still go to this process.</summary>

@@ -75,6 +75,10 @@ internal sealed class ActorTraces
         return !_hasStarted;
     }
 
+    /// <summary>Changes a type of mailbox. If it keeps traces, the queue that does so stays outside.</summary>
+    public static MailboxType Inside(MailboxType type, Func<MailboxType, MailboxType> change) =>
+        type is Wrapper wrapper ? new Wrapper(change(wrapper.Inner)) : change(type);
+
     private void WrapMailboxTypes()
     {
         var types = TraceInternals.TypesOf(_system.Mailboxes);
@@ -89,11 +93,14 @@ internal sealed class ActorTraces
 
     private class Wrapper(MailboxType type) : MailboxType(null, null)
     {
+        public MailboxType Inner => type;
+
         public override IMessageQueue Create(IActorRef owner, ActorSystem system)
         {
             // An application may rely on the type of its own queues. Log events have their own trace context.
             var queue = type.Create(owner, system);
-            if (!TraceInternals.IsOfAkka(queue.GetType()) || queue is ILoggerMessageQueueSemantics
+            var innermost = (queue as Messaging.IWrappedQueue)?.Inner ?? queue;
+            if (!TraceInternals.IsOfAkka(innermost.GetType()) || queue is ILoggerMessageQueueSemantics
                 || (owner as ActorRefWithCell)?.Underlying?.Props.Type is not { } actor
                 || ActorRoles.Of(actor) is var role && role == ActorRole.Transport)
             {

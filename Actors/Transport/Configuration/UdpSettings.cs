@@ -119,6 +119,10 @@ public sealed record UdpSettings : ProtocolSettings
     [Setting("fast-failover-port", "0", "65535")]
     public int FastFailoverPort { get; init; }
 
+    /// <summary>Whether Akka.Cluster.Sharding loses no message when a shard moves.</summary>
+    [Setting("lossless-hand-off")]
+    public bool LosslessHandOff { get; init; } = true;
+
     /// <summary>Whether messages between Akka's actors continue the trace of their sender. Only for Akka.Remote.</summary>
     [Setting("traces")]
     public bool Traces { get; init; }

@@ -1,13 +1,14 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Text.Json;
+using Tag = System.Collections.Generic.KeyValuePair<string, object?>;
 
 namespace ActorUdp.Diagnostics;
 
 /// <summary>
 /// The metrics of all transports in this process, on the meter <c>ActorUdp</c>. docs/operations.md describes them. They read
 /// existing counters when they are collected, and cost nothing otherwise. Attributes contain no peers, because their number is
-/// unlimited. The exception is members that have crashed.
+/// unlimited. The exceptions are members that have crashed, and shards that didn't move in time.
 /// </summary>
 internal static class TransportMetrics
 {
@@ -42,6 +43,10 @@ internal static class TransportMetrics
         "Time from the crash of a member until its shards and singletons can start elsewhere.",
         tags: null,
         new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.25, 0.5, 1, 2.5, 5, 10, 25, 50] });
+
+    private static readonly Counter<long> _handOffTimeouts = _meter.CreateCounter<long>(
+        "actorudp.handoff.timeouts", "{wait}",
+            "Waits that reached their limit while a shard moved, so that messages may be lost.");
 
     static TransportMetrics()
     {
@@ -99,20 +104,30 @@ internal static class TransportMetrics
     public static void RecordFailover(MeteredNode node, string member, Enum proof, TimeSpan duration) =>
         Record(node, _failover, duration, new("actorudp.member.address", member), new("actorudp.failover.proof", NameOf(proof)));
 
+    /// <param name="node">The node.</param>
+    /// <param name="wait">What it has waited for.</param>
+    /// <param name="type">The sharded type.</param>
+    /// <param name="shard">The shard; null if the wait concerns all.</param>
+    public static void CountHandOffTimeout(MeteredNode node, Enum wait, string type, string? shard) => Measure(
+        node, _handOffTimeouts, tags => _handOffTimeouts.Add(1, tags),
+        [new("actorudp.handoff.wait", NameOf(wait)), new("actorudp.shard.type", type), new("actorudp.shard.id", shard ?? "")]);
+
     private static string NameOf(Enum value) => JsonNamingPolicy.SnakeCaseLower.ConvertName(value.ToString());
 
-    private static void Record(
-        MeteredNode node, Histogram<double> histogram, TimeSpan time, params KeyValuePair<string, object?>[] tags) =>
-            node.Events.Run(() =>
+    private static void Record(MeteredNode node, Histogram<double> histogram, TimeSpan time, params Tag[] tags) =>
+        Measure(node, histogram, all => histogram.Record(time.TotalSeconds, all), tags);
+
+    private static void Measure(MeteredNode node, Instrument instrument, Action<Tag[]> record, Tag[] tags) =>
+        node.Events.Run(() =>
     {
         try
         {
-            histogram.Record(time.TotalSeconds, [new(NodeName, node.Name), new(NodeAddress, node.Address), .. tags]);
+            record([new(NodeName, node.Name), new(NodeAddress, node.Address), .. tags]);
         }
         catch (Exception e)
         {
             // The application's listener has failed.
-            node.Log.Debug("A value of {0} was not recorded: {1}", histogram.Name, e.Message);
+            node.Log.Debug("A value of {0} was not recorded: {1}", instrument.Name, e.Message);
         }
     });
 

@@ -23,18 +23,8 @@ builder.Services.AddAkka("shop", akka => akka
 var app = builder.Build();
 app.MapHealthChecks("/health/live", new() { Predicate = check => check.Tags.Contains("liveness") });
 app.MapHealthChecks("/health/ready", new() { Predicate = check => check.Tags.Contains("ready") });
-app.MapGet("/customers/{customer}", async (string customer, IRequiredActor<Customer> customers) =>
-{
-    try
-    {
-        return await customers.ActorRef.Ask<string>(new Greeting(customer), TimeSpan.FromSeconds(1));
-    }
-    catch (AskTimeoutException)
-    {
-        // Akka drops messages to actors that are moving to another pod.
-        return await customers.ActorRef.Ask<string>(new Greeting(customer), TimeSpan.FromSeconds(5));
-    }
-});
+app.MapGet("/customers/{customer}", (string customer, IRequiredActor<Customer> customers) =>
+    customers.ActorRef.Ask<string>(new Greeting(customer), TimeSpan.FromSeconds(10)));
 app.Run();
 
 /// <summary>A message to a customer.</summary>

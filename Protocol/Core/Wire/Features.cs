@@ -21,6 +21,9 @@ internal enum Features
     /// <summary>The listener continues the traces of Akka's messages.</summary>
     ActorTraces = 8,
 
+    /// <summary>The shard regions of the listener deliver messages until they get <c>HandOff</c>.</summary>
+    HandOff = 16,
+
     /// <summary>
     /// Payloads may be compressed. The dialer sets it if the Welcome names the same compression as its own settings.
     /// </summary>

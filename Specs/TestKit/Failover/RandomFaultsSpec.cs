@@ -5,8 +5,8 @@ namespace ActorUdp.Specs.TestKit.Failover;
 
 /// <summary>
 /// Clusters with <c>fast-failover</c> under <see cref="RandomFaults"/>. Akka has gaps of its own, so the judge of a duplicate is
-/// the same scenario with the setting off, and nothing else changed. ACTORUDP_FAILOVER_SEEDS names other seeds: 300 means the
-/// first 300, 100-199 a range, and 7,12 these two.
+/// the same scenario with all features for clusters off, and nothing else changed. ACTORUDP_FAILOVER_SEEDS names other seeds: 300
+/// means the first 300, 100-199 a range, and 7,12 these two.
 /// </summary>
 public sealed class RandomFaultsSpec(ITestOutputHelper output)
 {
@@ -29,7 +29,7 @@ public sealed class RandomFaultsSpec(ITestOutputHelper output)
         while (first.Unproven is not null && !without.Any(run => run.HasEarlyStart))
         {
             Assert.True(without.Count < Pairs, $"An early start without a proof: {first.Unproven}");
-            without.Add(await Run(seed, ""));
+            without.Add(await Run(seed, ShopCluster.Off));
         }
 
         // Without a proof, Akka's times apply, so its own duplicates aren't longer or more frequent.
@@ -44,7 +44,7 @@ public sealed class RandomFaultsSpec(ITestOutputHelper output)
             {
                 Assert.True(with.Count < Pairs || without.Count < Pairs, fault);
                 if (without.Count < with.Count)
-                    without.Add(await Run(seed, ""));
+                    without.Add(await Run(seed, ShopCluster.Off));
                 else
                     with.Add(await Run(seed, ShopCluster.On));
             }

@@ -12,6 +12,7 @@ namespace ActorUdp.Specs.TestKit.Failover;
 internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
 {
     public const string On = "actor-udp.fast-failover = on\n";
+    public const string Off = "actor-udp { fast-failover = off, lossless-hand-off = off }\n";
     public const string Singleton = "singleton";
 
     private const int Entities = 10;

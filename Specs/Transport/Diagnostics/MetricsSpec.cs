@@ -24,12 +24,12 @@ public sealed class MetricsSpec : IDisposable
     }
 
     [Fact]
-    public async Task Only_round_trip_times_and_failovers_are_recorded_before_somebody_collects()
+    public async Task Only_round_trip_times_and_events_of_the_cluster_are_recorded_before_somebody_collects()
     {
         await using var node = Node.Start("a");
 
         Assert.Equal(
-            ["actorudp.failover.duration", "actorudp.peer.rtt"],
+            ["actorudp.failover.duration", "actorudp.handoff.timeouts", "actorudp.peer.rtt"],
             _metrics.Instruments.Where(instrument => !instrument.IsObservable).Select(instrument => instrument.Name).Order());
     }
 

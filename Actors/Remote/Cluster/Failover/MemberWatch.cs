@@ -153,7 +153,7 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
             {
                 if (uid is null)
                     suspicion.OnUdpRefused(now);
-                else if (uid.Value == member.Uid)
+                else if (uid == member.Uid)
                     suspicion.OnAlive(now);
                 else
                     suspicion.OnReplaced();

@@ -110,7 +110,8 @@ internal sealed class DeployRun
         _timeline.AddFaults(verdict);
         _timeline.AddWaits(timed);
         return new DeployResult(
-            verdict, verdict.Sent / sending.Elapsed.TotalSeconds, timed.Select(processed => processed.Wait).DefaultIfEmpty().Max(),
+            verdict, verdict.Sent / sending.Elapsed.TotalSeconds,
+                timed.Select(processed => processed.Wait).DefaultIfEmpty().Max(),
             timed.Count(processed => processed.Wait > Timeline.LongWait), _timeline);
     }
 

@@ -53,7 +53,8 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
     {
         foreach (var (name, result) in Results.Where(run => HasTimeline(run.Result)))
         {
-            System.Console.WriteLine($"{name}: the replacement, the time since it began, and what happened. Node 0 is the proxy.");
+            System.Console.WriteLine(
+                $"{name}: the replacement, the time since it began, and what happened. Node 0 is the proxy.");
             System.Console.WriteLine($"{string.Join('\n', result.Timeline.ToLines())}\n");
         }
         System.Console.WriteLine(

@@ -58,7 +58,9 @@ internal sealed partial class Timeline
         }
     }
 
-    /// <summary>Returns the lines, each with its replacement and the seconds since that began. Replacement 0 is the start.</summary>
+    /// <summary>
+    /// Returns the lines, each with its replacement and the seconds since that began. Replacement 0 is the start.
+    /// </summary>
     public IEnumerable<string> ToLines()
     {
         List<(long At, string Text, int Count)> merged = [];

@@ -1,0 +1,116 @@
+using ActorUdp.Protocol;
+using Akka.Dispatch.MessageQueues;
+
+namespace ActorUdp.Remote;
+
+/// <summary>
+/// Decides which messages an actor of Akka gets now, and which later. Its mailbox calls it on the actor's thread, between two
+/// messages.
+/// </summary>
+internal abstract class Gate(HandOffContext context, IActorRef self)
+{
+    private readonly Queue<Envelope> _released = new();
+    private volatile bool _hasReleased;
+    private ITimer? _timer;
+
+    /// <summary>Whether messages wait that come before all others. Any thread.</summary>
+    public bool HasReleased => _hasReleased;
+
+    public IActorRef Self => self;
+
+    protected HandOffContext Context => context;
+
+    protected ActorCell Cell => (ActorCell)((ActorRefWithCell)self).Underlying;
+
+    /// <summary>Whether <see cref="Poll"/> must be called again soon.</summary>
+    protected virtual bool IsWaiting => false;
+
+    /// <summary>Lets the actor process a message before all that are still in its queue.</summary>
+    public void Release(Envelope message)
+    {
+        _released.Enqueue(message);
+        _hasReleased = true;
+    }
+
+    /// <summary>Returns the actor's next message.</summary>
+    public bool TryTake(IMessageQueue queue, out Envelope envelope)
+    {
+        while (!_hasReleased)
+        {
+            if (!queue.TryDequeue(out envelope))
+                return false;
+            if (envelope.Message is Tick)
+                Poll();
+            else if (Passes(envelope))
+                return true;
+            if (IsWaiting)
+                StartTimer();
+        }
+        envelope = _released.Dequeue();
+        _hasReleased = _released.Count > 0;
+        return true;
+    }
+
+    /// <summary>The actor has stopped. Its watchers and its parent learn that, so nobody waits for what is kept here.</summary>
+    public void End() => _timer?.Dispose();
+
+    /// <summary>Whether the actor gets a message now.</summary>
+    protected abstract bool Passes(in Envelope envelope);
+
+    protected virtual void Poll()
+    {
+    }
+
+    // Not with Akka's scheduler, which tests of the application may have stopped.
+    private void StartTimer()
+    {
+        var (interval, never) = (TimeSpan.FromTicks(HandOffLimits.Interval / TimeSpan.NanosecondsPerTick), Timeout.InfiniteTimeSpan);
+        if (_timer is null)
+        {
+            using (ExecutionContext.SuppressFlow())
+                _timer = context.Time.CreateTimer(_ => self.Tell(Tick.Instance, ActorRefs.NoSender), null, never, never);
+        }
+        _timer.Change(interval, never);
+    }
+
+    private sealed class Tick : INoSerializationVerificationNeeded, IDeadLetterSuppression, INotInfluenceReceiveTimeout
+    {
+        public static readonly Tick Instance = new();
+    }
+}
+
+/// <summary>The queue that an actor would have anyway, with a <see cref="Gate"/> at its exit.</summary>
+internal class GatedQueue(IMessageQueue inner, Gate gate) : Messaging.IWrappedQueue, IUnboundedMessageQueueSemantics
+{
+    public IMessageQueue Inner => inner;
+
+    public bool HasMessages => gate.HasReleased || inner.HasMessages;
+
+    public int Count => inner.Count;
+
+    public void Enqueue(IActorRef receiver, Envelope envelope) => inner.Enqueue(receiver, envelope);
+
+    public bool TryDequeue(out Envelope envelope) => gate.TryTake(inner, out envelope);
+
+    public void CleanUp(IActorRef owner, IMessageQueue deadletters)
+    {
+        gate.End();
+        inner.CleanUp(owner, deadletters);
+    }
+
+    /// <summary>Creates such queues.</summary>
+    public sealed class Type(MailboxType inner, Func<IActorRef, Gate> newGate) : MailboxType(null, null)
+    {
+        public override IMessageQueue Create(IActorRef owner, ActorSystem system) => inner.Create(owner, system) switch
+        {
+            IDequeBasedMessageQueueSemantics and IMessageQueue deque => new Deque(deque, newGate(owner)),
+            var queue => new GatedQueue(queue, newGate(owner)),
+        };
+    }
+
+    /// <summary>For an actor with a stash. Messages from the stash pass the gate again.</summary>
+    private sealed class Deque(IMessageQueue inner, Gate gate) : GatedQueue(inner, gate), IUnboundedDequeBasedMessageQueueSemantics
+    {
+        public void EnqueueFirst(Envelope envelope) => ((IDequeBasedMessageQueueSemantics)Inner).EnqueueFirst(envelope);
+    }
+}

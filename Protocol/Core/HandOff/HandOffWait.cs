@@ -1,0 +1,31 @@
+namespace ActorUdp.Protocol;
+
+/// <summary>What a lossless hand-off waits for. After the limit of a wait, Akka's behaviour applies.</summary>
+internal enum HandOffWait
+{
+    /// <summary>A region waits until its messages for a shard have reached the owner.</summary>
+    Fence,
+
+    /// <summary>The owner waits until a shard that is starting has taken the region's messages.</summary>
+    Start,
+
+    /// <summary>A shard waits until its entities have processed their messages.</summary>
+    Drain,
+
+    /// <summary>A region that stops waits until its messages have arrived, and the coordinator sends it no more shards.</summary>
+    Farewell,
+}
+
+internal static class HandOffLimits
+{
+    /// <summary>How often a wait is examined, in nanoseconds.</summary>
+    public const long Interval = 10 * MonotonicNanos.PerMillisecond;
+
+    /// <summary>The limit in nanoseconds. Together they are below the 9 s after which Akka stops the region of a leaving node.</summary>
+    public static long Limit(this HandOffWait wait) => MonotonicNanos.PerSecond * wait switch
+    {
+        HandOffWait.Fence or HandOffWait.Start => 2,
+        HandOffWait.Drain => 3,
+        _ => 1,
+    };
+}

@@ -1,0 +1,266 @@
+namespace ActorUdp.Protocol;
+
+/// <summary>A shard region or proxy, as its <see cref="RegionHandOff{TMessage, TRegion}"/> sees it between two messages.</summary>
+/// <typeparam name="TMessage">A message with its sender.</typeparam>
+/// <typeparam name="TRegion">A reference to a region.</typeparam>
+internal interface IShardRegion<TMessage, TRegion>
+    where TRegion : class
+{
+    TRegion Self { get; }
+
+    /// <summary>The coordinator that it is registered with; null: none.</summary>
+    TRegion? Coordinator { get; }
+
+    /// <summary>The other regions that it sends messages to.</summary>
+    IEnumerable<TRegion> Homes { get; }
+
+    /// <summary>Whether it has begun its graceful shutdown. It then ignores <c>HostShard</c>.</summary>
+    bool IsLeaving { get; }
+
+    /// <summary>How many shards it runs, including those that are starting or stopping.</summary>
+    int Shards { get; }
+
+    /// <summary>Whether it keeps any messages for a shard whose home it doesn't know, or that is starting.</summary>
+    bool HasBuffers { get; }
+
+    /// <summary>Where it sends the messages for a shard; null if it doesn't know.</summary>
+    TRegion? HomeOf(string shard);
+
+    bool HasBuffer(string shard);
+
+    /// <summary>Whether it has passed <c>HandOff</c> to a shard that hasn't stopped yet.</summary>
+    bool IsStopping(string shard);
+
+    /// <summary>Lets it process a message before all that are still in its mailbox.</summary>
+    void Release(TMessage message);
+
+    /// <summary>Like <see cref="Release"/>, for a <c>BeginHandOff</c> whose acknowledgement goes nowhere.</summary>
+    void ReleaseBegin(string shard);
+
+    /// <summary>Like <see cref="Release"/>, for a <c>ShardHome</c> that names this region.</summary>
+    void ReleaseOwnHome(string shard);
+
+    /// <summary>Answers a <c>BeginHandOff</c>.</summary>
+    void Acknowledge(string shard, TMessage begin);
+
+    /// <summary>Sends a question that follows all its earlier messages to another region. The answer has the same number.</summary>
+    /// <returns>False if that region doesn't have this feature, or needs no question.</returns>
+    bool TryFence(TRegion home, long number);
+
+    /// <summary>Tells the coordinator that it leaves, as it would do itself at its end. Returns false for a proxy.</summary>
+    bool TryAnnounceLeave();
+
+    /// <summary>See <see cref="CoordinatorQuestions{TActor}"/>.</summary>
+    void Ask(TRegion coordinator);
+
+    /// <summary>A wait has reached its limit.</summary>
+    void OnTimeout(HandOffWait wait, string? shard);
+}
+
+/// <summary>
+/// Decides when a shard region gets the messages that move a shard, so that it drops none of the application's. Pure. The methods
+/// for messages return whether the region gets the message now.
+/// </summary>
+/// <remarks>
+/// <para>
+/// Akka's coordinator sends <c>BeginHandOff</c> to all regions, which then keep new messages for the shard. When all have
+/// acknowledged, the owner gets <c>HandOff</c>, drops what it has kept, and stops the shard. Here, the owner keeps delivering until
+/// then, and the others acknowledge only when their messages have reached it.
+/// </para>
+/// <para>
+/// An owner that believes in its shard after <c>HandOff</c> would start it a second time. So it gets <c>BeginHandOff</c> directly
+/// before each <c>HandOff</c>. Afterwards, it gets nothing that names it as the home, until the coordinator has heard that the shard
+/// has stopped. Such messages come if the move took longer than <c>handoff-timeout</c>, or another coordinator has taken over.
+/// </para>
+/// </remarks>
+internal sealed class RegionHandOff<TMessage, TRegion>(IShardRegion<TMessage, TRegion> region)
+    where TRegion : class
+{
+    // The shards of this region whose BeginHandOff was acknowledged, but not processed.
+    private readonly HashSet<string> _begun = [];
+
+    // The shards that this region was told to give up, until it hears of their next home.
+    private readonly HashSet<string> _givenUp = [];
+
+    // The shards whose homes may be outdated: while they stop (null), and until the answer to a question.
+    private readonly Dictionary<string, long?> _stopped = [];
+    private readonly CoordinatorQuestions<TRegion> _coordinator = new(() => region.Coordinator, region.Ask);
+
+    private readonly Dictionary<long, (string Shard, TRegion Home, TMessage Begin, long Until)> _fences = [];
+    private readonly List<(string Shard, TMessage HandOff, long Until)> _handOffs = [];
+
+    // The messages that would stop the region, and the answers that they wait for.
+    private readonly List<TMessage> _last = [];
+    private readonly HashSet<long> _lastFences = [];
+    private long _lastQuestion;
+    private long? _farewellUntil;
+    private long _questions;
+
+    /// <summary>Whether <see cref="Poll"/> must be called again soon.</summary>
+    public bool IsWaiting => _fences.Count + _handOffs.Count + _last.Count > 0 || _stopped.ContainsValue(null);
+
+    public bool OnBeginHandOff(string shard, TMessage begin, MonotonicNanos now)
+    {
+        var home = region.HomeOf(shard);
+        if (region.Self.Equals(home))
+        {
+            _begun.Add(shard);
+            region.Acknowledge(shard, begin);
+            return false;
+        }
+
+        // A second worker must not overtake the question for the first one.
+        home ??= _fences.Values.FirstOrDefault(fence => fence.Shard == shard).Home;
+        if (home is null || !region.TryFence(home, ++_questions))
+            return true;
+        _fences[_questions] = (shard, home, begin, now.Value + HandOffWait.Fence.Limit());
+        region.ReleaseBegin(shard);
+        return false;
+    }
+
+    /// <remarks>The region always gets it through <see cref="IShardRegion{TMessage, TRegion}.Release"/>.</remarks>
+    public bool OnHandOff(string shard, TMessage handOff, MonotonicNanos now)
+    {
+        _givenUp.Add(shard);
+        _handOffs.Add((shard, handOff, now.Value + HandOffWait.Start.Limit()));
+        Poll(now);
+        return false;
+    }
+
+    /// <param name="shard">The shard.</param>
+    /// <param name="host">The message.</param>
+    /// <param name="from">Its sender.</param>
+    public bool OnHostShard(string shard, TMessage host, TRegion? from)
+    {
+        if (MayBeOutdated(shard))
+            return false;
+        var isFromCoordinator = region.Coordinator?.Equals(from) == true;
+        if (!region.IsLeaving || !isFromCoordinator || _givenUp.Contains(shard) || region.HomeOf(shard) is not null)
+            return true;
+
+        // The other regions already send here, and HandOff would drop their messages. Akka also starts the shard of a region that
+        // leaves if this region itself has asked for the home.
+        region.Release(host);
+        region.ReleaseOwnHome(shard);
+        return false;
+    }
+
+    public bool OnShardHome(string shard, TRegion home, TMessage message)
+    {
+        if (region.Self.Equals(home))
+            return !MayBeOutdated(shard);
+
+        // No move ends without this region's acknowledgement. If this one was given up, the region asks again.
+        if (_fences.Values.Any(fence => fence.Shard == shard && fence.Home.Equals(home)))
+            return false;
+        _givenUp.Remove(shard);
+        if (!_begun.Remove(shard))
+            return true;
+
+        // The region was wrong about being the owner. With Akka alone, it would have forgotten that by now.
+        region.ReleaseBegin(shard);
+        region.Release(message);
+        return false;
+    }
+
+    /// <summary>A message that stops a region if it leaves, and has nothing left to do.</summary>
+    /// <param name="message">The message.</param>
+    /// <param name="beginsLeave">Whether it begins the graceful shutdown.</param>
+    /// <param name="endsShard">Whether it says that a shard has stopped.</param>
+    /// <param name="now">The current time.</param>
+    public bool OnLast(TMessage message, bool beginsLeave, bool endsShard, MonotonicNanos now)
+    {
+        if (!(beginsLeave || region.IsLeaving) || region.Shards > (endsShard ? 1 : 0) || region.HasBuffers)
+            return true;
+        if (_farewellUntil is null)
+        {
+            // The coordinator takes its end for an acknowledgement of all moves.
+            _farewellUntil = now.Value + HandOffWait.Farewell.Limit();
+            foreach (var home in region.Homes)
+            {
+                if (region.TryFence(home, ++_questions))
+                    _lastFences.Add(_questions);
+            }
+            _lastQuestion = region.TryAnnounceLeave() ? _coordinator.Ask() : 0;
+        }
+        if (IsFarewellOver)
+            return true;
+        _last.Add(message);
+        return false;
+    }
+
+    /// <summary>Another region has answered a question, so it has the earlier messages.</summary>
+    public void OnFenced(long number, MonotonicNanos now)
+    {
+        _lastFences.Remove(number);
+        if (_fences.Remove(number, out var fence))
+            region.Acknowledge(fence.Shard, fence.Begin);
+        Poll(now);
+    }
+
+    /// <summary>A coordinator has answered a question.</summary>
+    public void OnAnswer(TRegion? from, MonotonicNanos now)
+    {
+        _coordinator.OnAnswer(from);
+        Poll(now);
+    }
+
+    /// <summary>Ends the waits that are over. Call it only when the region has processed all that was released.</summary>
+    public void Poll(MonotonicNanos now)
+    {
+        foreach (var (shard, question) in _stopped.ToArray())
+        {
+            // The region has just told the coordinator that the shard has stopped.
+            if (question is null && !region.IsStopping(shard))
+                _stopped[shard] = _coordinator.Ask();
+            else if (question is { } asked && _coordinator.IsAnswered(asked))
+                _stopped.Remove(shard);
+        }
+        foreach (var (number, fence) in _fences.Where(fence => now.Value >= fence.Value.Until).ToArray())
+        {
+            _fences.Remove(number);
+            region.OnTimeout(HandOffWait.Fence, fence.Shard);
+            region.Acknowledge(fence.Shard, fence.Begin);
+        }
+        _handOffs.RemoveAll(held => TryHandOff(held.Shard, held.HandOff, isLate: now.Value >= held.Until));
+        if (_last.Count == 0 || (!IsFarewellOver && now.Value < _farewellUntil))
+            return;
+        if (!IsFarewellOver)
+            region.OnTimeout(HandOffWait.Farewell, shard: null);
+        _lastQuestion = 0;
+        _lastFences.Clear();
+        _last.ForEach(region.Release);
+        _last.Clear();
+    }
+
+    private bool IsFarewellOver => _lastFences.Count == 0 && _coordinator.IsAnswered(_lastQuestion);
+
+    /// <summary>Whether the coordinator may have named this region as a shard's home before it heard that the shard has stopped.</summary>
+    private bool MayBeOutdated(string shard)
+    {
+        if (!_stopped.TryGetValue(shard, out var question) || (question is { } asked && _coordinator.IsAnswered(asked)))
+            return false;
+
+        // The region repeats its request for the home, and the last question may be lost.
+        if (question is not null)
+            _coordinator.Ask();
+        return true;
+    }
+
+    private bool TryHandOff(string shard, TMessage handOff, bool isLate)
+    {
+        var isHome = region.Self.Equals(region.HomeOf(shard));
+        if (isHome && region.HasBuffer(shard))
+        {
+            if (!isLate)
+                return false;
+            region.OnTimeout(HandOffWait.Start, shard);
+        }
+        if (isHome)
+            region.ReleaseBegin(shard);
+        _begun.Remove(shard);
+        _stopped[shard] = null;
+        region.Release(handOff);
+        return true;
+    }
+}

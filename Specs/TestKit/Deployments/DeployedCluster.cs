@@ -1,0 +1,209 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using ActorUdp.Specs.TestKit.Failover;
+using Akka;
+using Akka.Cluster;
+using Akka.Cluster.Sharding;
+
+namespace ActorUdp.Specs.TestKit.Deployments;
+
+/// <summary>
+/// A cluster in virtual time whose nodes send numbered commands to sharded entities. It finds those that are lost, repeated or
+/// overtaken, and entities that exist twice. Nodes whose names begin with p only have a proxy.
+/// </summary>
+internal sealed class DeployedCluster(int seed, string settings) : IAsyncDisposable
+{
+    public const string Type = "orders";
+
+    private static readonly TimeSpan _limit = TimeSpan.FromMinutes(2);
+
+    // Akka's shutdown continues on the thread pool. Small steps keep virtual time from running away meanwhile.
+    private static readonly TimeSpan _step = TimeSpan.FromMilliseconds(20);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<Command, TimeSpan> _open = [];
+    private readonly Dictionary<(string Entity, string Sender), int> _last = [];
+    private readonly List<string> _faults = [];
+    private readonly ConcurrentDictionary<string, IActorRef> _regions = [];
+    private readonly HashSet<string> _leaving = [];
+    private int _sent;
+
+    public SimulatedNetwork Network { get; } = new(seed, SimulatedTime.Virtual, _limit);
+
+    public Database Database { get; } = new();
+
+    /// <summary>Null: Akka places and moves the shards.</summary>
+    public Placement? Placement { get; init; }
+
+    public Lives Lives => field ??= new(Network);
+
+    public ConcurrentQueue<string> Warnings { get; } = [];
+
+    /// <summary>Called before each step of time.</summary>
+    public Action? OnStep { get; set; }
+
+    /// <summary>The longest time from sending a command to its processing.</summary>
+    public TimeSpan LongestWait { get; private set; }
+
+    /// <summary>The nodes that run, and haven't begun to leave. The oldest is first.</summary>
+    public List<string> Staying { get; } = [];
+
+    public IActorRef RegionOf(string node) => _regions[node];
+
+    public async Task Start(params string[] names)
+    {
+        foreach (var name in names)
+            await Join(name);
+        await Pass(TimeSpan.FromSeconds(3));
+    }
+
+    /// <summary>Starts a node, and waits until it is Up.</summary>
+    public async Task Join(string name, string own = "")
+    {
+        var node = Network.CreateNode(name, $$"""
+            akka { actor.provider = cluster, loggers = [], log-dead-letters = off }
+            akka.cluster.roles = [{{(name[0] == 'p' ? "front" : "worker")}}]
+            akka.cluster.sharding { role = worker, state-store-mode = ddata, passivate-idle-entity-after = off,
+                distributed-data.durable.keys = [], rebalance-interval = 1 s }
+            {{AkkasTimes.Settings}}
+            {{Database.Settings}}
+            {{LongJob.Settings}}
+            {{settings}}
+            {{own}}
+            """);
+        var (system, lives) = (node.System, Lives);
+        Database.Attach(system);
+        LongJob.Of(node);
+        var listener = system.ActorOf(Props.Create(() => new Listener(this, name)));
+        system.EventStream.Subscribe(listener, typeof(Warning));
+        system.EventStream.Subscribe(listener, typeof(Error));
+        var sharding = ClusterSharding.Get(system);
+        var options = ClusterShardingSettings.Create(system);
+        _regions[name] = name[0] == 'p' ? sharding.StartProxy(Type, "worker", new Entities.Extractor()) : sharding.Start(
+            Type,
+            id => Entities.PropsOf(id, SurroundingsOf(id)).WithDispatcher(LongJob.Dispatcher),
+            options,
+            new Entities.Extractor(),
+            Placement ?? sharding.DefaultShardAllocationStrategy(options),
+            PoisonPill.Instance);
+        var cluster = Cluster.Get(system);
+        cluster.JoinSeedNodes(Staying is [] ? [cluster.SelfAddress] : [.. Staying.Select(AddressOf)]);
+        Assert.True(await Pass(_limit, () => cluster.SelfMember.Status == MemberStatus.Up), $"{name} doesn't join.");
+        Staying.Add(name);
+
+        Surroundings SurroundingsOf(string id) =>
+            new(OnProcessed, () => lives.OnStarted(id, node), () => lives.OnStopped(id, node), () => Database.Delay);
+    }
+
+    /// <summary>Begins the orderly shutdown of a node, as SIGTERM does. It sends no more commands.</summary>
+    public void Leave(string name)
+    {
+        Staying.Remove(name);
+        _leaving.Add(name);
+
+        // The first phases run on the thread pool, while virtual time could run ahead.
+        var (shutdown, begun) = (CoordinatedShutdown.Get(Network[name].System), new ManualResetEventSlim());
+        shutdown.AddTask(CoordinatedShutdown.PhaseClusterShardingShutdownRegion, "begun", () =>
+        {
+            begun.Set();
+            return Task.FromResult(Done.Instance);
+        });
+        _ = shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance);
+        Assert.True(begun.Wait(_limit), "The shutdown doesn't begin.");
+    }
+
+    public async Task AllHaveLeft() =>
+        Assert.True(await Pass(_limit, () => _leaving.All(name => !Network[name].IsRunning)), "A node doesn't end.");
+
+    public void Send(string from, int shard, EntityKind kind, int count = 1)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            var command = new Command(shard, kind, from, ++_sent);
+            lock (_lock)
+                _open[command] = Network.Elapsed;
+            _regions[from].Tell(command, ActorRefs.NoSender);
+        }
+    }
+
+    /// <summary>Advances the time in small steps.</summary>
+    /// <returns>Whether the condition has become true.</returns>
+    public async Task<bool> Pass(TimeSpan time, Func<bool>? until = null)
+    {
+        for (var end = Network.Elapsed + time; Network.Elapsed < end && until?.Invoke() != true;)
+        {
+            OnStep?.Invoke();
+            await Network.Advance(_step);
+        }
+        return until?.Invoke() == true;
+    }
+
+    /// <summary>Stops the load, and waits until all commands are processed.</summary>
+    /// <returns>What went wrong with commands.</returns>
+    public async Task<string[]> Settle()
+    {
+        OnStep = null;
+        await Pass(TimeSpan.FromSeconds(20), () => Read(() => _open.Count == 0));
+        return Read<string[]>(() => [.. _open.Select(open => $"{open.Key} from {open.Value.TotalSeconds:0.00} s is lost"), .. _faults]);
+    }
+
+    /// <summary>Forgets the commands so far.</summary>
+    public void Forgive()
+    {
+        lock (_lock)
+        {
+            _open.Clear();
+            _faults.Clear();
+        }
+    }
+
+    public ValueTask DisposeAsync() => Network.DisposeAsync();
+
+    private Address AddressOf(string name) => Cluster.Get(Network[name].System).SelfAddress;
+
+    private T Read<T>(Func<T> read)
+    {
+        lock (_lock)
+            return read();
+    }
+
+    private void OnProcessed(Command command)
+    {
+        lock (_lock)
+        {
+            var last = _last.GetValueOrDefault((command.Entity, command.Sender));
+            if (command.Number <= last)
+                _faults.Add($"{command} is {(_open.ContainsKey(command) ? "overtaken" : "repeated")}");
+            _last[(command.Entity, command.Sender)] = Math.Max(last, command.Number);
+            if (_open.Remove(command, out var sent) && Network.Elapsed - sent > LongestWait)
+                LongestWait = Network.Elapsed - sent;
+        }
+    }
+
+    private sealed class Listener(DeployedCluster cluster, string node) : UntypedActor
+    {
+        protected override void OnReceive(object message) =>
+            cluster.Warnings.Enqueue($"{cluster.Network.Elapsed.TotalSeconds:0.00} s, {node}: {((LogEvent)message).Message}");
+    }
+}
+
+/// <summary>Keeps all shards on one node, and moves them when that is changed.</summary>
+internal sealed class Placement(string node) : IShardAllocationStrategy
+{
+    private volatile string _node = node;
+
+    public void MoveTo(string next) => _node = next;
+
+    public Task<IActorRef> AllocateShard(
+        IActorRef requester, string shardId, IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations) =>
+        Task.FromResult(currentShardAllocations.Keys.FirstOrDefault(IsHome) ?? currentShardAllocations.Keys.First());
+
+    public Task<IImmutableSet<string>> Rebalance(
+        IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations, IImmutableSet<string> rebalanceInProgress) =>
+        Task.FromResult<IImmutableSet<string>>(currentShardAllocations.Keys.Any(IsHome)
+            ? [.. currentShardAllocations.Where(region => !IsHome(region.Key)).SelectMany(region => region.Value)]
+            : []);
+
+    // The coordinator's own region has no host.
+    private bool IsHome(IActorRef region) => (region.Path.Address.Host ?? "a") == _node;
+}

@@ -1,0 +1,235 @@
+using ActorUdp.Remote;
+using ActorUdp.Specs.TestKit.Failover;
+
+namespace ActorUdp.Specs.TestKit.Deployments;
+
+/// <summary>
+/// Each way in which Akka loses messages when a shard moves, with <c>lossless-hand-off</c> and without. The coordinator is on a,
+/// and the shards move from b to c.
+/// </summary>
+public sealed class HandOffSpec
+{
+    private const string Off = "actor-udp.lossless-hand-off = off\n";
+    private const string Remembers = "akka.cluster.sharding { remember-entities = on, remember-entities-store = eventsourced }\n";
+
+    private static readonly TimeSpan _slow = TimeSpan.FromMilliseconds(300);
+
+    private readonly Placement _placement = new("b");
+
+    public static TheoryData<bool> Settings => [true, false];
+
+    public static IEnumerable<object[]> BusyEntities =>
+        from isOn in (bool[])[true, false]
+        from kind in Enum.GetValues<EntityKind>().Except([EntityKind.Plain])
+        select (object[])[isOn, kind];
+
+    [Theory]
+    [MemberData(nameof(Settings))]
+    public Task The_owner_sends_while_another_region_acknowledges_late(bool isOn) => Check(isOn, "", async cluster =>
+    {
+        cluster.Network.Between("a", "p").Delay(_slow);
+        cluster.OnStep = () => cluster.Send("b", 0, EntityKind.Plain);
+        await Move(cluster);
+    });
+
+    [Theory]
+    [MemberData(nameof(Settings))]
+    public Task Messages_are_still_on_their_way_to_the_owner(bool isOn) => Check(isOn, "", async cluster =>
+    {
+        cluster.Network.OneWay("p", "b").Delay(_slow);
+        cluster.OnStep = () => cluster.Send("p", 0, EntityKind.Plain);
+        await Move(cluster);
+    });
+
+    [Theory]
+    [MemberData(nameof(BusyEntities))]
+    public Task An_entity_has_not_finished(bool isOn, EntityKind kind) => Check(isOn, "", async cluster =>
+    {
+        cluster.Database.Delay = _slow;
+        cluster.Send("p", 0, kind);
+        await cluster.Pass(_slow / 10);
+        cluster.Send("p", 0, kind, count: 6);
+        await cluster.Pass(_slow / 10);
+        cluster.Leave("b");
+        await cluster.AllHaveLeft();
+    });
+
+    [Theory]
+    [MemberData(nameof(Settings))]
+    public Task A_shard_is_still_starting(bool isOn) => Check(isOn, Remembers, async cluster =>
+    {
+        cluster.Database.Delay = _slow;
+        cluster.Send("p", 1, EntityKind.Plain, count: 5);
+        await cluster.Pass(_slow / 2);
+        cluster.Leave("b");
+        await cluster.AllHaveLeft();
+    });
+
+    [Theory]
+    [MemberData(nameof(Settings))]
+    public Task A_node_gets_a_shard_while_its_request_to_leave_is_on_its_way(bool isOn) => Check(isOn, "", async cluster =>
+    {
+        cluster.Network.OneWay("b", "a").Delay(_slow);
+        cluster.Leave("b");
+        await cluster.Pass(_slow / 3);
+        cluster.Send("p", 1, EntityKind.Plain, count: 5);
+        await cluster.AllHaveLeft();
+    });
+
+    [Theory]
+    [MemberData(nameof(Settings))]
+    public Task A_node_without_shards_gets_one_while_it_leaves(bool isOn) => Check(isOn, "", async cluster =>
+    {
+        await Move(cluster);
+        _placement.MoveTo("b");
+        cluster.Network.OneWay("b", "a").Delay(_slow);
+        cluster.Leave("b");
+        await cluster.Pass(_slow / 3);
+        cluster.Send("p", 1, EntityKind.Plain, count: 5);
+        await cluster.AllHaveLeft();
+    });
+
+    [Theory]
+    [MemberData(nameof(Settings))]
+    public Task The_sender_leaves_together_with_the_owner(bool isOn) => Check(isOn, "", async cluster =>
+    {
+        cluster.Network.OneWay("p", "b").Delay(2 * _slow);
+        cluster.Send("p", 0, EntityKind.Plain, count: 5);
+        cluster.Leave("p");
+        await cluster.Pass(_slow / 3);
+        cluster.Leave("b");
+        await cluster.AllHaveLeft();
+    });
+
+    [Theory]
+    [MemberData(nameof(Settings))]
+    public Task An_old_home_arrives_while_the_shard_stops(bool isOn) => Check(isOn, "", async cluster =>
+    {
+        // The entity gets its stop message, but doesn't run for 5 s.
+        LongJob.Of(cluster.Network["b"]).Duration = TimeSpan.FromSeconds(5);
+        cluster.Leave("b");
+        await cluster.Pass(TimeSpan.FromSeconds(1));
+        cluster.RegionOf("b").Tell(HandOffInternals.ShardHome("0", cluster.RegionOf("b")));
+        cluster.Send("b", 0, EntityKind.Plain);
+        await cluster.AllHaveLeft();
+    });
+
+    /// <summary>The steps of the move take 300 ms each: the fence, the drain, and the way of the last answer.</summary>
+    [Theory]
+    [InlineData(100, true)]
+    [InlineData(100, false)]
+    [InlineData(400, true)]
+    [InlineData(400, false)]
+    [InlineData(700, true)]
+    [InlineData(700, false)]
+    [InlineData(1_000, true)]
+    [InlineData(1_000, false)]
+    public async Task No_entity_exists_twice_if_a_move_is_interrupted(int milliseconds, bool killsCoordinator)
+    {
+        await using var cluster = await Start(killsCoordinator ? "" : $"akka.cluster.sharding.handoff-timeout = {milliseconds} ms");
+        cluster.Database.Delay = _slow;
+        cluster.Network.OneWay("p", "b").Delay(_slow);
+        cluster.Network.OneWay("b", "a").Delay(_slow);
+        var steps = 0;
+        cluster.OnStep = () => cluster.Send(cluster.Staying[steps++ % 4], 0, steps % 16 == 0 ? EntityKind.Persistent : EntityKind.Plain);
+        var coordinator = cluster.Network["a"].System.ActorSelection($"/system/sharding/{DeployedCluster.Type}Coordinator/singleton/coordinator");
+        var actor = (ActorRefWithCell)await cluster.Network.Until(coordinator.ResolveOne(TimeSpan.FromMinutes(1)), TimeSpan.FromMinutes(1));
+
+        _placement.MoveTo("c");
+        Assert.True(await cluster.Pass(TimeSpan.FromSeconds(5), () => actor.Children.Any()));
+        await cluster.Pass(TimeSpan.FromMilliseconds(milliseconds));
+        if (killsCoordinator)
+            actor.Stop();
+        await cluster.Pass(TimeSpan.FromSeconds(killsCoordinator ? 15 : 5));
+
+        Assert.Empty(cluster.Lives.Duplicates);
+        _placement.MoveTo(cluster.Lives.On(cluster.Network["c"]) is [] ? "b" : "c");
+        await cluster.Settle();
+        cluster.Forgive();
+        cluster.Staying.ForEach(node => cluster.Send(node, 0, EntityKind.Plain));
+        Assert.Empty(await cluster.Settle());
+        Assert.Empty(cluster.Lives.Duplicates);
+    }
+
+    [Fact]
+    public async Task An_entity_that_does_not_finish_is_named_and_the_shard_moves()
+    {
+        using var metrics = new CollectedMetrics();
+        await using var cluster = await Start("");
+        cluster.Database.Delay = TimeSpan.FromMinutes(1);
+        cluster.Send("p", 0, EntityKind.Stashing, count: 2);
+        var start = cluster.Network.Elapsed;
+
+        await Move(cluster);
+
+        Assert.InRange((cluster.Network.Elapsed - start).TotalSeconds, 3, 6);
+        Assert.Contains(
+            "b: orders: Shard 0 must move, but the entities 0-Stashing haven't finished their messages within 3 s.",
+            Assert.Single(cluster.Warnings));
+        Assert.Equal([1], metrics.Recorded("actorudp.handoff.timeouts", cluster.Network["b"].Address));
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData(Off, false)]
+    public async Task A_region_waits_only_for_an_owner_with_the_feature(string ownersSettings, bool waits)
+    {
+        await using var cluster = new DeployedCluster(1, "") { Placement = _placement };
+        await cluster.Start("a", "c", "p");
+        await cluster.Join("b", ownersSettings);
+        await Warm(cluster);
+
+        cluster.Network.OneWay("p", "b").Blackhole();
+        await Move(cluster);
+
+        Assert.Equal(waits, cluster.Warnings.Any(line => line.Contains("p: ordersProxy: The owner of shard 0", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("actor-udp.traces = on")]
+    [InlineData("akka.actor.serialize-messages = on")]
+    [InlineData("akka.cluster.sharding.state-store-mode = persistence")]
+    [InlineData("akka.actor.default-mailbox.mailbox-type = \"Akka.Dispatch.UnboundedDequeBasedMailbox\"")]
+    public Task It_works_with_other_settings(string setting) => Check(isOn: true, setting, async cluster =>
+    {
+        using var trace = new System.Diagnostics.Activity("request").Start();
+        cluster.Network.OneWay("p", "b").Delay(_slow);
+        cluster.OnStep = () => cluster.Send("p", 0, EntityKind.Persistent);
+        await Move(cluster);
+    });
+
+    private static async Task Warm(DeployedCluster cluster)
+    {
+        await cluster.Pass(TimeSpan.FromSeconds(3));
+        cluster.Staying.ForEach(node => cluster.Send(node, 0, EntityKind.Plain));
+        Assert.Empty(await cluster.Settle());
+        Assert.NotEmpty(cluster.Lives.On(cluster.Network["b"]));
+    }
+
+    private async Task<DeployedCluster> Start(string settings)
+    {
+        var cluster = new DeployedCluster(1, settings) { Placement = _placement };
+        await cluster.Start("a", "b", "c", "p");
+        await Warm(cluster);
+        return cluster;
+    }
+
+    private async Task Check(bool isOn, string settings, Func<DeployedCluster, Task> scenario)
+    {
+        await using var cluster = await Start((isOn ? "" : Off) + settings);
+
+        await scenario(cluster);
+
+        var faults = await cluster.Settle();
+        Assert.True(isOn == faults is [], isOn ? string.Join('\n', faults.Take(5).Concat(cluster.Warnings)) : "Akka loses nothing.");
+        if (isOn)
+            Assert.Empty(cluster.Lives.Duplicates);
+    }
+
+    private async Task Move(DeployedCluster cluster)
+    {
+        _placement.MoveTo("c");
+        Assert.True(await cluster.Pass(TimeSpan.FromSeconds(10), () => cluster.Lives.On(cluster.Network["b"]) is []), "It doesn't move.");
+        await cluster.Pass(TimeSpan.FromSeconds(1));
+    }
+}
