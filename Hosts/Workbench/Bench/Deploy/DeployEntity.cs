@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Text.Json.Nodes;
+using ActorUdp.Cli.Processes;
 using Akka.Persistence;
 
 namespace ActorUdp.Workbench.Bench.Deploy;
@@ -14,6 +16,11 @@ internal sealed record EntityProbe(string Entity);
 internal sealed class DeployEntity(string id) : UntypedPersistentActor
 {
     public const string IdPrefix = "order-";
+
+    /// <summary>
+    /// Reported for a write that the database has refused because of a sequence number. The journal can't show that later.
+    /// </summary>
+    public const string ConflictEvent = "WriteRefused";
 
     public override string PersistenceId => id;
 
@@ -35,5 +42,16 @@ internal sealed class DeployEntity(string id) : UntypedPersistentActor
         {
             Sender.Tell(message);
         }
+    }
+
+    protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr)
+    {
+        if (PostgresStore.IsConflict(cause))
+        {
+            var (sender, number, _, _) = Processed.Parse((byte[])@event);
+            ProcessCommands.Tell(
+                new JsonObject { ["event"] = ConflictEvent, ["text"] = id, ["sender"] = sender, ["number"] = number });
+        }
+        base.OnPersistFailure(cause, @event, sequenceNr);
     }
 }

@@ -9,7 +9,8 @@ namespace ActorUdp.Workbench.Bench.Deploy;
 /// <param name="Replacements">How often a node is replaced.</param>
 /// <param name="StateStore">Akka's <c>state-store-mode</c>.</param>
 /// <param name="Settings">HOCON for nodes with ActorUdp.</param>
-internal sealed record DeployPlan(int Replacements, string StateStore = "ddata", string Settings = "");
+/// <param name="Postgres">The connection string of the journal's database. Null: the journal uses files.</param>
+internal sealed record DeployPlan(int Replacements, string StateStore = "ddata", string Settings = "", string? Postgres = null);
 
 /// <summary>The result of a <see cref="DeployRun"/>.</summary>
 /// <param name="Verdict">The faults.</param>
@@ -17,7 +18,7 @@ internal sealed record DeployPlan(int Replacements, string StateStore = "ddata",
 /// <param name="LongestWait">From sending to processing, of the commands since the first replacement began.</param>
 /// <param name="LongWaits">How many of these commands waited for longer than <see cref="Timeline.LongWait"/>.</param>
 /// <param name="Timeline">The steps, warnings, faults and long waits.</param>
-internal sealed record DeployResult(Verdict Verdict, double Rate, TimeSpan LongestWait, int LongWaits, Timeline Timeline);
+internal sealed record DeployResult(DeployVerdict Verdict, double Rate, TimeSpan LongestWait, int LongWaits, Timeline Timeline);
 
 /// <summary>A cluster with one transport, whose workers are replaced while all nodes send commands.</summary>
 internal sealed class DeployRun
@@ -58,7 +59,9 @@ internal sealed class DeployRun
     /// <param name="cancelled">Ends the run early.</param>
     public static async Task<DeployResult> MeasureAsync(DeployPlan plan, bool isUdp, Action replaced, CancellationToken cancelled)
     {
-        await using var store = new FileStore();
+        await using var store = plan.Postgres is null
+            ? new FileStore()
+            : await PostgresStore.CreateAsync(plan.Postgres, cancelled).ConfigureAwait(false);
         var transport = isUdp ? FailoverMember.WithActorUdp + plan.Settings : "";
         var run = new DeployRun(
             $"{store.Settings}akka.cluster.sharding.state-store-mode = {plan.StateStore}\n{transport}", cancelled);
@@ -104,14 +107,18 @@ internal sealed class DeployRun
         await Task.Delay(_afterProbe, _cancelled).ConfigureAwait(false);
 
         var rows = await store.ReadAsync(_cancelled).ConfigureAwait(false);
-        var verdict = Verdict.Of(_sent, rows);
+        var verdict = DeployVerdict.Of(_sent, rows);
+        verdict.Conflicts.AddRange(
+            from node in _nodes
+            from refused in node.Process.Events(happened => happened.Is(DeployEntity.ConflictEvent))
+            select new Fault(refused.Number("sender"), refused.Number("number"), refused.At));
         var timed = rows.Select(row => row.Event).Where(processed => processed.SentAt >= began).ToArray();
         AddEventsOfNodes();
         _timeline.AddFaults(verdict);
         _timeline.AddWaits(timed);
         return new DeployResult(
             verdict, verdict.Sent / sending.Elapsed.TotalSeconds,
-                timed.Select(processed => processed.Wait).DefaultIfEmpty().Max(),
+            timed.Select(processed => processed.Wait).DefaultIfEmpty().Max(),
             timed.Count(processed => processed.Wait > Timeline.LongWait), _timeline);
     }
 
@@ -175,8 +182,10 @@ internal sealed class DeployRun
                 var subject = _nodes.Find(other => other.Address == text && text != "");
 
                 // All nodes report the cluster's events. Those of the proxy suffice.
-                if (subject is null || node == Proxy)
-                    _timeline.Add(happened.At, $"{NameOf(node)}: {name} {(subject is null ? Human.Clean(text) : NameOf(subject))}");
+                if (subject is null)
+                    _timeline.Add(happened.At, $"{NameOf(node)}: {name} {Human.Clean(text)}".TrimEnd());
+                else if (node == Proxy)
+                    _timeline.Add(happened.At, $"{NameOf(node)}: {name} {NameOf(subject)}");
             }
         }
     }

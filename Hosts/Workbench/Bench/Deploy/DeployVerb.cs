@@ -14,6 +14,9 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
     private DeployResult _actorUdp = null!;
     private DeployResult? _dotNetty;
 
+    private string Journal =>
+        plan.Postgres is null ? $"files, {FileJournal.CallTime.TotalMilliseconds} ms for each call" : "PostgreSQL";
+
     private IEnumerable<(string Name, DeployResult Result)> Results =>
         _dotNetty is null ? [("ActorUdp", _actorUdp)] : [("ActorUdp", _actorUdp), ("DotNetty", _dotNetty)];
 
@@ -28,17 +31,22 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
         var stateStore = ListOption.OneOf(
             "--state-store", "Where the shard coordinator keeps its state: ddata or persistence. Default: ddata.", "MODE",
             "ddata", "persistence");
+        var postgres = new Option<string>("--postgres")
+        {
+            Description = "The nodes use Akka.Persistence.Sql on this PostgreSQL, in a temporary schema. Default: files.",
+            HelpName = "CONNECTION-STRING",
+        };
         var verbose = new Option<bool>("--verbose")
         {
             Description = "Lists the steps, warnings, faults and long waits with their times. A fault of ActorUdp does, too.",
         };
         return new BenchVerb(
             "deploy", "Counts the commands to persistent entities that are lost, repeated or overtaken while nodes are replaced.",
-            defaults, "--set") { replacements, rivals, stateStore, verbose }.Does(async session =>
+            defaults, "--set") { replacements, rivals, stateStore, postgres, verbose }.Does(async session =>
         {
             var plan = new DeployPlan(
                 session.Parsed.GetValue(replacements) ?? DefaultReplacements, session.Parsed.GetValue(stateStore) ?? "ddata",
-                session.Options.Settings);
+                session.Options.Settings, session.Parsed.GetValue(postgres));
             var report = new DeployVerb(plan, session.Parsed.GetValue(verbose));
             await session.MeasureAsync(
                 plan.Replacements * session.Options.Subjects.Count(), progress => report.RunAsync(session, progress),
@@ -53,14 +61,12 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
     {
         foreach (var (name, result) in Results.Where(run => HasTimeline(run.Result)))
         {
-            System.Console.WriteLine(
-                $"{name}: the replacement, the time since it began, and what happened. Node 0 is the proxy.");
+            System.Console.WriteLine($"{name}: the replacement, the time since it began, and the event. Node 0 is the proxy.");
             System.Console.WriteLine($"{string.Join('\n', result.Timeline.ToLines())}\n");
         }
         System.Console.WriteLine(
             $"{DeployRun.Workers} nodes and a proxy in processes, {DeployNode.EntityIds.Count} persistent entities. "
-            + $"Replacements: {plan.Replacements}; journal: {FileJournal.CallTime.TotalMilliseconds} ms for each call; "
-            + $"state store: {plan.StateStore}");
+            + $"Replacements: {plan.Replacements}; journal: {Journal}; state store: {plan.StateStore}");
         (string Title, Func<DeployResult, string> Of)[] figures =
         [
             ("commands", result => Human.Count(result.Verdict.Sent)),
@@ -81,6 +87,7 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
     {
         plan.Replacements,
         plan.StateStore,
+        Journal,
         ActorUdp = FiguresOf(_actorUdp),
         DotNetty = _dotNetty is null ? null : FiguresOf(_dotNetty),
     });

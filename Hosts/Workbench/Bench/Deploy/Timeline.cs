@@ -29,7 +29,7 @@ internal sealed partial class Timeline
     }
 
     /// <summary>Adds a line for each fault.</summary>
-    public void AddFaults(Verdict verdict)
+    public void AddFaults(DeployVerdict verdict)
     {
         (string Name, List<Fault> Faults)[] kinds =
         [
@@ -58,9 +58,7 @@ internal sealed partial class Timeline
         }
     }
 
-    /// <summary>
-    /// Returns the lines, each with its replacement and the seconds since that began. Replacement 0 is the start.
-    /// </summary>
+    /// <summary>Returns the lines, each with its replacement (0: the start) and the seconds since that began.</summary>
     public IEnumerable<string> ToLines()
     {
         List<(long At, string Text, int Count)> merged = [];

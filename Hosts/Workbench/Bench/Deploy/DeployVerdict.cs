@@ -14,16 +14,17 @@ internal readonly record struct Fault(int Sender, int Number, long At);
 /// <param name="Repeated">Each event of a command after its first one.</param>
 /// <param name="Overtaken">Commands that an entity persisted after a later one from the same sender.</param>
 /// <param name="Conflicts">Each event after the first one with the same entity and sequence number.</param>
-internal sealed record Verdict(long Sent, List<Fault> Lost, List<Fault> Repeated, List<Fault> Overtaken, List<Fault> Conflicts)
+internal sealed record DeployVerdict(
+    long Sent, List<Fault> Lost, List<Fault> Repeated, List<Fault> Overtaken, List<Fault> Conflicts)
 {
     public bool IsFlawless => Lost.Count + Repeated.Count + Overtaken.Count + Conflicts.Count == 0;
 
     /// <summary>Compares the journal with what was sent.</summary>
     /// <param name="sent">The number of the last command of each sender.</param>
     /// <param name="rows">All events, in any order.</param>
-    public static Verdict Of(IReadOnlyDictionary<int, int> sent, IEnumerable<JournalRow> rows)
+    public static DeployVerdict Of(IReadOnlyDictionary<int, int> sent, IEnumerable<JournalRow> rows)
     {
-        var verdict = new Verdict(sent.Values.Sum(count => (long)count), [], [], [], []);
+        var verdict = new DeployVerdict(sent.Values.Sum(count => (long)count), [], [], [], []);
         Dictionary<(int Sender, int Number), long> sentAt = [];
         foreach (var entity in rows.GroupBy(row => row.Entity))
         {
