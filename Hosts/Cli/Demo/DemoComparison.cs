@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using ActorUdp.Cli.Console;
 using ActorUdp.Cli.Demo.Node;
+using ActorUdp.Cli.Processes;
 
 namespace ActorUdp.Cli.Demo;
 
@@ -23,6 +25,8 @@ internal sealed class DemoComparison(CancellationToken cancelled) : IDisposable
     private static readonly TimeSpan _warmUp = TimeSpan.FromSeconds(0.3);
     private static readonly TimeSpan _roundTime = TimeSpan.FromSeconds(0.7);
     private static readonly TimeSpan _largeTime = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan _checkInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan _rebalanceLimit = TimeSpan.FromSeconds(60);
 
     // Saturated nodes answer heartbeats late. That must not end the measurement.
     private static readonly TimeSpan _heartbeatPause = TimeSpan.FromMinutes(1);
@@ -39,7 +43,8 @@ internal sealed class DemoComparison(CancellationToken cancelled) : IDisposable
     /// <summary>The same ratio for requests with a byte array.</summary>
     public double BytesRatio { get; private set; }
 
-    public IEnumerable<DemoMember> Members => [_actorUdp.Client, _actorUdp.Server, _dotNetty.Client, _dotNetty.Server];
+    public IEnumerable<DemoMember> Members =>
+        [_actorUdp.Client, _actorUdp.Server, _actorUdp.Successor, _dotNetty.Client, _dotNetty.Server, _dotNetty.Successor];
 
     /// <summary>Starts the processes. They do nothing until they are measured.</summary>
     public Task StartAsync() => Task.WhenAll(_actorUdp.StartAsync(), _dotNetty.StartAsync());
@@ -64,6 +69,13 @@ internal sealed class DemoComparison(CancellationToken cancelled) : IDisposable
         var actorUdp = await _actorUdp.MeasureBesideLargeAsync(_largeTime);
         var dotNetty = await _dotNetty.MeasureBesideLargeAsync(_largeTime);
         return $"ActorUdp: 99 % of the small requests took at most {actorUdp}. DotNetty: {dotNetty}.";
+    }
+
+    /// <summary>Counts the requests that are lost while a node is replaced. Both clusters do that at the same time.</summary>
+    public async Task<string> MeasureReplacementAsync()
+    {
+        var lost = await Task.WhenAll(_actorUdp.ReplaceServerAsync(), _dotNetty.ReplaceServerAsync());
+        return $"Lost requests, which never got an answer. ActorUdp: {lost[0]}. DotNetty: {lost[1]}.";
     }
 
     private async Task<(double Ratio, string Result)> MeasureAsync(string message)
@@ -108,6 +120,8 @@ internal sealed class DemoComparison(CancellationToken cancelled) : IDisposable
 
         public DemoMember Server { get; } = new($"{name} 2", cancelled, isFastAtOnce: true);
 
+        public DemoMember Successor { get; } = new($"{name} 3", cancelled);
+
         public async Task StartAsync()
         {
             await Client.StartAsync(usesActorUdp, _heartbeatPause);
@@ -131,6 +145,22 @@ internal sealed class DemoComparison(CancellationToken cancelled) : IDisposable
             await Client.DoAsync("send-large", ("to", Server.Address), ("seconds", time.TotalSeconds));
             var check = await Client.DoAsync("check");
             return Human.Duration(TimeSpan.FromMicroseconds((double)check["p99Microseconds"]!));
+        }
+
+        /// <summary>The server leaves, and its successor gets entities, while the client sends requests.</summary>
+        public async Task<string> ReplaceServerAsync()
+        {
+            await Client.DoAsync("count");
+            await Task.WhenAll(Server.LeaveAsync(), Successor.StartAsync(usesActorUdp, _heartbeatPause, Client));
+            var started = Stopwatch.GetTimestamp();
+            while ((await Client.DoAsync("check"))["entities"]![Successor.Name] is null)
+            {
+                if (Stopwatch.GetElapsedTime(started) > _rebalanceLimit)
+                    throw new NodeProcessException($"{Successor.Name} has started, but gets no entities");
+                await Task.Delay(_checkInterval, cancelled);
+            }
+            var counted = await Client.DoAsync("lost");
+            return $"{Human.Count((long)counted["lost"]!)} of {Human.Count((long)counted["sent"]!)}";
         }
     }
 }

@@ -69,6 +69,9 @@ internal sealed class DemoRun : IDisposable
             });
             await _report.StepAsync("The same with byte arrays.", _comparison.MeasureBytesAsync);
             await _report.StepAsync("Compare both while they also send messages of 10 MB.", _comparison.MeasureBesideLargeAsync);
+            await _report.StepAsync(
+                $"Replace a node of each, as a deployment does, during {Human.Count(CountedRequests.Rate)} requests per second.",
+                _comparison.MeasureReplacementAsync);
         });
 
         _report.Print($"""

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench;
+using ActorUdp.Workbench.Bench.Deploy;
 using ActorUdp.Workbench.Bench.Failover;
 using ActorUdp.Workbench.Bench.Nodes;
 using ActorUdp.Workbench.Bench.Rates;
@@ -32,7 +33,7 @@ internal static class CompareCommand
                 + $"That machine must reach this one at the port after the given one (UDP and TCP), by default {Port + 1}.");
         var command = new Command(
             "compare",
-            "Compares ActorUdp with DotNetty and Orleans on this machine, and prints a page in Markdown. Takes about 4 minutes. "
+            "Compares ActorUdp with DotNetty and Orleans on this machine, and prints a page in Markdown. Takes about 5 minutes. "
                 + "With --listen on one machine and --peer on another, it measures the network between them.")
         {
             listen,
@@ -97,7 +98,7 @@ internal static class CompareCommand
 
     private static async Task<ComparePage> MeasureAsync(CancellationToken cancelled)
     {
-        Output.Note("1 of 3: messages per second; leave the machine idle …");
+        Output.Note("1 of 4: messages per second; leave the machine idle …");
         RecordReport records;
         RateReport latency;
         string settings;
@@ -105,14 +106,14 @@ internal static class CompareCommand
         {
             RecordPart[] parts = [RecordPart.OneWay, RecordPart.Region, RecordPart.AskRecord, RecordPart.AskText];
             records = await new RecordBench(_options, [MessageFormat.Default], parts).RunAsync(run).ConfigureAwait(false);
-            Output.Note("2 of 3: latency …");
+            Output.Note("2 of 4: latency …");
             var highest = records.Results.First(result => result.Transport == Subject.Akka).Figures.Value;
             latency = await RateBench.RunAsync(run, _options, [1_000], highest).ConfigureAwait(false);
             settings = (string)(await run.AskAnyAsync("runtime").ConfigureAwait(false))["text"]!;
         }
 
         // DotNetty's crashed cluster mostly waits. The idle clusters run meanwhile, both at once, so it affects them equally.
-        Output.Note("3 of 3: a crash, and idle clusters …");
+        Output.Note("3 of 4: a crash, and idle clusters …");
         var udpCrash = await FailoverBench.MeasureCrashAsync(isUdp: true, new(), cancelled).ConfigureAwait(false);
         var killed = new TaskCompletionSource();
         var tcpCrash = FailoverBench.MeasureCrashAsync(isUdp: false, killed, cancelled);
@@ -120,7 +121,16 @@ internal static class CompareCommand
         var idle = Task.WhenAll(
             from isUdp in (bool[])[true, false] select IdleCluster.MeasureAsync(ComparePage.IdleNodes, isUdp, ComparePage.IdleTime, cancelled));
         await Task.WhenAll(idle, tcpCrash).ConfigureAwait(false);
+
+        Output.Note("4 of 4: a node is replaced …");
+        List<DeployVerdict> replacements = [];
+        foreach (var isUdp in (bool[])[true, false])
+        {
+            var result = await DeployRun.MeasureAsync(new(Replacements: 1), isUdp, () => { }, cancelled).ConfigureAwait(false);
+            replacements.Add(result.Verdict);
+        }
         return new ComparePage(
-            settings, records, latency, await idle.ConfigureAwait(false), [udpCrash, await tcpCrash.ConfigureAwait(false)]);
+            settings, records, latency, await idle.ConfigureAwait(false), [udpCrash, await tcpCrash.ConfigureAwait(false)],
+            [.. replacements]);
     }
 }

@@ -3,6 +3,7 @@ using System.Reflection.PortableExecutable;
 using System.Runtime.InteropServices;
 using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench;
+using ActorUdp.Workbench.Bench.Deploy;
 using ActorUdp.Workbench.Bench.Nodes;
 using ActorUdp.Workbench.Bench.Rates;
 using ActorUdp.Workbench.Bench.Records;
@@ -16,7 +17,10 @@ namespace ActorUdp.Workbench.Compare;
 /// <param name="Latency">Latency at fixed rates.</param>
 /// <param name="Idle">An idle cluster with ActorUdp, and one with DotNetty.</param>
 /// <param name="Crashes">The interruption with ActorUdp, and with DotNetty.</param>
-internal sealed record ComparePage(string Settings, RecordReport Records, RateReport Latency, IdleFigures[] Idle, TimeSpan[] Crashes)
+/// <param name="Replacements">The orderly replacement of a node with ActorUdp, and with DotNetty.</param>
+internal sealed record ComparePage(
+    string Settings, RecordReport Records, RateReport Latency, IdleFigures[] Idle, TimeSpan[] Crashes,
+    DeployVerdict[] Replacements)
 {
     public const int IdleNodes = 3;
 
@@ -67,10 +71,14 @@ internal sealed record ComparePage(string Settings, RecordReport Records, RateRe
         ActorUdp has `fast-failover = on`, which isn't its default. DotNetty waits for Akka's default timeouts. So does ActorUdp without that
         setting, or if a whole machine falls silent.
 
+        In the replacement, one of {DeployRun.Workers} nodes leaves in an orderly way, not the oldest, and a new one joins.
+        Meanwhile, persistent entities get {DeployRun.Rate:#,0} requests per second. A request is lost if it isn't in the journal.
+
         {Table(["", "ActorUdp", "DotNetty"], [
             ["processor time of an idle node", .. Idle.Select(idle => $"{idle.CoreShare:0.0 %} of a core")],
             ["memory of an idle node", .. Idle.Select(idle => Human.Bytes(idle.MemoryBytes))],
-            ["until all entities answer again after `kill -9`", .. Crashes.Select(Human.Duration)]])}
+            ["until all entities answer again after `kill -9`", .. Crashes.Select(Human.Duration)],
+            ["lost requests while a node is replaced", .. Replacements.Select(of => $"{of.Lost.Count:#,0} of {of.Sent:#,0}")]])}
 
         """;
 

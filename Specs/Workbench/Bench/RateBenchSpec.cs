@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using ActorUdp.Workbench.Bench;
+using ActorUdp.Workbench.Bench.Deploy;
 using ActorUdp.Workbench.Bench.Nodes;
 using ActorUdp.Workbench.Bench.Rates;
 using ActorUdp.Workbench.Bench.Records;
@@ -32,8 +33,10 @@ public class RateBenchSpec(BenchProcesses processes)
         var records = await new RecordBench(tiny, [MessageFormat.Default], [BenchProcesses.Tiny(RecordPart.AskRecord)]).RunAsync(processes.Run);
         var latency = await RateBench.RunAsync(processes.Run, tiny, rates: []);
         var idle = new IdleFigures(TimeSpan.Zero, CoreShare: 0.01, MemoryBytes: 80 << 20);
+        TimeSpan[] crashes = [TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(48)];
+        DeployVerdict[] replacements = [new(2_000, [], [], [], []), new(3_000, Lost: [default], [], [], [])];
 
-        var page = new ComparePage(WebSettings.Describe(), records, latency, [idle, idle], [TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(48)]).ToMarkdown();
+        var page = new ComparePage(WebSettings.Describe(), records, latency, [idle, idle], crashes, replacements).ToMarkdown();
 
         Assert.Equal([Subject.AkkaUdp, Subject.Akka, Subject.Orleans], latency.Results.Where(r => r.Rate == latency.Half).Select(r => r.Transport));
         Assert.DoesNotContain(latency.Results, r => r.Transport == Subject.Akka && r.Rate > 2 * latency.Half);
@@ -43,5 +46,6 @@ public class RateBenchSpec(BenchProcesses processes)
         Assert.Contains($"{Environment.ProcessorCount} logical cores", page, StringComparison.Ordinal);
         Assert.Contains("garbage collector", page, StringComparison.Ordinal);
         Assert.Contains("| 1.00 s | 48.0 s |", page, StringComparison.Ordinal);
+        Assert.Contains("| 0 of 2,000 | 1 of 3,000 |", page, StringComparison.Ordinal);
     }
 }

@@ -30,6 +30,7 @@ internal sealed class DemoNode
     private readonly DemoNodeOptions _options;
     private readonly Requests _requests;
     private Requests.Result? _last;
+    private CountedRequests? _counted;
 
     private DemoNode(IServiceProvider services, DemoNodeOptions options)
     {
@@ -90,6 +91,8 @@ internal sealed class DemoNode
             .On("answers", command => _requests.AnswersAsync(_commands.Ended))
             .On("send-large", command => SendLargeAsync((string)command["to"]!, TimeOf(command)))
             .On("measure", command => MeasureAsync((string?)command["message"] == OrderMessage ? Order.Example : new byte[MessageSize], TimeOf(command)))
+            .On("count", command => { _counted = new CountedRequests(_system, _entities); })
+            .On("lost", command => CountLostAsync())
             .On("certificates", command => Certificates())
             .RunAsync();
     }
@@ -111,6 +114,12 @@ internal sealed class DemoNode
             ["paths"] = new JsonObject(RemotePeerStatus.Of(_system).Select(peer =>
                 KeyValuePair.Create(peer.Address.ToString(), (JsonNode?)peer.Path.ToString()))),
         };
+    }
+
+    private async Task<JsonObject> CountLostAsync()
+    {
+        var (sent, lost) = await _counted!.StopAsync(CheckAsync);
+        return new JsonObject { ["sent"] = sent, ["lost"] = lost };
     }
 
     /// <summary>Returns the certificates that the node currently uses for TLS.</summary>
