@@ -13,8 +13,8 @@ internal enum ShardingActor { None, Region, Shard, Coordinator, Replicator }
 internal enum ShardingMessage { Other, BeginHandOff, HandOff, HostShard, ShardHome, GracefulShutdown, CurrentRegions, Timer }
 
 /// <summary>
-/// What <c>lossless-hand-off</c> uses of Akka's internals. It changes none of Akka's settings and fields. Types are known by name,
-/// because the application may lack the package.
+/// What <c>lossless-hand-off</c> uses of Akka's internals. It changes none of Akka's settings and fields. Types are known by
+/// name, because the application may lack the package.
 /// </summary>
 internal static class HandOffInternals
 {
@@ -103,7 +103,8 @@ internal static class HandOffInternals
         Array.Exists(props.Arguments, argument => argument?.GetType().FullName == Remembering);
 
     public static ShardingMessage KindOf(Type message) => _kinds.GetOrAdd(
-        message, static type => type.Namespace == Timers ? ShardingMessage.Timer : _messages.GetValueOrDefault(type.FullName ?? ""));
+        message, static type =>
+            type.Namespace == Timers ? ShardingMessage.Timer : _messages.GetValueOrDefault(type.FullName ?? ""));
 
     public static bool IsRebalanceTick(object message) => WrappedMessage.Unwrap(message)?.GetType().FullName == RebalanceTick;
 
@@ -151,7 +152,8 @@ internal static class HandOffInternals
     private static bool HasAny(IEnumerable buffers) => buffers.Cast<object>().Any();
 
     private static T Read<T>(object owner, string field) =>
-        (T)_fields.GetOrAdd((owner.GetType(), field), static key => key.Item1.GetField(key.Item2, AkkaEntry.Any)!).GetValue(owner)!;
+        (T)_fields.GetOrAdd((owner.GetType(), field), static key => key.Item1.GetField(key.Item2, AkkaEntry.Any)!)
+            .GetValue(owner)!;
 
     private static object Create(string type, params object[] arguments) =>
         Activator.CreateInstance(AkkaEntry.FindType(type, Sharding)!, AkkaEntry.Any, null, arguments, null)!;
@@ -170,7 +172,8 @@ internal static class HandOffInternals
     /// <summary>What a shard region knows. Read it only on the region's thread.</summary>
     public readonly struct RegionState(ActorBase region)
     {
-        public IImmutableDictionary<string, IActorRef> Homes => Read<IImmutableDictionary<string, IActorRef>>(region, "_regionByShard");
+        public IImmutableDictionary<string, IActorRef> Homes =>
+            Read<IImmutableDictionary<string, IActorRef>>(region, "_regionByShard");
 
         public IImmutableDictionary<string, IActorRef> Shards => Read<IImmutableDictionary<string, IActorRef>>(region, "_shards");
 
@@ -188,6 +191,7 @@ internal static class HandOffInternals
 
         private IEnumerable ShardBuffers => Read<IEnumerable>(region, "_shardBuffers");
 
-        public bool HasBuffer(string shard) => ShardBuffers.GetType().GetMethod("Contains")!.Invoke(ShardBuffers, [shard]) is true;
+        public bool HasBuffer(string shard) =>
+            ShardBuffers.GetType().GetMethod("Contains")!.Invoke(ShardBuffers, [shard]) is true;
     }
 }

@@ -13,7 +13,9 @@ internal sealed class CoordinatorQuestions<TActor>(Func<TActor?> current, Action
     private long _asked;
     private long _answered;
 
-    /// <summary>Asks, and returns a number for <see cref="IsAnswered"/>. If a question is lost, a later one takes its place.</summary>
+    /// <summary>
+    /// Asks, and returns a number for <see cref="IsAnswered"/>. If a question is lost, a later one takes its place.
+    /// </summary>
     public long Ask()
     {
         Follow();
@@ -30,7 +32,9 @@ internal sealed class CoordinatorQuestions<TActor>(Func<TActor?> current, Action
             _answered++;
     }
 
-    /// <summary>Whether the answer has come, or the coordinator has ended. Its successor doesn't get the earlier messages.</summary>
+    /// <summary>
+    /// Whether the answer has come, or the coordinator has ended. Its successor doesn't get the earlier messages.
+    /// </summary>
     public bool IsAnswered(long question)
     {
         Follow();

@@ -21,7 +21,9 @@ internal static class HandOffLimits
     /// <summary>How often a wait is examined, in nanoseconds.</summary>
     public const long Interval = 10 * MonotonicNanos.PerMillisecond;
 
-    /// <summary>The limit in nanoseconds. Together they are below the 9 s after which Akka stops the region of a leaving node.</summary>
+    /// <summary>
+    /// The limit in nanoseconds. Together they are below the 9 s after which Akka stops the region of a leaving node.
+    /// </summary>
     public static long Limit(this HandOffWait wait) => MonotonicNanos.PerSecond * wait switch
     {
         HandOffWait.Fence or HandOffWait.Start => 2,

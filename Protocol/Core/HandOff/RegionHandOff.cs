@@ -1,6 +1,8 @@
 namespace ActorUdp.Protocol;
 
-/// <summary>A shard region or proxy, as its <see cref="RegionHandOff{TMessage, TRegion}"/> sees it between two messages.</summary>
+/// <summary>
+/// A shard region or proxy, as its <see cref="RegionHandOff{TMessage, TRegion}"/> sees it between two messages.
+/// </summary>
 /// <typeparam name="TMessage">A message with its sender.</typeparam>
 /// <typeparam name="TRegion">A reference to a region.</typeparam>
 internal interface IShardRegion<TMessage, TRegion>
@@ -43,7 +45,9 @@ internal interface IShardRegion<TMessage, TRegion>
     /// <summary>Answers a <c>BeginHandOff</c>.</summary>
     void Acknowledge(string shard, TMessage begin);
 
-    /// <summary>Sends a question that follows all its earlier messages to another region. The answer has the same number.</summary>
+    /// <summary>
+    /// Sends a question that follows all its earlier messages to another region. The answer has the same number.
+    /// </summary>
     /// <returns>False if that region doesn't have this feature, or needs no question.</returns>
     bool TryFence(TRegion home, long number);
 
@@ -64,13 +68,14 @@ internal interface IShardRegion<TMessage, TRegion>
 /// <remarks>
 /// <para>
 /// Akka's coordinator sends <c>BeginHandOff</c> to all regions, which then keep new messages for the shard. When all have
-/// acknowledged, the owner gets <c>HandOff</c>, drops what it has kept, and stops the shard. Here, the owner keeps delivering until
-/// then, and the others acknowledge only when their messages have reached it.
+/// acknowledged, the owner gets <c>HandOff</c>, drops what it has kept, and stops the shard. Here, the owner keeps delivering
+/// until then, and the others acknowledge only when their messages have reached it.
 /// </para>
 /// <para>
 /// An owner that believes in its shard after <c>HandOff</c> would start it a second time. So it gets <c>BeginHandOff</c> directly
-/// before each <c>HandOff</c>. Afterwards, it gets nothing that names it as the home, until the coordinator has heard that the shard
-/// has stopped. Such messages come if the move took longer than <c>handoff-timeout</c>, or another coordinator has taken over.
+/// before each <c>HandOff</c>. Afterwards, it gets nothing that names it as the home, until the coordinator has heard that the
+/// shard has stopped. Such messages come if the move took longer than <c>handoff-timeout</c>, or another coordinator has taken
+/// over.
 /// </para>
 /// </remarks>
 internal sealed class RegionHandOff<TMessage, TRegion>(IShardRegion<TMessage, TRegion> region)
@@ -235,7 +240,9 @@ internal sealed class RegionHandOff<TMessage, TRegion>(IShardRegion<TMessage, TR
 
     private bool IsFarewellOver => _lastFences.Count == 0 && _coordinator.IsAnswered(_lastQuestion);
 
-    /// <summary>Whether the coordinator may have named this region as a shard's home before it heard that the shard has stopped.</summary>
+    /// <summary>
+    /// Whether the coordinator may have named this region as a shard's home before it heard that the shard has stopped.
+    /// </summary>
     private bool MayBeOutdated(string shard)
     {
         if (!_stopped.TryGetValue(shard, out var question) || (question is { } asked && _coordinator.IsAnswered(asked)))

@@ -7,7 +7,8 @@ namespace ActorUdp.Protocol;
 /// <param name="childrenOf">The children of an actor. An entity may pass its messages to them.</param>
 /// <param name="isIdle">Whether an actor has processed all that it has got.</param>
 /// <param name="since">When the shard was told to stop.</param>
-internal sealed class ShardDrain<TActor>(Func<TActor, IEnumerable<TActor>> childrenOf, Func<TActor, bool> isIdle, MonotonicNanos since)
+internal sealed class ShardDrain<TActor>(
+    Func<TActor, IEnumerable<TActor>> childrenOf, Func<TActor, bool> isIdle, MonotonicNanos since)
 {
     // Timers and replies may keep them busy later, but those aren't messages of the region.
     private readonly HashSet<TActor> _done = [];
@@ -20,7 +21,9 @@ internal sealed class ShardDrain<TActor>(Func<TActor, IEnumerable<TActor>> child
 
     /// <summary>Returns whether the wait is over.</summary>
     /// <param name="shard">The shard.</param>
-    /// <param name="keepsMessages">Whether it still keeps messages: while it starts, or for entities that start or passivate.</param>
+    /// <param name="keepsMessages">
+    /// Whether it still keeps messages: while it starts, or for entities that start or passivate.
+    /// </param>
     /// <param name="now">The current time.</param>
     public bool Poll(TActor shard, bool keepsMessages, MonotonicNanos now)
     {

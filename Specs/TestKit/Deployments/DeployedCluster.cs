@@ -144,7 +144,8 @@ internal sealed class DeployedCluster(int seed, string settings) : IAsyncDisposa
     {
         OnStep = null;
         await Pass(TimeSpan.FromSeconds(20), () => Read(() => _open.Count == 0));
-        return Read<string[]>(() => [.. _open.Select(open => $"{open.Key} from {open.Value.TotalSeconds:0.00} s is lost"), .. _faults]);
+        return Read<string[]>(() =>
+            [.. _open.Select(open => $"{open.Key} from {open.Value.TotalSeconds:0.00} s is lost"), .. _faults]);
     }
 
     /// <summary>Forgets the commands so far.</summary>
@@ -199,7 +200,8 @@ internal sealed class Placement(string node) : IShardAllocationStrategy
         Task.FromResult(currentShardAllocations.Keys.FirstOrDefault(IsHome) ?? currentShardAllocations.Keys.First());
 
     public Task<IImmutableSet<string>> Rebalance(
-        IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations, IImmutableSet<string> rebalanceInProgress) =>
+        IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations,
+            IImmutableSet<string> rebalanceInProgress) =>
         Task.FromResult<IImmutableSet<string>>(currentShardAllocations.Keys.Any(IsHome)
             ? [.. currentShardAllocations.Where(region => !IsHome(region.Key)).SelectMany(region => region.Value)]
             : []);

@@ -126,14 +126,18 @@ public sealed class HandOffSpec
     [InlineData(1_000, false)]
     public async Task No_entity_exists_twice_if_a_move_is_interrupted(int milliseconds, bool killsCoordinator)
     {
-        await using var cluster = await Start(killsCoordinator ? "" : $"akka.cluster.sharding.handoff-timeout = {milliseconds} ms");
+        await using var cluster = await Start(
+            killsCoordinator ? "" : $"akka.cluster.sharding.handoff-timeout = {milliseconds} ms");
         cluster.Database.Delay = _slow;
         cluster.Network.OneWay("p", "b").Delay(_slow);
         cluster.Network.OneWay("b", "a").Delay(_slow);
         var steps = 0;
-        cluster.OnStep = () => cluster.Send(cluster.Staying[steps++ % 4], 0, steps % 16 == 0 ? EntityKind.Persistent : EntityKind.Plain);
-        var coordinator = cluster.Network["a"].System.ActorSelection($"/system/sharding/{DeployedCluster.Type}Coordinator/singleton/coordinator");
-        var actor = (ActorRefWithCell)await cluster.Network.Until(coordinator.ResolveOne(TimeSpan.FromMinutes(1)), TimeSpan.FromMinutes(1));
+        cluster.OnStep = () =>
+            cluster.Send(cluster.Staying[steps++ % 4], 0, steps % 16 == 0 ? EntityKind.Persistent : EntityKind.Plain);
+        var coordinator = cluster.Network["a"].System.ActorSelection(
+            $"/system/sharding/{DeployedCluster.Type}Coordinator/singleton/coordinator");
+        var actor = (ActorRefWithCell)await cluster.Network.Until(
+            coordinator.ResolveOne(TimeSpan.FromMinutes(1)), TimeSpan.FromMinutes(1));
 
         _placement.MoveTo("c");
         Assert.True(await cluster.Pass(TimeSpan.FromSeconds(5), () => actor.Children.Any()));
@@ -182,7 +186,8 @@ public sealed class HandOffSpec
         cluster.Network.OneWay("p", "b").Blackhole();
         await Move(cluster);
 
-        Assert.Equal(waits, cluster.Warnings.Any(line => line.Contains("p: ordersProxy: The owner of shard 0", StringComparison.Ordinal)));
+        Assert.Equal(
+            waits, cluster.Warnings.Any(line => line.Contains("p: ordersProxy: The owner of shard 0", StringComparison.Ordinal)));
     }
 
     [Theory]
@@ -221,7 +226,8 @@ public sealed class HandOffSpec
         await scenario(cluster);
 
         var faults = await cluster.Settle();
-        Assert.True(isOn == faults is [], isOn ? string.Join('\n', faults.Take(5).Concat(cluster.Warnings)) : "Akka loses nothing.");
+        Assert.True(
+            isOn == faults is [], isOn ? string.Join('\n', faults.Take(5).Concat(cluster.Warnings)) : "Akka loses nothing.");
         if (isOn)
             Assert.Empty(cluster.Lives.Duplicates);
     }
@@ -229,7 +235,8 @@ public sealed class HandOffSpec
     private async Task Move(DeployedCluster cluster)
     {
         _placement.MoveTo("c");
-        Assert.True(await cluster.Pass(TimeSpan.FromSeconds(10), () => cluster.Lives.On(cluster.Network["b"]) is []), "It doesn't move.");
+        Assert.True(
+            await cluster.Pass(TimeSpan.FromSeconds(10), () => cluster.Lives.On(cluster.Network["b"]) is []), "It doesn't move.");
         await cluster.Pass(TimeSpan.FromSeconds(1));
     }
 }

@@ -23,15 +23,18 @@ public sealed class RandomDeploymentsSpec(ITestOutputHelper output)
     public async Task Each_command_is_processed_once_and_in_order(int seed)
     {
         var random = new Random(seed);
-        var settings = Maybe("akka.cluster.sharding.state-store-mode = persistence\nakka.cluster.sharding.remember-entities-store = eventsourced")
-            + Maybe("akka.cluster.sharding.remember-entities = on") + Maybe("actor-udp.traces = on") + Maybe("actor-udp.fast-failover = on");
+        var settings = Maybe(
+            "akka.cluster.sharding.state-store-mode = persistence\nakka.cluster.sharding.remember-entities-store = eventsourced")
+            + Maybe("akka.cluster.sharding.remember-entities = on") + Maybe("actor-udp.traces = on")
+                + Maybe("actor-udp.fast-failover = on");
         output.WriteLine(settings);
         await using var cluster = new DeployedCluster(seed, settings);
         await cluster.Start("a", "b", "c", "p");
         cluster.Database.Delay = TimeSpan.FromMilliseconds(random.Next(1, 120));
         var (load, kinds) = (new Random(random.Next()), Enum.GetValues<EntityKind>());
         cluster.OnStep = () => cluster.Send(
-            cluster.Staying[load.Next(cluster.Staying.Count)], load.Next(Shards), kinds[load.Next(kinds.Length)], load.Next(1, 4));
+            cluster.Staying[load.Next(cluster.Staying.Count)], load.Next(Shards), kinds[load.Next(kinds.Length)],
+                load.Next(1, 4));
         cluster.Staying.ToList().ForEach(DelayLinks);
 
         for (var step = 0; step < 3; step++)

@@ -64,7 +64,8 @@ internal abstract class Gate(HandOffContext context, IActorRef self)
     // Not with Akka's scheduler, which tests of the application may have stopped.
     private void StartTimer()
     {
-        var (interval, never) = (TimeSpan.FromTicks(HandOffLimits.Interval / TimeSpan.NanosecondsPerTick), Timeout.InfiniteTimeSpan);
+        var (interval, never) =
+            (TimeSpan.FromTicks(HandOffLimits.Interval / TimeSpan.NanosecondsPerTick), Timeout.InfiniteTimeSpan);
         if (_timer is null)
         {
             using (ExecutionContext.SuppressFlow())
@@ -109,7 +110,8 @@ internal class GatedQueue(IMessageQueue inner, Gate gate) : Messaging.IWrappedQu
     }
 
     /// <summary>For an actor with a stash. Messages from the stash pass the gate again.</summary>
-    private sealed class Deque(IMessageQueue inner, Gate gate) : GatedQueue(inner, gate), IUnboundedDequeBasedMessageQueueSemantics
+    private sealed class Deque(IMessageQueue inner, Gate gate) : GatedQueue(inner, gate),
+        IUnboundedDequeBasedMessageQueueSemantics
     {
         public void EnqueueFirst(Envelope envelope) => ((IDequeBasedMessageQueueSemantics)Inner).EnqueueFirst(envelope);
     }

@@ -6,8 +6,8 @@ using Akka.Cluster;
 namespace ActorUdp.Remote;
 
 /// <summary>
-/// The feature <c>lossless-hand-off</c> in one actor system. It gives the actors of Akka.Cluster.Sharding their gates, and reports
-/// the waits that reach their limit. Thread-safe.
+/// The feature <c>lossless-hand-off</c> in one actor system. It gives the actors of Akka.Cluster.Sharding their gates, and
+/// reports the waits that reach their limit. Thread-safe.
 /// </summary>
 internal sealed class HandOffContext(UdpRemoting remoting)
 {

@@ -58,8 +58,8 @@ internal sealed class ReplicatorExit(ActorSystem system, TimeProvider time)
     }
 
     /// <summary>
-    /// The stores of remembered entities count on this node until they have seen its removal. It can't know when that is, because it
-    /// has left the cluster. So it waits for the leader's next turn and three rounds of gossip.
+    /// The stores of remembered entities count on this node until they have seen its removal. It can't know when that is, because
+    /// it has left the cluster. So it waits for the leader's next turn and three rounds of gossip.
     /// </summary>
     private async Task LingerAsync(TimeSpan limit)
     {
@@ -76,8 +76,11 @@ internal sealed class ReplicatorExit(ActorSystem system, TimeProvider time)
             ? state.Members.Where(member => member.Status == MemberStatus.Up).Select(member => member.Address)
             : [];
 
-    /// <summary>When the cluster ends, Akka tells its subscribers that all members were removed. That would stop the replicator.</summary>
-    private sealed class ReplicatorGate(HandOffContext context, IActorRef replicator, ReplicatorExit exit) : Gate(context, replicator)
+    /// <summary>
+    /// When the cluster ends, Akka tells its subscribers that all members were removed. That would stop the replicator.
+    /// </summary>
+    private sealed class ReplicatorGate(HandOffContext context, IActorRef replicator, ReplicatorExit exit) : Gate(
+        context, replicator)
     {
         private readonly List<Envelope> _removals = [];
 

@@ -41,7 +41,8 @@ internal sealed class ShardGate(HandOffContext context, IActorRef shard) : Gate(
         if (_hasTimedOut)
         {
             var entities = _drain.Busy.Where(actor => !actor.Equals(Self)).Select(actor => actor.Path.Elements[Self.Path.Depth]);
-            Context.OnTimeout(HandOffWait.Drain, Self.Path.Parent, Uri.UnescapeDataString(Self.Path.Name), [.. entities.Distinct()]);
+            Context.OnTimeout(
+                HandOffWait.Drain, Self.Path.Parent, Uri.UnescapeDataString(Self.Path.Name), [.. entities.Distinct()]);
         }
         _handOffs.ForEach(Release);
         _handOffs.Clear();
