@@ -116,7 +116,11 @@ internal sealed class TracedDeque(IMessageQueue inner, ActorRole role)
     {
         _kept.AfterTurn(Turn, hasUnstashed: _unstashed > 0);
         if (!base.TryTake(out envelope))
+        {
+            // A gate may have kept such a message. The mailbox must not run again and again for it.
+            _unstashed = 0;
             return false;
+        }
         var isUnstashed = _unstashed > 0;
         if (isUnstashed)
             _unstashed--;

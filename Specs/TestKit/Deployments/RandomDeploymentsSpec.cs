@@ -70,7 +70,10 @@ public sealed class RandomDeploymentsSpec(ITestOutputHelper output)
         void DelayLinks(string name)
         {
             foreach (var other in cluster.Staying.Where(other => other != name))
-                cluster.Network.Between(name, other).Delay(TimeSpan.FromMilliseconds(random.Next(3) == 0 ? random.Next(1, 100) : 1));
+            {
+                var milliseconds = random.Next(3) == 0 ? random.Next(1, 100) : 1;
+                cluster.Network.Between(name, other).Delay(TimeSpan.FromMilliseconds(milliseconds));
+            }
         }
     }
 }
