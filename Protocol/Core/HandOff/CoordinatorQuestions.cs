@@ -13,6 +13,9 @@ internal sealed class CoordinatorQuestions<TActor>(Func<TActor?> current, Action
     private long _asked;
     private long _answered;
 
+    /// <summary>The number that the next question will have.</summary>
+    public long Next => _asked + 1;
+
     /// <summary>
     /// Asks, and returns a number for <see cref="IsAnswered"/>. If a question is lost, a later one takes its place.
     /// </summary>

@@ -98,6 +98,7 @@ internal sealed class RegionHandOff<TMessage, TRegion>(IShardRegion<TMessage, TR
     private readonly List<TMessage> _last = [];
     private readonly HashSet<long> _lastFences = [];
     private long _lastQuestion;
+    private TRegion? _informed;
     private long? _farewellUntil;
     private long _questions;
 
@@ -175,18 +176,22 @@ internal sealed class RegionHandOff<TMessage, TRegion>(IShardRegion<TMessage, TR
     /// <param name="now">The current time.</param>
     public bool OnLast(TMessage message, bool beginsLeave, bool endsShard, MonotonicNanos now)
     {
+        // At the end, the answer would wait until the coordinator has stored the move of each shard.
+        if (beginsLeave)
+            AnnounceLeave();
         if (!(beginsLeave || region.IsLeaving) || region.Shards > (endsShard ? 1 : 0) || region.HasBuffers)
             return true;
         if (_farewellUntil is null)
         {
             // The coordinator takes its end for an acknowledgement of all moves.
             _farewellUntil = now.Value + HandOffWait.Farewell.Limit();
+            _lastFences.UnionWith(_fences.Keys);
             foreach (var home in region.Homes)
             {
                 if (region.TryFence(home, ++_questions))
                     _lastFences.Add(_questions);
             }
-            _lastQuestion = region.TryAnnounceLeave() ? _coordinator.Ask() : 0;
+            AnnounceLeave();
         }
         if (IsFarewellOver)
             return true;
@@ -215,15 +220,17 @@ internal sealed class RegionHandOff<TMessage, TRegion>(IShardRegion<TMessage, TR
     {
         foreach (var (shard, question) in _stopped.ToArray())
         {
-            // The region has just told the coordinator that the shard has stopped.
+            // The region has just told the coordinator that the shard has stopped. If it leaves, it only asks when it must,
+            // because the answer would be a dead letter.
             if (question is null && !region.IsStopping(shard))
-                _stopped[shard] = _coordinator.Ask();
+                _stopped[shard] = region.IsLeaving ? _coordinator.Next : _coordinator.Ask();
             else if (question is { } asked && _coordinator.IsAnswered(asked))
                 _stopped.Remove(shard);
         }
         foreach (var (number, fence) in _fences.Where(fence => now.Value >= fence.Value.Until).ToArray())
         {
             _fences.Remove(number);
+            _lastFences.Remove(number);
             region.OnTimeout(HandOffWait.Fence, fence.Shard);
             region.Acknowledge(fence.Shard, fence.Begin);
         }
@@ -239,6 +246,15 @@ internal sealed class RegionHandOff<TMessage, TRegion>(IShardRegion<TMessage, TR
     }
 
     private bool IsFarewellOver => _lastFences.Count == 0 && _coordinator.IsAnswered(_lastQuestion);
+
+    /// <summary>Tells each coordinator once that this region leaves. No shard follows its answer.</summary>
+    private void AnnounceLeave()
+    {
+        if (Equals(_informed, region.Coordinator))
+            return;
+        _informed = region.Coordinator;
+        _lastQuestion = region.TryAnnounceLeave() ? _coordinator.Ask() : 0;
+    }
 
     /// <summary>
     /// Whether the coordinator may have named this region as a shard's home before it heard that the shard has stopped.

@@ -52,12 +52,12 @@ public sealed class RegionHandOffSpec
     [InlineData("coordinator", true, false)]
     public void A_region_that_leaves_starts_only_a_shard_that_is_certainly_its_own(string from, bool wasGivenUp, bool starts)
     {
-        _region.IsLeaving = true;
         if (wasGivenUp)
         {
             HandOffAndStop();
             _handOff.OnAnswer("coordinator", _now);
         }
+        _region.IsLeaving = true;
 
         _handOff.OnHostShard("1", "HostShard", from);
 

@@ -103,6 +103,18 @@ public sealed class HandOffSpec
 
     [Theory]
     [MemberData(nameof(Settings))]
+    public Task The_sender_leaves_while_it_waits_for_the_owner(bool isOn) => Check(isOn, "", async cluster =>
+    {
+        cluster.Network.OneWay("p", "b").Delay(2 * _slow);
+        cluster.Send("p", 0, EntityKind.Plain, count: 5);
+        cluster.Leave("b");
+        await cluster.Pass(_slow / 3);
+        cluster.Leave("p");
+        await cluster.AllHaveLeft();
+    });
+
+    [Theory]
+    [MemberData(nameof(Settings))]
     public Task An_old_home_arrives_while_the_shard_stops(bool isOn) => Check(isOn, "", async cluster =>
     {
         // The entity gets its stop message, but doesn't run for 5 s.
@@ -171,6 +183,37 @@ public sealed class HandOffSpec
             "b: orders: Shard 0 must move, but the entities 0-Stashing haven't finished their messages within 3 s.",
             Assert.Single(cluster.Warnings));
         Assert.Equal([1], metrics.Recorded("actorudp.handoff.timeouts", cluster.Network["b"].Address));
+    }
+
+    [Fact]
+    public async Task A_region_does_not_wait_until_the_coordinator_has_stored_the_moves_of_all_its_shards()
+    {
+        await using var cluster = await Start("");
+        for (var shard = 1; shard < 100; shard++)
+            cluster.Send("p", shard, EntityKind.Plain);
+        Assert.Empty(await cluster.Settle());
+        cluster.Network.Between("a", "c").Delay(TimeSpan.FromMilliseconds(10));
+
+        cluster.Leave("b");
+        await cluster.AllHaveLeft();
+
+        Assert.DoesNotContain(cluster.Warnings, line => line.Contains("This region stops", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_shard_that_returns_to_its_owner_starts_at_once()
+    {
+        await using var cluster = await Start("akka.cluster.sharding.retry-interval = 3 s");
+        _placement.MoveTo("c");
+        cluster.Network.OneWay("p", "a").Delay(TimeSpan.FromSeconds(2));
+        await cluster.Pass(TimeSpan.FromSeconds(1.1));
+        _placement.MoveTo("b");
+        cluster.OnStep = () => cluster.Send("b", 0, EntityKind.Persistent);
+        await cluster.Pass(TimeSpan.FromSeconds(5));
+
+        Assert.Empty(await cluster.Settle());
+        Assert.InRange(cluster.LongestWait.TotalSeconds, 0, 0.5);
+        Assert.Empty(cluster.Lives.Duplicates);
     }
 
     [Theory]

@@ -61,6 +61,9 @@ internal abstract class Gate(HandOffContext context, IActorRef self)
     {
     }
 
+    /// <summary>Causes a <see cref="Poll"/> after the messages that are in the queue. Any thread.</summary>
+    protected void PollSoon() => self.Tell(Tick.Instance, ActorRefs.NoSender);
+
     // Not with Akka's scheduler, which tests of the application may have stopped.
     private void StartTimer()
     {
@@ -69,7 +72,7 @@ internal abstract class Gate(HandOffContext context, IActorRef self)
         if (_timer is null)
         {
             using (ExecutionContext.SuppressFlow())
-                _timer = context.Time.CreateTimer(_ => self.Tell(Tick.Instance, ActorRefs.NoSender), null, never, never);
+                _timer = context.Time.CreateTimer(_ => PollSoon(), null, never, never);
         }
         _timer.Change(interval, never);
     }

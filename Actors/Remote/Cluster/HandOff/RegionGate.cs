@@ -98,7 +98,12 @@ internal sealed class RegionGate : Gate, IShardRegion<Envelope, IActorRef>
                     _handOff.OnFenced(number, now);
                 return false;
             case Terminated { ActorRef.Path.Parent: var parent }:
-                return !parent.Equals(Self.Path) || _handOff.OnLast(envelope, beginsLeave: false, endsShard: true, now);
+                if (!parent.Equals(Self.Path))
+                    return true;
+
+                // The shard may come back, and that is only believed after the answer to a question.
+                PollSoon();
+                return _handOff.OnLast(envelope, beginsLeave: false, endsShard: true, now);
             case not ActorIdentity:
                 _ordinary = message.GetType();
                 break;
