@@ -27,9 +27,11 @@ internal sealed class Database
     private static string NameOf<T>() => $"{typeof(T).FullName}, {typeof(T).Assembly.GetName().Name}";
 
     // Akka's base class for journals continues on the thread pool, which virtual time doesn't wait for.
-    private sealed class SlowJournal : UntypedActor
+    private sealed class SlowJournal : UntypedActor, IWithTimers
     {
         private readonly ExtendedActorSystem _system = (ExtendedActorSystem)Context.System;
+
+        public ITimerScheduler Timers { get; set; } = null!;
 
         private Database Database => _ofSystem.GetValue(_system, _ => throw new InvalidOperationException("No database"));
 
@@ -44,7 +46,7 @@ internal sealed class Database
                     Replay(replay);
                     break;
                 case WriteMessages or ReplayMessages:
-                    _system.Scheduler.ScheduleTellOnce(Database.Delay, Self, new Due(message), Self);
+                    Timers.StartSingleTimer(key: new object(), new Due(message), Database.Delay);
                     break;
             }
         }

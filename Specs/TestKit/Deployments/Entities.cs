@@ -71,7 +71,7 @@ internal static class Entities
         }
     }
 
-    private sealed class Simple(string id, EntityKind kind, Surroundings around) : UntypedActor, IWithUnboundedStash
+    private sealed class Simple(string id, EntityKind kind, Surroundings around) : UntypedActor, IWithUnboundedStash, IWithTimers
     {
         private const string Stop = "stop", Reply = "reply";
 
@@ -80,6 +80,8 @@ internal static class Entities
         private bool _isStopping;
 
         public IStash Stash { get; set; } = null!;
+
+        public ITimerScheduler Timers { get; set; } = null!;
 
         protected override void PreStart() => around.OnStarted();
 
@@ -120,7 +122,7 @@ internal static class Entities
         private void Wait()
         {
             _isWaiting = true;
-            Context.System.Scheduler.ScheduleTellOnce(around.Delay(), Self, Reply, Self);
+            Timers.StartSingleTimer(key: new object(), Reply, around.Delay());
         }
     }
 }
