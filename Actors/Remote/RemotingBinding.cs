@@ -81,6 +81,8 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
             peer.End();
     }
 
+    public void OnFarewell(PeerAddress peer) => remoting.Farewells.Add(peer);
+
     /// <summary>All messages of a connection that has ended are delivered.</summary>
     public void OnDelivered(InboundPeer peer) => _latest.TryRemove(new(DialerOf(peer.Link), peer));
 

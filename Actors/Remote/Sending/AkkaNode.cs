@@ -152,6 +152,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
             case ConnectionEventKind.Connected:
                 ForgetRemoval();
                 remoting.Departed.Remove(link.Peer);
+                remoting.Farewells.Remove(link.Peer);
                 QuarantineIfIncomplete();
                 break;
             case ConnectionEventKind.TlsFailed:

@@ -19,7 +19,7 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
     public Rejection WhyGivenUp(AkkaNode node) => true switch
     {
         _ when node.IsRemovedMember => new(UnsentReason.NoAnswer, ReasonText.NodeRemoved) { IsKnown = true },
-        _ when remoting.Departed.HasLeft(peer.Name, within: remoting.Patience.Answer + remoting.Patience.Gate) =>
+        _ when HasShutDown(within: remoting.Patience.Answer + remoting.Patience.Gate) =>
             new(UnsentReason.NoAnswer, ReasonText.NodeShutDown) { IsKnown = true },
         _ when _hasTlsFailed => new(UnsentReason.TlsFailed, ReasonText.NodeTlsFailed),
         _ when peer.Snapshot.Link!.Waits.Unavailable is { Reason: not UnavailableReason.Closed } cause =>
@@ -98,6 +98,10 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
         }
         _isBlocked = !responds;
     }
+
+    private bool HasShutDown(long within) => remoting.Departed.HasLeft(peer.Name, within)
+        || (remoting.Farewells.HasLeft(peer.Name, within)
+            && peer.Snapshot.Link!.Waits.Unavailable is { Reason: UnavailableReason.Refused });
 
     /// <summary>The connection accepted messages that the node hasn't confirmed.</summary>
     private void OnUndelivered(AkkaNode node, in ConnectionEvent happened)

@@ -67,6 +67,9 @@ internal interface IRemoting
     /// <summary>A connection that a peer dialed has ended, or the peer has closed it. May be called again.</summary>
     void OnEnded(InboundLink link);
 
+    /// <summary>A dialer says that it shuts down. Its name is only a claim.</summary>
+    void OnFarewell(PeerAddress peer);
+
     /// <summary>A message to the transport's supervisor, which other nodes know as <c>/system/actor-udp</c>.</summary>
     /// <returns>False if the message is unknown.</returns>
     bool OnSupervisorMessage(object message, IActorRef sender);

@@ -168,6 +168,8 @@ internal sealed class PeerReceiver(InboundLink link) : EndpointActor(link, Endpo
                     // The connection remains for a while, to confirm a repeated CLOSE.
                     DeliverAll(connection);
                     Core.Remoting?.OnEnded(_link);
+                    if (happened.Close == CloseReason.Shutdown)
+                        Core.Remoting?.OnFarewell(_link.Peer);
                     Core.Publish(new PeerLeft(_link.Peer, happened.Close));
                     break;
                 case InboundEventKind.Violation:

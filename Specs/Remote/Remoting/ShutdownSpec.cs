@@ -96,6 +96,26 @@ public sealed class ShutdownSpec
     }
 
     [Fact]
+    public async Task A_message_to_a_node_that_has_only_sent_and_then_shut_down_causes_no_warning()
+    {
+        await using var a = RemoteNode.Start("a", settings: "akka.remote.retry-gate-closed-for = 1 s");
+        var b = RemoteNode.Start("b");
+        var events = a.Subscribe(typeof(PeerLeft));
+        b.Provider.ResolveActorRef(events.Ref.Path.ToSerializationFormatWithAddress(a.Address)).Tell("hello");
+        await events.ExpectMsgAsync("hello", _timeout);
+        await b.DisposeAsync();
+        await events.ExpectMsgAsync<PeerLeft>(_timeout);
+        var log = new LogReader(a.Provider);
+        a.System.EventStream.Subscribe(log, typeof(Warning));
+
+        var identity = await a.System.ActorSelection($"{b.Address}/user/shop").Ask<ActorIdentity>(new Identify(1), _timeout);
+        EventQueue.Of(a.System).Flush(_timeout);
+
+        Assert.Null(identity.Subject);
+        Assert.DoesNotContain(log.Lines, line => line.Contains("isn't delivered", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Messages_that_a_node_has_not_confirmed_when_it_shuts_down_are_not_logged()
     {
         const string WithoutTcp = """
