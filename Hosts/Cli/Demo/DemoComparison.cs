@@ -71,10 +71,14 @@ internal sealed class DemoComparison(CancellationToken cancelled) : IDisposable
         return $"ActorUdp: 99 % of the small requests took at most {actorUdp}. DotNetty: {dotNetty}.";
     }
 
+    /// <summary>The result of <see cref="MeasureReplacementAsync"/>, for the summary.</summary>
+    public string Lost { get; private set; } = "";
+
     /// <summary>Counts the requests that are lost while a node is replaced. Both clusters do that at the same time.</summary>
     public async Task<string> MeasureReplacementAsync()
     {
         var lost = await Task.WhenAll(_actorUdp.ReplaceServerAsync(), _dotNetty.ReplaceServerAsync());
+        Lost = $"{lost[0]} requests. With DotNetty, it lost {lost[1]}";
         return $"Lost requests, which never got an answer. ActorUdp: {lost[0]}. DotNetty: {lost[1]}.";
     }
 

@@ -83,6 +83,7 @@ internal sealed class DemoRun : IDisposable
               a record took {_comparison.RecordRatio:0.0} times as much processor time, and a byte array {_comparison.BytesRatio:0.0} times.
             - Large messages don't hold up small ones. Heartbeats arrive in time.
             - A crash interrupted requests for {_interruption} (actor-udp.fast-failover = on).
+            - A deployment lost {_comparison.Lost}.
             - A simple change: call WithActorUdp(), and restart one node after the other. Your actors stay as they are.
             """);
     }
