@@ -66,8 +66,9 @@ public sealed class ConsensusTransport : IAsyncDisposable
             var address = Udp.LocalAddress;
             if (AdvertisedAddress.IsAny(address) && !Interlocked.Exchange(ref _hasWarned, true))
             {
-                _core.System.Log.Error(
-                    "The address of this node is {0}, which other machines can't use. Set actor-udp.public-hostname to an address or a name of this machine.", address);
+                TransportLog.Of(_core.System).Error(
+                    "The address of this node is {Address}, which other machines can't use. Set actor-udp.public-hostname "
+                        + "to an address or a name of this machine.", address);
             }
             return address;
         }

@@ -15,7 +15,7 @@ internal sealed class PeerWatcher : ReceiveActor, IWithTimers
     private readonly IConsensusHandler _handler;
     private readonly SnapshotStore _snapshots;
     private readonly Func<MonotonicNanos> _now;
-    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly ILoggingAdapter _log = TransportLog.Of(Context);
 
     /// <param name="replicas">The replicas.</param>
     /// <param name="handler">The engine.</param>
@@ -91,7 +91,7 @@ internal sealed class PeerWatcher : ReceiveActor, IWithTimers
         }
         catch (Exception e)
         {
-            _log.Error(e, "The consensus engine failed to handle that {0} is unreachable.", peer.Peer);
+            _log.Error(e, "The consensus engine failed to handle that {Node} is unreachable.", peer.Peer);
         }
     }
 

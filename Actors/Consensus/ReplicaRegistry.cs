@@ -60,8 +60,9 @@ public sealed class ReplicaRegistry
         // Several nodes on one machine can use such addresses, if their ports differ.
         if (AdvertisedAddress.IsAny(address) && address.Port == _core.LocalAddress.Port)
         {
-            _core.System.Log.Error(
-                "Replica {0} of shard {1} has the address {2}, which means this node. If it is at another node, set actor-udp.public-hostname there.",
+            TransportLog.Of(_core.System).Error(
+                "Replica {Replica} of shard {Shard} has the address {Address}, which means this node. If it is at another "
+                    + "node, set actor-udp.public-hostname there.",
                 replica, shard, address);
         }
         lock (_changing)

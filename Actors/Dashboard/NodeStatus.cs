@@ -34,6 +34,10 @@ internal sealed class NodeStatus(ActorSystem system)
         var transport = Transport();
         json.WriteString("name", transport?.NodeName ?? system.Name);
         json.WriteString("address", transport?.Core.LocalAddress?.HostAndPort);
+        json.WriteStartArray("members");
+        foreach (var member in (transport?.Core.Remoting?.Members ?? []).Take(MaximumPeers))
+            Write(json, member);
+        json.WriteEndArray();
         var rows = Rows(transport);
         json.WriteNumber("peerCount", rows.Length);
         WriteRows(json, rows);
@@ -50,6 +54,17 @@ internal sealed class NodeStatus(ActorSystem system)
         json.WriteNumber("time", (long)time.TotalMilliseconds);
         WriteRows(json, Rows(Transport()).Select(row => row with { Name = "", Problem = "", Path = "" }));
         return buffer.WrittenMemory;
+    }
+
+    private static void Write(Utf8JsonWriter json, MemberView member)
+    {
+        json.WriteStartArray();
+        string[] texts = [member.Address, member.Status, member.Roles, member.Version, member.State, member.Failover];
+        foreach (var text in texts)
+            json.WriteStringValue(text);
+        json.WriteBooleanValue(member.IsSelf);
+        json.WriteBooleanValue(member.IsUnreachable);
+        json.WriteEndArray();
     }
 
     private static void WriteRows(Utf8JsonWriter json, IEnumerable<Row> rows)

@@ -40,7 +40,7 @@ internal sealed class FastFormats : IMessageFormats
         _system = system;
         _selection = new MessageSelection(system.Settings.Config.GetStringList(MessageSelection.Key, []));
         _actors = new ActorPaths(system);
-        _log = Logging.GetLogger(system.EventStream, "actor-udp");
+        _log = TransportLog.Of(system);
         _all.Add(system, this);
         system.Settings.InjectTopLevelFallback(FastSerializer.Configuration);
     }
@@ -135,7 +135,7 @@ internal sealed class FastFormats : IMessageFormats
         {
             part.IsExact = problem is null;
             if (problem is not null && part.TryReport())
-                _remoting!.Log.Warning("Messages of type {0} keep Akka's format: {1}.", part.Type, problem);
+                _remoting!.Log.Warning("Messages of type {MessageType} keep Akka's format: {Reason}.", part.Type, problem);
         }
         foreach (var peer in _remoting!.Peers.Where(peer => peer.IsHolding))
             peer.Wake();
@@ -160,7 +160,7 @@ internal sealed class FastFormats : IMessageFormats
         catch (Exception e)
         {
             // Attributes of the application's types may throw anything. The other node waits for an answer.
-            _log.Warning("This node can't find out whether it accepts a type of message from another node: {0}", e.Message);
+            _log.Warning("This node can't find out whether it accepts a type of message from another node: {Cause}", e.Message);
             return false;
         }
     }
@@ -194,7 +194,7 @@ internal sealed class FastFormats : IMessageFormats
             Create(typeof(RecordFormat<>), type, problems),
         ];
         if (formats.All(format => format is null))
-            _log.Warning("Messages of type {0} keep Akka's format: {1}.", type, string.Join("; ", problems.Distinct()));
+            _log.Warning("Messages of type {MessageType} keep Akka's format: {Reason}.", type, string.Join("; ", problems.Distinct()));
         return new MessageType([.. formats.OfType<MessageFormat>()], null);
     }
 
@@ -258,7 +258,7 @@ internal sealed class FastFormats : IMessageFormats
             formatted = new(null, [], e.Message);
         }
         if (formatted.Bytes is null && format.TryReport())
-            _log.Warning("Some messages of type {0} keep Akka's format: {1}.", format.Type, formatted.Problem);
+            _log.Warning("Some messages of type {MessageType} keep Akka's format: {Reason}.", format.Type, formatted.Problem);
         return formatted;
     }
 

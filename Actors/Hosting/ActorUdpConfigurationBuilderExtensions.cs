@@ -1,3 +1,4 @@
+using ActorUdp;
 using ActorUdp.Configuration;
 using ActorUdp.Hosting;
 using ActorUdp.Security;
@@ -86,7 +87,7 @@ public static class ActorUdpConfigurationBuilderExtensions
             builder.AddStartup((system, _) =>
             {
                 foreach (var warning in settings.Warnings)
-                    system.Log.Warning("{0}", warning);
+                    TransportLog.Of(system).Warning("{Problem}", warning);
             });
         }
         return settings.CreateTls() is { } tls

@@ -41,16 +41,21 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
         // Akka still sends some messages to nodes that have just left.
         var gate = (long)remoting.Provider.RemoteSettings.RetryGateClosedFor.TotalNanoseconds;
         var awaited = remoting.Peers.Where(peer => peer.IsMissing && !remoting.Departed.HasLeft(peer.Name, within: gate));
-        if (Names(awaited.Select(peer => peer.Address)) is { Length: > 0 } missing)
-        {
-            // Not unhealthy: this node works, and a load balancer must not remove all nodes because one has failed.
-            problems.Add(ReasonText.OfMissing(missing));
-        }
+        HashSet<Address> missing = [.. awaited.Select(peer => peer.Address)];
+
+        // Not unhealthy: this node works, and a load balancer must not remove all nodes because one has failed.
+        if (Names(peers.Where(peer => peer.State == RemotePeerState.Busy).Select(peer => peer.Address)) is { Length: > 0 } busy)
+            problems.Add(ReasonText.OfBusy(busy));
+        foreach (var group in peers.Where(IsMissing).GroupBy(peer => peer.State == RemotePeerState.Ended))
+            problems.Add(ReasonText.OfMissing(Names(group.Select(peer => peer.Address)), haveEnded: group.Key));
         if (Names(peers.Where(peer => peer.Path == RemotePath.Tcp).Select(peer => peer.Address)) is { Length: > 0 } overTcp)
             problems.Add(ReasonText.OfTcp(overTcp));
         return problems.Count == 0
             ? (HealthStatus.Healthy, "Messages use UDP.")
             : (HealthStatus.Degraded, string.Join(' ', problems));
+
+        bool IsMissing(RemotePeerStatus peer) => peer.State != RemotePeerState.Busy
+            && (missing.Contains(peer.Address) || remoting.Liveness.IsSilent(peer.Address));
     }
 
     private static string Names(IEnumerable<Address> nodes) => string.Join(", ", nodes);

@@ -1,3 +1,5 @@
+using ActorUdp.Protocol;
+
 namespace ActorUdp.Remote;
 
 /// <summary>How messages to another node travel.</summary>
@@ -16,15 +18,60 @@ public enum RemotePath
     AkkaRemote,
 }
 
-/// <summary>How this node reaches another one.</summary>
+/// <summary>
+/// What is known about the process of another node. The log, the health check and the dashboard use the same words.
+/// </summary>
+public enum RemotePeerState
+{
+    /// <summary>Nothing is known to be wrong.</summary>
+    Responsive,
+
+    /// <summary>Its process answers, but its actors don't. Usually, its thread pool is blocked.</summary>
+    Busy,
+
+    /// <summary>Nothing answers. Its process may be paused, or its machine or the network may have failed.</summary>
+    Silent,
+
+    /// <summary>It has shut down, nobody listens at its port, or another process answers there.</summary>
+    Ended,
+}
+
+/// <summary>How this node reaches another one. Equality only depends on the address and the path.</summary>
 /// <param name="Address">The other node.</param>
 /// <param name="Path">The current path.</param>
 public sealed record RemotePeerStatus(Address Address, RemotePath Path)
 {
+    /// <summary>Whether the node works.</summary>
+    public RemotePeerState State { get; init; }
+
     /// <summary>The nodes that an actor system has sent messages to. Empty if it doesn't use ActorUdp for remoting.</summary>
     /// <param name="system">The actor system.</param>
     public static IReadOnlyList<RemotePeerStatus> Of(ActorSystem system) =>
         UdpRemoting.Of(system) is { } remoting
             ? [.. remoting.Peers.Select(peer => peer.Status)]
             : [];
+
+    /// <inheritdoc/>
+    public bool Equals(RemotePeerStatus? other) => other is not null && (Address, Path).Equals((other.Address, other.Path));
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Address, Path);
+
+    /// <summary>What late heartbeats have shown. Without any, what the connection shows.</summary>
+    internal static RemotePeerState StateOf(UdpRemoting remoting, Address address, bool isUnreachable) =>
+        remoting.Liveness.SignOf(address) switch
+        {
+            LifeSign.Busy => RemotePeerState.Busy,
+            LifeSign.Silent => RemotePeerState.Silent,
+            LifeSign.Ended => RemotePeerState.Ended,
+            _ => remoting.Peers.Find(address) switch
+            {
+                null or { Snapshot.IsPlain: true } => isUnreachable ? RemotePeerState.Silent : RemotePeerState.Responsive,
+                { Snapshot: { IsConnected: true, IsSilent: false } } => RemotePeerState.Responsive,
+                { } peer when remoting.Departed.LeftAt(peer.Name) is not null => RemotePeerState.Ended,
+                { Snapshot.Link.Waits.Unavailable.Reason: UnavailableReason.Refused } => RemotePeerState.Ended,
+                { Snapshot: { IsSilent: false, Link: null or { Waits.Unavailable: null } } } => RemotePeerState.Responsive,
+                _ => RemotePeerState.Silent,
+            },
+        };
 }

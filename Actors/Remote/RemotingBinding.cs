@@ -37,9 +37,14 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
 
     public IEnumerable<PeerAddress> PlainPeers => remoting.Peers.Where(peer => peer.Snapshot.IsPlain).Select(peer => peer.Name);
 
+    public int BusyPeers => remoting.Liveness.CountBusy();
+
+    public IReadOnlyList<MemberView> Members => remoting.Cluster?.Describe() ?? [];
+
     public Features FeaturesWith(UdpSettings settings) =>
-        (remoting.Encoder.AcceptsFormats ? Features.Formats : Features.None)
-            | (settings.Traces ? Features.ActorTraces : Features.None)
+        Features.Liveness
+        | (remoting.Encoder.AcceptsFormats ? Features.Formats : Features.None)
+        | (settings.Traces ? Features.ActorTraces : Features.None)
         | (remoting.Cluster?.Prepare(settings) ?? Features.None);
 
     public ulong UidFrom(ulong random) => new AkkaUid(AddressUidExtension.Uid(remoting.System)).Extend(random);
@@ -54,7 +59,8 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
     }
 
     public void OnBindFailed(BindException cause) => remoting.Log.Warning(
-        "UDP port {0} can't be opened: {1}. Stop the process that uses it. This node tries again each second. Until then, {2}.",
+        "UDP port {Port} can't be opened: {Cause}. Stop the process that uses it. This node tries again each second. "
+            + "Until then, {Effect}.",
         Core.Settings.Port, cause.InnerException?.Message,
         remoting.HasTcp ? "all messages use TCP" : "this node can't exchange messages");
 

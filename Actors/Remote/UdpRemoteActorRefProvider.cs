@@ -24,6 +24,7 @@ public sealed class UdpRemoteActorRefProvider : RemoteActorRefProvider, IRemoteA
     {
         _remoting = new UdpRemoting(system, this);
         base.Init(system);
+        _remoting.Liveness.Start(cluster: null);
         _remoting.Traces?.Start();
         RemotingInternals.Warn(_remoting);
     }

@@ -79,5 +79,8 @@ public sealed partial class SimulatedNetwork
     /// <summary>Stops all actors of a node until <see cref="Resume"/>, like SIGSTOP. Needs virtual time.</summary>
     internal void Pause(string name) => ((VirtualTime)_time).Turns.Pause(this[name].System);
 
+    /// <summary>Like <see cref="Pause"/>, but the transport continues, as if the thread pool were blocked.</summary>
+    internal void Block(string name) => ((VirtualTime)_time).Turns.Pause(this[name].System, except: UdpTransport.Dispatcher);
+
     internal void Resume(string name) => ((VirtualTime)_time).Turns.Resume(this[name].System);
 }

@@ -34,12 +34,13 @@ public sealed class UdpTransport : IExtension
         var remoting = (system.Provider as IRemotingProvider)?.Remoting;
         Settings = UdpSettings.CreateFromRoot(system.Settings.Config, remoting?.Defaults ?? new(), out var warnings);
         foreach (var warning in warnings)
-            system.Log.Warning("{0}", warning);
+            TransportLog.Of(system).Warning("{Problem}", warning);
         _core = new TransportCore(system, Settings, remoting);
         if (Settings.Compression != _core.Compression)
         {
-            system.Log.Warning(
-                "actor-udp.compression = {0} has no effect on connections with TLS. Read docs/security.md, then set actor-udp.tls.allow-compression = on, "
+            TransportLog.Of(system).Warning(
+                "actor-udp.compression = {Compression} has no effect on connections with TLS. Read docs/security.md, then "
+                    + "set actor-udp.tls.allow-compression = on, "
                 + "or actor-udp.compression = off.",
                 Settings.Compression);
         }
@@ -56,7 +57,7 @@ public sealed class UdpTransport : IExtension
         }
         catch (BindException e)
         {
-            system.Log.Error(e.Message);
+            TransportLog.Of(system).Error(e.Message);
             _core.IsShuttingDown = true;
             _bound.SetException(e);
             _ = _bound.Task.Exception;

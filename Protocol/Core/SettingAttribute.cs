@@ -21,4 +21,7 @@ public class SettingAttribute(string key, string? minimum = null, string? maximu
 
     /// <summary>Whether the value must be a power of two.</summary>
     public bool IsPowerOfTwo { get; init; }
+
+    /// <summary>Whether a duration may also be <c>off</c>, which is zero.</summary>
+    public bool MayBeOff { get; init; }
 }

@@ -1,3 +1,5 @@
+using ActorUdp.TestKit;
+
 namespace ActorUdp.Specs.Dashboard;
 
 /// <summary>The page in a real browser.</summary>
@@ -16,7 +18,7 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
         await browser.Until("document.querySelector('#summary').textContent === '3 peers connected'");
         Assert.Equal(
             others.Select(other => other.LocalAddress.HostAndPort + other.NodeName).Order(),
-            (await Texts(browser, "tbody th")).Order());
+            (await Texts(browser, "#peers tbody th")).Order());
 
         // The charts of one peer show its traffic. Their scale is 1 KiB/s without any.
         await browser.Evaluate("document.querySelector('tbody button').click()");
@@ -69,10 +71,55 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
         await using var browser = await Browser.Open(chromium, node.Page, width: 500);
 
         await browser.Until($"document.querySelector('#summary').textContent === '{Count} peers connected'");
-        Assert.Equal(Enumerable.Range(1, Count).Select(number => $"127.0.1.{number}:{port}"), await Texts(browser, "tbody th button"));
+        Assert.Equal(Enumerable.Range(1, Count).Select(number => $"127.0.1.{number}:{port}"),
+            await Texts(browser, "#peers tbody th button"));
         Assert.Equal(500, (int?)await browser.Evaluate("innerWidth"));
         Assert.True((bool?)await browser.Evaluate("document.documentElement.scrollWidth <= innerWidth"), "The page is wider than the window.");
         Assert.Empty(browser.Problems);
+    }
+
+    [BrowserFact]
+    public async Task Shows_the_members_of_a_cluster()
+    {
+        await using var network = new SimulatedNetwork(seed: 1, SimulatedTime.Virtual);
+        foreach (var name in (string[])["a", "b", "c", "d", "e"])
+        {
+            network.CreateNode(name, $$"""
+                akka.actor.provider = cluster
+                akka.cluster { seed-nodes = ["akka.tcp://shop@a:9000"], roles = [orders, "{{HostileName}}"], app-version = 1.2.3 }
+                actor-udp { fast-failover = on, busy-node-patience = 60 s }
+                """);
+        }
+        await network.Advance(TimeSpan.FromSeconds(20));
+        var node = await WebNode.Start(system: network["a"].System);
+        await using var server = node.Server;
+        await using var browser = await Browser.Open(chromium, node.Page);
+        await browser.Until("document.querySelectorAll('#members tbody tr').length === 5");
+        Assert.Equal(
+            ["a:9000this node", "Responsive", "Up", $"{HostileName}, orders", "1.2.3", "ready"],
+            await Texts(browser, "#members tbody tr:first-child > *"));
+
+        network.Block("c");
+        network.Isolate("e");
+        await network.Advance(TimeSpan.FromSeconds(8));
+        await using var end = new Ending(network);
+
+        await browser.Until("document.querySelector('#summary').textContent === '5 members: 1 busy, 1 silent'");
+        Assert.Equal(["Responsive", "Responsive", "Busy", "Responsive", "Silent"], await Texts(browser, "#members .state"));
+        Assert.Equal(["Up, unreachable"], await Texts(browser, "#members .high"));
+        Assert.Equal("waits for c:9000", (await Texts(browser, "#members .failover")).Last());
+        Assert.Empty(browser.Problems);
+    }
+
+    // In virtual time, a node that is blocked or cut off would wait long for its orderly shutdown.
+    private sealed class Ending(SimulatedNetwork network) : IAsyncDisposable
+    {
+        public async ValueTask DisposeAsync()
+        {
+            network.Resume("c");
+            foreach (var member in network.Nodes)
+                await network.Crash(member.Name);
+        }
     }
 
     private static async Task<IEnumerable<string>> Texts(Browser browser, string selector)

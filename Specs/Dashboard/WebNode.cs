@@ -31,9 +31,10 @@ internal sealed class WebNode : IAsyncDisposable
 
     /// <param name="pattern">The path of the page.</param>
     /// <param name="time">The clock of the page; null: the system's.</param>
-    public static async Task<WebNode> Start(string pattern = "/actor-udp", TimeProvider? time = null)
+    /// <param name="system">The node; null: one without Akka.Remote.</param>
+    public static async Task<WebNode> Start(string pattern = "/actor-udp", TimeProvider? time = null, ActorSystem? system = null)
     {
-        var system = NewSystem("web", "127.0.0.1");
+        system ??= NewSystem("web", "127.0.0.1");
         UdpTransport.Get(system);
         var server = NewServer().Build();
         if (time is null)

@@ -335,12 +335,56 @@ function select(peer) {
   }
 }
 
+// Cluster
+
+const memberProblems = {
+  Busy: "Its process answers, but its actors don't",
+  Silent: 'Nothing answers',
+  Ended: 'Its process no longer runs',
+};
+let shownMembers = '';
+
+function renderMembers() {
+  // Otherwise, a selected text would be lost each second.
+  const content = JSON.stringify(status.members);
+  if (content === shownMembers) {
+    return;
+  }
+  shownMembers = content;
+  byId('cluster').hidden = status.members.length === 0;
+  const rows = status.members.map(([address, memberStatus, roles, version, state, failover, isSelf, isUnreachable]) => {
+    const row = document.createElement('tr');
+    row.setAttribute('role', 'row');
+    row.className = state.toLowerCase();
+    const header = add(row, 'th');
+    header.scope = 'row';
+    add(header, 'bdi', 'member', address);
+    add(header, 'span', 'name', isSelf ? 'this node' : '');
+    add(header, 'p', 'problem', memberProblems[state]);
+    add(add(row, 'td', 'state'), 'span', '', state);
+    add(row, 'td', isUnreachable ? 'high' : '', isUnreachable ? `${memberStatus}, unreachable` : memberStatus);
+    add(add(row, 'td'), 'bdi', '', roles);
+    add(add(row, 'td'), 'bdi', '', version);
+    add(row, 'td', failover === 'ready' || failover === 'off' ? 'failover' : 'failover blocked', failover);
+    [...row.cells].forEach(cell => cell.setAttribute('role', cell === header ? 'rowheader' : 'cell'));
+    return row;
+  });
+  document.querySelector('#members tbody').replaceChildren(...rows);
+}
+
 // Page
 
 function summary() {
   const count = status.peerCount;
   if (status.isStopped) {
     return ['bad', 'The actor system has shut down'];
+  }
+  const states = Object.keys(memberProblems)
+    .map(state => [state.toLowerCase(), status.members.filter(member => member[4] === state).length])
+    .filter(([, members]) => members > 0);
+  if (states.length) {
+    const level = states.every(([state]) => state === 'busy') ? 'warning' : 'bad';
+    return [level, `${status.members.length} members: ${states.map(([state, members]) => `${members} ${state}`).join(', ')}`];
   }
   const of = test => [...peers.values()].filter(test).length;
   const unreachable = of(peer => peer.state === 'unreachable');
@@ -367,6 +411,7 @@ function render() {
   setText(byId('address'), status.address ?? 'ActorUdp has not started');
   setText(byId('uptime'), `up ${age(status.uptime)}`);
   document.title = `${status.name} – ActorUdp`;
+  renderMembers();
   renderCharts();
   renderTable();
 }

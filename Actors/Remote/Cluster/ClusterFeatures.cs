@@ -1,6 +1,8 @@
 using ActorUdp.Configuration;
+using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
+using Akka.Cluster;
 using Akka.Dispatch.SysMsg;
 
 namespace ActorUdp.Remote;
@@ -8,6 +10,9 @@ namespace ActorUdp.Remote;
 /// <summary>Starts the actors of the cluster's features, and passes on to them what happens in this node. Thread-safe.</summary>
 internal sealed class ClusterFeatures(UdpRemoting remoting) : IClusterFeatures
 {
+    private readonly Readiness _readiness = new();
+    private volatile Cluster? _cluster;
+    private volatile KnownMembers _known = new(null, []);
     private IActorRef? _members;
 
     // Null without that setting.
@@ -15,6 +20,42 @@ internal sealed class ClusterFeatures(UdpRemoting remoting) : IClusterFeatures
 
     /// <summary>Null if <c>lossless-hand-off</c> is off, or can't work.</summary>
     public HandOffContext? HandOff { get; private set; }
+
+    public IReadOnlyList<MemberFacts> Members
+    {
+        get
+        {
+            if (_cluster is not { IsTerminated: false, State: var state } cluster)
+                return [];
+            var (last, known) = _known;
+            if (ReferenceEquals(last?.Members, state.Members) && ReferenceEquals(last.Unreachable, state.Unreachable))
+                return known;
+            _known = new(state, [.. state.Members.Select(member => new MemberFacts(member.Address, member.UniqueAddress.Uid)
+            {
+                IsSelf = member.UniqueAddress.Equals(cluster.SelfUniqueAddress),
+                IsUnreachable = state.Unreachable.Contains(member),
+                IsDown = member.Status == MemberStatus.Down,
+                IsJoining = member.Status is MemberStatus.Joining or MemberStatus.WeaklyUp,
+            })]);
+            return _known.Members;
+        }
+    }
+
+    public IReadOnlyList<MemberView> Describe()
+    {
+        if (_cluster is not { IsTerminated: false, State: var state, SelfUniqueAddress: var self })
+            return [];
+        var states = state.Members.ToDictionary(member => member, member => member.UniqueAddress.Equals(self)
+            ? RemotePeerState.Responsive
+            : RemotePeerStatus.StateOf(remoting, member.Address, state.Unreachable.Contains(member)));
+        (Member, bool)[] working =
+            [.. state.Members.Select(member => (member, states[member] == default && !state.Unreachable.Contains(member)))];
+        return [.. state.Members.Select(member => new MemberView(
+            $"{member.Address.Host}:{member.Address.Port}", member.UniqueAddress.Equals(self), $"{member.Status}",
+            state.Unreachable.Contains(member), string.Join(", ", member.Roles.Order(StringComparer.Ordinal)),
+                $"{member.AppVersion}",
+            $"{states[member]}", _failover is null ? "off" : _readiness.Of(member, self, working)))];
+    }
 
     public Features Prepare(UdpSettings settings)
     {
@@ -28,11 +69,13 @@ internal sealed class ClusterFeatures(UdpRemoting remoting) : IClusterFeatures
     /// <summary>Called once, when the cluster has started.</summary>
     public void Start()
     {
+        var cluster = _cluster = Cluster.Get(remoting.System);
+        remoting.Liveness.Start(new(cluster.FailureDetector, cluster.Settings.FailureDetectorConfig, IsOfCluster: true));
         _members = remoting.System.SystemActorOf(ClusterPeers.Props(remoting), "actor-udp-cluster");
         if (!remoting.Core.Settings.FastFailover)
             return;
         FailoverInternals.Feature(remoting.System).Require();
-        _failover = remoting.System.SystemActorOf(FastFailover.Props(remoting), FastFailover.Name);
+        _failover = remoting.System.SystemActorOf(FastFailover.Props(remoting, _readiness), FastFailover.Name);
     }
 
     /// <summary>This node has created an actor.</summary>
@@ -60,4 +103,6 @@ internal sealed class ClusterFeatures(UdpRemoting remoting) : IClusterFeatures
 
     public void OnRemovedBy(PeerAddress name, AkkaUid uid) =>
         _members?.Tell(new ClusterPeers.RemovedBy(name, uid), ActorRefs.NoSender);
+
+    private sealed record KnownMembers(ClusterEvent.CurrentClusterState? State, IReadOnlyList<MemberFacts> Members);
 }

@@ -70,7 +70,8 @@ internal sealed class ClusterPeers(UdpRemoting remoting) : UntypedActor, IWithTi
         if (2 * count <= members.Length || !members.Contains(_cluster.SelfUniqueAddress) || _cluster.IsTerminated)
             return;
         remoting.Log.Warning(
-            "{0} of {1} members say that this node was removed from the cluster. It shuts down now.", count, members.Length);
+            "{Count} of {Members} members say that this node was removed from the cluster. It shuts down now.", count,
+                members.Length);
         _removedBy.Clear();
         _cluster.Down(_cluster.SelfAddress);
     }

@@ -68,7 +68,7 @@ internal sealed class AkkaFeature(string name, params AkkaEntry[] entries)
     {
         if (Problem() is not { } problem)
             return true;
-        log.Warning("{0} {1} Upgrade ActorUdp.", problem, consequence);
+        log.Warning("{Problem} {Effect} Upgrade ActorUdp.", problem, consequence);
         return false;
     }
 }

@@ -18,10 +18,12 @@ internal static class RemotingInternals
     /// <summary>Turns TLS on for Akka's TCP transport. ActorUdp.Hosting sets it.</summary>
     public const string EnableSsl = $"{Tcp}.enable-ssl";
 
+    /// <summary>Runs Akka's heartbeats. By default, it shares .NET's thread pool with the application.</summary>
+    public const string InternalDispatcher = "akka.actor.internal-dispatcher";
+
     public const string QuarantineAfterSilence = "akka.remote.quarantine-after-silence";
 
     private const string Tcp = "akka.remote.dot-netty.tcp";
-    private const string InternalDispatcher = "akka.actor.internal-dispatcher";
     private const string EndpointManagerName = "endpointManager";
     private const string Watcher = "/system/remote-watcher";
     private const string ClusterName = "cluster";

@@ -91,7 +91,8 @@ internal static class TraceInternals
         if (!RelayActivity.HasIdOfParent)
         {
             log.Warning(
-                "A part of {0} doesn't work with .NET {1}, which lacks the field Activity._spanId. Spans that begin in Akka's "
+                "A part of {Setting} doesn't work with .NET {Version}, which lacks the field Activity._spanId. Spans that "
+                    + "begin in Akka's "
                 + "actors or in timers have a parent that isn't exported. Upgrade ActorUdp.",
                 Key, Environment.Version);
         }

@@ -58,7 +58,8 @@ internal sealed class DeadLetterLog(UdpRemoting remoting)
             var path = message is ActorSelectionMessage selection ? UdpActorRef.PathOf(selection, recipient.Path.ToString()) : recipient.Path.ToString();
             remoting.Log.Warning(
                 why.Cause,
-                "{0} to {1} isn't delivered: {2}. Others with the same reason are logged once a minute, and counted in {3}.",
+                "{MessageType} to {Recipient} isn't delivered: {Reason}. Others with the same reason are logged once a "
+                    + "minute, and counted in {Metric}.",
                 content.GetType(), path, why.Text, TransportMetrics.Undelivered);
         }
     }

@@ -1,4 +1,5 @@
 using ActorUdp.Configuration;
+using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
 using Akka.Dispatch.SysMsg;
@@ -8,6 +9,12 @@ namespace ActorUdp.Remote;
 /// <summary>All that the path of messages knows about the features in the folder <c>Cluster</c>. Thread-safe.</summary>
 internal interface IClusterFeatures
 {
+    /// <summary>All members. It is the same list until something in it changes.</summary>
+    IReadOnlyList<MemberFacts> Members { get; }
+
+    /// <summary>All members, for operators.</summary>
+    IReadOnlyList<MemberView> Describe();
+
     /// <summary>The transport is about to start. Returns what other nodes must know about the features.</summary>
     Features Prepare(UdpSettings settings);
 

@@ -29,7 +29,7 @@ internal sealed class Quarantines(UdpRemoting remoting)
     {
         foreach (var peer in uid.IsKnown ? peers : [])
         {
-            remoting.Log.Error("{0} is quarantined: {1}.", peer.Address, reason);
+            remoting.Log.Error("{Node} is quarantined: {Reason}.", peer.Address, reason);
             remoting.Quarantine(peer.Address, uid.Value);
         }
     }

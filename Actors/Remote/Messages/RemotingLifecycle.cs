@@ -107,7 +107,7 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
             core.Events.RunAlways(published.SetResult);
             var left = remoting.Provider.RemoteSettings.ShutdownTimeout - remoting.Events.Waited;
             await Task.WhenAny(published.Task, Task.Delay(left > TimeSpan.Zero ? left : TimeSpan.Zero)).ConfigureAwait(false);
-            remoting.System.Log.Warning(published.Task.IsCompleted
+            TransportLog.Of(remoting.System).Warning(published.Task.IsCompleted
                 ? "The transport took too long to close its connections, or to publish its last events."
                 : "The transport's last events, log lines and dead letters aren't published yet. Check whether a subscriber blocks.");
         }

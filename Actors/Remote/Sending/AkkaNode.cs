@@ -79,7 +79,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
         _plain = system;
         link.Introductions.OnResting();
         Array.ForEach(_peers, peer => remoting.Events.Announce(peer.Address, isAssociated: false));
-        remoting.Log.Info("{0} doesn't use ActorUdp. Messages to it use Akka.Remote.", system);
+        remoting.Log.Info("{Node} doesn't use ActorUdp. Messages to it use Akka.Remote.", system);
     }
 
     /// <summary>The node sends messages over this transport, so it has ActorUdp.</summary>

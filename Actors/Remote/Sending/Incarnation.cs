@@ -57,8 +57,9 @@ internal sealed class Incarnation(RemotePeer peer, ulong uid, Features features)
         if (Interlocked.Exchange(ref _isGivenUp, true))
             return;
         remoting.Log.Warning(
-            "{0} hasn't said {1} which formats it accepts. Messages to this process keep Akka's format, except for types that it "
-            + "has already accepted. Check that it can connect to {2}.",
+            "{Node} hasn't said {When} which formats it accepts. Messages to this process keep Akka's format, except for "
+                + "types that it "
+            + "has already accepted. Check that it can connect to {Self}.",
             peer.Address, when, remoting.DefaultAddress);
         peer.Wake();
     }

@@ -34,7 +34,7 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
         peer.Snapshot = peer.Snapshot with { IsSilent = false, HeldAt = PeerSnapshot.Never };
         remoting.Events.Announce(Address, isAssociated: true);
         if (usesUdp)
-            remoting.Log.Info("Messages to {0} use UDP.", Address);
+            remoting.Log.Info("Messages to {Node} use UDP.", Address);
     }
 
     /// <summary>An event of the node's connection.</summary>
@@ -44,7 +44,7 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
         {
             case ConnectionEventKind.Reachable when peer.Snapshot.IsConnected:
                 if (peer.Snapshot.IsSilent)
-                    remoting.Log.Info("{0} answers again.", Address);
+                    remoting.Log.Info("{Node} answers again.", Address);
                 OnConnected(usesUdp: false);
                 break;
             case ConnectionEventKind.Unreachable when peer.Snapshot is { IsSilent: false, IsConnected: true } && node.IsAwaited:
@@ -78,7 +78,7 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
         if (!_hasTlsFailed)
         {
             _hasTlsFailed = true;
-            remoting.Log.Warning("The TLS handshake over TCP with {0} failed: {1}", Address, SettingKind.Quote(reason));
+            remoting.Log.Warning("The TLS handshake over TCP with {Node} failed: {Cause}", Address, SettingKind.Quote(reason));
         }
     }
 
@@ -89,7 +89,7 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
     {
         if (responds)
         {
-            remoting.Log.Info(_isBlocked ? "{0} responds over UDP again." : "Messages to {0} use UDP.", Address);
+            remoting.Log.Info(_isBlocked ? "{Node} responds over UDP again." : "Messages to {Node} use UDP.", Address);
         }
         else if (!_isBlocked)
         {

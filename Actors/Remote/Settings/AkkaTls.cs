@@ -94,7 +94,7 @@ internal static class AkkaTls
                     chain.Build(certificate);
                 var failure = rules.Check(certificate, chain, errors, peer, null);
                 if (failure is not null)
-                    log?.Warning("The TLS handshake over TCP failed: {0}", failure.Text);
+                    log?.Warning("The TLS handshake over TCP failed: {Cause}", failure.Text);
                 return failure is null;
             });
     }

@@ -19,7 +19,7 @@ internal sealed class Turns : IDisposable
 
     private readonly object _lock = new();
     private readonly Queue<IRunnable> _waiting = new();
-    private readonly Dictionary<ActorSystem, List<IRunnable>> _paused = [];
+    private readonly Dictionary<ActorSystem, (List<(IRunnable Run, string Dispatcher)> Held, string? Except)> _paused = [];
     private readonly Timer _watch;
     private readonly TimeSpan _patience;
     private TaskCompletionSource _stuck = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -52,28 +52,31 @@ internal sealed class Turns : IDisposable
     }
 
     /// <summary>No actor of a system runs until <see cref="Resume"/>, as in a process that hangs.</summary>
-    public void Pause(ActorSystem system)
+    /// <param name="system">The system.</param>
+    /// <param name="except">A dispatcher that continues.</param>
+    public void Pause(ActorSystem system, string? except = null)
     {
         lock (_lock)
-            _paused.TryAdd(system, []);
+            _paused[system] = _paused.TryGetValue(
+                system, out var pause) ? (pause.Held, except is null ? null : pause.Except) : ([], except);
     }
 
     public void Resume(ActorSystem system)
     {
         lock (_lock)
         {
-            if (_paused.Remove(system, out var held))
-                held.ForEach(run => Execute(run, system));
+            if (_paused.Remove(system, out var pause))
+                pause.Held.ForEach(held => Execute(held.Run, system, held.Dispatcher));
         }
     }
 
-    public void Execute(IRunnable run, ActorSystem system)
+    public void Execute(IRunnable run, ActorSystem system, string dispatcher)
     {
         lock (_lock)
         {
-            if (_paused.TryGetValue(system, out var held))
+            if (_paused.TryGetValue(system, out var pause) && pause.Except != dispatcher)
             {
-                held.Add(run);
+                pause.Held.Add((run, dispatcher));
                 return;
             }
             _waiting.Enqueue(run);

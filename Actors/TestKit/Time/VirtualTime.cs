@@ -244,7 +244,7 @@ internal sealed class TurnsExecutorConfigurator(Config config, IDispatcherPrereq
 /// <summary>Passes the work of actors to <see cref="Turns"/>.</summary>
 internal sealed class TurnsExecutor(string id, Turns turns, ActorSystem system) : ExecutorService(id)
 {
-    public override void Execute(IRunnable run) => turns.Execute(run, system);
+    public override void Execute(IRunnable run) => turns.Execute(run, system, Id);
 
     public override void Shutdown()
     {

@@ -40,6 +40,7 @@ internal sealed record SettingKind(
         TextSettingAttribute text => Secret(text.EmptyMeans!),
         _ when type == typeof(bool) => Boolean(),
         _ when type.IsEnum => Choice(type),
+        { MayBeOff: true } => OrOff(Duration(setting.Minimum!, setting.Maximum!)),
         _ when type == typeof(TimeSpan) => Duration(setting.Minimum!, setting.Maximum!),
         _ when type == typeof(double) => Number(setting.Minimum!, setting.Maximum!),
         _ when char.IsLetter(setting.Minimum![^1]) => Size(setting.Minimum, setting.Maximum!),
@@ -106,6 +107,14 @@ internal sealed record SettingKind(
 
     /// <summary>The text of a value for messages.</summary>
     public string Masked(string text) => IsSecret && text.Length > 0 ? "(secret)" : text;
+
+    private static SettingKind OrOff(SettingKind duration) => duration with
+    {
+        Allowed = $"off, or {duration.Allowed}",
+        Parse = text => Boolean().Parse(text) is false ? TimeSpan.Zero : duration.Parse(text),
+        IsAllowed = value => TimeSpan.Zero.Equals(value) || duration.IsAllowed(value),
+        Format = value => TimeSpan.Zero.Equals(value) ? "off" : duration.Format(value),
+    };
 
     private static SettingKind Host(string what, string? emptyMeans, Func<string, bool> isAllowed) => Text(
         $"{what}, without a port, {OrEmpty(emptyMeans)}", value => value.Length == 0 ? emptyMeans is not null : isAllowed(value));

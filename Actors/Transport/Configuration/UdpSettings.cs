@@ -119,6 +119,13 @@ public sealed record UdpSettings : ProtocolSettings
     [Setting("fast-failover-port", "0", "65535")]
     public int FastFailoverPort { get; init; }
 
+    /// <summary>
+    /// For how long Akka doesn't suspect a node whose process answers while a thread pool is blocked. Zero: off. Only for
+    /// Akka.Remote.
+    /// </summary>
+    [Setting("busy-node-patience", "1 s", "1 h", MayBeOff = true)]
+    public TimeSpan BusyNodePatience { get; init; }
+
     /// <summary>Whether Akka.Cluster.Sharding loses no message when a shard moves.</summary>
     [Setting("lossless-hand-off")]
     public bool LosslessHandOff { get; init; } = true;

@@ -1,3 +1,6 @@
+using System.Collections.Concurrent;
+using ActorUdp.Protocol;
+
 namespace ActorUdp.Diagnostics;
 
 /// <summary>What <see cref="TransportMetrics"/> reads of a transport that has an address. Thread-safe.</summary>
@@ -23,4 +26,9 @@ internal sealed class MeteredNode
 
     /// <summary>The size of the messages that wait outside the send queues.</summary>
     public required Func<long> WaitingBytes { get; init; }
+
+    public required Func<long> BusyPeers { get; init; }
+
+    /// <summary>The nanoseconds of all stalls that have ended.</summary>
+    public ConcurrentDictionary<StallCause, long> Stalled { get; } = new();
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Text.Json;
+using ActorUdp.Protocol;
 using Tag = System.Collections.Generic.KeyValuePair<string, object?>;
 
 namespace ActorUdp.Diagnostics;
@@ -46,7 +47,7 @@ internal static class TransportMetrics
 
     private static readonly Counter<long> _handOffTimeouts = _meter.CreateCounter<long>(
         "actorudp.handoff.timeouts", "{wait}",
-            "Waits that reached their limit while a shard moved, so that messages may be lost.");
+        "Waits that reached their limit while a shard moved, so that messages may be lost.");
 
     static TransportMetrics()
     {
@@ -72,6 +73,8 @@ internal static class TransportMetrics
         Gauge("actorudp.peer.connected", "{peer}", "Peers that this node can send to.", "network.transport", Connected);
         Gauge("actorudp.peer.disconnected", "{peer}", "Peers that don't answer.", node =>
             node.Peers().Count(peer => !IsConnected(peer.Stats)));
+        Gauge("actorudp.peer.busy", "{peer}", "Peers whose process answers while their actors don't.", node => node.BusyPeers());
+        _meter.CreateObservableCounter("actorudp.stall.time", Stalls, "s", "Time in which the actors of this node couldn't run.");
         Gauge("actorudp.connection.inbound", "{connection}", "Connections from peers.", node => node.InboundConnections());
         Counter(
             "actorudp.network.io", "By", "UDP payload.", Direction, node => [("transmit", node.Counters.BytesSent), ("receive", node.Counters.BytesReceived)]);
@@ -127,7 +130,7 @@ internal static class TransportMetrics
         catch (Exception e)
         {
             // The application's listener has failed.
-            node.Log.Debug("A value of {0} was not recorded: {1}", instrument.Name, e.Message);
+            node.Log.Debug("A value of {Metric} was not recorded: {Cause}", instrument.Name, e.Message);
         }
     });
 
@@ -144,6 +147,10 @@ internal static class TransportMetrics
             ("overflow", node.WaitingBytes()),
         ];
     }
+
+    private static IEnumerable<Measurement<double>> Stalls() =>
+        Measure("actorudp.stall.cause", node => By<StallCause>(node.Stalled.GetValueOrDefault).Skip(1))
+            .Select(nanos => new Measurement<double>((double)nanos.Value / MonotonicNanos.PerSecond, nanos.Tags));
 
     private static IEnumerable<(string, long)> Connected(MeteredNode node)
     {

@@ -20,7 +20,7 @@ internal abstract class EndpointActor(EndpointLink link, EndpointKind kind) : Un
 
     protected TransportCore Core => link.Core;
 
-    protected ILoggingAdapter Log { get; } = link.Core.Events.Wrap(Context.GetLogger());
+    protected ILoggingAdapter Log { get; } = link.Core.Events.Wrap(TransportLog.Of(Context));
 
     /// <summary>Whether <see cref="End"/> was called.</summary>
     protected bool HasEnded { get; private set; }
@@ -76,14 +76,16 @@ internal abstract class EndpointActor(EndpointLink link, EndpointKind kind) : Un
                 ? $"more than {Core.Settings.RestartMaximum} failures within {within} (see {SettingKeys.Section}.restart)"
                 : "its state is inconsistent; please report this bug";
             Log.Error(
-                "The {0} for {1} failed and stops: {2}. The connection closes; the next message opens a new one. Last failure: {3}",
+                "The {Endpoint} for {Node} failed and stops: {Reason}. The connection closes; the next message opens a "
+                    + "new one. Last failure: {Cause}",
                 kind, link.Peer, cause, reason.Message);
             OnGivenUp();
             Context.Stop(Self);
             return;
         }
         Log.Warning(
-            "The {0} for {1} failed and restarts in {2} ms: {3}", kind, link.Peer, (long)delay.TotalMilliseconds, reason.Message);
+            "The {Endpoint} for {Node} failed and restarts in {Milliseconds} ms: {Cause}", kind, link.Peer,
+                (long)delay.TotalMilliseconds, reason.Message);
         _resumesAt = Core.Clock.Now.Plus(MonotonicNanos.ToNanos(delay));
         link.Deadline.Move(_resumesAt);
     }

@@ -31,9 +31,9 @@ internal sealed class EndpointSupervisor(TransportCore core) : UntypedActor, IWi
 
     protected override void PreRestart(Exception reason, object message)
     {
-        core.Events.Wrap(Context.GetLogger()).Error(
+        core.Events.Wrap(TransportLog.Of(Context)).Error(
             reason,
-            "The supervisor of {0} failed and restarts. All connections close; unacknowledged messages are reported as "
+            "The supervisor of {Section} failed and restarts. All connections close; unacknowledged messages are reported as "
             + "MessagesUndelivered. The next message to a peer reconnects.",
             SettingKeys.Section);
         _isRestarting = true;
@@ -90,8 +90,7 @@ internal sealed class EndpointSupervisor(TransportCore core) : UntypedActor, IWi
     {
         // The previous actor of the same peer may still be stopping.
         var free = Context.Child(name).Equals(ActorRefs.Nobody) ? name : $"{name}-{++_names}";
-        var own = core.Thread is null ? props : props.WithDispatcher(UdpTransport.Dispatcher);
-        var actor = Inline(() => Context.ActorOf(own, free));
+        var actor = Inline(() => Context.ActorOf(props.WithDispatcher(UdpTransport.Dispatcher), free));
         Inline(() => Context.Watch(actor));
         set.Add(actor);
         link.Attach(actor);

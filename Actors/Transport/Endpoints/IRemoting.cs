@@ -28,6 +28,12 @@ internal interface IRemoting
     /// <summary>The nodes that don't use this transport. Akka's own remoting carries their messages.</summary>
     IEnumerable<PeerAddress> PlainPeers { get; }
 
+    /// <summary>The number of nodes whose process answers while their actors don't. Thread-safe.</summary>
+    int BusyPeers { get; }
+
+    /// <summary>The members of the cluster; empty without one. Thread-safe.</summary>
+    IReadOnlyList<MemberView> Members { get; }
+
     /// <summary>
     /// Defaults for the transport's settings, among them this node's address. They aren't a part of the actor system's configuration,
     /// because programs create other systems with it.
@@ -98,6 +104,18 @@ internal interface IRemoteNode
     /// <param name="now">The current time.</param>
     void OnRemoved(string? refusal, MonotonicNanos now);
 }
+
+/// <summary>A member of the cluster, in the words for operators.</summary>
+/// <param name="Address">Its host and port.</param>
+/// <param name="IsSelf">Whether it is this node.</param>
+/// <param name="Status">Akka's status.</param>
+/// <param name="IsUnreachable">Whether Akka says so.</param>
+/// <param name="Roles">Its roles.</param>
+/// <param name="Version">Its <c>akka.cluster.app-version</c>.</param>
+/// <param name="State">A name of <c>RemotePeerState</c>.</param>
+/// <param name="Failover">"ready" if fast failover could act on its crash now, "off", or what is in the way.</param>
+internal sealed record MemberView(
+    string Address, bool IsSelf, string Status, bool IsUnreachable, string Roles, string Version, string State, string Failover);
 
 /// <summary>An actor reference provider whose references use this transport.</summary>
 internal interface IRemotingProvider

@@ -21,7 +21,7 @@ internal sealed class Listener(TransportCore core) : UntypedActor
     // How often a port that was taken is tried again.
     private static readonly TimeSpan _portInterval = TimeSpan.FromSeconds(1);
 
-    private readonly ILoggingAdapter _log = core.Events.Wrap(Context.GetLogger());
+    private readonly ILoggingAdapter _log = core.Events.Wrap(TransportLog.Of(Context));
     private readonly RestartBudget _bindAttempts = new(core.Settings);
     private readonly byte[] _buffer = new byte[Datagram.HelloMinimumSize];
     private readonly Dictionary<Chore, ITimer> _timers = [];
@@ -37,7 +37,7 @@ internal sealed class Listener(TransportCore core) : UntypedActor
     protected override void PostRestart(Exception reason)
     {
         _log.Warning(
-            "The listener on {0} failed and restarts; established connections continue. Cause: {1}",
+            "The listener on {Socket} failed and restarts; established connections continue. Cause: {Cause}",
             core.Listener.Name, reason.Message);
         ListenAgain();
     }
@@ -82,7 +82,7 @@ internal sealed class Listener(TransportCore core) : UntypedActor
         catch (BindException e)
         {
             var delay = _bindAttempts.Next(core.Clock.Now) ?? core.Settings.RestartMaximumBackoff;
-            _log.Error("{0} Next attempt in {1} ms.", e.Message, (long)delay.TotalMilliseconds);
+            _log.Error("{Problem} Next attempt in {Milliseconds} ms.", e.Message, (long)delay.TotalMilliseconds);
             Schedule(Chore.Bind, delay);
             return;
         }
@@ -101,7 +101,7 @@ internal sealed class Listener(TransportCore core) : UntypedActor
         Schedule(Chore.CheckFile, _fileCheckInterval);
         if (core.Listener.Problem is not { } problem)
             return;
-        _log.Warning("The socket {0} is replaced, because {1}.", core.Listener.Name, problem);
+        _log.Warning("The socket {Socket} is replaced, because {Reason}.", core.Listener.Name, problem);
         core.Listener.Close();
         ListenAgain();
     }
@@ -122,7 +122,7 @@ internal sealed class Listener(TransportCore core) : UntypedActor
             Schedule(Chore.OpenPort, _portInterval);
             return;
         }
-        _log.Info("{0} port {1} is open now.", isUdp ? "UDP" : "TCP", core.Listener.LocalEndPoint.Port);
+        _log.Info("{Protocol} port {Port} is open now.", isUdp ? "UDP" : "TCP", core.Listener.LocalEndPoint.Port);
         if (isUdp)
             Listen();
     }
@@ -195,8 +195,9 @@ internal sealed class Listener(TransportCore core) : UntypedActor
             else
             {
                 _log.Warning(
-                    "{0} nodes advertise the same address {1}, for example those at {2} and {3}. Messages to it reach only one of them. "
-                    + "Set {4} differently on each node.",
+                    "{Count} nodes advertise the same address {Address}, for example those at {First} and {Second}. "
+                        + "Messages to it reach only one of them. "
+                    + "Set {Setting} differently on each node.",
                     nodes.Length,
                     links.Key,
                     nodes[0].Path,

@@ -47,12 +47,12 @@ internal sealed class PeerEventTranslator(PeerLink link)
                     : $"{ReasonText.Of(UnavailableReason.Rejected, Peer.ToString())} ({happened.Reject}). Its answer: {SettingKind.Quote(happened.Text)}";
                 if (happened.Reject == RejectReason.TlsMismatch)
                 {
-                    WarnOnce(happened.Text, "{0} Messages wait, and the next attempt follows soon.", rejection + ".");
+                    WarnOnce(happened.Text, "{Problem} Messages wait, and the next attempt follows soon.", rejection + ".");
                 }
                 else if (link.Core.Remoting is null && happened.Reject != RejectReason.ShuttingDown)
                 {
                     // Akka's remoting logs the reason with the first message that isn't delivered.
-                    WarnOnce(happened.Text, "{0}.", rejection);
+                    WarnOnce(happened.Text, "{Problem}.", rejection);
                 }
                 link.Waits.SetUnavailable(new PeerUnavailableException(Peer, UnavailableReason.Rejected, rejection, happened.Reject));
                 break;
@@ -85,7 +85,7 @@ internal sealed class PeerEventTranslator(PeerLink link)
     {
         link.Core.Counters.Count(failure.Problem);
         Publish(new TlsFailed(Peer, IsInbound: false, failure.Problem, failure.Text));
-        WarnOnce(failure.Text, "The TLS handshake with {0} failed: {1} Messages to it wait, and the next attempt follows soon.", Peer, failure.Text);
+        WarnOnce(failure.Text, "The TLS handshake with {Node} failed: {Cause} Messages to it wait, and the next attempt follows soon.", Peer, failure.Text);
 
         // The peer itself may still answer: anyone can begin a handshake in its place.
         if (link.Connection.State != OutboundState.Established)

@@ -174,7 +174,8 @@ internal sealed class PeerReceiver(InboundLink link) : EndpointActor(link, Endpo
                     break;
                 case InboundEventKind.Violation:
                     Log.Warning(
-                        "Closed the connection from {0} because of a protocol violation ({1}). Check that both nodes run compatible versions.",
+                        "Closed the connection from {Node} because of a protocol violation ({Violation}). Check that both "
+                            + "nodes run compatible versions.",
                         _link.Peer, happened.Verdict);
                     break;
                 case InboundEventKind.Ended:

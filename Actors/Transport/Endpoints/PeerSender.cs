@@ -127,7 +127,8 @@ internal sealed class PeerSender : EndpointActor, ISender
         {
             Log.Error(
                 e,
-                "The state of the connection to {0} is inconsistent; please report this bug. An unknown number of messages is lost.",
+                "The state of the connection to {Node} is inconsistent; please report this bug. An unknown number of "
+                    + "messages is lost.",
                 _link.Peer);
         }
     }

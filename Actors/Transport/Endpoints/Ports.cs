@@ -62,7 +62,8 @@ internal sealed class Ports(TransportCore core) : IDisposable
             }
             catch (BindException e)
             {
-                core.System.Log.Warning("{0} Until then, this node can only be reached over UDP. It tries again each second.", e.Message);
+                TransportLog.Of(core.System).Warning(
+                    "{Problem} Until then, this node can only be reached over UDP. It tries again each second.", e.Message);
                 IsTaken = true;
             }
         }

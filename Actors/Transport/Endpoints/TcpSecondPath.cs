@@ -59,7 +59,7 @@ internal sealed class TcpSecondPath(PeerLink link) : SecondPath(link)
     protected override void OnProbed(bool responds)
     {
         if (responds)
-            Core.Log.Info("{0} responds over UDP again.", Link.Peer);
+            Core.Log.Info("{Node} responds over UDP again.", Link.Peer);
     }
 
     private void OnAttempted(Attempt attempt, MonotonicNanos now)
@@ -96,9 +96,9 @@ internal sealed class TcpSecondPath(PeerLink link) : SecondPath(link)
 
         // Whoever waits for the connection gets the reason as an exception.
         if (attempt.Found is not null && Problem is not null)
-            Core.Log.Info("{0} can be reached again.", Link.Peer);
+            Core.Log.Info("{Node} can be reached again.", Link.Peer);
         else if (attempt.Problem != Problem && !Link.Waits.IsAwaited)
-            Core.Log.Warning("{0} Further attempts follow.", attempt.Problem?.Text);
+            Core.Log.Warning("{Problem} Further attempts follow.", attempt.Problem?.Text);
     }
 
     private async Task<Attempt> TryAsync(IPAddress? current)

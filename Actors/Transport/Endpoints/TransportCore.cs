@@ -22,7 +22,7 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
     {
         System = system;
         Events = EventQueue.Of(system);
-        Log = Events.Wrap(system.Log);
+        Log = Events.Wrap(TransportLog.Of(system));
         Settings = settings;
         Remoting = remoting;
         Protocol = MachineLimits.Apply(remoting is null ? settings : WithHeaders(settings)).Validate();
@@ -52,7 +52,7 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
         // So that `actorudp ping` works with every node. An application may use the name for itself.
         Recipients.Register("ping", new Recipient((in ReceivedPayload ping) => ping.ReplyTo?.TrySend(ping.Payload)));
         Tls = remoting is null
-            ? TlsContext.Create(settings, TlsOptionsOf(system), Events.Wrap(Logging.GetLogger(system.EventStream, "actor-udp")), Environment.Time)
+            ? TlsContext.Create(settings, TlsOptionsOf(system), Events.Wrap(TransportLog.Of(system)), Environment.Time)
             : remoting.Tls;
 
         // Creates the source of the traces, about which .NET asks the application's listeners.
@@ -181,6 +181,7 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
                 .Select(link => (link.Connection.Stats, link.UsesTcp ? "tcp" : link.UsesUnixSocket ? "unix" : "udp")),
             InboundConnections = () => Connections.InboundCount,
             WaitingBytes = () => Remoting?.WaitingBytes ?? 0,
+            BusyPeers = () => Remoting?.BusyPeers ?? 0,
         });
         Supervisor = System.SystemActorOf(EndpointSupervisor.Props(this), name);
         Ports.Start();

@@ -142,9 +142,10 @@ internal sealed class EventQueue : LoggingBus, IThreadPoolWorkItem
         (long Items, long Messages) omitted;
         lock (_lock)
             (omitted, _omitted) = (_omitted, default);
-        _system.Log.Warning(
-            "{0} events, log lines, dead letters or measurements of the transport weren't published, because too many waited. "
-            + "Check whether a subscriber is slow. Undelivered or dropped messages that they would report: {1}.",
+        TransportLog.Of(_system).Warning(
+            "{Count} events, log lines, dead letters or measurements of the transport weren't published, because too many "
+                + "waited. "
+            + "Check whether a subscriber is slow. Undelivered or dropped messages that they would report: {Messages}.",
             omitted.Items, omitted.Messages);
     }
 }

@@ -27,7 +27,8 @@ internal sealed class NodeLog(TransportClock clock, TransportCounters counters, 
         if (_drops.IsDue(dropped.Peer, HashCode.Combine(dropped.Reason, subject)))
         {
             log.Warning(
-                "A message from {0} is dropped: {1} {2}. Others like it are logged once a minute, and counted in {3}.",
+                "A message from {Node} is dropped: {Reason} {Detail}. Others like it are logged once a minute, and "
+                    + "counted in {Metric}.",
                 dropped.Peer, dropped.Reason, SettingKind.Quote(dropped.Detail), TransportMetrics.Dropped);
         }
     }
@@ -44,7 +45,8 @@ internal sealed class NodeLog(TransportClock clock, TransportCounters counters, 
         if (_rejections.IsDue(failure.Problem, 0))
         {
             log.Warning(
-                "{0} began a TLS handshake, which failed: {1} Others with the same reason are logged once a minute, and counted in {2}.",
+                "{Node} began a TLS handshake, which failed: {Cause} Others with the same reason are logged once a "
+                    + "minute, and counted in {Metric}.",
                 peer.HostAndPort, SettingKind.Quote(failure.Text), TransportMetrics.RejectedHandshakes);
         }
     }
@@ -68,7 +70,7 @@ internal sealed class NodeLog(TransportClock clock, TransportCounters counters, 
         if (_rejections.IsDue(rejection.Reason, 0))
         {
             log.Warning(
-                "Rejected a connection from {0} ({1}): {2}. Others with the same reason are logged once a minute.",
+                "Rejected a connection from {Node} ({Reason}): {Detail}. Others with the same reason are logged once a minute.",
                 peer.HostAndPort, rejection.Reason, SettingKind.Quote(rejection.Text));
         }
     }
@@ -77,7 +79,8 @@ internal sealed class NodeLog(TransportClock clock, TransportCounters counters, 
     {
         counters.SegmentationRefused();
         log.Info(
-            "Segmentation offload is not available for socket {0} ({1}). Datagrams are sent one by one, which is slower. "
+            "Segmentation offload is not available for socket {Socket} ({Cause}). Datagrams are sent one by one, which is "
+                + "slower. "
             + "'ethtool -K DEVICE tx on' may enable it.",
             socket, error);
         events.Publish(new SegmentationRefused(socket, error));
@@ -89,10 +92,10 @@ internal sealed class NodeLog(TransportClock clock, TransportCounters counters, 
         if ((Interlocked.Or(ref _clampReported, bit) & bit) == 0)
         {
             log.Info(
-                "The system limits the socket {0} buffer to {1} bytes; {2}.socket-{0}-buffer is {3}. "
+                "The system limits the socket {Buffer} buffer to {Granted} bytes; {Section}.socket-{Kind}-buffer is {Requested}. "
                 + "Raise the system's limit to avoid packet loss (Linux: net.core.rmem_max and net.core.wmem_max; "
                 + "macOS: kern.ipc.maxsockbuf).",
-                buffer, granted, SettingKeys.Section, requested);
+                buffer, granted, SettingKeys.Section, buffer, requested);
             events.Publish(new SocketBufferClamped(buffer, requested, granted));
         }
     }

@@ -78,7 +78,12 @@ internal static class ReasonText
         + "Check that the node is running, and its network.";
 
     /// <summary>Nodes don't answer although messages wait for them.</summary>
-    public static string OfMissing(string peers) => $"No answer from {peers}. Check that these nodes are running, and the network.";
+    public static string OfMissing(string peers, bool haveEnded) => haveEnded
+        ? $"No answer from {peers}. These nodes have ended. Start them again."
+        : $"No answer from {peers}. These nodes are silent. Check that they are running, and the network.";
+
+    public static string OfBusy(string peers) =>
+        $"The processes of {peers} answer, but their actors don't. These nodes are busy. The log says why.";
 
     /// <summary>Messages to nodes use TCP.</summary>
     public static string OfTcp(string peers) =>

@@ -51,7 +51,7 @@ internal sealed class Reloaded<T>
             if (!next.Equals(_current))
             {
                 _current = next;
-                _log.Info("TLS now uses {0}", next);
+                _log.Info("TLS now uses {Certificate}", next);
             }
             Warn(warning);
         }
@@ -68,7 +68,7 @@ internal sealed class Reloaded<T>
     private void Warn(string? warning)
     {
         if (warning is not null && warning != Warning)
-            _log.Warning("{0}", warning);
+            _log.Warning("{Problem}", warning);
         Warning = warning;
     }
 }

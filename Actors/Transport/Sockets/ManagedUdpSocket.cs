@@ -17,15 +17,25 @@ internal class ManagedUdpSocket : UdpSocket
     private readonly int _maximumDatagram;
     private readonly ReceivePool _pool;
 
+    // Held while datagrams are taken.
+    private readonly Lock _taking = new();
+    private readonly SocketAddress _source;
+
+    // Whether the datagram that the last peek has found may be gone.
+    private bool _wasHelped;
+
     public ManagedUdpSocket(Socket socket, bool connected, int maximumDatagram, ReceivePool pool)
         : base(socket, connected)
     {
         _maximumDatagram = maximumDatagram + 1;
         _pool = pool;
+        _source = new SocketAddress(LocalEndPoint.AddressFamily);
 
         // Nobody may wait for a full send buffer, or for a datagram that the system has dropped because of a wrong checksum.
         socket.Blocking = false;
     }
+
+    public PortableSockets? Group { get; init; }
 
     public override SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to)
     {
@@ -56,7 +66,33 @@ internal class ManagedUdpSocket : UdpSocket
         }
     }
 
-    public override void Start(IDatagramHandler handler) => _ = Task.Run(() => RunLoop(handler));
+    public override void Start(IDatagramHandler handler)
+    {
+        Group?.Add(this, handler);
+        _ = Task.Run(() => RunLoop(handler));
+    }
+
+    /// <summary>Takes waiting datagrams on the caller's thread, unless the thread pool is doing that.</summary>
+    public void ReceiveNow(IDatagramHandler handler)
+    {
+        if (!_taking.TryEnter())
+            return;
+        try
+        {
+            if (IsDisposed || Socket.Available == 0)
+                return;
+            _wasHelped = true;
+            Drain(handler, SocketError.Success);
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            // The loop reports a broken socket.
+        }
+        finally
+        {
+            _taking.Exit();
+        }
+    }
 
     /// <summary>Waits for a datagram or an error.</summary>
     protected virtual ValueTask<SocketError> PeekAsync(Arrival arrival) => arrival.At(Socket);
@@ -97,13 +133,16 @@ internal class ManagedUdpSocket : UdpSocket
         {
             // Dispose has closed the socket, which ends the loop.
         }
+        finally
+        {
+            Group?.Remove(this);
+        }
     }
 
     /// <summary>Reads until the socket is disposed, or until a permanent error.</summary>
     private async Task Receive(IDatagramHandler handler)
     {
         using var arrival = new Arrival();
-        var source = new SocketAddress(LocalEndPoint.AddressFamily);
         while (!IsDisposed)
         {
             var peek = PeekAsync(arrival);
@@ -117,15 +156,25 @@ internal class ManagedUdpSocket : UdpSocket
             // Windows reports datagrams that are longer than the buffer.
             if (error == SocketError.MessageSize)
                 error = SocketError.Success;
-            var buffer = _pool.Rent();
-            try
+            lock (_taking)
             {
-                Drain(handler, buffer.Memory.AsSpan(0, _maximumDatagram), source, error);
+                if (!_wasHelped || error != SocketError.Success || Socket.Available > 0)
+                    Drain(handler, error);
+                _wasHelped = false;
             }
-            finally
-            {
-                buffer.Release();
-            }
+        }
+    }
+
+    private void Drain(IDatagramHandler handler, SocketError peeked)
+    {
+        var buffer = _pool.Rent();
+        try
+        {
+            Drain(handler, buffer.Memory.AsSpan(0, _maximumDatagram), _source, peeked);
+        }
+        finally
+        {
+            buffer.Release();
         }
     }
 

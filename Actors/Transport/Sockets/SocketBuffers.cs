@@ -19,6 +19,8 @@ internal sealed record SocketBuffers(int Receive, int Send, Action<string, long,
     /// <summary>The pool of receive buffers.</summary>
     public ReceivePool Pool { get; init; } = new();
 
+    public PortableSockets Portable { get; } = new();
+
     /// <summary>The system calls for batches.</summary>
     public SystemCalls Calls { get; init; } = SystemCalls.Instance;
 

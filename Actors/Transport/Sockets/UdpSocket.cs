@@ -146,7 +146,7 @@ internal abstract class UdpSocket : IDatagramSocket
     private static UdpSocket Create(Socket socket, bool connected, int maximumDatagram, SocketBuffers buffers) =>
         buffers.Poller is not null && LinuxUdpSocket.IsSupported
             ? new LinuxUdpSocket(socket, connected, buffers)
-            : new ManagedUdpSocket(socket, connected, maximumDatagram, buffers.Pool);
+            : new ManagedUdpSocket(socket, connected, maximumDatagram, buffers.Pool) { Group = buffers.Portable };
 }
 
 /// <summary>

@@ -42,6 +42,20 @@ groups:
           summary: "Nodes reject connections from or to {{ $labels.actorudp_node_address }} ({{ $labels.error_type }})."
           description: "The certificates or settings of two nodes don't match. Search its log for 'rejected' and 'TLS handshake': the line says what to change."
 
+      - alert: ActorUdpNodeStalled
+        expr: sum by (actorudp_node_address, actorudp_stall_cause) (increase(actorudp_stall_time_seconds_total[5m])) >= 3
+        labels: { severity: warning }
+        annotations:
+          summary: "The actors of {{ $labels.actorudp_node_address }} couldn't run for {{ $value | humanizeDuration }} ({{ $labels.actorudp_stall_cause }})."
+          description: "Other nodes may take it for dead. Search its log for 'This node has stalled': the line says what helps."
+
+      - alert: ActorUdpPeerBusy
+        expr: sum by (actorudp_node_address) (actorudp_peer_busy) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.actorudp_node_address }} sees {{ $value }} nodes whose process answers while their actors don't."
+          description: "Search its log for 'is busy': the line names the node. Usually, the application has blocked the thread pool there."
+
       - alert: ActorUdpPacketLoss
         expr: sum by (actorudp_node_address) (rate(actorudp_packet_lost_total[5m])) / sum by (actorudp_node_address) (rate(actorudp_packet_sent_total[5m])) > 0.05
         for: 10m

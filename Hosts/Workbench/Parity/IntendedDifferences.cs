@@ -7,7 +7,11 @@ internal static class IntendedDifferences
 {
     private const string Lost = "has restarted. Messages that may be lost";
 
-    private static readonly string[] _warnings = ["in untrusted mode", "has stopped answering"];
+    private static readonly string[] _warnings =
+    [
+        "in untrusted mode", "has stopped answering",
+        "its heartbeats are late", " is busy: ", " is responsive again", "This node has stalled",
+    ];
 
     /// <summary>Whether only ActorUdp logs a warning.</summary>
     public static bool IncludeWarning(Scenario scenario, string line) =>

@@ -24,6 +24,9 @@ internal enum Features
     /// <summary>The shard regions of the listener deliver messages until they get <c>HandOff</c>.</summary>
     HandOff = 16,
 
+    /// <summary>The listener's transport says why its heartbeats are late.</summary>
+    Liveness = 32,
+
     /// <summary>
     /// Payloads may be compressed. The dialer sets it if the Welcome names the same compression as its own settings.
     /// </summary>

@@ -9,6 +9,11 @@ namespace ActorUdp.Specs.TestKit.Failover;
 /// </summary>
 internal sealed class RandomFaults
 {
+    /// <summary>
+    /// From this seed on, the story is about a blocked thread pool, and some nodes lack <c>busy-node-patience</c>.
+    /// </summary>
+    public const int FirstWithBlockedPools = 10_000;
+
     // Seconds: between two faults, and for which actors that should stop continue.
     private static readonly int[] _longestGaps = [0, 1, 8, 25, 50];
     private static readonly int[] _longestJobs = [0, 0, 6, 6, 30];
@@ -19,10 +24,11 @@ internal sealed class RandomFaults
     private readonly List<string> _names;
     private readonly HashSet<UniqueAddress> _killed = [];
     private readonly TimeSpan _margin;
+    private readonly bool _hasBlockedPools;
 
     private RandomFaults(int seed, string settings, Action<string> log)
     {
-        (_random, _log) = (new Random(seed), log);
+        (_random, _log, _hasBlockedPools) = (new Random(seed), log, seed >= FirstWithBlockedPools);
         var hasOtherTimes = _random.Next(3) == 0;
         var own = (_random.Next(3) == 0 ? "akka.cluster.sharding.remember-entities = on\n" : "") + (hasOtherTimes
             ? "akka.cluster.split-brain-resolver.stable-after = 10 s\n"
@@ -47,7 +53,8 @@ internal sealed class RandomFaults
 
     private async Task<Outcome> Run()
     {
-        await _shop.Start(_names.Count);
+        var impatient = _hasBlockedPools && _random.Next(3) == 0 ? Pick([.. _names]) : null;
+        await _shop.Start(_names.Count, name => name == impatient ? "actor-udp.busy-node-patience = off" : "");
         Network.Everywhere().Delay(TimeSpan.FromMilliseconds(_random.Next(1, 10))).Lose(_random.Next(3) * 0.01);
         foreach (var name in _names)
             LongJob.Of(Network[name]).Duration = Seconds(_longestJobs);
@@ -55,7 +62,7 @@ internal sealed class RandomFaults
         _log($"long jobs: {string.Join(", ", jobs)}");
         await _shop.Pass(TimeSpan.FromSeconds(_random.NextDouble()));
 
-        await TellStory();
+        await (_hasBlockedPools ? TellOfBlockedPools() : TellStory());
         for (var faults = _random.Next(4); faults > 0; faults--)
         {
             await _shop.Pass(Seconds(_longestGaps));
@@ -120,6 +127,28 @@ internal sealed class RandomFaults
                 await Cause(Pick(Fault.Crash, Fault.Restart), node);
                 break;
         }
+    }
+
+    private async Task TellOfBlockedPools()
+    {
+        var (node, other, third) = (Victim(), Pick([.. _names]), Pick([.. _names]));
+        string[] blocked = [.. Pick<IEnumerable<string>>([node], [node], [node], [node, other], _names).Distinct()];
+        _log($"{Network.Elapsed.TotalSeconds:0.0} s: Block {string.Concat(blocked)}");
+        Array.ForEach(blocked, _shop.Block);
+        await _shop.Pass(Seconds([8, 25, 70]));
+        if (_random.Next(3) == 0 && other != third)
+        {
+            _log($"{Network.Elapsed.TotalSeconds:0.0} s: no link between {other} and {third}");
+            Network.Between(other, third).Blackhole();
+        }
+        else
+        {
+            await Cause(
+                Pick(Fault.Partition, Fault.Partition, Fault.CutOff, Fault.Crash, Fault.Leave, Fault.Down), Pick(node, other));
+        }
+        await _shop.Pass(Seconds([0, 8, 25, 50, 110]));
+        _log($"{Network.Elapsed.TotalSeconds:0.0} s: the pools continue");
+        Array.ForEach(blocked, _shop.Resume);
     }
 
     private async Task Cause(Fault fault, string victim)

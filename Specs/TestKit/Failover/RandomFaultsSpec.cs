@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 namespace ActorUdp.Specs.TestKit.Failover;
 
 /// <summary>
-/// Clusters with <c>fast-failover</c> under <see cref="RandomFaults"/>. Akka has gaps of its own, so the judge of a duplicate is
+/// Clusters with all features under <see cref="RandomFaults"/>. Akka has gaps of its own, so the judge of a duplicate is
 /// the same scenario with all features for clusters off, and nothing else changed. ACTORUDP_FAILOVER_SEEDS names other seeds: 300
 /// means the first 300, 100-199 a range, and 7,12 these two.
 /// </summary>
@@ -14,7 +14,9 @@ public sealed class RandomFaultsSpec(ITestOutputHelper output)
     private const int Pairs = 7;
 
     // Seed 3 finds more retries of a hand-over, 13 and 15 an exit that is taken as a proof, and 31 and 69 faster gossip.
-    private const string Usual = "3,13,15,31,69";
+    private const string Usual = "3,13,15,31,69,10001,10002";
+
+    private const string On = ShopCluster.On + ShopCluster.Patient;
 
     public static TheoryData<int> Seeds => [.. Parse(Environment.GetEnvironmentVariable("ACTORUDP_FAILOVER_SEEDS") ?? Usual)];
 
@@ -22,7 +24,7 @@ public sealed class RandomFaultsSpec(ITestOutputHelper output)
     [MemberData(nameof(Seeds))]
     public async Task No_actor_exists_twice_or_stays_away_because_of_the_setting(int seed)
     {
-        List<Outcome> with = [await Run(seed, ShopCluster.On)], without = [];
+        List<Outcome> with = [await Run(seed, On)], without = [];
         var first = with[0];
 
         // After a proof, each earlier host must have stopped the actor, or have had its whole margin.
@@ -46,7 +48,7 @@ public sealed class RandomFaultsSpec(ITestOutputHelper output)
                 if (without.Count < with.Count)
                     without.Add(await Run(seed, ShopCluster.Off));
                 else
-                    with.Add(await Run(seed, ShopCluster.On));
+                    with.Add(await Run(seed, On));
             }
         }
     }

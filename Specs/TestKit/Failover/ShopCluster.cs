@@ -12,7 +12,8 @@ namespace ActorUdp.Specs.TestKit.Failover;
 internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
 {
     public const string On = "actor-udp.fast-failover = on\n";
-    public const string Off = "actor-udp { fast-failover = off, lossless-hand-off = off }\n";
+    public const string Off = "actor-udp { fast-failover = off, lossless-hand-off = off, busy-node-patience = off }\n";
+    public const string Patient = "actor-udp.busy-node-patience = 60 s\n";
     public const string Singleton = "singleton";
 
     private const int Entities = 10;
@@ -134,6 +135,13 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
         Lives.OnPaused(Network[name], isPaused: true);
     }
 
+    /// <summary>Like <see cref="Pause"/>, but its transport continues.</summary>
+    public void Block(string name)
+    {
+        Network.Block(name);
+        Lives.OnPaused(Network[name], isPaused: true);
+    }
+
     public void Resume(string name)
     {
         Lives.OnPaused(Network[name], isPaused: false);
@@ -212,6 +220,7 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
         Type[] types = [typeof(MemberEnded), typeof(FailoverCompleted), typeof(ClusterEvent.MemberRemoved), typeof(Warning)];
         foreach (var type in types)
             system.EventStream.Subscribe(listener, type);
+        Cluster.Get(system).Subscribe(listener, typeof(ClusterEvent.UnreachableMember));
         Cluster.Get(system).JoinSeedNodes(seeds);
         ClusterSharding.Get(system).Start(
             "orders", id => PropsOf(id, node), ClusterShardingSettings.Create(system), new OwnShards());

@@ -27,7 +27,8 @@ internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
     {
         var proof = ProofOf(decision);
         remoting.Log.Warning(
-            "The process of {0} (UID {1}) has ended: its connection was closed, and {2}. {3} of {4} members have seen that.",
+            "The process of {Node} (UID {Uid}) has ended: its connection was closed, and {Proof}. {Votes} of {Members} "
+                + "members have seen that.",
             ended.Id.Address, ended.Id.Uid,
             proof == EndProof.Restarted ? "another process has its address" : "its ports refuse",
             decision.Votes, decision.Members);
@@ -38,13 +39,13 @@ internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
     {
         var (address, proof, duration) = (ended.Id.Address, ProofOf(ended.End!), now - ended.Watch.Suspicion!.Began);
         remoting.Log.Info(
-            "{0} is removed. {1} ms after the first sign of its end, its shards and singletons no longer wait for "
+            "{Node} is removed. {Milliseconds} ms after the first sign of its end, its shards and singletons no longer wait for "
                 + "down-removal-margin.",
             address, (long)duration.TotalMilliseconds);
         if (string.Join(", ", hosts.WithLease.Order(StringComparer.Ordinal)) is { Length: > 0 } leased)
         {
             remoting.Log.Warning(
-                "Fast failover can't release a lease. If {0} held one for {1}, the next host waits until it expires.",
+                "Fast failover can't release a lease. If {Node} held one for {Hosts}, the next host waits until it expires.",
                 address, leased);
         }
         TransportMetrics.RecordFailover(remoting.Core.Metered, $"{address.Host}:{address.Port}", proof, duration);
@@ -86,14 +87,14 @@ internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
             _ when watch.WasOpen => "there is no proof of its end: it may hang, or its machine or the network may have failed",
             _ => "there is no proof of its end, because this node had no idle connection to it yet",
         };
-        remoting.Log.Warning("Fast failover can't remove {0}: {1}. {2}", member.Id.Address, why, Effect);
+        remoting.Log.Warning("Fast failover can't remove {Node}: {Reason}. {Effect}", member.Id.Address, why, Effect);
     }
 
     /// <summary>Explains once why a member that has ended isn't removed.</summary>
     public void ExplainRemoval(KnownMember ended, string why, MonotonicNanos now)
     {
         if (now.Value - ended.End!.At.Value >= Patience && IsDue(ended, FailoverStep.Removal))
-            remoting.Log.Warning("Fast failover can't remove {0}: {1}. {2}", ended.Id.Address, why, Effect);
+            remoting.Log.Warning("Fast failover can't remove {Node}: {Reason}. {Effect}", ended.Id.Address, why, Effect);
     }
 
     /// <summary>Explains once why the singletons of a member that has ended and is removed don't start.</summary>
@@ -102,7 +103,7 @@ internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
         if (now.Value - ended.RemovedAt!.Value.Value >= Patience && IsDue(ended, FailoverStep.Singletons))
         {
             remoting.Log.Warning(
-                "Fast failover can't start the singletons and shard coordinators of {0}, if it had any: {1}. {2}",
+                "Fast failover can't start the singletons and shard coordinators of {Node}, if it had any: {Reason}. {Effect}",
                 ended.Id.Address, why, Effect);
         }
     }

@@ -34,7 +34,7 @@ internal sealed class FailoverPort(TransportCore core, ILoggingAdapter log, Akka
             if (!_hasFailed)
             {
                 log.Warning(
-                    "TCP port {0} (actor-udp.fast-failover-port) can't be opened: {1}. "
+                    "TCP port {Port} (actor-udp.fast-failover-port) can't be opened: {Cause}. "
                         + "Until it is free, Akka's times apply if this node crashes.",
                     core.Settings.FastFailoverPort, e.Message);
             }

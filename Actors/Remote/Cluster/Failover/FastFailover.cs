@@ -23,6 +23,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     private readonly UdpRemoting _remoting;
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly Dictionary<UniqueAddress, KnownMember> _known = [];
+    private readonly Readiness _readiness;
     private readonly FailoverPort _port;
     private readonly LocalHosts _hosts;
     private readonly FailoverLog _log;
@@ -32,9 +33,9 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     private long _beatAt;
     private int _beats;
 
-    public FastFailover(UdpRemoting remoting)
+    public FastFailover(UdpRemoting remoting, Readiness readiness)
     {
-        _remoting = remoting;
+        (_remoting, _readiness) = (remoting, readiness);
         _port = new FailoverPort(remoting.Core, remoting.Log, Me.Uid);
         _hosts = new LocalHosts(_cluster.DowningProvider.DownRemovalMargin);
         _log = new FailoverLog(remoting, _hosts);
@@ -53,9 +54,9 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
         .Where(member => member.Status is MemberStatus.Up or MemberStatus.Leaving)
         .Select(member => member.UniqueAddress)];
 
-    // The application's actors may block the default dispatcher.
-    public static Props Props(UdpRemoting remoting) =>
-        AkkaProps.Create(() => new FastFailover(remoting)).WithDispatcher("akka.actor.internal-dispatcher");
+    // Like Akka's gossip, which a failover needs anyway. So a node whose thread pool is blocked doesn't vote.
+    public static Props Props(UdpRemoting remoting, Readiness readiness) =>
+        AkkaProps.Create(() => new FastFailover(remoting, readiness)).WithDispatcher(RemotingInternals.InternalDispatcher);
 
     protected override void PreStart()
     {
@@ -86,7 +87,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             // After a restart, this actor wouldn't know which actors may still run, here and on removed members.
-            _remoting.Log.Error(e, "Fast failover has failed to handle {0}. It continues.", message.GetType().Name);
+            _remoting.Log.Error(e, "Fast failover has failed to handle {MessageType}. It continues.", message.GetType().Name);
         }
     }
 
@@ -201,6 +202,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
         {
             var watch = other.Watch;
             watch.Observe(now);
+            _readiness.Publish(other);
             if (watch.Suspicion is { } suspicion && (!other.Ballot!.IsCompleted || other.Successors.Count > 0))
             {
                 Examine(other, suspicion, other.Ballot, isTick, now);
@@ -265,7 +267,8 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
         {
             if (isTick)
                 suspect.Watch.Confirm();
-            var awaited = voters.Where(voter => !voter.IsUnreachable && voter.Watch.Suspicion?.HasProof != true);
+            var awaited = voters.Where(voter =>
+                voter is { IsUnreachable: false, Watch: { IsBusy: false, Suspicion: not { HasProof: true } } });
             suspicion.Decide(Counted, awaited.Select(voter => voter.Id), now);
         }
         if (suspicion.Result is not { } decision)

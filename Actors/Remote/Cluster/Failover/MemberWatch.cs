@@ -60,6 +60,9 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
     /// <summary>See <see cref="IdleState.Stopped"/>.</summary>
     public bool SaysStopped { get; private set; }
 
+    /// <summary>Whether its actors don't run. With <c>busy-node-patience</c>, it stays reachable meanwhile.</summary>
+    public bool IsBusy => remoting.Liveness.SignOf(member.Address) == LifeSign.Busy;
+
     private TransportCore Core => remoting.Core;
 
     private PeerLink? Link => AkkaAddresses.TryToPeer(member.Address, out var peer) ? Core.Peers.Find(peer) : null;
@@ -235,7 +238,7 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
     private void OnConnection(IdleState state, Suspicion<UniqueAddress>? earlier, MonotonicNanos now)
     {
         if (IsOpen && state == IdleState.Broken)
-            remoting.Log.Debug("The idle connection to {0} is interrupted. That proves nothing.", member.Address);
+            remoting.Log.Debug("The idle connection to {Node} is interrupted. That proves nothing.", member.Address);
         IsOpen = state == IdleState.Opened;
         WasOpen |= IsOpen;
         SaysStopped |= state == IdleState.Stopped;

@@ -43,7 +43,10 @@ internal sealed class Removal(
         }
         else if (ended is { IsUnreachable: true, Member.Status: MemberStatus.Down })
         {
-            Gossip(ballot, ballot.DownAt ??= now, now);
+            // A busy member must see the change, too. Gossip is hurried when it can.
+            ballot.DownAt = Members.Any(other => other.Watch.IsBusy) ? null : ballot.DownAt ?? now;
+            if (ballot.DownAt is { } downAt)
+                Gossip(ballot, downAt, now);
 
             // Akka counts the ticks without convergence as time.
             if (now.Value >= _leaderActsAt && cluster.State is var state && cluster.SelfAddress.Equals(state.Leader)
@@ -114,7 +117,8 @@ internal sealed class Removal(
     }
 
     private int Turn() =>
-        Members.Count(other => other is { IsUnreachable: false, MayRun: true, Watch: { HasFeature: true, Suspicion: null } }
+        Members.Count(other =>
+            other is { IsUnreachable: false, MayRun: true, Watch: { HasFeature: true, Suspicion: null, IsBusy: false } }
             && Member.AddressOrdering.Compare(other.Id.Address, cluster.SelfAddress) < 0);
 
     private bool TryDown(UniqueAddress ended)
@@ -139,7 +143,7 @@ internal sealed class Removal(
         if (daemon is not EmptyLocalActorRef)
             return daemon;
         remoting.Log.Warning(
-            "Fast failover can't hurry removals, because Akka lacks the actor {0}. Upgrade ActorUdp.",
+            "Fast failover can't hurry removals, because Akka lacks the actor {Path}. Upgrade ActorUdp.",
             FailoverInternals.ClusterDaemon);
         return ActorRefs.Nobody;
     }

@@ -62,7 +62,7 @@ internal sealed class HandOffContext(UdpRemoting remoting)
             _ => "This region stops, but the coordinator or another region hasn't confirmed its last messages",
         };
         remoting.Log.Warning(
-            "{0}: {1} within {2} s. The hand-off continues, and messages may be lost (docs/deployments.md).",
+            "{ShardType}: {Problem} within {Seconds} s. The hand-off continues, and messages may be lost (docs/deployments.md).",
             type, problem, wait.Limit() / MonotonicNanos.PerSecond);
         TransportMetrics.CountHandOffTimeout(remoting.Core.Metered, wait, type, shard);
     }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ActorUdp.Cli.Processes;
+using ActorUdp.Remote;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.Singleton;
@@ -28,6 +29,8 @@ internal sealed class FailoverNode
         .On("regions", command => MemberSystem.RegionsAsync(_region, (int)command["count"]!))
         .On("singleton", StartSingleton)
         .On("leave", Leave)
+        .On("block", Block)
+        .On("monitors", _ => MonitorsAsync())
         .On("answers", _ => AnswersAsync())
         .On("entities", _ => new JsonObject { ["count"] = Volatile.Read(ref _living) })
         .On("processor", _ => new JsonObject { ["seconds"] = Environment.CpuUsage.TotalTime.TotalSeconds })
@@ -52,6 +55,26 @@ internal sealed class FailoverNode
             ClusterSingletonManager.Props(Props.Create<Singleton>(), "finish", ClusterSingletonManagerSettings.Create(_system)),
             "manager");
         _singleton = _system.ActorOf(ClusterSingletonProxy.Props("/user/manager", ClusterSingletonProxySettings.Create(_system)));
+    }
+
+    /// <summary>Occupies each thread that the pool has or adds, as synchronous waits do.</summary>
+    private static void Block(JsonObject command)
+    {
+        var until = Environment.TickCount64 + (1_000 * (int)command["seconds"]!);
+        for (var i = 0; i < 2_000; i++)
+            ThreadPool.UnsafeQueueUserWorkItem(_ => Thread.Sleep((int)Math.Max(0, until - Environment.TickCount64)), null);
+    }
+
+    /// <summary>Waits until the other members are responsive, and their heartbeats are monitored.</summary>
+    private async Task MonitorsAsync()
+    {
+        var cluster = Cluster.Get(_system);
+        while (cluster.State.Members.Any(member => member.Address != cluster.SelfAddress
+                && !cluster.FailureDetector.IsMonitoring(member.Address))
+            || RemotePeerStatus.Of(_system).Any(peer => peer is not { Path: RemotePath.Udp, State: RemotePeerState.Responsive }))
+        {
+            await Task.Delay(_interval).ConfigureAwait(false);
+        }
     }
 
     private void Leave(JsonObject command) =>

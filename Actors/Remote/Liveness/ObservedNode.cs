@@ -1,0 +1,106 @@
+using ActorUdp.Endpoints;
+using ActorUdp.Protocol;
+
+namespace ActorUdp.Remote;
+
+/// <summary>A member of the cluster, as the rest of the node sees it.</summary>
+/// <param name="Address">Its address.</param>
+/// <param name="Uid">Its process.</param>
+internal sealed record MemberFacts(Address Address, AkkaUid Uid)
+{
+    public bool IsSelf { get; init; }
+
+    public bool IsUnreachable { get; init; }
+
+    public bool IsDown { get; init; }
+
+    /// <summary>Whether it isn't Up yet, and doesn't count for a majority.</summary>
+    public bool IsJoining { get; init; }
+}
+
+/// <summary>Another member, or a node that remote death watch monitors. Guarded by the lock of <see cref="Liveness"/>.</summary>
+internal sealed class ObservedNode(UdpRemoting remoting, PeerAddress name, Address address)
+{
+    private readonly List<PatientDetector> _detectors = [];
+
+    public PeerAddress Name => name;
+
+    public Address Address => Member?.Address ?? address;
+
+    /// <summary>Null if it isn't a member.</summary>
+    public MemberFacts? Member { get; set; }
+
+    /// <summary>The member's process, or the one that was connected at the last heartbeat.</summary>
+    public AkkaUid Uid { get; private set; }
+
+    public PeerLiveness Life { get; private set; } = new(remoting.Core.NewId());
+
+    /// <summary>When its <see cref="PeerLiveness.Sign"/> has last changed.</summary>
+    public MonotonicNanos ChangedAt { get; set; }
+
+    /// <summary>Whether the log has said since then that this node is patient.</summary>
+    public bool IsAwaited { get; set; }
+
+    /// <summary>Null if the cluster's heartbeats don't go to it, or the application has its own failure detector.</summary>
+    public PatientDetector? ClusterDetector => _detectors.Find(detector => detector.Kind.IsOfCluster);
+
+    public PeerLink? Link => remoting.Core.Peers.Find(name);
+
+    /// <summary>Whether it has closed its connection in an orderly shutdown.</summary>
+    public bool HasLeft => remoting.Departed.LeftAt(name) is not null;
+
+    public bool IsConnected => Uid.IsKnown && Connected == Uid;
+
+    /// <summary>Whether another process answers at its address.</summary>
+    public bool IsReplaced => Uid.IsKnown && Connected is { IsKnown: true } connected && connected != Uid;
+
+    /// <summary>Whether only Akka's own remoting reaches it, which can't say why heartbeats are late.</summary>
+    public bool IsPlain => remoting.Peers.Find(Address) is { Snapshot.IsPlain: true };
+
+    private AkkaUid Connected => AkkaUid.In(Link?.Connection.Terms.Uid ?? 0);
+
+    public void OnHeartbeat(PatientDetector detector)
+    {
+        if (!_detectors.Contains(detector))
+        {
+            _detectors.RemoveAll(earlier => ReferenceEquals(earlier.Kind, detector.Kind));
+            _detectors.Add(detector);
+        }
+        Follow(Member?.Uid ?? Connected);
+    }
+
+    /// <summary>Forgets the failure detectors that Akka has removed.</summary>
+    /// <returns>Whether the node is still of interest.</returns>
+    public bool Refresh(MonotonicNanos now)
+    {
+        // The registry gets a new detector after its first heartbeat.
+        for (var i = _detectors.Count - 1; i >= 0; i--)
+        {
+            if (_detectors[i].DelayAt(now) > 0 && !_detectors[i].Kind.Registry.IsMonitoring(_detectors[i].Node!))
+                _detectors.RemoveAt(i);
+        }
+        Follow(Member?.Uid ?? (Uid.IsKnown ? Uid : Connected));
+        return Member is not null || _detectors.Count > 0;
+    }
+
+    public LifeFacts Observe(MonotonicNanos now)
+    {
+        var link = Link;
+        return new()
+        {
+            IsLate = _detectors.Exists(detector => detector.IsLate(now)),
+            IsUnreachable = Member is { IsUnreachable: true },
+            HeardAt = link?.Connection.Heard is var (uid, at) && Uid.IsKnown && AkkaUid.In(uid) == Uid ? at.Value : null,
+            HasEnded = HasLeft || IsReplaced || link?.Waits.Unavailable is { Reason: UnavailableReason.Refused },
+        };
+    }
+
+    private void Follow(AkkaUid uid)
+    {
+        if (!uid.IsKnown || uid == Uid)
+            return;
+        if (Uid.IsKnown)
+            Life = new(remoting.Core.NewId());
+        Uid = uid;
+    }
+}
