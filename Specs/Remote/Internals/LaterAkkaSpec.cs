@@ -23,6 +23,8 @@ public sealed class LaterAkkaSpec
 
         Assert.Collection(
             warnings,
+            line => Assert.Matches(
+                @"^actor-udp.lossless-hand-off = on .* lacks the collection \S+_pendingInvocations. The feature is off", line),
             line => Assert.Matches("^The priority of heartbeats .* lacks the actor /system/remote-watcher. Heartbeats", line),
             line => Assert.Matches("^The report of quarantines .* lacks the actor /system/endpointManager. Quarantined", line),
             line => Assert.Matches("lacks the field <HasCluster>k__BackingField. Settings.HasCluster is false", line),
@@ -46,7 +48,7 @@ public sealed class LaterAkkaSpec
     {
         var akka = new OtherAkka("_theStash");
 
-        Assert.Empty(await akka.StartAsync(""));
+        Assert.Empty(await akka.StartAsync("actor-udp.lossless-hand-off = off"));
         Assert.Empty(akka.Assemblies.Select(assembly => assembly.GetName().Name).Intersect(_optional));
     }
 

@@ -105,6 +105,7 @@ public sealed class ReferenceConfigurationSpec
     // Another allowed value. Some also need the companions below to avoid conflicts.
     private static string OtherValue(UdpSettingKey key) => key.ValueIn(new()) switch
     {
+        TimeSpan { Ticks: 0 } => "60 s",
         TimeSpan value => SettingUnits.Format(value * 1.5),
         bool value => value ? "off" : "on",
         string => "\"another-text-of-some-length\"",

@@ -109,7 +109,7 @@ public sealed class MetricsSpec : IDisposable
     {
         Histogram<double> => "histogram",
         ObservableUpDownCounter<long> => "gauge",
-        ObservableCounter<long> => "counter",
+        ObservableCounter<long> or ObservableCounter<double> or Counter<long> => "counter",
         _ => $"{instrument.GetType()}",
     };
 }

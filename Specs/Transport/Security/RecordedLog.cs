@@ -1,7 +1,7 @@
 namespace ActorUdp.Specs.Transport.Security;
 
 /// <summary>Keeps what is logged: level and text.</summary>
-internal sealed class RecordedLog() : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
+internal sealed class RecordedLog() : LoggingAdapterBase(SemanticLogMessageFormatter.Instance)
 {
     public List<string> Lines { get; } = [];
 

@@ -7,7 +7,7 @@ namespace ActorUdp.Remote;
 /// Decides which messages an actor of Akka gets now, and which later. Its mailbox calls it on the actor's thread, between two
 /// messages.
 /// </summary>
-internal abstract class Gate(HandOffContext context, IActorRef self)
+internal abstract class MailboxGate(HandOffContext context, IActorRef self)
 {
     private readonly Queue<Envelope> _released = new();
     private volatile bool _hasReleased;
@@ -83,8 +83,8 @@ internal abstract class Gate(HandOffContext context, IActorRef self)
     }
 }
 
-/// <summary>The queue that an actor would have anyway, with a <see cref="Gate"/> at its exit.</summary>
-internal class GatedQueue(IMessageQueue inner, Gate gate) : Messaging.IWrappedQueue, IUnboundedMessageQueueSemantics
+/// <summary>The queue that an actor would have anyway, with a <see cref="MailboxGate"/> at its exit.</summary>
+internal class GatedQueue(IMessageQueue inner, MailboxGate gate) : Messaging.IWrappedQueue, IUnboundedMessageQueueSemantics
 {
     public IMessageQueue Inner => inner;
 
@@ -103,7 +103,7 @@ internal class GatedQueue(IMessageQueue inner, Gate gate) : Messaging.IWrappedQu
     }
 
     /// <summary>Creates such queues.</summary>
-    public sealed class Type(MailboxType inner, Func<IActorRef, Gate> newGate) : MailboxType(null, null)
+    public sealed class Type(MailboxType inner, Func<IActorRef, MailboxGate> newGate) : MailboxType(null, null)
     {
         public override IMessageQueue Create(IActorRef owner, ActorSystem system) => inner.Create(owner, system) switch
         {
@@ -113,7 +113,7 @@ internal class GatedQueue(IMessageQueue inner, Gate gate) : Messaging.IWrappedQu
     }
 
     /// <summary>For an actor with a stash. Messages from the stash pass the gate again.</summary>
-    private sealed class Deque(IMessageQueue inner, Gate gate) : GatedQueue(inner, gate),
+    private sealed class Deque(IMessageQueue inner, MailboxGate gate) : GatedQueue(inner, gate),
         IUnboundedDequeBasedMessageQueueSemantics
     {
         public void EnqueueFirst(Envelope envelope) => ((IDequeBasedMessageQueueSemantics)Inner).EnqueueFirst(envelope);

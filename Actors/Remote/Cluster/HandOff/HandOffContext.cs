@@ -70,7 +70,7 @@ internal sealed class HandOffContext(UdpRemoting remoting)
     /// <summary>
     /// A coordinator whose node is leaving begins no rebalancing. Its successor wouldn't know about a shard that is half moved.
     /// </summary>
-    private sealed class CoordinatorGate(HandOffContext context, IActorRef coordinator) : Gate(context, coordinator)
+    private sealed class CoordinatorGate(HandOffContext context, IActorRef coordinator) : MailboxGate(context, coordinator)
     {
         protected override bool Passes(in Envelope envelope) => !HandOffInternals.IsRebalanceTick(envelope.Message)
             || (CoordinatedShutdown.Get(Cell.System).ShutdownReason is null

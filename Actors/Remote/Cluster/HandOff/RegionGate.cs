@@ -4,7 +4,7 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Remote;
 
 /// <summary>Connects a shard region or proxy with its <see cref="RegionHandOff{TMessage, TRegion}"/>.</summary>
-internal sealed class RegionGate : Gate, IShardRegion<Envelope, IActorRef>
+internal sealed class RegionGate : MailboxGate, IShardRegion<Envelope, IActorRef>
 {
     private const string Question = "actor-udp-hand-off ";
 

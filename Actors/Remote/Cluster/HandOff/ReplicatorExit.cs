@@ -18,7 +18,7 @@ internal sealed class ReplicatorExit(ActorSystem system, TimeProvider time)
     private Cluster Cluster => Cluster.Get(system);
 
     /// <summary>Returns the gate for a replicator of Akka's sharding.</summary>
-    public Gate NewGate(HandOffContext context, IActorRef replicator)
+    public MailboxGate NewGate(HandOffContext context, IActorRef replicator)
     {
         if (Interlocked.Exchange(ref _isStarted, 1) == 0)
         {
@@ -79,7 +79,7 @@ internal sealed class ReplicatorExit(ActorSystem system, TimeProvider time)
     /// <summary>
     /// When the cluster ends, Akka tells its subscribers that all members were removed. That would stop the replicator.
     /// </summary>
-    private sealed class ReplicatorGate(HandOffContext context, IActorRef replicator, ReplicatorExit exit) : Gate(
+    private sealed class ReplicatorGate(HandOffContext context, IActorRef replicator, ReplicatorExit exit) : MailboxGate(
         context, replicator)
     {
         private readonly List<Envelope> _removals = [];

@@ -6,7 +6,7 @@ namespace ActorUdp.Remote;
 /// Keeps <c>HandOff</c> from a shard until its <see cref="ShardDrain{TActor}"/> is over. The stop message would overtake what an
 /// entity has stashed, and the shard would forget its own buffers.
 /// </summary>
-internal sealed class ShardGate(HandOffContext context, IActorRef shard) : Gate(context, shard)
+internal sealed class ShardGate(HandOffContext context, IActorRef shard) : MailboxGate(context, shard)
 {
     private readonly List<Envelope> _handOffs = [];
     private ShardDrain<IActorRef>? _drain;
