@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 
 namespace ActorUdp;
 
@@ -9,6 +10,19 @@ public sealed class BindException : Exception
         : base(message, cause)
     {
     }
+
+    /// <summary>Why a port can't be opened, and what to do, as whole sentences without the settings.</summary>
+    internal string Advice => (InnerException as SocketException)?.SocketErrorCode switch
+    {
+        SocketError.AddressAlreadyInUse => "Stop the process that uses it.",
+        SocketError.AccessDenied when OperatingSystem.IsWindows() =>
+            "Windows has reserved it, for example for Hyper-V, or another "
+            + "process has it. Choose a port that 'netsh int ipv4 show excludedportrange protocol=udp' doesn't list.",
+        SocketError.AccessDenied =>
+            "The system forbids it. Ports below 1024 need a privilege, and a security profile may forbid others.",
+        SocketError.AddressNotAvailable => "Its address doesn't belong to this machine. Correct the host name.",
+        _ => $"The system says: {InnerException?.Message.TrimEnd('.')}.",
+    };
 }
 
 /// <summary>The connection to a peer could not be established.</summary>

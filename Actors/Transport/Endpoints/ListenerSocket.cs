@@ -29,6 +29,9 @@ internal sealed class ListenerSocket(TransportCore core) : IDatagramSocket
     /// <inheritdoc cref="IDatagramSocket.Problem"/>
     public string? Problem => _current?.Problem;
 
+    /// <summary>Why the socket couldn't be bound the last time that this failed; null: it never has.</summary>
+    public BindException? Failure { get; private set; }
+
     /// <summary>Whether this node works without UDP.</summary>
     public bool IsDisabled { get; private set; }
 
@@ -51,7 +54,7 @@ internal sealed class ListenerSocket(TransportCore core) : IDatagramSocket
             var remedy = local is UnixEndPoint && OperatingSystem.IsLinux()
                 ? $"Set actor-udp.hostname to unix: and the path of a new file, in a folder that this process may write to."
                 : $"Set actor-udp.hostname to an address of this machine and actor-udp.port to a free port.";
-            throw new BindException($"Can't listen on {NameOf(local)}: {why}. {remedy}", e);
+            throw Failure = new BindException($"Can't listen on {NameOf(local)}: {why}. {remedy}", e);
         }
         _bound = _current.LocalEndPoint;
         IsDisabled = false;

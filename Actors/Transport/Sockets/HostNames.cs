@@ -6,6 +6,8 @@ namespace ActorUdp.Sockets;
 /// <summary>Resolves host names.</summary>
 internal static class HostNames
 {
+    private const int DiscardPort = 9;
+
     /// <summary>Resolves a peer's host name again. Its address may have changed. An IP address is its own result.</summary>
     /// <param name="network">The network that resolves names.</param>
     /// <param name="family">The preferred kind of addresses.</param>
@@ -55,11 +57,12 @@ internal static class HostNames
     // Nodes on the same machine seem to connect from the address of this node, whatever their own is.
     private static bool IsOfThisMachine(IPAddress address)
     {
-        using var socket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
         try
         {
-            socket.Bind(new IPEndPoint(address, 0));
-            return true;
+            // This sends nothing. Binding would also succeed for other addresses, with Linux's ip_nonlocal_bind and under Wine.
+            using var socket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+            socket.Connect(address, DiscardPort);
+            return IPAddress.IsLoopback(address) || address.Equals(((IPEndPoint)socket.LocalEndPoint!).Address);
         }
         catch (SocketException)
         {

@@ -174,20 +174,20 @@ internal static class Fragmentation
     public static void Disable(Socket socket, SocketOptions options)
     {
         var isV6 = socket.AddressFamily == AddressFamily.InterNetworkV6;
+
+        // A dual-mode socket needs the options of both versions.
         if (OperatingSystem.IsLinux())
         {
-            // A dual-mode socket needs both.
             options.TrySetRaw(socket, ProtocolIp, LinuxMtuDiscover, LinuxProbe);
             if (isV6)
                 options.TrySetRaw(socket, ProtocolIpV6, LinuxMtuDiscoverV6, LinuxProbe);
         }
-        else if (isV6)
-        {
-            options.TrySetRaw(socket, ProtocolIpV6, OperatingSystem.IsWindows() ? WindowsDontFragmentV6 : BsdDontFragmentV6, 1);
-        }
         else
         {
-            options.TrySet(socket, SocketOptionLevel.IP, SocketOptionName.DontFragment, 1);
+            if (isV6)
+                options.TrySetRaw(socket, ProtocolIpV6, OperatingSystem.IsWindows() ? WindowsDontFragmentV6 : BsdDontFragmentV6, 1);
+            if (!isV6 || socket.DualMode)
+                options.TrySet(socket, SocketOptionLevel.IP, SocketOptionName.DontFragment, 1);
         }
     }
 }

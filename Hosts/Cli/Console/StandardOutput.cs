@@ -8,7 +8,7 @@ namespace ActorUdp.Cli.Console;
 /// </summary>
 internal static class StandardOutput
 {
-    public static Stream Open() => OperatingSystem.IsWindows() ? System.Console.OpenStandardOutput() : new UnixStream(null);
+    public static Stream Open() => new RawStream(null);
 
     /// <summary>
     /// Reports that the reader of stdout has closed the pipe. Otherwise, <c>actorudp ping … | head</c> would never end.
@@ -16,13 +16,16 @@ internal static class StandardOutput
     /// <param name="gone">Called for each write that fails. The data of that write is lost.</param>
     public static void Watch(Action gone)
     {
-        if (!OperatingSystem.IsWindows() && System.Console.IsOutputRedirected)
-            System.Console.SetOut(new StreamWriter(new UnixStream(gone)) { AutoFlush = true });
+        if (!System.Console.IsOutputRedirected)
+            return;
+        var encoding = OperatingSystem.IsWindows() ? System.Console.Out.Encoding : null;
+        System.Console.SetOut(new StreamWriter(new RawStream(gone), encoding) { AutoFlush = true });
     }
 
-    private sealed class UnixStream(Action? gone) : Stream
+    private sealed class RawStream(Action? gone) : Stream
     {
         private const int Descriptor = 1;
+        private const int WindowsHandle = -11;
         private const int Interrupted = 4;
         private const int AgainLinux = 11;
         private const int AgainBsd = 35;
@@ -45,25 +48,24 @@ internal static class StandardOutput
         {
             while (!buffer.IsEmpty)
             {
-                var written = Write(Descriptor, in MemoryMarshal.GetReference(buffer), buffer.Length);
+                ref readonly var first = ref MemoryMarshal.GetReference(buffer);
+                var written = !OperatingSystem.IsWindows() ? Write(Descriptor, in first, buffer.Length)
+                    : WriteFile(GetStdHandle(WindowsHandle), in first, buffer.Length, out var count, overlapped: 0) ? count
+                    : -1;
                 if (written >= 0)
                 {
                     buffer = buffer[(int)written..];
                     continue;
                 }
                 var error = Marshal.GetLastPInvokeError();
-                if (error == (OperatingSystem.IsLinux() ? AgainLinux : AgainBsd))
+                if (!OperatingSystem.IsWindows() && error == (OperatingSystem.IsLinux() ? AgainLinux : AgainBsd))
                 {
                     Thread.Sleep(1); // Another program has made the descriptor non-blocking, and its reader is slow.
                 }
-                else if (error != Interrupted && gone is not null)
+                else if (OperatingSystem.IsWindows() || error != Interrupted)
                 {
-                    gone();
+                    (gone ?? throw new IOException(Marshal.GetPInvokeErrorMessage(error), error)).Invoke();
                     return;
-                }
-                else if (error != Interrupted)
-                {
-                    throw new IOException(Marshal.GetPInvokeErrorMessage(error), error);
                 }
             }
         }
@@ -83,5 +85,13 @@ internal static class StandardOutput
         [DllImport("libc", EntryPoint = "write", SetLastError = true)]
         [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
         private static extern nint Write(int descriptor, in byte first, nint count);
+
+        [DllImport("kernel32", SetLastError = true)]
+        [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+        private static extern bool WriteFile(nint file, in byte first, int count, out int written, nint overlapped);
+
+        [DllImport("kernel32")]
+        [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+        private static extern nint GetStdHandle(int number);
     }
 }

@@ -61,6 +61,7 @@ internal sealed class SendSession
     private readonly Pacer _pacer;
     private readonly BlockedChannels _blocked;
     private readonly PathMtuDiscovery _mtu;
+    private readonly SlowHost _host = new();
     private Heartbeat _heartbeat;
     private int _datagramSize;
     private int _ackThreshold = AckThreshold.Minimum;
@@ -155,6 +156,8 @@ internal sealed class SendSession
             _loss.OnAck(frame.Ack, now);
             if ((long)frame.Ack.Largest >= _askedSince)
                 _askedSince = Deadline.Never;
+            if (Terms.IsSameMachine)
+                _host.OnAck(_loss.Delivered, _loss.PacketsLost, _channels.HasSendable ? _datagramSize : 0, now);
             ChooseDatagramSize(now);
             ChooseAckThreshold();
         }
@@ -336,9 +339,9 @@ internal sealed class SendSession
     {
         var time = _rtt.Minimum < RttEstimator.LocalPath ? Pacer.Quantum : Pacer.Quantum / MinimumInBurst;
         var limit = Math.Min(_congestion.PacingRate(_rtt) * time, (double)_congestion.Window / MinimumInWindow);
-        _mtu.RaiseSearchLimit(limit * ProbeSizeFactor, now);
+        _mtu.RaiseSearchLimit(Math.Max(limit, _host.Size) * ProbeSizeFactor, now);
         var size = _mtu.Size;
-        var minimum = _mtu.IsKnown ? size : Math.Min(size, Math.Max(_mtu.Base, EthernetPayload));
+        var minimum = _mtu.IsKnown ? size : Math.Min(size, Math.Max(_mtu.Base, Math.Max(EthernetPayload, _host.Size)));
         while (size > minimum && size > (size == _datagramSize ? 2 * limit : limit))
             size = Math.Max(minimum, size / 2);
         if (size == _datagramSize)

@@ -27,6 +27,9 @@ internal enum Features
     /// <summary>The listener's transport says why its heartbeats are late.</summary>
     Liveness = 32,
 
+    /// <summary>The listener also continues traces that aren't sampled.</summary>
+    UnsampledTraces = 64,
+
     /// <summary>
     /// Payloads may be compressed. The dialer sets it if the Welcome names the same compression as its own settings.
     /// </summary>

@@ -26,6 +26,40 @@ public sealed class RefusedOptionsSpec
         Assert.Equal(text, await inbox.NextText());
     }
 
+    [Theory]
+    [InlineData("on")]
+    [InlineData("off")]
+    public async Task Nodes_use_UDP_without_each_single_option(string batches)
+    {
+        var settings = $"path = udp, batch-io = {batches}, hostname = \"0.0.0.0\", public-hostname = \"127.0.0.1\"";
+        await using var b = Node.Start("b", new FaultyNetwork(), "path = udp");
+        var inbox = b.Named("inbox");
+        for (var (number, hasRefused) = (0, true); hasRefused; number++)
+        {
+            var options = new RefusingOne(number);
+            await using var a = Node.Start("a", NetworkWith(options), settings);
+            var own = a.Named("inbox");
+
+            a.Open(b, "inbox").TrySend(new string('x', 100_000));
+            b.Open(a, "inbox").TrySend("back");
+
+            Assert.Equal((100_000, "back"), ((await inbox.NextText()).Length, await own.NextText()));
+            hasRefused = options.Calls > number;
+        }
+    }
+
+    [Theory]
+    [InlineData(SocketError.AddressAlreadyInUse, "Stop the process")]
+    [InlineData(SocketError.AccessDenied, " port")]
+    [InlineData(SocketError.AddressNotAvailable, "doesn't belong to this machine")]
+    public void The_advice_for_a_port_depends_on_the_error(SocketError error, string advice)
+    {
+        var given = new BindException("", new SocketException((int)error)).Advice;
+
+        Assert.Contains(advice, given, StringComparison.OrdinalIgnoreCase);
+        Assert.Equal(error == SocketError.AddressAlreadyInUse, given.StartsWith("Stop", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task A_buffer_above_the_limit_of_the_system_is_made_smaller_and_reported()
     {
@@ -75,6 +109,20 @@ public sealed class RefusedOptionsSpec
 
     private static FaultyNetwork NetworkWith(SocketOptions options) =>
         new() { Buffers = buffers => buffers with { Options = options } };
+
+    private sealed class RefusingOne(int number) : SocketOptions
+    {
+        private int _calls;
+
+        public int Calls => _calls;
+
+        protected override void Set(int value, Action call)
+        {
+            if (Interlocked.Increment(ref _calls) == number + 1)
+                throw new SocketException((int)SocketError.ProtocolOption);
+            call();
+        }
+    }
 
     private sealed class Refusing(SocketError error, int above = -1) : SocketOptions
     {

@@ -138,7 +138,8 @@ public sealed class UdpSocketSpec : IDisposable
         var recorder = Recorder.On(sender);
 
         Assert.Equal(SocketError.Success, sender.SendTo([1], Address(sender)));
-        Assert.Equal(SocketError.ConnectionRefused, await recorder.NextError());
+        var closed = OperatingSystem.IsWindows() ? SocketError.ConnectionReset : SocketError.ConnectionRefused;
+        Assert.Equal(closed, await recorder.NextError());
 
         using var back = UdpSocket.Bind(nobody, Buffers(batches), 65_507);
         back.SendTo([2], sender.LocalEndPoint.Serialize());
@@ -313,7 +314,11 @@ public sealed class UdpSocketSpec : IDisposable
         sender.SendTo(Bytes(1_500), Address(receiver));
         sender.SendTo(Bytes(1_000), Address(receiver));
 
-        Assert.InRange((await recorder.Next()).Bytes.Length, 1_001, 1_500);
+        // Windows drops it, and reports that. Other systems cut it.
+        if (OperatingSystem.IsWindows())
+            Assert.Equal(SocketError.MessageSize, await recorder.NextError());
+        else
+            Assert.InRange((await recorder.Next()).Bytes.Length, 1_001, 1_500);
         Assert.Equal(Bytes(1_000), (await recorder.Next()).Bytes);
     }
 
