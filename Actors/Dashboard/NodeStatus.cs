@@ -92,9 +92,10 @@ internal sealed class NodeStatus(ActorSystem system)
     }
 
     /// <summary>Returns a row for each peer. Those with problems are first.</summary>
-    private static Row[] Rows(UdpTransport? transport) => transport is null ? [] : [.. Rows(transport.Core).OrderBy(row => row.State == "connected")];
+    private Row[] Rows(UdpTransport? transport) =>
+        transport is null ? [] : [.. Rows(transport.Core).OrderBy(row => row.State == "connected")];
 
-    private static IEnumerable<Row> Rows(TransportCore core)
+    private IEnumerable<Row> Rows(TransportCore core)
     {
         HashSet<PeerAddress> plain = [.. core.Remoting?.PlainPeers ?? []];
         var inbound = core.Inbound.ToLookup(link => link.Peer);
@@ -106,7 +107,10 @@ internal sealed class NodeStatus(ActorSystem system)
             yield return Of(link.Peer, dialed) with
             {
                 Name = link.NodeName.Length > 0 ? link.NodeName : dialed.FirstOrDefault()?.Connection.Peer.NodeName ?? "",
-                State = stats.State == OutboundState.Established ? "connected" : link.Waits.Unavailable is null ? "connecting" : "unreachable",
+                State = stats.State == OutboundState.Established ? "connected"
+                    : Events.HasLeft(link.Peer) ? "left"
+                    : link.Waits.Unavailable is null ? "connecting"
+                    : "unreachable",
                 Problem = stats.State == OutboundState.Established ? "" : link.Waits.Unavailable is { } why ? why.Message : "",
                 Path = link.Peer.IsUnadvertised && dialed.Length > 0 ? PathOf(dialed[0]) : PathTo(link),
                 RoundTrip = stats.Rtt,

@@ -24,6 +24,9 @@ internal sealed class RecentEvents
 
     private readonly Lock _lock = new();
     private readonly List<Entry> _entries = [];
+
+    // The peers that have said that they shut down, until they are connected again.
+    private readonly HashSet<PeerAddress> _left = [];
     private long _version;
 
     public RecentEvents(ActorSystem system)
@@ -52,6 +55,8 @@ internal sealed class RecentEvents
         var peer = (happened as PeerEvent)?.Peer.HostAndPort;
         lock (_lock)
         {
+            if (IsOrderly(happened))
+                level = EventLevel.Info;
             var same = _entries.FindLastIndex(_entries.Count - 1, Math.Min(Compared, _entries.Count), entry => entry.Peer == peer && entry.Text == text);
             var count = 1;
             if (same >= 0)
@@ -66,6 +71,13 @@ internal sealed class RecentEvents
             _entries.Add(new Entry(peer, level, text, time, count));
             _version++;
         }
+    }
+
+    /// <summary>Whether a peer has shut down in order, and isn't back.</summary>
+    public bool HasLeft(PeerAddress peer)
+    {
+        lock (_lock)
+            return _left.Contains(peer);
     }
 
     /// <summary>Writes the events as JSON, the latest first.</summary>
@@ -90,6 +102,28 @@ internal sealed class RecentEvents
         json.WriteEndArray();
         json.Flush();
         return buffer.WrittenMemory;
+    }
+
+    /// <summary>Whether an event only follows from an orderly shutdown.</summary>
+    private bool IsOrderly(TransportEvent happened)
+    {
+        switch (happened)
+        {
+            case PeerClosed { Reason: CloseReason.Shutdown } or PeerLeft { Reason: CloseReason.Shutdown }:
+                if (_left.Count >= NodeStatus.MaximumPeers)
+                    _left.Clear();
+                _left.Add(((PeerEvent)happened).Peer);
+                return true;
+            case PeerConnected connected:
+                _left.Remove(connected.Peer);
+                return false;
+            case PeerRejected { Reason: RejectReason.ShuttingDown }:
+            case MessagesUndelivered { Reason: UndeliveredReason.ClosedByPeer }:
+            case PeerUnreachable or PeerRestarted:
+                return _left.Contains(((PeerEvent)happened).Peer);
+            default:
+                return false;
+        }
     }
 
     private sealed record Entry(string? Peer, EventLevel Level, string Text, DateTime Time, int Count);

@@ -90,7 +90,12 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
                 actor-udp { fast-failover = on, busy-node-patience = 60 s }
                 """);
         }
-        await network.Advance(TimeSpan.FromSeconds(20));
+        await network.Until(
+            () => network["a"].Udp.Core.Remoting!.Members.Count(member => member is { Status: "Up", Failover: "ready" }) == 5,
+            TimeSpan.FromMinutes(1));
+
+        // Until all members monitor each other.
+        await network.Advance(TimeSpan.FromSeconds(10));
         var node = await WebNode.Start(system: network["a"].System);
         await using var server = node.Server;
         await using var browser = await Browser.Open(chromium, node.Page);

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
@@ -7,6 +8,31 @@ namespace ActorUdp.Specs.Dashboard;
 
 public sealed partial class EndpointSpec
 {
+    /// <summary>What docs/operations.md shows for an application without authentication.</summary>
+    [Fact]
+    public async Task A_filter_keeps_all_of_the_page_on_a_private_port()
+    {
+        await using var node = await WebNode.Start();
+        var builder = WebNode.NewServer();
+        builder.WebHost.UseUrls("http://127.0.0.1:0", "http://127.0.0.1:0");
+        await using var app = builder.Build();
+        var port = 0;
+        app.MapActorUdp("/actor-udp", node.System).AddEndpointFilter(async (call, next) =>
+            call.HttpContext.Connection.LocalPort == port ? await next(call) : Results.NotFound());
+        await app.StartAsync();
+        Uri[] urls = [.. app.Urls.Select(url => new Uri(url))];
+        port = urls[1].Port;
+
+        foreach (var path in (string[])["actor-udp/", "actor-udp/status", "actor-udp/dashboard.js"])
+        {
+            foreach (var url in urls)
+            {
+                using var response = await node.Client.GetAsync(new Uri(url, path), HttpCompletionOption.ResponseHeadersRead);
+                Assert.Equal(url.Port == port ? HttpStatusCode.OK : HttpStatusCode.NotFound, response.StatusCode);
+            }
+        }
+    }
+
     [Fact]
     public async Task Serves_files_that_load_nothing_from_elsewhere()
     {

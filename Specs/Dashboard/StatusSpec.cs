@@ -10,7 +10,7 @@ namespace ActorUdp.Specs.Dashboard;
 public sealed class StatusSpec
 {
     [Fact]
-    public async Task Shows_a_peer_until_it_is_unreachable()
+    public async Task Shows_a_peer_that_shuts_down_without_an_error()
     {
         await using var node = await WebNode.Start();
         var other = node.StartOther("stock");
@@ -23,7 +23,7 @@ public sealed class StatusSpec
         Assert.All([row[5], row[6], row[8]], value => Assert.True((long)value! > 0, $"{row}"));
 
         await other.Core.System.Terminate();
-        row = await page.Peer(address, "unreachable");
+        row = await page.Peer(address, "left");
         Assert.NotEqual("", (string?)row[3]);
 
         // A page that is opened later shows earlier events.
@@ -31,6 +31,7 @@ public sealed class StatusSpec
         JsonNode events = await later.Until("events", events => events.AsArray().Count > 1);
         Assert.Equal((address, "Outgoing connection open", "good"), Fields(events.AsArray()[^1]!));
         Assert.Equal((address, "Outgoing connection closed by the peer (Shutdown)", "info"), Fields(events.AsArray()[^2]!));
+        Assert.DoesNotContain(events.AsArray(), happened => (string?)happened!["level"] is "error" or "warning");
     }
 
     [Fact]

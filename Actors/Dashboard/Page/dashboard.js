@@ -213,8 +213,8 @@ function renderCharts() {
 
 // Table
 
-const stateTexts = { connected: 'Connected', connecting: 'Connecting', unreachable: 'Unreachable' };
-const severity = ['unreachable', 'connecting', 'connected'];
+const stateTexts = { connected: 'Connected', connecting: 'Connecting', unreachable: 'Unreachable', left: 'Shut down' };
+const severity = ['unreachable', 'connecting', 'connected', 'left'];
 const latest = (peer, name) => peer.points.at(-1)[name];
 const columns = [
   { title: 'Address', name: 'address', value: peer => peer.address },
@@ -342,6 +342,7 @@ const memberProblems = {
   Silent: 'Nothing answers',
   Ended: 'Its process no longer runs',
 };
+const hasLeft = (memberStatus, state) => state === 'Ended' && (memberStatus === 'Leaving' || memberStatus === 'Exiting');
 let shownMembers = '';
 
 function renderMembers() {
@@ -355,7 +356,7 @@ function renderMembers() {
   const rows = status.members.map(([address, memberStatus, roles, version, state, failover, isSelf, isUnreachable]) => {
     const row = document.createElement('tr');
     row.setAttribute('role', 'row');
-    row.className = state.toLowerCase();
+    row.className = hasLeft(memberStatus, state) ? 'left' : state.toLowerCase();
     const header = add(row, 'th');
     header.scope = 'row';
     add(header, 'bdi', 'member', address);
@@ -375,12 +376,12 @@ function renderMembers() {
 // Page
 
 function summary() {
-  const count = status.peerCount;
+  const count = status.peerCount - [...peers.values()].filter(peer => peer.state === 'left').length;
   if (status.isStopped) {
     return ['bad', 'The actor system has shut down'];
   }
   const states = Object.keys(memberProblems)
-    .map(state => [state.toLowerCase(), status.members.filter(member => member[4] === state).length])
+    .map(state => [state.toLowerCase(), status.members.filter(member => member[4] === state && !hasLeft(member[1], state)).length])
     .filter(([, members]) => members > 0);
   if (states.length) {
     const level = states.every(([state]) => state === 'busy') ? 'warning' : 'bad';
