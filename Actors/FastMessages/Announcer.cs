@@ -35,7 +35,7 @@ internal sealed class Announcer : UntypedActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    // Other nodes wait for the answers, even if the application blocks all threads of its dispatcher.
+    // Other nodes wait for the answers, so they don't depend on a default dispatcher that the application has replaced.
     public static Props Props(FastFormats formats, UdpRemoting remoting) =>
         Akka.Actor.Props.Create(() => new Announcer(formats, remoting)).WithDispatcher("akka.actor.internal-dispatcher");
 

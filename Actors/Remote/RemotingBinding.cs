@@ -44,7 +44,7 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
     public Features FeaturesWith(UdpSettings settings) =>
         Features.Liveness
         | (remoting.Encoder.AcceptsFormats ? Features.Formats : Features.None)
-        | (settings.Traces ? Features.ActorTraces : Features.None)
+        | (settings.Traces ? Features.ActorTraces | Features.UnsampledTraces : Features.None)
         | (remoting.Cluster?.Prepare(settings) ?? Features.None);
 
     public ulong UidFrom(ulong random) => new AkkaUid(AddressUidExtension.Uid(remoting.System)).Extend(random);
@@ -59,9 +59,8 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
     }
 
     public void OnBindFailed(BindException cause) => remoting.Log.Warning(
-        "UDP port {Port} can't be opened: {Cause}. Stop the process that uses it. This node tries again each second. "
-            + "Until then, {Effect}.",
-        Core.Settings.Port, cause.InnerException?.Message,
+        "UDP port {Port} can't be opened. {Advice} This node tries again each second. Until then, {Effect}.",
+        Core.Settings.Port, cause.Advice,
         remoting.HasTcp ? "all messages use TCP" : "this node can't exchange messages");
 
     public IRemoteNode NewNode(PeerLink link) => new AkkaNode(remoting, link);

@@ -13,6 +13,7 @@ internal static class TraceInternals
     private const string TaskMessage = "Akka.Dispatch.SysMsg.ActorTaskSchedulerMessage";
     private const string Scheduled = "Akka.Actor.Scheduler.ScheduledTellMsg";
     private const string ScheduledQuietly = $"{Scheduled}NoInfluenceReceiveTimeout";
+    private const string Company = "Akka.NET Team";
     private const string Timer = "Timer";
     private const string PubSub = $"{AkkaEntry.Tools}.PublishSubscribe";
     private const string Persistent = $"{AkkaEntry.Persistence}.Eventsourced";
@@ -21,6 +22,7 @@ internal static class TraceInternals
     // It puts the answers of a journal in order. KeptTraces gives them their traces back.
     private const string Resequencer = $"{AkkaEntry.Persistence}.Journal.AsyncWriteJournal+Resequencer";
 
+    private static readonly ConcurrentDictionary<Assembly, bool> _assemblies = new();
     private static readonly Type? _scheduled = AkkaEntry.FindType(Scheduled);
     private static readonly Type? _scheduledQuietly = AkkaEntry.FindType(ScheduledQuietly);
     private static readonly PropertyInfo? _taskException =
@@ -54,6 +56,7 @@ internal static class TraceInternals
         Key,
         [
             .. typeof(TraceInternals).GetMethods().Select(EntryOf).OfType<AkkaEntry>(),
+            AkkaEntry.That($"the company {Company} in its assemblies", () => IsOfAkka(typeof(ActorSystem))),
             AkkaEntry.That($"the property {TaskMessage}.Exception", () => _taskException is not null),
             AkkaEntry.That($"the constructor of {Scheduled}", () => Wraps(_scheduled, typeof(object))),
             AkkaEntry.That(
@@ -92,13 +95,15 @@ internal static class TraceInternals
         {
             log.Warning(
                 "A part of {Setting} doesn't work with .NET {Version}, which lacks the field Activity._spanId. Spans that "
-                    + "begin in Akka's "
-                + "actors or in timers have a parent that isn't exported. Upgrade ActorUdp.",
+                    + "begin in Akka's actors or in timers have a parent that isn't exported. Upgrade ActorUdp.",
                 Key, Environment.Version);
         }
     }
 
-    public static bool IsOfAkka(Type type) => type.Assembly.FullName is ['A', 'k', 'k', 'a', '.' or ',', ..];
+    /// <summary>Whether a type is from one of Akka's packages. Applications have such names, too.</summary>
+    public static bool IsOfAkka(Type type) => type.Assembly.FullName is ['A', 'k', 'k', 'a', '.' or ',', ..]
+        && _assemblies.GetOrAdd(
+            type.Assembly, static assembly => assembly.GetCustomAttribute<AssemblyCompanyAttribute>()?.Company == Company);
 
     /// <summary>The role of one of Akka's actors.</summary>
     public static ActorRole RoleOf(Type actor) => actor switch
@@ -115,6 +120,9 @@ internal static class TraceInternals
     /// <summary>Whether a message of a journal ends the first handler of a persistent actor.</summary>
     public static bool IsAnswerOfJournal(object message) =>
         message.GetType() is { Namespace: AkkaEntry.Persistence } type && _answers.Contains(type.Name);
+
+    /// <summary>Whether such an answer ends a write. Otherwise, the handler only had to wait for earlier ones.</summary>
+    public static bool EndsWrite(object answer) => answer.GetType().Name != _answers[^1];
 
     /// <summary>The fields of a type with stashes, or with the handlers that wait until their events are stored.</summary>
     public static IEnumerable<FieldInfo> KeepingFieldsOf(Type? type) => type is null ? [] : type

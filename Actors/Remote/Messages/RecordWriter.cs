@@ -60,7 +60,8 @@ internal static class RecordWriter
             return SendResult.TooLarge;
 
         // The message is more important than its trace.
-        var trace = record is { Sender: TracedSender traced, Kind: RecordKind.Message } && terms.Allows(Features.ActorTraces)
+        var trace = record is { Sender: TracedSender traced, Kind: RecordKind.Message }
+            && terms.Allows(traced.Trace.IsSampled ? Features.ActorTraces : Features.UnsampledTraces)
             && maximum + TraceFormat.RoomFor(traced.Trace) <= IRemoting.MaximumHeader ? traced.Trace : null;
         maximum += trace is null ? 0 : TraceFormat.RoomFor(trace);
         var rented = maximum > StackLimit ? ArrayPool<byte>.Shared.Rent(maximum) : null;

@@ -58,8 +58,7 @@ internal sealed class Incarnation(RemotePeer peer, ulong uid, Features features)
             return;
         remoting.Log.Warning(
             "{Node} hasn't said {When} which formats it accepts. Messages to this process keep Akka's format, except for "
-                + "types that it "
-            + "has already accepted. Check that it can connect to {Self}.",
+                + "types that it has already accepted. Check that it can connect to {Self}.",
             peer.Address, when, remoting.DefaultAddress);
         peer.Wake();
     }

@@ -15,8 +15,8 @@ internal sealed class DeadLetterSpans(IActorRefProvider provider) : MinimalActor
     {
         // Shard regions put the reason into a dead letter.
         if ((message is DeadLetter { Message: Dropped dropped } ? dropped : message) is not AllDeadLetters letter
-            || letter is SuppressedDeadLetter
-            || ((letter.Sender as TracedSender)?.Trace ?? MessageTrace.For(letter.Message)) is not { } trace)
+            || letter is SuppressedDeadLetter || IsConfirmation(letter.Message)
+            || ((letter.Sender as TracedSender)?.Trace ?? MessageTrace.For(letter.Message)) is not { IsSampled: true } trace)
         {
             return;
         }
@@ -36,4 +36,9 @@ internal sealed class DeadLetterSpans(IActorRefProvider provider) : MinimalActor
             // A listener that fails must not keep the event from other subscribers.
         }
     }
+
+    // Akka confirms snapshots, deletions and subscriptions, also to actors that don't care.
+    private static bool IsConfirmation(object message) => message is not Status && ActorRoles.IsOfAkka(message)
+        && message.GetType().Name is var name
+        && (name.EndsWith("Success", StringComparison.Ordinal) || name.EndsWith("Ack", StringComparison.Ordinal));
 }

@@ -19,11 +19,12 @@ internal sealed class KeptTraces
     private int _notedId;
 
     // Several requests may send the same object, also without a trace. So each stashed message has an entry.
-    private Dictionary<Stashed, Queue<MessageTrace?>>? _stashed;
+    private Dictionary<Stashed, Queue<Kept>>? _stashed;
 
     // The handlers of a persistent actor, and their traces. Each answer of the journal ends the first one.
     private ICollection? _handlers;
-    private Queue<MessageTrace?>? _handlerTraces;
+    private Queue<Kept>? _handlerTraces;
+    private DateTime _lastWrite;
     private bool _isAnswer;
 
     /// <summary>Returns the trace that a message gets back; null: none.</summary>
@@ -44,10 +45,19 @@ internal sealed class KeptTraces
                 return null;
             if (traces.Count == 1)
                 _stashed.Remove(key);
-            return traces.Dequeue();
+            var (stashed, stashedAt) = traces.Dequeue();
+            stashed?.AddWait("wait in stash", stashedAt, _cell!.Self);
+            return stashed;
         }
         _isAnswer = _handlerTraces is { Count: > 0 } && TraceInternals.IsAnswerOfJournal(envelope.Message);
-        return _isAnswer ? _handlerTraces!.Peek() : null;
+        if (!_isAnswer)
+            return null;
+
+        // One span for all events of a turn.
+        var (trace, since) = _handlerTraces!.Peek();
+        if (trace is not null && since != _lastWrite && TraceInternals.EndsWrite(envelope.Message))
+            trace.AddWait("wait for journal", _lastWrite = since, _cell!.Self);
+        return trace;
     }
 
     /// <summary>Keeps the trace of the current message if the actor has stashed it.</summary>
@@ -62,7 +72,7 @@ internal sealed class KeptTraces
             var key = new Stashed(last.Value);
             if (!(_stashed ??= []).TryGetValue(key, out var traces))
                 _stashed[key] = traces = new(1);
-            traces.Enqueue(turn?.Cause);
+            traces.Enqueue(turn is null ? default : new(turn.Cause, turn.EndedAt));
         }
     }
 
@@ -81,7 +91,7 @@ internal sealed class KeptTraces
         for (; _isAnswer || traces.Count > _handlers!.Count; _isAnswer = false)
             traces.Dequeue();
         while (traces.Count < _handlers.Count)
-            traces.Enqueue(turn is null ? null : MessageTrace.Of(turn.Activity, turn.Depth));
+            traces.Enqueue(turn is null ? default : new(MessageTrace.Of(turn.Activity, turn.Depth), turn.EndedAt));
     }
 
     /// <summary>The stashes and handlers of an actor. A persistent one has a stash that consists of others.</summary>
@@ -90,6 +100,8 @@ internal sealed class KeptTraces
         .Select(field => field.GetValue(owner))
         .SelectMany(part =>
             part is IStash and not AbstractStash && TraceInternals.IsOfAkka(part.GetType()) ? PartsOf(part) : [part]);
+
+    private readonly record struct Kept(MessageTrace? Trace, DateTime Since);
 
     /// <summary>A message and its sender, compared by identity.</summary>
     private readonly record struct Stashed(Envelope Envelope)

@@ -16,6 +16,9 @@ internal static class TraceFormat
     private const int SpanIdLength = 8;
     private const int FixedLength = TraceIdLength + SpanIdLength + 1;
 
+    // In the byte of the depth.
+    private const int UnsampledBit = 0x80;
+
     // Each text has a length of at most two bytes.
     private const int MaximumLength = FixedLength + MaximumState + MaximumBaggage + (2 * (1 + (2 * MaximumItems)));
 
@@ -31,7 +34,7 @@ internal static class TraceFormat
         var start = writer.Position;
         trace.Parent.TraceId.CopyTo(writer.Reserve(TraceIdLength));
         trace.Parent.SpanId.CopyTo(writer.Reserve(SpanIdLength));
-        writer.WriteByte((byte)trace.Depth);
+        writer.WriteByte((byte)(trace.Depth | (trace.IsSampled ? 0 : UnsampledBit)));
         WriteText(ref writer, trace.Parent.TraceState is { } state && IsValidState(state) ? state : "");
         (var items, var bytes) = (0, 0);
         foreach ((var key, var value) in trace.Baggage)
@@ -66,14 +69,14 @@ internal static class TraceFormat
         }
         if (reader.Failed || !IsValidState(state) || !trace.ContainsAnyExcept((byte)0) || !span.ContainsAnyExcept((byte)0))
             return null;
+        var depth = bytes[FixedLength - 1];
         var parent = new ActivityContext(
             ActivityTraceId.CreateFromBytes(trace),
             ActivitySpanId.CreateFromBytes(span),
-            ActivityTraceFlags.Recorded,
+            depth < UnsampledBit ? ActivityTraceFlags.Recorded : ActivityTraceFlags.None,
             state.Length == 0 ? null : state,
             isRemote: true);
-        return new MessageTrace(
-            parent, baggage?.ToArray() ?? [], Math.Min((int)bytes[FixedLength - 1], MessageTrace.MaximumDepth));
+        return new MessageTrace(parent, baggage?.ToArray() ?? [], Math.Min(depth & ~UnsampledBit, MessageTrace.MaximumDepth));
     }
 
     // HTTP clients copy it into a header.

@@ -73,9 +73,24 @@ internal class TracedQueue(IMessageQueue inner, ActorRole role)
         return inner.TryDequeue(out envelope);
     }
 
+    // A TraceScope would also undo what the handler does to other variables of its context, such as the culture.
     private void Process(ActorCell cell, Envelope envelope)
     {
-        using var scope = new TraceScope(null);
+        var (activity, turn) = (Activity.Current, TracedTurn.Current);
+        try
+        {
+            Activity.Current = null;
+            Invoke(cell, envelope);
+        }
+        finally
+        {
+            Activity.Current = activity is { IsStopped: false } ? activity : null;
+            TracedTurn.Current = turn;
+        }
+    }
+
+    private void Invoke(ActorCell cell, Envelope envelope)
+    {
         if (envelope.Sender is not TracedSender traced || (role == ActorRole.Forwarder && !ActorRoles.IsOfAkka(envelope.Message)))
         {
             cell.Invoke(envelope);

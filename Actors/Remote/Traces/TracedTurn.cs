@@ -29,12 +29,19 @@ internal sealed class TracedTurn
     }
 
     /// <summary>The turn in which the calling code began, also in a task that continues later.</summary>
-    public static TracedTurn? Current => _current.Value;
+    public static TracedTurn? Current
+    {
+        get => _current.Value;
+        set => _current.Value = value;
+    }
 
     /// <summary>The trace of the message.</summary>
     public MessageTrace Cause { get; }
 
     public Activity Activity { get; }
+
+    /// <summary>When the handler has returned, or begun if that isn't known.</summary>
+    public DateTime EndedAt => Activity.StartTimeUtc + Activity.Duration;
 
     /// <summary>The depth of messages that the actor sends.</summary>
     public int Depth { get; }
@@ -48,11 +55,11 @@ internal sealed class TracedTurn
             AppDomain.CurrentDomain.FirstChanceException += OnThrown;
     }
 
-    /// <summary>Begins a turn without a span. Call it in a <see cref="TraceScope"/>.</summary>
+    /// <summary>Begins a turn without a span. The caller restores the trace of the thread.</summary>
     public static TracedTurn Relay(ActorCell cell, MessageTrace cause, bool isOnlyForAkka) =>
         new(cell, cause, RelayActivity.Begin(cause, isOnlyForAkka), cause.Depth);
 
-    /// <summary>Begins a turn with a span. Call it in a <see cref="TraceScope"/>.</summary>
+    /// <summary>Begins a turn with a span. The caller restores the trace of the thread.</summary>
     /// <returns>Null if the trace ends here.</returns>
     public static TracedTurn? Begin(ActorCell cell, MessageTrace cause, object message, SpanTemplate template)
     {
@@ -65,6 +72,8 @@ internal sealed class TracedTurn
         if (message is IAutoReceivedMessage and not Terminated)
             return Relay(cell, cause, isOnlyForAkka: false);
         var isNew = cause.Depth >= MessageTrace.MaximumDepth;
+        if (!cause.IsSampled && !isNew)
+            return Relay(cell, cause.Deeper(1), isOnlyForAkka: false);
         try
         {
             var source = MessageTrace.Source;
@@ -76,6 +85,9 @@ internal sealed class TracedTurn
                 if (!isNew)
                     cause.AddBaggageTo(span);
                 span.AddTag("akka.message.type", message.GetType().Name).Start();
+
+                // Only now, so that a sampler's rule for an actor needs no list of its messages.
+                span.DisplayName = $"{template.Name} {message.GetType().Name}";
                 return new(cell, cause, span, isNew ? 1 : cause.Depth + 1);
             }
         }

@@ -150,6 +150,21 @@ public sealed class MailboxTraceSpec(TracedNodes nodes)
             nodes.Spans.Of(request).FirstOrDefault(span => span.GetTagItem("akka.message.type") is "WriteMessageSuccess");
         await Eventually.Holds(() => Handler() is not null, () => "The handler has no span.");
         Assert.Contains(nodes.Spans.Of(request), span => span.SpanId == Handler()!.ParentSpanId);
+        var wait = Assert.Single(nodes.Spans.Of(request), span => span.OperationName == "wait for journal");
+        Assert.Equal(Handler()!.ParentSpanId, wait.ParentSpanId);
+    }
+
+    [Fact]
+    public async Task A_span_shows_the_wait_in_a_stash()
+    {
+        var (actor, probe) = (_system.ActorOf(Props.Create<Stasher>()), nodes.A.Probe());
+        var request = Spans.Request(() => actor.Tell("order", probe));
+        var stashed = Assert.Single(await nodes.Spans.Of(request, 1));
+
+        actor.Tell("all");
+
+        var wait = Assert.Single(await nodes.Spans.Of(request, 3), span => span.OperationName == "wait in stash");
+        Assert.Equal((request.SpanId, stashed.StartTimeUtc + stashed.Duration), (wait.ParentSpanId, wait.StartTimeUtc));
     }
 
     private async Task<LocalActorRef> Suspended(string mailbox)

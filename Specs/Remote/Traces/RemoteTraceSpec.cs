@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Net;
 using ActorUdp.Remote;
 using ActorUdp.Specs.Transport;
+using Akka.Actor.Dsl;
 using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Cluster.Tools.Singleton;
@@ -56,6 +57,21 @@ public sealed class RemoteTraceSpec(TracedNodes nodes) : NodesSpec
         Assert.All(
             spans, span => Assert.Equal(["plan a=b,c", "tenant Zoë"], span.Baggage.Select(item => $"{item.Key} {item.Value}")));
         Assert.Equal("Zoë", spans[1].GetTagItem("tenant"));
+    }
+
+    [Fact]
+    public async Task A_request_that_is_not_sampled_keeps_its_context_and_has_no_spans()
+    {
+        var (there, probe) = (await Remote(nodes.B, Props.Create<RemoteNode.EchoActor>()), nodes.A.Probe());
+        var runner = nodes.A.System.ActorOf(Props.Create<Runner>());
+        var inside = nodes.A.System.ActorOf(act => act.ReceiveAny((_, _) => probe.Ref.Tell(Activity.Current!.Context)));
+        using var request = new Activity("not sampled").Start();
+
+        runner.Tell(new Action(() => there.Tell("back", inside)));
+
+        var context = await probe.ExpectMsgAsync<ActivityContext>(TracedNodes.Timeout);
+        Assert.Equal((request.TraceId, ActivityTraceFlags.None), (context.TraceId, context.TraceFlags));
+        Assert.Empty(nodes.Spans.Of(request));
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Reflection.Emit;
 using ActorUdp.Remote;
 using ActorUdp.TestKit;
 using Akka.Dispatch.MessageQueues;
@@ -123,13 +124,43 @@ public sealed class SpanSpec(TracedNodes nodes) : NodesSpec
     }
 
     [Fact]
-    public async Task Unsampled_requests_and_ReceiveTimeout_have_no_trace()
+    public async Task Akkas_confirmations_are_no_errors_if_nobody_handles_them()
+    {
+        var unhandled = nodes.A.Subscribe(typeof(UnhandledMessage));
+        var confirmation = new Akka.Persistence.DeleteSnapshotsSuccess(Akka.Persistence.SnapshotSelectionCriteria.Latest);
+
+        var request = Spans.Request(() => _runner.Tell(confirmation));
+
+        await unhandled.FishForMessageAsync<UnhandledMessage>(letter => confirmation.Equals(letter.Message), TracedNodes.Timeout);
+        Assert.Equal(
+            "process Runner DeleteSnapshotsSuccess", (await nodes.Spans.Chain(request, "process Runner"))[0].DisplayName);
+    }
+
+    [Fact]
+    public async Task A_handler_with_a_thread_of_its_own_keeps_what_it_sets_in_its_context()
+    {
+        var (probe, kept) = (nodes.A.Probe(), new AsyncLocal<string>());
+        var actor = _system.ActorOf(Props.Create<Runner>().WithDispatcher("pinned"));
+
+        await nodes.Spans.Chain(Spans.Request(() => actor.Tell(new Action(() => kept.Value = "kept"))), "process Runner");
+        actor.Tell(new Action(() => probe.Ref.Tell($"{kept.Value}{Spans.CurrentTrace}")));
+
+        await probe.ExpectMsgAsync("kept", TracedNodes.Timeout);
+    }
+
+    [Fact]
+    public void Only_Akkas_own_assemblies_count_as_Akka()
+    {
+        var assembly = AssemblyBuilder.DefineDynamicAssembly(new("Akka.Shop"), AssemblyBuilderAccess.Run);
+
+        Assert.False(TraceInternals.IsOfAkka(assembly.DefineDynamicModule("Shop").DefineType("Customer").CreateType()));
+        Assert.True(TraceInternals.IsOfAkka(typeof(Akka.Persistence.Eventsourced)));
+    }
+
+    [Fact]
+    public async Task ReceiveTimeout_has_no_trace()
     {
         var probe = nodes.A.Probe();
-        using (new Activity("not sampled").Start())
-            _reporter.Tell(1, probe);
-        Assert.Equal("", await probe.ExpectMsgAsync<string>(TracedNodes.Timeout));
-
         Spans.Request(() => _system.ActorOf(Props.Create(() => new Impatient(probe))).Tell(1));
         Assert.Equal("", await probe.ExpectMsgAsync<string>(TracedNodes.Timeout));
     }
