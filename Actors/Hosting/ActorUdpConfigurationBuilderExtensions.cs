@@ -1,8 +1,6 @@
-using ActorUdp;
 using ActorUdp.Configuration;
 using ActorUdp.Hosting;
 using ActorUdp.Security;
-using Akka.Event;
 using Microsoft.Extensions.Configuration;
 
 // Akka.Hosting's own methods With… are in this namespace.
@@ -44,7 +42,7 @@ public static class ActorUdpConfigurationBuilderExtensions
             builder, settings => configure.OfType<Func<UdpSettings, UdpSettings>>().Aggregate(settings, (current, change) => change(current)));
     }
 
-    /// <summary>Like the overload without settings, for settings that consist of objects, such as certificates.</summary>
+    /// <summary>Like the overload without settings, with options that reach each setting.</summary>
     /// <param name="builder">The builder.</param>
     /// <param name="configure">
     /// Sets the options, for example <c>options => options.Tls = TlsOptions.FromFolder("/etc/tls")</c>.
@@ -78,20 +76,9 @@ public static class ActorUdpConfigurationBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(section);
-        var settings = new SettingsSection(section as IConfigurationSection
-            ?? throw new ArgumentException("Pass a section, for example configuration.GetSection(\"ActorUdp\").", nameof(section)));
-        UdpSettings.ThrowIfAny(settings.Problems);
-        builder.AddHocon(settings.ToHocon(), HoconAddMode.Prepend);
-        if (settings.Warnings.Count > 0)
-        {
-            builder.AddStartup((system, _) =>
-            {
-                foreach (var warning in settings.Warnings)
-                    TransportLog.Of(system).Warning("{Problem}", warning);
-            });
-        }
-        return settings.CreateTls() is { } tls
-            ? ActorUdpHostingExtensions.WithActorUdp(builder, options => options.Tls = tls)
-            : ActorUdpHostingExtensions.WithActorUdp(builder);
+        var own = section as IConfigurationSection
+            ?? throw new ArgumentException(
+                "Pass a section, for example configuration.GetSection(\"ActorUdp\").", nameof(section));
+        return ActorUdpHostingExtensions.WithActorUdp(builder, options => options.Configuration = own);
     }
 }

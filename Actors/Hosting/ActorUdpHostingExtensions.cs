@@ -2,6 +2,7 @@ using ActorUdp.Configuration;
 using ActorUdp.Remote;
 using ActorUdp.Security;
 using Akka.Actor;
+using Akka.Event;
 using Akka.Hosting;
 
 namespace ActorUdp.Hosting;
@@ -41,7 +42,7 @@ public static class ActorUdpHostingExtensions
         return WithProvider(builder);
     }
 
-    /// <summary>Like the other overload, for settings that consist of objects, such as certificates.</summary>
+    /// <summary>Like the other overload, with options that reach each setting.</summary>
     /// <param name="builder">The builder.</param>
     /// <param name="configure">
     /// Sets the options, for example <c>options => options.Tls = TlsOptions.FromFolder("/etc/tls")</c>.
@@ -56,7 +57,18 @@ public static class ActorUdpHostingExtensions
         ArgumentNullException.ThrowIfNull(configure);
         var options = new ActorUdpOptions();
         configure(options);
-        if (options.Tls is { } tls)
+        var settings = new SettingsSection(options.Configuration, options);
+        UdpSettings.ThrowIfAny(settings.Problems);
+        builder.AddHocon(settings.ToHocon(), HoconAddMode.Prepend);
+        if (settings.Warnings.Count > 0)
+        {
+            builder.AddStartup((system, _) =>
+            {
+                foreach (var warning in settings.Warnings)
+                    TransportLog.Of(system).Warning("{Problem}", warning);
+            });
+        }
+        if ((options.Tls ?? settings.CreateTls()) is { } tls)
         {
             var setup = new TlsSetup(tls);
 
@@ -66,10 +78,6 @@ public static class ActorUdpHostingExtensions
             if (tls.HasCertificate)
                 builder.AddSetup(AkkaTls.ToAkka(setup));
         }
-        if (options.FastFailover is { } isFast)
-            builder.AddHocon($"actor-udp.fast-failover = {(isFast ? "on" : "off")}", HoconAddMode.Prepend);
-        if (options.Traces is { } traces)
-            builder.AddHocon($"actor-udp.traces = {(traces ? "on" : "off")}", HoconAddMode.Prepend);
         return builder.WithActorUdp(options.Settings);
     }
 

@@ -1,14 +1,22 @@
 using ActorUdp.Configuration;
 using ActorUdp.Security;
+using Microsoft.Extensions.Configuration;
 
 namespace ActorUdp.Hosting;
 
 /// <summary>
-/// The options of
-/// <see cref="ActorUdpHostingExtensions.WithActorUdp(Akka.Hosting.AkkaConfigurationBuilder, Action{ActorUdpOptions})"/>.
+/// The options of <c>WithActorUdp</c>. Each setting of akka.hocon has a property, except the address, which is that of
+/// <c>WithRemoting</c>. If a property is null, <see cref="Configuration"/> decides, and then section <c>actor-udp</c> of Akka's
+/// HOCON.
 /// </summary>
-public sealed class ActorUdpOptions
+public sealed partial class ActorUdpOptions
 {
+    /// <summary>
+    /// Settings from appsettings.json, environment variables and other sources of .NET, usually
+    /// <c>builder.Configuration.GetSection("ActorUdp")</c>. The section may be absent. Unknown keys are logged at the start.
+    /// </summary>
+    public IConfigurationSection? Configuration { get; set; }
+
     /// <summary>
     /// Turns TLS on, for UDP and for TCP, with this certificate and these rules for those of other nodes. Null: the
     /// configuration decides (<c>akka.remote.dot-netty.tcp.enable-ssl</c>).
@@ -16,19 +24,14 @@ public sealed class ActorUdpOptions
     public TlsOptions? Tls { get; set; }
 
     /// <summary>
-    /// Whether the cluster removes a member at once when most members can prove that its process has ended. Null: the configuration
-    /// decides (<c>actor-udp.fast-failover</c>).
-    /// </summary>
-    public bool? FastFailover { get; set; }
-
-    /// <summary>
-    /// Changes settings, for example <c>settings => settings with { MaximumMessageSize = 16 * 1024 * 1024 }</c>.
+    /// Changes settings after all other properties, for example <c>settings => settings with { BatchIo = false }</c>.
     /// </summary>
     public Func<UdpSettings, UdpSettings>? Settings { get; set; }
 
-    /// <summary>
-    /// Whether messages between actors continue the trace of their sender. Add the source <c>ActorUdp</c> to OpenTelemetry to get
-    /// their spans. Null: the configuration decides (<c>actor-udp.traces</c>).
-    /// </summary>
-    public bool? Traces { get; set; }
+    /// <summary>The settings whose properties aren't null, with their values.</summary>
+    internal IEnumerable<(UdpSettingKey Key, object Value)> Values =>
+        from key in SettingKeys.All
+        let value = typeof(ActorUdpOptions).GetProperty(key.Property.Name)?.GetValue(this)
+        where value is not null
+        select (key, value is int number ? (long)number : value);
 }

@@ -29,13 +29,16 @@ internal sealed partial class SettingsSection
     private readonly List<ConfigurationProblem> _warnings = [];
 
     /// <param name="section">The section. It may be absent.</param>
-    public SettingsSection(IConfigurationSection section)
+    /// <param name="options">Values from code, which replace those of the section.</param>
+    public SettingsSection(IConfigurationSection? section, ActorUdpOptions? options = null)
     {
-        _path = section.Path;
-        if (section.Value is { Length: > 0 } text)
+        _path = section?.Path ?? nameof(ActorUdp);
+        if (section?.Value is { Length: > 0 } text)
             _problems.Add(Error(section, text, NotASection));
-        foreach (var item in section.GetChildren())
+        foreach (var item in section?.GetChildren() ?? [])
             Read(item, item.Key);
+        foreach (var (key, value) in options?.Values ?? [])
+            _found[key] = ($"{nameof(ActorUdpOptions)}.{key.Property.Name}", key.Kind.Format(value));
         var found = ConfigurationFactory.ParseString(string.Join('\n', _found.Select(item => $"{item.Key.Name} = {item.Value.Hocon}")));
         List<ConfigurationProblem> problems = [];
         Settings = SettingsValidator.Read(found, problems, RemoteDefaults.Settings);
@@ -64,7 +67,7 @@ internal sealed partial class SettingsSection
         // TCP can't use other files, because Akka's transport only trusts the authorities of the operating system.
         if (File.Exists(Path.Combine(Settings.TlsCertificatePath, TlsOptions.CertificateFile)) && !Settings.TlsUseThumbprintOverFile && Settings.TlsTrustedCa.Length == 0)
             return TlsOptions.FromFolder(Settings.TlsCertificatePath);
-        const string Message = "must be a folder with tls.crt, tls.key and ca.crt, without tls.trusted-ca. For other certificates, call WithActorUdp(udp => udp.Tls = …).";
+        const string Message = "must be a folder with tls.crt, tls.key and ca.crt, without tls.trusted-ca. For other certificates, call WithActorUdp(options => options.Tls = …).";
         var key = SettingKeys.Of(nameof(UdpSettings.TlsCertificatePath));
         throw new ConfigurationException($"{Translate(new(ProblemSeverity.Error, key.FullName, key.TextIn(Settings), Message, ProblemKind.Relation))}");
     }

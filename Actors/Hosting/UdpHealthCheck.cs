@@ -29,11 +29,14 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
         if (!remoting.Core.Listener.IsOpen)
         {
             var port = remoting.Core.Listener.LocalEndPoint.Port;
-            var advice = $"UDP port {port} isn't open. Stop the process that uses it. This node tries again each second.";
+            var advice =
+                $"UDP port {port} isn't open. {remoting.Core.Listener.Failure?.Advice} This node tries again each second.";
             return remoting.HasTcp
                 ? (HealthStatus.Degraded, $"Messages use TCP. {advice}")
                 : (HealthStatus.Unhealthy, $"This node can't exchange messages. {advice}");
         }
+        if (remoting.OtherProtocols.Problem is { } mismatch && peers.All(peer => peer.Path == RemotePath.None))
+            return (HealthStatus.Unhealthy, mismatch);
         if (peers.Count == 0)
             return (HealthStatus.Healthy, "Messages use UDP. No other node is connected yet.");
         List<string> problems = [];

@@ -111,6 +111,7 @@ public sealed class DocumentCodeSpec
     /// <summary>What a new web project has, with its implicit usings.</summary>
     private const string WebApplication = """
         using Microsoft.AspNetCore.Builder;
+        using Microsoft.AspNetCore.Http;
         using Microsoft.AspNetCore.Routing;
         WebApplication app = Microsoft.AspNetCore.Builder.WebApplication.CreateBuilder().Build();
 

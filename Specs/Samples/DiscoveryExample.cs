@@ -16,6 +16,6 @@ internal static class DiscoveryExample
             .WithClustering()
             .WithClusterBootstrap(serviceName: "shop", portName: "management", requiredContactPoints: 3)
             .WithKubernetesDiscovery()
-            .WithActorUdp(builder.Configuration.GetSection("ActorUdp"));
+            .WithActorUdp(options => options.Configuration = builder.Configuration.GetSection("ActorUdp"));
     }
 }

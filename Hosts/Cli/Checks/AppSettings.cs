@@ -13,6 +13,7 @@ internal static partial class AppSettings
 {
     private const string Name = "appsettings";
     private const string Section = "ActorUdp";
+    private const string NoSection = "the file has no such section, so nothing was checked";
 
     public static bool Recognizes(string path, string text) => SectionPattern().IsMatch(text)
         || (Path.GetFileName(path).Contains(".json", StringComparison.OrdinalIgnoreCase)
@@ -62,7 +63,7 @@ internal static partial class AppSettings
         if (similar is not null)
             problems.Add(Unknown(similar.Key, $"unknown section. Did you mean {Section}?"));
         else if (!hasAkka && texts.Count == 0)
-            problems.Add(Unknown(Section, "the file has no such section, so nothing was checked"));
+            problems.Add(Unknown(Section, NoSection) with { Kind = ProblemKind.Unverified });
         return problems;
     }
 

@@ -96,7 +96,7 @@ internal static class CertificatesCommand
         }
         var first = issued.Nodes[0].Node;
         Output.Line($"Try the first one with: actorudp node --tls {first.Path}\nIn an Akka cluster:");
-        Output.Line($"  WithActorUdp(udp => udp.Tls = TlsOptions.FromFolder({Quoted(first.Path)}))");
+        Output.Line($"  WithActorUdp(options => options.Tls = TlsOptions.FromFolder({Quoted(first.Path)}))");
     }
 
     private static JsonObject ToJson(IssuedCertificates issued) => new()

@@ -60,7 +60,7 @@ internal sealed class TlsDemo : IDisposable
         _report.Print($"""
             All steps succeeded, in {Human.Duration(_report.Time)}. To use TLS:
             - Create certificates to try it out: ./actorudp certificates certs
-            - Call WithActorUdp(udp => udp.Tls = TlsOptions.FromFolder("certs/node1")).
+            - Call WithActorUdp(options => options.Tls = TlsOptions.FromFolder("certs/node1")).
             - Change the seed nodes: their addresses begin with akka.ssl.tcp://.
             - Replace the files to renew certificates. The nodes read them while they run.
             """);

@@ -11,7 +11,7 @@ builder.Services.AddAkka("shop", akka => akka
     .ConfigureLoggers(log => log.AddLoggerFactory())
     .WithRemoting(builder.Configuration.GetSection("Akka:Remote").Get<RemoteOptions>()!)
     .WithClustering(builder.Configuration.GetSection("Akka:Cluster").Get<ClusterOptions>()!)
-    .WithActorUdp(builder.Configuration.GetSection("ActorUdp"))
+    .WithActorUdp(options => options.Configuration = builder.Configuration.GetSection("ActorUdp"))
     .AddHocon("akka.coordinated-shutdown.run-by-clr-shutdown-hook = off", HoconAddMode.Prepend) // The web server stops first.
     .WithActorSystemLivenessCheck()
     .WithAkkaClusterReadinessCheck()

@@ -77,6 +77,11 @@ public sealed class AppSettingsSpec : IDisposable
     public void The_content_decides_how_JSON_is_read(string name, string json, string key) => Assert.Equal(key, Assert.Single(Check(name, json)).Key);
 
     [Fact]
+    public void A_file_without_a_section_for_ActorUdp_has_no_mistake() =>
+        Assert.Equal(ActorUdp.Configuration.ProblemKind.Unverified,
+            Assert.Single(Check("appsettings.json", """{ "Logging": {} }""")).Kind);
+
+    [Fact]
     public void A_file_for_an_environment_completes_the_general_one()
     {
         File.WriteAllText(_folder["appsettings.json"], """{ "ActorUdp": { "GiveUpTimeout": "1 h" } }""");

@@ -9,8 +9,8 @@ internal static class EntryPoints
     private static readonly string[] _others =
     [
         "ActorPath", "ActorSystem", "ExtendedActorSystem", "IInternalActorRef", "IActorRefProvider", "Assembly", "Type",
-        "IEnumerable`1", "IReadOnlyList`1", "TransportEvent", "PeerEvent", "IConfiguration", "IEndpointRouteBuilder",
-        "Action`1 of ActorUdpOptions", "Func`2 of UdpSettings",
+        "IEnumerable`1", "IReadOnlyList`1", "TransportEvent", "PeerEvent", "IConfiguration", "IConfigurationSection",
+        "IEndpointRouteBuilder", "Action`1 of ActorUdpOptions", "Func`2 of UdpSettings",
     ];
 
     /// <summary>Each delegate, interface and abstract class, with the type and the member that accepts it.</summary>

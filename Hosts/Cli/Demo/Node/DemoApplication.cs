@@ -94,7 +94,7 @@ internal static class DemoApplication
             akka.WithActorUdp(udp =>
             {
                 udp.Tls = TlsOptions.FromFolder(folder) with { PeerNames = [CertificateName] };
-                udp.Settings = settings => settings with { TlsRefreshInterval = _refreshInterval };
+                udp.TlsRefreshInterval = _refreshInterval;
             });
         }
     }
