@@ -16,7 +16,9 @@ if /i "%~1"=="test" goto test
 if /i "%~1"=="pack" goto pack
 if /i "%~1"=="release" goto release
 if /i "%~1"=="compatibility" goto compatibility
+if /i "%~1"=="platforms" goto platforms
 set program=Cli
+if /i "%~1"=="install" set program=Install
 set mutations=false
 rem Verbs for contributors: Hosts\Workbench\VERB\VERBCommand.cs.
 if exist "%root%Hosts\Workbench\%~1\%~1Command.cs" set program=Workbench
@@ -87,6 +89,10 @@ if not "%status%"=="0" (
 )
 echo packages: %packages%
 exit /b 0
+
+:platforms
+echo actorudp: platforms needs Debian, because it runs the other systems under emulators. 1>&2
+exit /b 2
 
 :release
 echo building the packages; this takes a minute or two ... 1>&2

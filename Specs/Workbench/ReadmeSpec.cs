@@ -22,7 +22,7 @@ public sealed class ReadmeSpec
         var arguments = command.Split(' ');
 
         // The script `actorudp` runs these itself, or a sample.
-        if (arguments[0] is "test" or "pack" or "shop" or "upgrade")
+        if (arguments[0] is "test" or "install" or "platforms" or "pack" or "shop" or "upgrade")
         {
             var script = File.ReadAllText(Path.Combine(Readme.Repository, "actorudp"));
             Assert.Contains($"\n  {arguments[0]})", script.ReplaceLineEndings("\n"), StringComparison.Ordinal);

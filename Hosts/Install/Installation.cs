@@ -1,0 +1,114 @@
+using System.Text.RegularExpressions;
+
+namespace ActorUdp.Install;
+
+/// <summary>Adds ActorUdp's packages to a project, or upgrades them.</summary>
+internal sealed partial class Installation(UserProject project, TextWriter output)
+{
+    private const string Source = "ActorUdp", Feed = "actorudp-packages";
+
+    /// <param name="named">The packages; empty: the usual one.</param>
+    /// <param name="from">A folder with built packages; null: they are built now.</param>
+    public void Run(IReadOnlyList<string> named, string? from)
+    {
+        var built = from is null ? Directory.CreateTempSubdirectory("actorudp-").FullName : null;
+        try
+        {
+            if (built is not null)
+                Pack(built);
+            Install(named, Path.GetFullPath(from ?? built!));
+        }
+        finally
+        {
+            if (built is not null)
+                Directory.Delete(built, recursive: true);
+        }
+    }
+
+    private static void Pack(string folder)
+    {
+        var root = AppContext.BaseDirectory;
+        while (!File.Exists(Path.Combine(root, "ActorUdp.sln")))
+            root = Path.GetDirectoryName(root)!;
+        if (!Tool.Run(root, Path.Combine(root, OperatingSystem.IsWindows() ? "actorudp.cmd" : "actorudp"), "pack", folder).HasSucceeded)
+            throw new InstallException("the packages couldn't be built. Nothing was changed.");
+    }
+
+    [GeneratedRegex(@"^(?<id>ActorUdp(?:\.[A-Za-z]+)*)\.(?<version>\d.*)\.nupkg$")]
+    private static partial Regex PackageName();
+
+    private void Install(IReadOnlyList<string> named, string from)
+    {
+        var packages = Directory.GetFiles(from).OrderBy(File.GetLastWriteTimeUtc)
+            .Select(file => PackageName().Match(Path.GetFileName(file))).Where(name => name.Success).ToArray();
+        var version = packages.LastOrDefault()?.Groups["version"].Value
+            ?? throw new InstallException($"{from} has no packages of ActorUdp.");
+        var files = packages.Where(name => name.Groups["version"].Value == version)
+            .ToDictionary(name => name.Groups["id"].Value, name => name.Value, StringComparer.OrdinalIgnoreCase);
+        if (named.FirstOrDefault(id => !files.ContainsKey(id)) is { } unknown)
+            throw new InstallException($"there is no package {unknown}. There are {string.Join(", ", files.Keys.Order())}.");
+
+        XmlFile own = new(project.File), versions = project.Versions is null ? own : new(project.Versions);
+        var configuration = new XmlFile(
+            project.OwnConfiguration, "<?xml version=\"1.0\" encoding=\"utf-8\"?>\n<configuration>\n</configuration>\n");
+        AddSource(configuration);
+        foreach (var id in named is [] ? Usual() : named)
+            AddPackage(id, own, versions);
+        foreach (var file in (XmlFile[])[own, versions])
+            file.Set(@"<Package(Reference|Version)\s+Include=""ActorUdp(\.\w+)*""(\s+\w+=""[^""]*"")*?\s+Version=""(?<value>[^""]*)""", version);
+
+        var feed = Path.Combine(Path.GetDirectoryName(configuration.Path)!, Feed);
+        var isNew = !Directory.Exists(feed);
+        string[] added = [.. files.Values.Select(file => Path.Combine(feed, file)).Where(file => !File.Exists(file))];
+        XmlFile[] changed = [.. ((XmlFile[])[configuration, own, versions]).Distinct().Where(file => file.HasChanged)];
+        Directory.CreateDirectory(feed);
+        Array.ForEach(added, file => File.Copy(Path.Combine(from, Path.GetFileName(file)), file));
+        Array.ForEach(changed, file => file.Save());
+        if (Tool.Run(project.Folder, "dotnet", "restore", project.File, "-v", "quiet") is (false, var errors))
+        {
+            Array.ForEach(changed, file => file.Restore());
+            Array.ForEach(added, File.Delete);
+            if (isNew)
+                Directory.Delete(feed);
+            throw new InstallException(
+                $"{errors}The project can't be restored with ActorUdp, so nothing was changed. ActorUdp needs net10.0, and Akka.NET "
+                + "1.5.75 or a later 1.5 release. With package source mapping, its dependencies need a source, too.");
+        }
+        output.WriteLine($"{Path.GetFileName(project.File)} now has ActorUdp {version}. Commit these changes:");
+        foreach (var path in changed.Select(file => file.Path).Append(feed))
+            output.WriteLine($"  {path}");
+    }
+
+    private string[] Usual() => project.Packages switch
+    {
+        var all when all.Any(id => id.StartsWith(Source, StringComparison.OrdinalIgnoreCase)) => [],
+        var all when all.Where(id => id.StartsWith("Akka", StringComparison.OrdinalIgnoreCase)).ToArray() is [_, ..] akka
+            && !akka.Any(id => id.Contains("Hosting", StringComparison.OrdinalIgnoreCase)) => ["ActorUdp.Remote"],
+        _ => ["ActorUdp.Hosting"],
+    };
+
+    private void AddSource(XmlFile configuration)
+    {
+        if (configuration.Has($@"<add\s+key=""{Source}"""))
+            configuration.Set($@"<add\s+key=""{Source}""\s+value=""(?<value>[^""]*)""", Feed);
+        else
+            configuration.AddTo("packageSources", containing: "", $"<add key=\"{Source}\" value=\"{Feed}\" />");
+
+        // If any file maps packages to sources, NuGet only uses sources with a pattern.
+        if (project.Configurations.Any(file => new XmlFile(file).Has(@"<packageSource\s"))
+            && !configuration.Has($@"<packageSource\s+key=""{Source}"""))
+        {
+            configuration.AddTo(
+                "packageSourceMapping", containing: "",
+                $"<packageSource key=\"{Source}\">", $"\t<package pattern=\"{Source}*\" />", "</packageSource>");
+        }
+    }
+
+    private void AddPackage(string id, XmlFile own, XmlFile versions)
+    {
+        if (!project.Packages.Contains(id, StringComparer.OrdinalIgnoreCase))
+            own.AddTo("ItemGroup", "<PackageReference", $"<PackageReference Include=\"{id}\"{(own == versions ? " Version=\"\"" : "")} />");
+        if (own != versions && !versions.Has($"<PackageVersion\\s+Include=\"{Regex.Escape(id)}\""))
+            versions.AddTo("ItemGroup", "<PackageVersion", $"<PackageVersion Include=\"{id}\" Version=\"\" />");
+    }
+}

@@ -1,0 +1,115 @@
+using System.IO.Compression;
+using System.Text;
+using ActorUdp.Install;
+
+namespace ActorUdp.Specs.Samples;
+
+/// <summary>
+/// <c>./actorudp install</c> in existing solutions. The packages are empty; <c>PackageSpec</c> runs the real ones.
+/// </summary>
+public sealed class InstallSpec : IDisposable
+{
+    private const string Configuration = """
+        <?xml version="1.0" encoding="utf-8"?>
+        <configuration>
+            <!-- Zoë: <packageSources> </packageSources> -->
+            <packageSources>
+                <clear/>
+                <add key="own" value="own"/>
+        |        <add key="ActorUdp" value="actorudp-packages" />
+            </packageSources>
+            <packageSourceMapping>
+                <packageSource key="own"><package pattern="*"/></packageSource>
+        |        <packageSource key="ActorUdp">
+        |            <package pattern="ActorUdp*" />
+        |        </packageSource>
+            </packageSourceMapping>
+            <config><add key="globalPackagesFolder" value="cache"/></config>
+        </configuration>
+        """;
+
+    private const string Versions = """
+        <Project>
+          <PropertyGroup><ManagePackageVersionsCentrally>true</ManagePackageVersionsCentrally></PropertyGroup>
+          <ItemGroup>
+            <PackageVersion Include="Akka.Stub" Version="1.0.0"/>
+        |    <PackageVersion Include="ActorUdp.Remote" Version="0.4.0-dev.1" />
+          </ItemGroup>
+        </Project>
+
+        """;
+
+    private const string Project = """
+        <Project Sdk="Microsoft.NET.Sdk">
+          <PropertyGroup><TargetFramework>net10.0</TargetFramework><NuGetAudit>false</NuGetAudit></PropertyGroup>
+          <ItemGroup>
+            <PackageReference Include="Akka.Stub"/>
+        |    <PackageReference Include="ActorUdp.Remote" />
+          </ItemGroup>
+        </Project>
+
+        """;
+
+    private readonly TempFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("\n", false)]
+    [InlineData("\r\n", true)]
+    public void It_only_adds_lines_and_later_only_changes_the_version(string lineEnd, bool hasMark)
+    {
+        (string Name, string Text)[] files =
+            [("NuGet.Config", Configuration), ("Directory.Packages.props", Versions), ("App/App.csproj", Project)];
+        Pack("own", "Akka.Stub", "1.0.0");
+        Directory.CreateDirectory(_folder["App"]);
+        foreach (var (name, text) in files)
+            File.WriteAllBytes(_folder[name], Bytes(text.Split('\n').Where(line => !line.StartsWith('|'))));
+
+        foreach (var version in (string[])["0.4.0-dev.1", "0.4.0-dev.2"])
+        {
+            Pack(version, "ActorUdp.Remote", version);
+            Install(from: version);
+
+            Assert.All(files, file => Assert.Equal(
+                Bytes(file.Text.Replace("0.4.0-dev.1", version, StringComparison.Ordinal).Split('\n')
+                    .Select(line => line.TrimStart('|'))),
+                File.ReadAllBytes(_folder[file.Name])));
+            Assert.True(Directory.Exists(_folder[$"cache/actorudp.remote/{version}"]));
+        }
+
+        byte[] Bytes(IEnumerable<string> lines) =>
+            [.. hasMark ? Encoding.UTF8.Preamble : [], .. Encoding.UTF8.GetBytes(string.Join(lineEnd, lines))];
+    }
+
+    [Fact]
+    public void Nothing_is_changed_if_the_project_cannot_be_restored()
+    {
+        const string Own = "<Project Sdk=\"Microsoft.NET.Sdk\"><PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup></Project>";
+        const string Sources = "<configuration><packageSources><clear/></packageSources>"
+            + "<config><add key=\"globalPackagesFolder\" value=\"cache\"/></config></configuration>";
+        Directory.CreateDirectory(_folder["App"]);
+        File.WriteAllText(_folder["App/App.csproj"], Own);
+        File.WriteAllText(_folder["nuget.config"], Sources);
+        Pack("built", "ActorUdp.Hosting", "0.0.1-spec",
+            "<dependencies><dependency id=\"Missing.Stub\" version=\"1.0.0\" /></dependencies>");
+
+        var error = Assert.Throws<InstallException>(() => Install(from: "built"));
+
+        Assert.Contains("Missing.Stub", error.Message, StringComparison.Ordinal);
+        Assert.Equal((Own, Sources), (File.ReadAllText(_folder["App/App.csproj"]), File.ReadAllText(_folder["nuget.config"])));
+        Assert.False(Directory.Exists(_folder["actorudp-packages"]));
+    }
+
+    private void Install(string from) => new Installation(UserProject.At(_folder["App"]), TextWriter.Null).Run([], _folder[from]);
+
+    private void Pack(string folder, string id, string version, string more = "")
+    {
+        Directory.CreateDirectory(_folder[folder]);
+        using var package = ZipFile.Open(_folder[$"{folder}/{id}.{version}.nupkg"], ZipArchiveMode.Create);
+        using var manifest = new StreamWriter(package.CreateEntry($"{id}.nuspec").Open());
+        manifest.Write(
+            $"<package><metadata><id>{id}</id><version>{version}</version><authors>specs</authors><description>empty</description>"
+            + $"{more}</metadata></package>");
+    }
+}
