@@ -15,6 +15,9 @@ internal static class SpecRunner
     /// <param name="filters">Parts of the names of other specs to run instead. No limit applies to them.</param>
     public static int Run(string platform, string[] filters)
     {
+        // It is for musl. The tools that specs start use glibc.
+        Environment.SetEnvironmentVariable("LD_PRELOAD", null);
+        Environment.SetEnvironmentVariable("LD_LIBRARY_PATH", null);
         var (assembly, options) = (Assembly.Load("ActorUdp.Specs.Transport"), new Options());
         using var results = new Results(platform);
         using var xunit = new XunitTestFramework(new NullMessageSink());

@@ -76,7 +76,7 @@ public sealed class StreamFolder : StreamStore
                 return;
             _cleaned = now;
         }
-        foreach (var file in new DirectoryInfo(Path).EnumerateFiles(".*.part"))
+        foreach (var file in new DirectoryInfo(Path).EnumerateFiles())
         {
             if (FileName.IsPartial(file.Name) && now - file.LastWriteTimeUtc > _keepIncomplete)
                 file.Delete();
