@@ -5,7 +5,12 @@ namespace ActorUdp.Install;
 /// <summary>Adds ActorUdp's packages to a project, or upgrades them.</summary>
 internal sealed partial class Installation(UserProject project, TextWriter output)
 {
-    private const string Source = "ActorUdp", Feed = "actorudp-packages";
+    private const string Source = "ActorUdp", Feed = "actorudp-packages", Command = "ActorUdp.Cli";
+    private const string VersionPattern =
+        @"<Package(Reference|Version)\s+Include=""ActorUdp(\.\w+)*""(\s+\w+=""[^""]*"")*?\s+Version=""(?<value>[^""]*)""";
+
+    // They need another package beside them.
+    private static readonly string[] _additions = ["ActorUdp.Dashboard", "ActorUdp.FastMessages", "ActorUdp.Hyperion"];
 
     /// <param name="named">The packages; empty: the usual one.</param>
     /// <param name="from">A folder with built packages; null: they are built now.</param>
@@ -45,22 +50,28 @@ internal sealed partial class Installation(UserProject project, TextWriter outpu
             ?? throw new InstallException($"{from} has no packages of ActorUdp.");
         var files = packages.Where(name => name.Groups["version"].Value == version)
             .ToDictionary(name => name.Groups["id"].Value, name => name.Value, StringComparer.OrdinalIgnoreCase);
-        if (named.FirstOrDefault(id => !files.ContainsKey(id)) is { } unknown)
-            throw new InstallException($"there is no package {unknown}. There are {string.Join(", ", files.Keys.Order())}.");
+        string[] libraries = [.. files.Keys.Where(id => id != Command).Order()];
+        if (named.Except(libraries, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown)
+            throw new InstallException($"{unknown} isn't one of the packages for programs: {string.Join(", ", libraries)}.");
 
         XmlFile own = new(project.File), versions = project.Versions is null ? own : new(project.Versions);
         var configuration = new XmlFile(
             project.OwnConfiguration, "<?xml version=\"1.0\" encoding=\"utf-8\"?>\n<configuration>\n</configuration>\n");
         AddSource(configuration);
-        foreach (var id in named is [] ? Usual() : named)
+        foreach (var id in libraries.Intersect(named.Concat(MainPackage(named)), StringComparer.OrdinalIgnoreCase))
             AddPackage(id, own, versions);
-        foreach (var file in (XmlFile[])[own, versions])
-            file.Set(@"<Package(Reference|Version)\s+Include=""ActorUdp(\.\w+)*""(\s+\w+=""[^""]*"")*?\s+Version=""(?<value>[^""]*)""", version);
 
-        var feed = Path.Combine(Path.GetDirectoryName(configuration.Path)!, Feed);
+        // All projects of a solution need the same version.
+        var solution = Path.GetDirectoryName(configuration.Path)!;
+        var others = Directory.EnumerateFiles(solution, "*.??proj", new EnumerationOptions { RecurseSubdirectories = true });
+        XmlFile[] all =
+            [.. others.Select(file => new XmlFile(file)).Prepend(own).Prepend(versions).DistinctBy(file => file.Path)];
+        Array.ForEach(all, file => file.Set(VersionPattern, version));
+
+        var feed = Path.Combine(solution, Feed);
         var isNew = !Directory.Exists(feed);
         string[] added = [.. files.Values.Select(file => Path.Combine(feed, file)).Where(file => !File.Exists(file))];
-        XmlFile[] changed = [.. ((XmlFile[])[configuration, own, versions]).Distinct().Where(file => file.HasChanged)];
+        XmlFile[] changed = [.. all.Prepend(configuration).Where(file => file.HasChanged)];
         Directory.CreateDirectory(feed);
         Array.ForEach(added, file => File.Copy(Path.Combine(from, Path.GetFileName(file)), file));
         Array.ForEach(changed, file => file.Save());
@@ -71,17 +82,24 @@ internal sealed partial class Installation(UserProject project, TextWriter outpu
             if (isNew)
                 Directory.Delete(feed);
             throw new InstallException(
-                $"{errors}The project can't be restored with ActorUdp, so nothing was changed. ActorUdp needs net10.0, and Akka.NET "
-                + "1.5.75 or a later 1.5 release. With package source mapping, its dependencies need a source, too.");
+                $"{errors}The project can't be restored with ActorUdp, so nothing was changed. ActorUdp needs net10.0, and "
+                + "Akka.NET 1.5.75 or a later 1.5 release. With package source mapping, its dependencies need a source, too.");
         }
-        output.WriteLine($"{Path.GetFileName(project.File)} now has ActorUdp {version}. Commit these changes:");
-        foreach (var path in changed.Select(file => file.Path).Append(feed))
-            output.WriteLine($"  {path}");
+
+        // The usual .gitignore of .NET has *.nupkg.
+        File.WriteAllText(Path.Combine(feed, ".gitignore"), "!*.nupkg\n");
+        foreach (var old in Directory.GetFiles(feed, $"{Source}*.nupkg").Where(file => !files.ContainsValue(Path.GetFileName(file))))
+            File.Delete(old);
+        string[] paths = [.. changed.Select(file => file.Path), .. added is [] ? added : [feed]];
+        output.WriteLine(
+            $"{Path.GetFileName(project.File)} has ActorUdp {version}.{(paths is [] ? "" : " Commit these changes:")}");
+        Array.ForEach(paths, path => output.WriteLine($"  {path}"));
     }
 
-    private string[] Usual() => project.Packages switch
+    private string[] MainPackage(IReadOnlyList<string> named) => project.Packages switch
     {
-        var all when all.Any(id => id.StartsWith(Source, StringComparison.OrdinalIgnoreCase)) => [],
+        var all when all.Concat(named).Except(_additions, StringComparer.OrdinalIgnoreCase)
+            .Any(id => id.StartsWith(Source, StringComparison.OrdinalIgnoreCase)) => [],
         var all when all.Where(id => id.StartsWith("Akka", StringComparison.OrdinalIgnoreCase)).ToArray() is [_, ..] akka
             && !akka.Any(id => id.Contains("Hosting", StringComparison.OrdinalIgnoreCase)) => ["ActorUdp.Remote"],
         _ => ["ActorUdp.Hosting"],
@@ -106,8 +124,9 @@ internal sealed partial class Installation(UserProject project, TextWriter outpu
 
     private void AddPackage(string id, XmlFile own, XmlFile versions)
     {
+        var version = own == versions ? " Version=\"\"" : "";
         if (!project.Packages.Contains(id, StringComparer.OrdinalIgnoreCase))
-            own.AddTo("ItemGroup", "<PackageReference", $"<PackageReference Include=\"{id}\"{(own == versions ? " Version=\"\"" : "")} />");
+            own.AddTo("ItemGroup", "<PackageReference", $"<PackageReference Include=\"{id}\"{version} />");
         if (own != versions && !versions.Has($"<PackageVersion\\s+Include=\"{Regex.Escape(id)}\""))
             versions.AddTo("ItemGroup", "<PackageVersion", $"<PackageVersion Include=\"{id}\" Version=\"\" />");
     }

@@ -7,7 +7,8 @@ const string Usage = """
     project. Run it again to upgrade. If the project can't be restored afterwards, nothing is changed.
 
       PROJECT        A project file, or a folder with one.
-      PACKAGE        Default: ActorUdp.Hosting if the project uses Akka.Hosting or no Akka yet, otherwise ActorUdp.Remote.
+      PACKAGE        Further packages. The main one is ActorUdp.Hosting,
+          or ActorUdp.Remote if the project has Akka without Hosting.
       --from FOLDER  Takes the packages that `actorudp pack FOLDER` has built.
     """;
 

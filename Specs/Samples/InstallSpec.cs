@@ -50,6 +50,14 @@ public sealed class InstallSpec : IDisposable
 
         """;
 
+    private const string Empty = """
+        <Project Sdk="Microsoft.NET.Sdk"><PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup></Project>
+        """;
+
+    private const string NoSources = """
+        <configuration><packageSources><clear/></packageSources><config><add key="globalPackagesFolder" value="cache"/></config></configuration>
+        """;
+
     private readonly TempFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
@@ -76,6 +84,9 @@ public sealed class InstallSpec : IDisposable
                     .Select(line => line.TrimStart('|'))),
                 File.ReadAllBytes(_folder[file.Name])));
             Assert.True(Directory.Exists(_folder[$"cache/actorudp.remote/{version}"]));
+            Assert.Equal(
+                [".gitignore", $"ActorUdp.Remote.{version}.nupkg"],
+                Directory.GetFiles(_folder["actorudp-packages"]).Select(Path.GetFileName).Order(StringComparer.Ordinal));
         }
 
         byte[] Bytes(IEnumerable<string> lines) =>
@@ -85,23 +96,40 @@ public sealed class InstallSpec : IDisposable
     [Fact]
     public void Nothing_is_changed_if_the_project_cannot_be_restored()
     {
-        const string Own = "<Project Sdk=\"Microsoft.NET.Sdk\"><PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup></Project>";
-        const string Sources = "<configuration><packageSources><clear/></packageSources>"
-            + "<config><add key=\"globalPackagesFolder\" value=\"cache\"/></config></configuration>";
         Directory.CreateDirectory(_folder["App"]);
-        File.WriteAllText(_folder["App/App.csproj"], Own);
-        File.WriteAllText(_folder["nuget.config"], Sources);
+        File.WriteAllText(_folder["App/App.csproj"], Empty);
+        File.WriteAllText(_folder["nuget.config"], NoSources);
         Pack("built", "ActorUdp.Hosting", "0.0.1-spec",
             "<dependencies><dependency id=\"Missing.Stub\" version=\"1.0.0\" /></dependencies>");
 
         var error = Assert.Throws<InstallException>(() => Install(from: "built"));
 
         Assert.Contains("Missing.Stub", error.Message, StringComparison.Ordinal);
-        Assert.Equal((Own, Sources), (File.ReadAllText(_folder["App/App.csproj"]), File.ReadAllText(_folder["nuget.config"])));
+        Assert.Equal(
+            (Empty, NoSources), (File.ReadAllText(_folder["App/App.csproj"]), File.ReadAllText(_folder["nuget.config"])));
         Assert.False(Directory.Exists(_folder["actorudp-packages"]));
     }
 
-    private void Install(string from) => new Installation(UserProject.At(_folder["App"]), TextWriter.Null).Run([], _folder[from]);
+    [Fact]
+    public void A_further_package_comes_with_the_main_one_and_other_projects_get_the_same_version()
+    {
+        const string Other =
+            "<Project><ItemGroup><PackageReference Include=\"ActorUdp.Remote\" Version=\"0.3.0\" /></ItemGroup></Project>";
+        Directory.CreateDirectory(_folder["App"]);
+        File.WriteAllText(_folder["App/App.csproj"], Empty);
+        File.WriteAllText(_folder["Other.csproj"], Other);
+        File.WriteAllText(_folder["nuget.config"], NoSources);
+        Pack("built", "ActorUdp.Hosting", "0.4.0");
+        Pack("built", "ActorUdp.Dashboard", "0.4.0");
+
+        Install(from: "built", "actorudp.dashboard");
+
+        Assert.Equal(["ActorUdp.Dashboard", "ActorUdp.Hosting"], UserProject.At(_folder["App"]).Packages.Order());
+        Assert.Equal(Other.Replace("0.3.0", "0.4.0", StringComparison.Ordinal), File.ReadAllText(_folder["Other.csproj"]));
+    }
+
+    private void Install(string from, params string[] named) =>
+        new Installation(UserProject.At(_folder["App"]), TextWriter.Null).Run(named, _folder[from]);
 
     private void Pack(string folder, string id, string version, string more = "")
     {
