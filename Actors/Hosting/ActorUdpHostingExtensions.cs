@@ -2,6 +2,7 @@ using ActorUdp.Configuration;
 using ActorUdp.Remote;
 using ActorUdp.Security;
 using Akka.Actor;
+using Akka.Cluster;
 using Akka.Event;
 using Akka.Hosting;
 
@@ -78,7 +79,9 @@ public static class ActorUdpHostingExtensions
             if (tls.HasCertificate)
                 builder.AddSetup(AkkaTls.ToAkka(setup));
         }
-        return builder.WithActorUdp(options.Settings);
+        if (options.Settings is { } change)
+            builder.AddHocon(change(settings.Settings).ToConfig(settings.Settings), HoconAddMode.Prepend);
+        return WithProvider(builder);
     }
 
     private static AkkaConfigurationBuilder WithProvider(AkkaConfigurationBuilder builder)
@@ -88,6 +91,17 @@ public static class ActorUdpHostingExtensions
         var name = $"{provider.FullName}, {provider.Assembly.GetName().Name}";
         return builder
             .WithActorRefProvider(new ProviderSelection.Custom(name, "cluster", hasCluster: true))
-            .WithHealthCheck(HealthCheck, new UdpHealthCheck(), tags: ["ready", HealthCheck]);
+            .WithHealthCheck(HealthCheck, new UdpHealthCheck(), tags: ["ready", HealthCheck])
+            .AddStartup((system, _) => ClusterHasStartedAsync((ExtendedActorSystem)system));
+    }
+
+    // Akka.Cluster starts in the background. A shutdown that overtakes it waits until the phase cluster-shutdown times out.
+    private static Task ClusterHasStartedAsync(ExtendedActorSystem system)
+    {
+        if (system.Provider is not UdpClusterActorRefProvider || Cluster.Get(system) is not { IsTerminated: false } cluster)
+            return Task.CompletedTask;
+        var state = new TaskCompletionSource<object>(TaskCreationOptions.RunContinuationsAsynchronously);
+        cluster.SendCurrentClusterState(system.Provider.CreateFutureRef(state));
+        return Task.WhenAny(state.Task, system.WhenTerminated, Task.Delay(system.Settings.CreationTimeout));
     }
 }

@@ -42,6 +42,22 @@ public sealed class BuilderSpec
     }
 
     [Fact]
+    public async Task A_stop_right_after_the_start_waits_for_no_timeout()
+    {
+        for (var run = 0; run < 12; run++)
+        {
+            // Disposing fails before this timeout.
+            var node = await HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp()
+                .AddHocon("akka.coordinated-shutdown.phases.cluster-shutdown.timeout = 10 m", HoconAddMode.Prepend));
+            var cluster = Akka.Cluster.Cluster.Get(node.System);
+
+            await node.DisposeAsync();
+
+            Assert.True(cluster.IsTerminated);
+        }
+    }
+
+    [Fact]
     public async Task Settings_override_the_configuration()
     {
         // 30 s is the default of akka.hocon, but not with Akka.Remote.

@@ -90,8 +90,9 @@ internal sealed class HostedNode : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        // If Akka.Cluster is stopped before this actor has started, it waits for a timeout of 5 s.
-        if (System.Settings.HasCluster && !Cluster.Get(System).IsTerminated)
+        // If Akka.Cluster on DotNetty is stopped before this actor has started, it waits for a timeout of 5 s.
+        if (((ExtendedActorSystem)System).Provider.GetType() == typeof(ClusterActorRefProvider)
+            && !Cluster.Get(System).IsTerminated)
         {
             var core = System.ActorSelection("/system/cluster/core/daemon");
             for (var attempt = 0; attempt < 100 && (await core.Ask<ActorIdentity>(new Identify(0), _timeout)).Subject is null; attempt++)

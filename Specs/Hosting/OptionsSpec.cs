@@ -1,9 +1,7 @@
 using ActorUdp.Configuration;
-using ActorUdp.Hosting;
 using Akka.Cluster;
 using Akka.Configuration;
 using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace ActorUdp.Specs.Hosting;
 
@@ -34,11 +32,14 @@ public sealed class OptionsSpec
             .WithActorUdp(options =>
             {
                 options.Configuration = section;
+                options.Traces = true;
+                options.Settings = given => given with { Traces = false };
                 (options.ClusterId, options.BatchIo, options.FastFailoverPort) = ("code", true, 9100);
                 (options.BusyNodePatience, options.MaximumMessageSize) = (TimeSpan.FromMinutes(1), 16 << 20);
             }));
 
         var settings = UdpTransport.Get(node.System).Settings;
+        Assert.False(settings.Traces);
         Assert.Equal(
             (3, "section", "code", true), (settings.ApplicationVersion, settings.NodeName, settings.ClusterId, settings.BatchIo));
         Assert.Equal((9100, 60, 16 << 20),
