@@ -144,7 +144,7 @@ internal sealed class FastFormats : IMessageFormats
     /// <summary>The format of an object inside a message, where several types are allowed; null: it has none.</summary>
     public MessageFormat? FormatOfPart(Type type) => TypeOf(type).Formats is [.., var last]
         ? last
-        : _parts.GetOrAdd(type, part => !RecordSchema.IsOpen(part) && RecordSchema.IsCommon(part) && IsAllowed(part) ? Create(typeof(RecordFormat<>), part, []) : null);
+        : _parts.GetOrAdd(type, static (part, formats) => formats.CreateCommon(part), this);
 
     /// <summary>Whether this node accepts a format from another node, which may send any text.</summary>
     /// <param name="manifest">The manifest of the format.</param>
@@ -176,7 +176,7 @@ internal sealed class FastFormats : IMessageFormats
         (var owner, var last, var value) = _last;
         if (ReferenceEquals(last, type) && ReferenceEquals(owner, this))
             return value!;
-        value = _types.GetOrAdd(type, Examine);
+        value = _types.GetOrAdd(type, static (type, formats) => formats.Examine(type), this);
         _last = (this, type, value);
         return value;
     }
@@ -208,6 +208,11 @@ internal sealed class FastFormats : IMessageFormats
     /// </summary>
     private bool HasOwnSerializer(Type type) =>
         !ReferenceEquals(_system.Serialization.FindSerializerForType(type), _system.Serialization.FindSerializerForType(typeof(object)));
+
+    private MessageFormat? CreateCommon(Type part) =>
+        !RecordSchema.IsOpen(part) && RecordSchema.IsCommon(part) && IsAllowed(part)
+            ? Create(typeof(RecordFormat<>), part, [])
+            : null;
 
     private MessageFormat? Create(Type format, Type type, List<string> problems)
     {

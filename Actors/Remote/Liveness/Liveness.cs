@@ -1,6 +1,5 @@
 using ActorUdp.Configuration;
 using ActorUdp.Endpoints;
-using ActorUdp.Messaging;
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
 using ActorUdp.Timing;
@@ -65,12 +64,20 @@ internal sealed class Liveness(UdpRemoting remoting) : IDeadlineTarget, IRunnabl
     /// <summary>What is known about a node, if its heartbeats are late.</summary>
     public LifeSign SignOf(Address address)
     {
+        if (!AkkaAddresses.TryToPeer(address, out var name))
+            return default;
         lock (_lock)
-            return AkkaAddresses.TryToPeer(address, out var name)
-                && _nodes.TryGetValue(name, out var node) ? node.Life.Sign : default;
+            return _nodes.GetValueOrDefault(name)?.Life.Sign ?? default;
     }
 
     public bool IsSilent(Address address) => SignOf(address) == LifeSign.Silent;
+
+    /// <summary>Whether this node has a stall, or is still catching up after one.</summary>
+    public bool HasStalled(MonotonicNanos now)
+    {
+        lock (_lock)
+            return _self is not null && (_self.Pool(now).IsRecent || _self.Pause(now).IsRecent);
+    }
 
     public int CountBusy()
     {

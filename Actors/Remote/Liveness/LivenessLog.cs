@@ -31,7 +31,8 @@ internal sealed class LivenessLog(UdpRemoting remoting)
         var advice = stall.Cause switch
         {
             StallCause.ThreadPool => $"The pool has {ThreadPool.ThreadCount} threads now. Look for code that waits with .Result, "
-                + ".Wait() or a lock, or that computes for long, and move it to threads of its own.",
+                + ".Wait() or a lock, or that computes for long, and move it to threads of its own. "
+                + "Too little processor time has the same effect.",
             StallCause.GarbageCollector => "Give the process more memory, or keep fewer objects.",
             StallCause.Throttling => "Raise or remove the container's processor limit.",
             _ => "Look for SIGSTOP, a debugger, a suspended machine, swapping, or too little processor time.",
@@ -67,7 +68,7 @@ internal sealed class LivenessLog(UdpRemoting remoting)
                 break;
             case LifeSign.Ended when !node.HasLeft:
                 remoting.Log.Warning(
-                    "{Node} has ended: its heartbeats are late, and {Sign}.",
+                    "{Node} has ended: {Sign}.",
                     address, node.IsReplaced ? "another process answers at its address" : "nobody listens at its port");
                 break;
             case LifeSign.Responsive when before == LifeSign.Silent && answer is not null:
@@ -86,14 +87,15 @@ internal sealed class LivenessLog(UdpRemoting remoting)
     /// <param name="delay">For how many nanoseconds the heartbeat is overdue.</param>
     public void OnDecided(ObservedNode node, bool isPatient, bool isDeserved, long delay)
     {
-        var patience = SettingUnits.Format(remoting.Core.Settings.BusyNodePatience);
+        var patience = MonotonicNanos.ToNanos(remoting.Core.Settings.BusyNodePatience);
         if (node.Life.Sign != LifeSign.Busy || (isPatient && node.IsAwaited))
             return;
         node.IsAwaited = isPatient;
         if (isPatient)
         {
             remoting.Log.Info(
-                "{Node} isn't suspected while it is busy, for {Patience} at most ({Setting}).", node.Address, patience, Setting);
+                "{Node} isn't suspected while it is busy, for {Patience} at most ({Setting}).",
+                node.Address, Seconds(patience), Setting);
             return;
         }
         var why = node.Life.Answer switch
@@ -103,8 +105,7 @@ internal sealed class LivenessLog(UdpRemoting remoting)
             { Pool.IsRecent: false } => "no thread pool is known to be blocked",
             _ when node.Member is { IsUnreachable: true } => "another member already suspects it",
             { Accepts: false } => "it doesn't accept this node as a member",
-            { } answer when delay >= Math.Min(answer.Patience, MonotonicNanos.ToNanos(remoting.Core.Settings.BusyNodePatience)) =>
-                $"its heartbeats have been missing for {Seconds(delay)}",
+            { } answer when delay >= Math.Min(answer.Patience, patience) => $"its heartbeats have been missing for {Seconds(delay)}",
             _ => "its process no longer answers",
         };
         remoting.Log.Warning("{Node} is suspected in spite of {Setting}: {Reason}.", node.Address, Setting, why);

@@ -57,8 +57,11 @@ internal sealed class Turns : IDisposable
     public void Pause(ActorSystem system, string? except = null)
     {
         lock (_lock)
-            _paused[system] = _paused.TryGetValue(
-                system, out var pause) ? (pause.Held, except is null ? null : pause.Except) : ([], except);
+        {
+            _paused[system] = _paused.TryGetValue(system, out var pause)
+                ? (pause.Held, except is null ? null : pause.Except)
+                : ([], except);
+        }
     }
 
     public void Resume(ActorSystem system)

@@ -48,6 +48,9 @@ internal sealed class PeerLiveness(ulong secret)
 
     private long? _askedSince;
 
+    // When its end was last observed. Only a later sign of life refutes that.
+    private long? _endedAt;
+
     // Since when its transport answers, and neither node has a stall.
     private long _calmSince;
     private long _wantedUntil = long.MinValue;
@@ -81,9 +84,10 @@ internal sealed class PeerLiveness(ulong secret)
     {
         if (!facts.IsLate && !facts.IsUnreachable && !IsWanted(now))
         {
-            (_askedSince, Sign) = (null, LifeSign.Responsive);
+            (_askedSince, _endedAt, Sign) = (null, null, LifeSign.Responsive);
             return false;
         }
+        _endedAt = facts.HasEnded ? now.Value : Answer?.AskedAt > _endedAt || facts.HeardAt > _endedAt ? null : _endedAt;
         var answer = RecentAnswer(now);
         var isQuiet = answer is null && !(now.Value - facts.HeardAt < Recent);
         if (_askedSince is null || isQuiet || facts.Own.Pool.IsRecent || facts.Own.Pause.IsRecent
@@ -95,7 +99,7 @@ internal sealed class PeerLiveness(ulong secret)
         var mayBeDeaf = asked < FirstAnswer || facts.Own.Pause is { IsRecent: true, Age: < 2 * FirstAnswer };
         Sign = true switch
         {
-            _ when facts.HasEnded => LifeSign.Ended,
+            _ when _endedAt is not null => LifeSign.Ended,
             _ when isQuiet && facts.IsSaidBusy => LifeSign.Busy,
             _ when isQuiet && !facts.IsLate && !facts.IsUnreachable => LifeSign.Responsive,
             _ when isQuiet => mayBeDeaf ? Sign : LifeSign.Silent,

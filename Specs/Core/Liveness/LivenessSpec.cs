@@ -76,6 +76,24 @@ public sealed class LivenessSpec
     }
 
     [Fact]
+    public void Only_a_later_sign_of_life_refutes_an_end()
+    {
+        var peer = new PeerLiveness(secret: 7);
+        var late = new LifeFacts { IsLate = true, HeardAt = At(4).Value };
+        peer.Update(late, At(1));
+        peer.OnAnswer(new(IsAnswer: true, 7, At(4).Value), At(4));
+        peer.Update(late with { HasEnded = true }, At(5));
+
+        foreach (var now in (double[])[5.5, 20])
+        {
+            peer.Update(late, At(now));
+            Assert.Equal(LifeSign.Ended, peer.Sign);
+        }
+        peer.Update(late with { HeardAt = At(21).Value }, At(21));
+        Assert.Equal(LifeSign.Responsive, peer.Sign);
+    }
+
+    [Fact]
     public void A_message_has_the_format_of_the_manual()
     {
         var message = new LivenessMessage(IsAnswer: true, Secret: 0x11, AskedAt: 0x22)

@@ -17,7 +17,7 @@ public sealed class TracedDequeSpec
         Assert.False(queue.HasMessages);
     }
 
-    private sealed class ClosedGate(IActorRef self) : Gate(null!, self)
+    private sealed class ClosedGate(IActorRef self) : MailboxGate(null!, self)
     {
         protected override bool Passes(in Envelope envelope) => false;
     }

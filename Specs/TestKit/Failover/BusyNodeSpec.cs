@@ -80,7 +80,7 @@ public sealed class BusyNodeSpec : NetworkSpec
         await shop.Pass(S(8));
 
         Assert.Equal(RemotePeerState.Ended, StateOf(shop, "c"));
-        Assert.Single(shop.Warnings("a", "c:9000 has ended: its heartbeats are late, and nobody listens at its port"));
+        Assert.Single(shop.Warnings("a", "c:9000 has ended: nobody listens at its port"));
     }
 
     [Fact]

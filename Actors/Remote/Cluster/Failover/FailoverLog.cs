@@ -71,7 +71,9 @@ internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
             member.Explained = member.IsUnreachable ? member.Explained : FailoverStep.None;
             return;
         }
-        if (!IsDue(member, FailoverStep.Proof))
+
+        // After a stall, gossip may be read before the signs of the end.
+        if (remoting.Liveness.HasStalled(now) || !IsDue(member, FailoverStep.Proof))
             return;
         var members = count();
         var why = true switch
