@@ -44,7 +44,7 @@ public sealed class DocumentCodeSpec
     public void A_test_of_the_TestKit_compiles(int block) => Compile(Block("testkit.md", block), isProgram: false);
 
     [Fact]
-    public void The_dashboard_needs_no_using() => Compile($"{WebApplication}{Block("operations.md", 1)}");
+    public void The_dashboard_needs_no_using() => Compile($"{WebApplication}{Block("monitoring.md", 0)}");
 
     [Fact]
     public void The_gateway_needs_no_using() => Compile($"{WebApplication}{Block("channels.md", 4)}");
@@ -56,7 +56,7 @@ public sealed class DocumentCodeSpec
     [Theory]
     [InlineData("docs/akka.md", 0)]
     [InlineData("docs/akka.md", 1)]
-    [InlineData("docs/operations.md", 0)]
+    [InlineData("docs/lost-messages.md", 0)]
     [InlineData("docs/security.md", 0)]
     [InlineData("docs/security.md", 1)]
     [InlineData("Hosts/Samples/RollingUpgrade/README.md", 0)]
@@ -74,7 +74,8 @@ public sealed class DocumentCodeSpec
         Assert.Equal(
             [
                 "Hosts/Samples/RollingUpgrade/README.md: 1", "Hosts/Samples/Shop/README.md: 1", "README.md: 1", "docs/akka.md: 2", "docs/channels.md: 6",
-                "docs/consensus.md: 3", "docs/kubernetes.md: 2", "docs/operations.md: 3", "docs/security.md: 2", "docs/simulation.md: 1", "docs/testkit.md: 4",
+                "docs/consensus.md: 3", "docs/kubernetes.md: 2", "docs/lost-messages.md: 1", "docs/monitoring.md: 2",
+                "docs/security.md: 2", "docs/simulation.md: 1", "docs/testkit.md: 4",
             ],
             documents.Select(document => (document, Blocks(document).Length)).Where(entry => entry.Length > 0)
                 .Select(entry => $"{entry.document}: {entry.Length}").Order(StringComparer.Ordinal));

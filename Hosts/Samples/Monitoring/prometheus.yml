@@ -1,4 +1,4 @@
-# Collects the metrics of nodes that run as in docs/operations.md, "Prometheus and Grafana".
+# Collects the metrics of nodes that run as in docs/monitoring.md, "Prometheus and Grafana".
 #   prometheus --config.file=prometheus.yml
 global:
   scrape_interval: 15s
