@@ -81,6 +81,9 @@ public sealed partial class ActorUdpOptions
     /// <inheritdoc cref="UdpSettings.Traces"/>
     public bool? Traces { get; set; }
 
+    /// <inheritdoc cref="UdpSettings.TraceMessageTypes"/>
+    public bool? TraceMessageTypes { get; set; }
+
     /// <inheritdoc cref="UdpSettings.Path"/>
     public PathKind? Path { get; set; }
 

@@ -19,16 +19,16 @@ internal sealed class ActorTraces
         WrapMailboxTypes();
     }
 
+    /// <summary>Reads a setting. That also works before the transport exists.</summary>
+    public static bool IsOn(ActorSystem system, string key) => system.Settings.Config.GetValue(key) is { } value
+        && value.IsString() && Configuration.SettingKind.Boolean().Read(value) is true;
+
     /// <summary>Called before the first actor is created. The transport rejects an invalid value later.</summary>
     /// <returns>Null if traces are off.</returns>
     public static ActorTraces? Create(ActorSystemImpl system)
     {
-        if (system.Settings.Config.GetValue("actor-udp.traces") is not { } value
-            || !value.IsString()
-            || Configuration.SettingKind.Boolean().Read(value) is not true)
-        {
+        if (!IsOn(system, "actor-udp.traces"))
             return null;
-        }
         TraceInternals.Essentials().Require();
         TracedTurn.WatchExceptions();
         return new ActorTraces(system);

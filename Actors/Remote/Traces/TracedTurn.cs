@@ -87,7 +87,8 @@ internal sealed class TracedTurn
                 span.AddTag("akka.message.type", message.GetType().Name).Start();
 
                 // Only now, so that a sampler's rule for an actor needs no list of its messages.
-                span.DisplayName = $"{template.Name} {message.GetType().Name}";
+                if (template.NamesMessages)
+                    span.DisplayName = $"{template.Name} {message.GetType().Name}";
                 return new(cell, cause, span, isNew ? 1 : cause.Depth + 1);
             }
         }
@@ -185,6 +186,8 @@ internal sealed class TracedTurn
 internal sealed class SpanTemplate(ActorCell cell)
 {
     public string Name { get; } = $"process {cell.Props.Type.Name}";
+
+    public bool NamesMessages { get; } = ActorTraces.IsOn(cell.System, "actor-udp.trace-message-types");
 
     public KeyValuePair<string, object?>[] Tags { get; } =
     [

@@ -134,6 +134,10 @@ public sealed record UdpSettings : ProtocolSettings
     [Setting("traces")]
     public bool Traces { get; init; }
 
+    /// <summary>Whether the name of an actor's span ends with the type of the message. Needs <see cref="Traces"/>.</summary>
+    [Setting("trace-message-types")]
+    public bool TraceMessageTypes { get; init; }
+
     /// <summary>Whether datagrams travel over UDP, TCP, or the one that works.</summary>
     [Setting("path")]
     public PathKind Path { get; init; } = PathKind.Auto;

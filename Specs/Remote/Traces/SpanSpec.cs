@@ -132,8 +132,20 @@ public sealed class SpanSpec(TracedNodes nodes) : NodesSpec
         var request = Spans.Request(() => _runner.Tell(confirmation));
 
         await unhandled.FishForMessageAsync<UnhandledMessage>(letter => confirmation.Equals(letter.Message), TracedNodes.Timeout);
-        Assert.Equal(
-            "process Runner DeleteSnapshotsSuccess", (await nodes.Spans.Chain(request, "process Runner"))[0].DisplayName);
+        await nodes.Spans.Chain(request, "process Runner");
+    }
+
+    [Fact]
+    public async Task A_setting_adds_the_type_of_the_message_to_the_name()
+    {
+        const string Settings = "akka.actor.provider = remote\nactor-udp { traces = on, trace-message-types = on }";
+        await using var network = new SimulatedNetwork();
+        var system = network.CreateNode("here", Settings).System;
+        IActorRef reporter = system.ActorOf(Props.Create<Reporter>()), answers = system.ActorOf(BlackHoleActor.Props);
+
+        var span = (await nodes.Spans.Of(Spans.Request(() => reporter.Tell(7, answers)), 1))[0];
+
+        Assert.Equal(("process Reporter", "process Reporter Int32"), (span.OperationName, span.DisplayName));
     }
 
     [Fact]

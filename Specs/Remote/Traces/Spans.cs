@@ -51,7 +51,7 @@ internal sealed class Spans : IDisposable
     public async Task<Activity[]> Chain(Activity request, params string[] names)
     {
         var spans = await Of(request, names.Length);
-        Assert.Equal(names, spans.Select(span => span.OperationName));
+        Assert.Equal(names, spans.Select(span => span.DisplayName));
         Assert.Equal(spans.Prepend(request).SkipLast(1).Select(span => span.SpanId), spans.Select(span => span.ParentSpanId));
         return spans;
     }

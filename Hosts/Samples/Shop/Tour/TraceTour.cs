@@ -49,7 +49,7 @@ public static class TraceTour
             Sample = (ref _) => ActivitySamplingResult.AllDataAndRecorded,
             ActivityStopped = span => ended(Prefix + JsonSerializer.Serialize(new Span(
                 $"{span.TraceId}", $"{span.SpanId}", $"{span.ParentSpanId}", span.StartTimeUtc, span.Duration,
-                $"{span.DisplayName}  {span.GetTagItem("messaging.destination.name")}"))),
+                $"{span.DisplayName}  {span.GetTagItem("akka.message.type")}  {span.GetTagItem("messaging.destination.name")}"))),
         };
         ActivitySource.AddActivityListener(listener);
         return listener;
