@@ -74,8 +74,8 @@ internal sealed class FastFormats : IMessageFormats
         {
             if (format.IsInexact || reader?.AnswerOf(format).IsNo == true || Serialize(content, format) is not { Bytes: { } bytes } formatted)
                 continue;
-            if (Array.Exists(formatted.Formats, part => part.MustVerify()))
-                _ = Task.Run(() => Verify(format, formatted));
+            if (Array.Exists(formatted.Formats, static part => part.MustVerify()))
+                VerifyLater(format, formatted);
             var offer = ReferenceEquals(content, message)
                 ? new SerializedMessage(FastSerializer.Id, format.Manifest, bytes)
                 : encoder.SerializeByDefault(Replace(message, new EncodedMessage(format.Manifest, bytes)));
@@ -125,6 +125,9 @@ internal sealed class FastFormats : IMessageFormats
         return accepted;
     }
 
+    // A method of its own, so that other messages allocate no closure.
+    private void VerifyLater(MessageFormat format, FormattedMessage message) => _ = Task.Run(() => Verify(format, message));
+
     /// <summary>Finds out whether a message arrives as it was sent. The first ones of its type wait for that.</summary>
     private void Verify(MessageFormat format, FormattedMessage message)
     {
@@ -142,9 +145,8 @@ internal sealed class FastFormats : IMessageFormats
     }
 
     /// <summary>The format of an object inside a message, where several types are allowed; null: it has none.</summary>
-    public MessageFormat? FormatOfPart(Type type) => TypeOf(type).Formats is [.., var last]
-        ? last
-        : _parts.GetOrAdd(type, static (part, formats) => formats.CreateCommon(part), this);
+    public MessageFormat? FormatOfPart(Type type) =>
+        _parts.GetOrAdd(type, static (part, formats) => formats.ExaminePart(part), this);
 
     /// <summary>Whether this node accepts a format from another node, which may send any text.</summary>
     /// <param name="manifest">The manifest of the format.</param>
@@ -209,10 +211,9 @@ internal sealed class FastFormats : IMessageFormats
     private bool HasOwnSerializer(Type type) =>
         !ReferenceEquals(_system.Serialization.FindSerializerForType(type), _system.Serialization.FindSerializerForType(typeof(object)));
 
-    private MessageFormat? CreateCommon(Type part) =>
-        !RecordSchema.IsOpen(part) && RecordSchema.IsCommon(part) && IsAllowed(part)
-            ? Create(typeof(RecordFormat<>), part, [])
-            : null;
+    private MessageFormat? ExaminePart(Type part) => TypeOf(part).Formats is [.., var last] ? last
+        : !RecordSchema.IsOpen(part) && RecordSchema.IsCommon(part) && IsAllowed(part) ? Create(typeof(RecordFormat<>), part, [])
+        : null;
 
     private MessageFormat? Create(Type format, Type type, List<string> problems)
     {

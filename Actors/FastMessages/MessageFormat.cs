@@ -31,6 +31,9 @@ internal abstract class MessageFormat(char prefix, Type type)
     /// <summary>What messages contain in place of the type.</summary>
     public string Manifest { get; } = $"{prefix}{TypeNames.Of(type)}";
 
+    /// <summary>The <see cref="Manifest"/> in UTF-8.</summary>
+    public byte[] EncodedManifest => field ??= System.Text.Encoding.UTF8.GetBytes(Manifest);
+
     /// <summary>Describes the members, so that another node can find out whether it understands the messages.</summary>
     public abstract string Schema { get; }
 

@@ -21,7 +21,9 @@ internal static class InnerMessage
             return;
         }
         writer.WriteArrayHeader(2);
-        var known = state.Parts.IndexOf(format);
+        var known = state.Parts.Count - 1;
+        while (known >= 0 && !ReferenceEquals(state.Parts[known], format))
+            known--;
         if (known >= 0)
         {
             writer.Write(known);
@@ -29,7 +31,7 @@ internal static class InnerMessage
         else
         {
             state.Parts.Add(format);
-            writer.Write(format.Manifest);
+            writer.WriteString(format.EncodedManifest);
         }
         format.Write(ref writer, value, options);
     }
