@@ -8,7 +8,7 @@ const string Usage = """
 
       PROJECT        A project file, or a folder with one.
       PACKAGE        Further packages. The main one is ActorUdp.Hosting,
-          or ActorUdp.Remote if the project has Akka without Hosting.
+                     or ActorUdp.Remote if the project has Akka without Hosting.
       --from FOLDER  Takes the packages that `actorudp pack FOLDER` has built.
     """;
 
