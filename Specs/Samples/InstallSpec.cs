@@ -60,6 +60,11 @@ public sealed class InstallSpec : IDisposable
 
     private readonly TempFolder _folder = new();
 
+    // The variable NUGET_PACKAGES overrides globalPackagesFolder, but not this property.
+    public InstallSpec() => File.WriteAllText(
+        _folder["Directory.Build.props"],
+        "<Project><PropertyGroup><RestorePackagesPath>$(MSBuildThisFileDirectory)cache</RestorePackagesPath></PropertyGroup></Project>");
+
     public void Dispose() => _folder.Dispose();
 
     [Theory]
