@@ -59,6 +59,7 @@ public sealed class DocumentCodeSpec
     [InlineData("docs/lost-messages.md", 0)]
     [InlineData("docs/security.md", 0)]
     [InlineData("docs/security.md", 1)]
+    [InlineData("docs/security.md", 2)]
     [InlineData("Hosts/Samples/RollingUpgrade/README.md", 0)]
     [InlineData("Hosts/Samples/Shop/README.md", 0)]
     public void Lines_for_a_program_compile(string document, int block) => Compile(Blocks(document)[block], surroundings: Surroundings);
@@ -75,7 +76,7 @@ public sealed class DocumentCodeSpec
             [
                 "Hosts/Samples/RollingUpgrade/README.md: 1", "Hosts/Samples/Shop/README.md: 1", "README.md: 1", "docs/akka.md: 2", "docs/channels.md: 6",
                 "docs/consensus.md: 3", "docs/kubernetes.md: 2", "docs/lost-messages.md: 1", "docs/monitoring.md: 2",
-                "docs/security.md: 2", "docs/simulation.md: 1", "docs/testkit.md: 4",
+                "docs/security.md: 3", "docs/simulation.md: 1", "docs/testkit.md: 4",
             ],
             documents.Select(document => (document, Blocks(document).Length)).Where(entry => entry.Length > 0)
                 .Select(entry => $"{entry.document}: {entry.Length}").Order(StringComparer.Ordinal));

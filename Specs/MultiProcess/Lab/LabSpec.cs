@@ -7,7 +7,6 @@ using ActorUdp.Workbench.Lab.Topology;
 namespace ActorUdp.Specs.MultiProcess.Lab;
 
 /// <summary>A fact that creates a network.</summary>
-[Collection(Heavy.Name)]
 public sealed class LabFactAttribute : FactAttribute
 {
     public LabFactAttribute()

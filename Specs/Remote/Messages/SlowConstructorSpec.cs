@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using ActorUdp.Endpoints;
+using ActorUdp.Remote;
 using Akka.Dispatch;
 using Akka.TestKit.TestActors;
 
@@ -88,6 +89,9 @@ public sealed class SlowConstructorSpec : IAsyncLifetime
         using var closed = new ClosedPorts();
         await node.Reaches(_c);
         await _c.DisposeAsync();
+
+        // Until the node has noticed the end, messages enter the connection. Those are reported as unconfirmed, not as dead letters.
+        await node.HasPath(_c.Address, RemotePath.None);
         foreach (var gone in (Address[])[_c.Address, _a.Address.WithPort(closed.Next())])
         {
             node.Provider.ResolveActorRef($"{gone}/user").Tell("lost");

@@ -15,6 +15,8 @@ namespace ActorUdp.Workbench.Lab.Messages;
 /// <param name="cancelled">Ends the measurement early. The network is removed then, too.</param>
 internal sealed class AkkaMeasurement(AkkaScenario scenario, BenchOptions options, CancellationToken cancelled)
 {
+    private const int MaximumWaitsForAnswers = 4;
+
     private static readonly TimeSpan _headStart = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan _pollLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan _look = TimeSpan.FromMilliseconds(100);
@@ -88,12 +90,20 @@ internal sealed class AkkaMeasurement(AkkaScenario scenario, BenchOptions option
             await flows.EndAsync();
             periods.Add(await WatchAsync(TimeSpan.FromSeconds(pause)));
         }
+
+        // On a busy machine, questions that were due may not have been sent yet.
+        await PollAsync<PingLog>(pair, pair.Sender, "akka-asked", log => log.Sent is [.., var last] && last >= periods[^1].To.Began);
         await Task.WhenAll(senders.Select(node => pair.AskAsync(node, "akka-stop")));
         await flows.EndAsync();
 
         // The last answers may be the slowest.
         var asks = await PollAsync<PingLog>(pair, pair.Sender, "akka-asked", log => !log.Answered.Contains(0));
-        return [.. periods.Select(period => PeriodFigures.Between(period.From, period.To, asks, scenario))];
+        for (var round = 1; round < MaximumWaitsForAnswers && periods.Exists(period => !HasAnswers(period)); round++)
+            asks = await PollAsync<PingLog>(pair, pair.Sender, "akka-asked", log => !log.Answered.Contains(0));
+        return [.. periods.Select(period => PeriodFigures.Between(period.From, period.To, asks, scenario))
+            .Select(of => of.Asks.Answered > 0 ? of : of with { Problems = [.. of.Problems, $"none of {of.Asks.Unanswered} questions was answered"] })];
+
+        bool HasAnswers((Look From, Look To) period) => asks.Between(period.From.Ended, period.To.Began).Answered > 0;
 
         async Task<(Look, Look)> WatchAsync(TimeSpan pause)
         {
