@@ -106,6 +106,12 @@ internal sealed record BenchOptions
     /// <summary>With <see cref="BenchKind.PingPong"/>: messages are sent with <c>Ask</c>.</summary>
     public bool Asks { get; init; }
 
+    /// <summary>
+    /// The number of actors that get Protobuf messages in turn, one way or as requests. 0: one actor counts, and each client has
+    /// an actor that answers.
+    /// </summary>
+    public int Recipients { get; init; }
+
     /// <summary>With traces: of how many messages one way one is sampled. 0: nobody listens to traces.</summary>
     public int SampleEvery { get; init; }
 

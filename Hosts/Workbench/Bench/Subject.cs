@@ -31,6 +31,9 @@ internal enum Subject
 
     /// <summary>Microsoft Orleans: calls from a client to a silo.</summary>
     Orleans,
+
+    /// <summary>Proto.Actor with Proto.Remote (gRPC).</summary>
+    ProtoActor,
 }
 
 /// <summary>The names of transports on the command line and in results.</summary>
@@ -41,6 +44,7 @@ internal static class SubjectNames
         Subject.AkkaUdp => "akka-udp",
         Subject.AkkaTcp => "akka-tcp",
         Subject.TcpTls => "tcp-tls",
+        Subject.ProtoActor => "proto-actor",
         _ => subject.ToString().ToLowerInvariant(),
     };
 

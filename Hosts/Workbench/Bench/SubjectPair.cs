@@ -142,7 +142,7 @@ internal sealed class SubjectPair : IAsyncDisposable
     /// <summary>Starts a further process, in a network namespace or beside this one. It ends with the others.</summary>
     public NodeProcess Start(string name, string? host)
     {
-        var program = Subject == Subject.Orleans ? OrleansProgram.Start()
+        var program = RivalProgram.Of(Subject) is { } rival ? rival.Start()
             : host is null ? NodeProcess.ProgramOf<SubjectPair>(BenchNode.VerbName)
             : LabNetwork.ProgramOn(host, BenchNode.VerbName);
         if (_compilesOnce)

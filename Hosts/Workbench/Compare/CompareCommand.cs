@@ -29,11 +29,11 @@ internal static class CompareCommand
         var peer = AddressOption(
             "--peer",
             minimumPort: 1,
-            "Measures the network to the machine that runs --listen with this address, without Orleans. Takes about 2 minutes. "
+            "Measures the network to the machine that runs --listen with this address, with DotNetty as the only rival. Takes about 2 minutes. "
                 + $"That machine must reach this one at the port after the given one (UDP and TCP), by default {Port + 1}.");
         var command = new Command(
             "compare",
-            "Compares ActorUdp with DotNetty and Orleans on this machine, and prints a page in Markdown. Takes about 5 minutes. "
+            "Compares ActorUdp with DotNetty, Orleans and Proto.Actor on this machine, and prints a page in Markdown. Takes about 7 minutes. "
                 + "With --listen on one machine and --peer on another, it measures the network between them.")
         {
             listen,
@@ -104,7 +104,7 @@ internal static class CompareCommand
         string settings;
         await using (var run = new BenchRun(SilentProgress.Instance, cancelled))
         {
-            RecordPart[] parts = [RecordPart.OneWay, RecordPart.Region, RecordPart.AskRecord, RecordPart.AskText];
+            RecordPart[] parts = [RecordPart.OneWay, RecordPart.Region, RecordPart.AskRecord, RecordPart.AskText, .. RecordPart.WithProtobuf];
             records = await new RecordBench(_options, [MessageFormat.Default], parts).RunAsync(run).ConfigureAwait(false);
             Output.Note("2 of 4: latency …");
             var highest = records.Results.First(result => result.Transport == Subject.Akka).Figures.Value;

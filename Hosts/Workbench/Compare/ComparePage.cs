@@ -30,7 +30,7 @@ internal sealed record ComparePage(
 
     private IEnumerable<RecordResult[]> Parts => Records.Results.GroupBy(result => result.Part).Select(part => part.ToArray());
 
-    private IEnumerable<double> RecordRatios => Parts.Where(part => part[0].Part.Format is null).Select(Ratio);
+    private IEnumerable<double> RecordRatios => Parts.Where(part => part[0].Part.Format is null).Select(part => Ratio(part, Subject.Akka));
 
     public string ToMarkdown() => $"""
         # ActorUdp compared with DotNetty
@@ -40,7 +40,7 @@ internal sealed record ComparePage(
 
         - Machine: {Processor()}, {Environment.ProcessorCount} logical cores for all processes together, {RuntimeInformation.OSDescription}, {RuntimeInformation.OSArchitecture}.
           All traffic uses loopback, without TLS. Loopback allows larger datagrams than Ethernet.{Buffers()}
-        - Versions: {RuntimeInformation.FrameworkDescription}, ActorUdp {VersionOf(typeof(UdpTransport).Assembly.Location)} {(IsPrecompiled() ? "with" : "without")} the precompiled code of its packages, Akka.NET {VersionOf(typeof(ActorSystem).Assembly.Location)}, Orleans {VersionOf(OrleansProgram.FileOf("Orleans.Core"))}.
+        - Versions: {RuntimeInformation.FrameworkDescription}, ActorUdp {VersionOf(typeof(UdpTransport).Assembly.Location)} {(IsPrecompiled() ? "with" : "without")} the precompiled code of its packages, Akka.NET {VersionOf(typeof(ActorSystem).Assembly.Location)}, Orleans {VersionOf(RivalProgram.Orleans.FileOf("Orleans.Core"))} and Proto.Actor {VersionOf(RivalProgram.ProtoActor.FileOf("Proto.Remote"))}.
         - All processes have the settings of a new web project: {Settings}.
           Orleans' documentation recommends the concurrent server collector, too.
         - Both Akka transports have their default settings, except for less logging, and a failure detector that waits longer under full load.
@@ -52,7 +52,12 @@ internal sealed record ComparePage(
         Between two processes, after .NET has optimized the code. Medians of {Records.Options.Runs} alternating runs of {Records.Options.Time.TotalSeconds} s, with the lowest and highest run,
         and the processor time of both processes for each message. One way, the receiver limits how many records are under way.
 
-        {Table(["", "ActorUdp", "DotNetty", "Orleans", "ActorUdp : DotNetty"], Parts.Select(RowOf))}
+        {Table(["", "ActorUdp", "DotNetty", "Orleans", "ActorUdp : DotNetty"], Parts.Where(part => !IsProtobuf(part)).Select(part => RowOf(part, Subject.Orleans, Subject.Akka)))}
+
+        Proto.Actor needs Protobuf, so all three send the same small Protobuf messages here: a number as a request with a timeout, and
+        {ProtobufMessages.Length} characters one way. Proto.Actor has its default settings, with batches over gRPC.
+
+        {Table(["", "ActorUdp", "DotNetty", "Proto.Actor", "ActorUdp : Proto.Actor"], Parts.Where(IsProtobuf).Select(part => RowOf(part, Subject.ProtoActor, Subject.ProtoActor)))}
 
         ## Latency
 
@@ -82,16 +87,19 @@ internal sealed record ComparePage(
 
         """;
 
-    private static double Ratio(RecordResult[] part) => part[0].Figures.Value / part[1].Figures.Value;
+    private static bool IsProtobuf(RecordResult[] part) => part[0].Part.Format == MessageFormat.Protobuf;
 
-    private static string[] RowOf(RecordResult[] part) =>
+    private static double Ratio(RecordResult[] part, Subject rival) =>
+        part[0].Figures.Value / part.First(result => result.Transport == rival).Figures.Value;
+
+    private static string[] RowOf(RecordResult[] part, Subject framework, Subject rival) =>
     [
         part[0].Part.Title[..part[0].Part.Title.LastIndexOf(',')],
-        .. ((Subject[])[Subject.AkkaUdp, Subject.Akka, Subject.Orleans]).Select(transport =>
+        .. ((Subject[])[Subject.AkkaUdp, Subject.Akka, framework]).Select(transport =>
             Array.Find(part, result => result.Transport == transport)?.Figures is { } of
                 ? $"{Round(of.Value)} ({Round(of.Values.Min())}–{Round(of.Values.Max())}); {Median.Of(of.Processor):0.0} µs"
                 : "not measured"),
-        $"{Ratio(part).ToString(Ratio(part) < 10 ? "0.0" : "0", provider: null)} ×",
+        $"{Ratio(part, rival).ToString(Ratio(part, rival) < 10 ? "0.0" : "0", provider: null)} ×",
     ];
 
     private static string Round(double rate) => $"{Math.Round(rate / 100) * 100:#,0}";

@@ -80,6 +80,15 @@ public class RecordBenchSpec(BenchProcesses processes)
         Assert.All(results, r => Assert.NotNull(r["collectorReceiver"]!["pauseMs"]));
     }
 
+    [Fact]
+    public async Task Protobuf_messages_are_compared_with_Proto_Actor()
+    {
+        var results = await Run("default", ["sequential", "to-one"]);
+
+        Assert.Equal(["ActorUdp", "DotNetty", "Proto.Actor"], results[..3].Select(r => (string?)r["transport"]));
+        Assert.All([results[0], results[3]], r => Assert.True((double)r["ratios"]!["Proto.Actor"]! > 0, r.ToString()));
+    }
+
     private async Task<JsonNode[]> Run(string format, string[] parts)
     {
         var bench = new RecordBench(

@@ -22,6 +22,9 @@ internal sealed record MessageFormat(string Name, Func<long, object> Create, str
     /// <summary>A short text, with Akka's serializer for texts.</summary>
     public static readonly MessageFormat Text = new("text", static _ => _text);
 
+    /// <summary>The messages for the comparison with Proto.Actor.</summary>
+    public static readonly MessageFormat Protobuf = new("protobuf", static number => ProtobufMessages.Text(OrderNumber.IsLast(number)));
+
     /// <summary>The formats of the record.</summary>
     public static IReadOnlyList<MessageFormat> All { get; } =
     [
@@ -42,7 +45,7 @@ internal sealed record MessageFormat(string Name, Func<long, object> Create, str
         return bytes;
     });
 
-    public static MessageFormat Of(string name) => All.Append(Text).First(format => format.Name == name);
+    public static MessageFormat Of(string name) => All.Append(Text).Append(Protobuf).First(format => format.Name == name);
 
     private static string Bind<T>(string serializer) => $$"""
         akka.actor {

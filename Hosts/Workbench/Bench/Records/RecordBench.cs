@@ -4,7 +4,7 @@ namespace ActorUdp.Workbench.Bench.Records;
 
 /// <summary>
 /// Compares a record in several formats over ActorUdp with the same record over DotNetty, in Akka's default format, and over
-/// Orleans.
+/// Orleans. Small Protobuf messages are also compared with Proto.Actor.
 /// </summary>
 /// <param name="options">The number and length of runs, and the settings.</param>
 /// <param name="formats">The formats of ActorUdp's messages.</param>
@@ -37,8 +37,10 @@ internal sealed class RecordBench(BenchOptions options, IReadOnlyList<MessageFor
             yield return options with { Main = Subject.AkkaUdp, Format = format.Name };
         yield return options with { Main = Subject.Akka, Format = (part.Format ?? MessageFormat.Default).Name };
 
-        // Calls of Orleans are usually answered. It would be measured without TLS.
-        if (options.Kind == BenchKind.PingPong && _options.TlsFolder is null)
+        // The other frameworks would be measured without TLS. Calls of Orleans are usually answered.
+        if (_options.TlsFolder is null && part.Format == MessageFormat.Protobuf)
+            yield return options with { Main = Subject.ProtoActor, Format = part.Format.Name };
+        else if (_options.TlsFolder is null && options.Kind == BenchKind.PingPong)
             yield return options with { Main = Subject.Orleans };
     }
 }

@@ -8,6 +8,8 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
 {
     private const int Clients = 30;
     private const int UnderWay = 50;
+    private const int Callers = 200;
+    private const int Actors = 1_000;
 
     public static RecordPart OneWay { get; } = new("one-way", "one way, messages/s", o => o with { Kind = BenchKind.Throughput, Tells = true });
 
@@ -23,6 +25,15 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
         o => AskRecord.Options(o) with { Size = 100 })
     { Format = MessageFormat.Text };
 
+    /// <summary>The parts in which Proto.Actor is a rival.</summary>
+    public static IReadOnlyList<RecordPart> WithProtobuf { get; } =
+    [
+        Protobuf("callers", $"Protobuf: {Callers} callers ask {Actors:#,0} actors, requests/s", Actors, Callers),
+        Protobuf("sequential", "Protobuf: one request after the other, requests/s", recipients: 1, callers: 1),
+        Protobuf("to-one", "Protobuf: one way to one actor, messages/s", recipients: 1),
+        Protobuf("to-many", $"Protobuf: one way to {Actors:#,0} actors, messages/s", Actors),
+    ];
+
     public static IReadOnlyList<RecordPart> All { get; } =
     [
         OneWay,
@@ -32,8 +43,21 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
             o => o with { Kind = BenchKind.PingPong, Clients = Clients, UnderWay = UnderWay }),
         AskRecord,
         AskText,
+        .. WithProtobuf,
     ];
 
     /// <summary>The format of the messages if it isn't the record.</summary>
     public MessageFormat? Format { get; private init; }
+
+    private static RecordPart Protobuf(string name, string title, int recipients, int callers = 0) => new(name, title, o => o with
+    {
+        Kind = callers == 0 ? BenchKind.Throughput : BenchKind.PingPong,
+        Size = ProtobufMessages.Length,
+        Recipients = recipients,
+        Clients = callers,
+        UnderWay = 1,
+        Tells = true,
+        Asks = true,
+    })
+    { Format = MessageFormat.Protobuf };
 }

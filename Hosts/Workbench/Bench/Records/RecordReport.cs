@@ -39,9 +39,10 @@ internal sealed record RecordReport(BenchOptions Options, IReadOnlyList<RecordRe
         foreach (var part in Results.GroupBy(r => r.Part))
         {
             ResultTable.Print(
-                [part.Key.Title, "format", "median", .. rivals, "CPU µs each", "collections: sender", "receiver", "paused ms: sender", "receiver"],
+                [part.Key.Title, "format", "median", .. rivals, "CPU µs each", "thread", "collections: sender", "receiver", "paused ms: sender", "receiver"],
                 part.Select(ToRow));
         }
+        Output.Line("thread: µs for each on the transport's own thread, at the sender and the receiver; known only on Linux");
         Output.Line("collections: of generations 0, 1 and 2 in a run; those of 1 and 2 also count for the younger ones");
     }
 
@@ -52,6 +53,7 @@ internal sealed record RecordReport(BenchOptions Options, IReadOnlyList<RecordRe
         $"{result.Figures.Value:#,0}",
         .. Rivals.Select(rival => RatioTo(rival, result, r => r.Figures.Value) is { } ratio ? $"{ratio:0.00} ×" : ""),
         $"{Median.Of(result.Figures.Processor):0.0}",
+        result.Figures.TransportThread is (> 0 and var sender, var receiver) ? $"{sender:0.00} / {receiver:0.00}" : "",
         Collections(result.Figures.SenderCollector),
         Collections(result.Figures.ReceiverCollector),
         $"{result.Figures.SenderCollector.Pause.TotalMilliseconds:#,0}",
@@ -74,6 +76,7 @@ internal sealed record RecordReport(BenchOptions Options, IReadOnlyList<RecordRe
     public static string NameOf(Subject transport) => transport switch
     {
         Subject.Orleans => "Orleans",
+        Subject.ProtoActor => "Proto.Actor",
         Subject.Akka => "DotNetty",
         _ => "ActorUdp",
     };

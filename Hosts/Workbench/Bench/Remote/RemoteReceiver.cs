@@ -40,6 +40,8 @@ internal sealed class RemoteReceiver : IReceivingEnd
         node.System.ActorOf(Props.Create<EchoActor>(), PingResponder.Recipient);
         for (var client = 0; client < MaximumClients; client++)
             node.System.ActorOf(Props.Create<OrderEcho>(end.Arrivals), EchoOf(client));
+        for (var recipient = 0; recipient < options.Recipients; recipient++)
+            node.System.ActorOf(Props.Create<ProtobufRecipient>(end.Arrivals, options.Grant), ProtobufRecipient.NameOf(recipient));
         return end;
     }
 

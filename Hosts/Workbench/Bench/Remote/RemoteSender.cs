@@ -8,6 +8,7 @@ using ActorUdp.Workbench.Bench.Subjects;
 using ActorUdp.Workbench.Bench.Subjects.Actors;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
+using Int64Value = Google.Protobuf.WellKnownTypes.Int64Value;
 
 namespace ActorUdp.Workbench.Bench.Remote;
 
@@ -22,6 +23,7 @@ internal sealed class RemoteSender : ISendingEnd
     private readonly string _address;
     private readonly BenchOptions _options;
     private readonly List<IActorRef> _clients = [];
+    private IActorRef[] _recipients = [];
     private IActorRef _timing = ActorRefs.Nobody;
     private IActorRef _teller = ActorRefs.Nobody;
 
@@ -42,8 +44,10 @@ internal sealed class RemoteSender : ISendingEnd
         {
             var target = isRegion ? await JoinAsync().ConfigureAwait(false) : await end.FindAsync(CountingActor.Recipient).ConfigureAwait(false);
             var create = options.InEnvelopes ? number => CountingEntity.Envelop(format.Create(number)) : format.Create;
-            var recipients = isRegion ? CountingEntity.Count : 1;
-            end._teller = system.ActorOf(Props.Create<TellingActor>(target, create, recipients, options));
+            end._recipients = await Task.WhenAll(
+                Enumerable.Range(0, options.Recipients).Select(recipient => end.FindAsync(ProtobufRecipient.NameOf(recipient)))).ConfigureAwait(false);
+            var targets = options.Recipients > 0 ? end._recipients : [target];
+            end._teller = system.ActorOf(Props.Create<TellingActor>(targets, create, isRegion ? CountingEntity.Count : 1, options));
             if (!isRegion)
                 end._timing = await end.FindAsync(TimingActor.Recipient).ConfigureAwait(false);
             return end;
@@ -89,6 +93,12 @@ internal sealed class RemoteSender : ISendingEnd
     /// <returns>The number of answered messages, and the time.</returns>
     public async Task<(long Answered, TimeSpan Time)> PingPongAsync(int clients, int underWay, TimeSpan time, CancellationToken cancellationToken)
     {
+        if (_recipients.Length > 0)
+        {
+            return await Questions.AskAsync(
+                clients, underWay, time, recipient => _recipients[recipient].Ask<Int64Value>(ProtobufMessages.Request, ProtobufMessages.Timeout),
+                _recipients.Length).ConfigureAwait(false);
+        }
         object[] messages = [_options.Format is null ? "hi" : _options.GetFormat().Create(OrderNumber.Of(0))];
         while (_clients.Count < clients)
         {

@@ -25,7 +25,8 @@ internal static class RemoteVerb
         var web = new Option<bool>("--web") { Description = "All processes get the settings of a new web project, as with compare." };
         return new BenchVerb(
             "remote", "Compares messages between Akka actors over ActorUdp and over DotNetty. First a record with several serializers, also with "
-                + "Orleans: one way, through a shard region, and there and back. Then its latency at fixed rates, in Akka's default format. "
+                + "Orleans: one way, through a shard region, and there and back. Then small Protobuf messages, also with Proto.Actor. "
+                + "Then the record's latency at fixed rates, in Akka's default format. "
                 + "Then byte arrays over UDP and TCP, also beside messages of 10 MB.",
             RemoteBench.Defaults, "--runs", "--seconds", "--warm-up", "--set", "--tls") { formats, parts, traces, rates, plot, web }.Runs(async session =>
         {

@@ -37,6 +37,11 @@ internal sealed class SubjectFigures(BenchOptions options, IReadOnlyList<RunFigu
     public IReadOnlyList<double> Processor =>
         [.. runs.Select(r => (r.Sender.Processor + r.Receiver.Processor).TotalMicroseconds / r.Messages)];
 
+    /// <summary>Microseconds for each message on ActorUdp's own thread.</summary>
+    public (double Sender, double Receiver) TransportThread => (
+        Median.Of(runs.Select(r => r.Sender.TransportThread.TotalMicroseconds / r.Messages)),
+        Median.Of(runs.Select(r => r.Receiver.TransportThread.TotalMicroseconds / r.Messages)));
+
     public double? WireOverhead => runs[0].WireOverhead is null ? null : Median.Of(runs.Select(r => r.WireOverhead!.Value));
 
     public double SenderAllocated => Median.Of(runs.Select(r => r.Sender.Allocated / r.Messages));
@@ -62,6 +67,8 @@ internal sealed class SubjectFigures(BenchOptions options, IReadOnlyList<RunFigu
             Cpu = new { Unit = "us/msg", Runs = Processor, Median = Median.Of(Processor) },
             CpuSender = Median.Of(runs.Select(r => r.Sender.Processor.TotalMicroseconds / r.Messages)),
             CpuReceiver = Median.Of(runs.Select(r => r.Receiver.Processor.TotalMicroseconds / r.Messages)),
+            TransportThreadSender = TransportThread.Sender,
+            TransportThreadReceiver = TransportThread.Receiver,
             AllocatedSender = SenderAllocated,
             AllocatedReceiver = ReceiverAllocated,
             CollectorSender = SenderCollector,

@@ -69,6 +69,15 @@ internal sealed class ArrivalTally
             Complete();
     }
 
+    /// <summary>Counts a message to one of several actors. Thread-safe.</summary>
+    /// <returns><see cref="Total"/> with this message.</returns>
+    public long AddShared(bool isLast)
+    {
+        if (isLast)
+            Complete();
+        return _earlier + Interlocked.Increment(ref _messages);
+    }
+
     /// <summary>Checks the content of an order. Thread-safe.</summary>
     public void Check(IOrder order) => _problem ??= OrderNumber.Check(order);
 

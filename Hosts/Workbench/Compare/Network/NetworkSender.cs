@@ -43,7 +43,7 @@ internal sealed class NetworkSender
         _echo = recipients[2];
 
         (IActorRef, IActorRef) Start(IActorRef recipient, Func<long, object> create, BenchOptions options) =>
-            (system.ActorOf(Props.Create<TellingActor>(recipient, create, 1, options)), recipient);
+            (system.ActorOf(Props.Create<TellingActor>(new[] { recipient }, create, 1, options)), recipient);
     }
 
     /// <summary>Creates the listener's actors.</summary>

@@ -86,7 +86,7 @@ internal sealed class LoadNode : IAsyncDisposable
         var counter = await FindAsync(CounterOf(sender));
         var large = ArrivalTally.CreateMessage(_options);
         Func<long, object> create = _ => large;
-        _teller = _node.System.ActorOf(Props.Create<TellingActor>(counter, create, 1, _options));
+        _teller = _node.System.ActorOf(Props.Create<TellingActor>(new[] { counter }, create, 1, _options));
 
         // On the lane of the large messages, a question would wait for all of them, whatever the path does.
         string[] echoes = [.. Enumerable.Range(0, Echoes).Select(RemoteReceiver.EchoOf)];

@@ -3,13 +3,22 @@ using ActorUdp.Cli.Console;
 
 namespace ActorUdp.Workbench.Bench;
 
-/// <summary>The program in Hosts/OrleansBench. It is built together with this one.</summary>
-internal static class OrleansProgram
+/// <summary>A program that runs another framework for the bench. It is built together with this one.</summary>
+/// <param name="Folder">Its folder in Hosts.</param>
+internal sealed record RivalProgram(string Folder)
 {
-    private const string Name = "ActorUdp.OrleansBench";
+    public static RivalProgram Orleans { get; } = new("OrleansBench");
+
+    public static RivalProgram ProtoActor { get; } = new("ProtoActorBench");
+
+    private string Name => $"ActorUdp.{Folder}";
+
+    /// <returns>Null if the transport runs in this program.</returns>
+    public static RivalProgram? Of(Subject subject) =>
+        subject switch { Subject.Orleans => Orleans, Subject.ProtoActor => ProtoActor, _ => null };
 
     /// <summary>Returns the path of one of its assemblies.</summary>
-    public static string FileOf(string assembly)
+    public string FileOf(string assembly)
     {
         // The folders of all programs are next to each other: PROGRAM/release.
         var own = new DirectoryInfo(Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory));
@@ -17,11 +26,11 @@ internal static class OrleansProgram
     }
 
     /// <exception cref="CommandException">It doesn't exist.</exception>
-    public static ProcessStartInfo Start()
+    public ProcessStartInfo Start()
     {
         var program = FileOf(Name);
         if (!File.Exists(program))
-            throw new CommandException($"{program} doesn't exist; build Hosts/OrleansBench first, or choose parts without Orleans");
+            throw new CommandException($"{program} doesn't exist; build Hosts/{Folder} first, or choose other parts");
         var host = Environment.ProcessPath!;
         var isDotnet = Path.GetFileNameWithoutExtension(host).Equals("dotnet", StringComparison.OrdinalIgnoreCase);
         return new ProcessStartInfo(isDotnet ? host : "dotnet") { ArgumentList = { program } };

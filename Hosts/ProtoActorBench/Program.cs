@@ -1,0 +1,90 @@
+using System.Diagnostics;
+using System.Text.Json.Nodes;
+using ActorUdp.Cli.Processes;
+using ActorUdp.ProtoActorBench;
+using ActorUdp.Workbench.Bench.Figures;
+using ActorUdp.Workbench.Bench.Records;
+using ActorUdp.Workbench.Bench.Subjects;
+using Google.Protobuf.WellKnownTypes;
+using Proto;
+using Proto.Remote;
+using Proto.Remote.GrpcNet;
+using JsonSerializer = System.Text.Json.JsonSerializer;
+
+// A process of `bench remote`. Its commands are those of BenchNode.
+const int BetweenLooks = 64;
+
+// As its documentation shows: gRPC of .NET, with the types of messages registered. Batches and shared futures are on by default.
+// All measurements use this system, because its shutdown can take a minute.
+var system = new ActorSystem().WithRemote(RemoteConfig.BindToLocalhost()
+    .WithProtoMessages(WrappersReflection.Descriptor, EmptyReflection.Descriptor));
+await system.Remote().StartAsync();
+List<PID> spawned = [];
+var arrivals = new Arrivals();
+PID[] targets = [];
+PID? teller = null;
+ProcessUse begun = default;
+await new ProcessCommands()
+    .On("listen", Listen)
+    .On("connect", ConnectAsync)
+    .On("disconnect", command => StopAsync())
+    .On("begin", command =>
+    {
+        arrivals.Reset();
+        begun = ProcessUse.Now(null);
+    })
+    .On("ping-pong", PingPongAsync)
+    .On("send", SendAsync)
+    .On("count", CountAsync)
+    .On("end", command => (JsonObject)JsonSerializer.SerializeToNode(ProcessUse.Now(null) - begun)!)
+    .RunAsync();
+
+JsonObject Listen(JsonObject command)
+{
+    var (counted, grant) = (arrivals = new Arrivals(), Option(command, "Grant"));
+    var props = Props.FromProducer(() => new Recipient(counted, grant));
+    spawned.AddRange(Enumerable.Range(0, Option(command, "Recipients")).Select(number => system.Root.SpawnNamed(props, $"actor{number}")));
+    return new JsonObject { ["address"] = system.Address };
+}
+
+async Task ConnectAsync(JsonObject command)
+{
+    var address = (string)command["address"]!;
+    targets = [.. Enumerable.Range(0, Option(command, "Recipients")).Select(number => PID.FromAddress(address, $"actor{number}"))];
+    var run = new OneWayRun(Option(command, "MaximumUncounted"), Option(command, "Grant"), targets.Length, BetweenLooks);
+    spawned.Add(teller = system.Root.Spawn(Props.FromProducer(() => new Teller(targets, run))));
+    await system.Root.RequestAsync<PID>(targets[0], teller, ProtobufMessages.Timeout);
+}
+
+async Task<JsonObject> PingPongAsync(JsonObject command)
+{
+    var root = system.Root;
+    (var answered, var time) = await Questions.AskAsync(
+        (int)command["clients"]!, (int)command["underWay"]!, TimeOf(command),
+        recipient => root.RequestAsync<Int64Value>(targets[recipient], ProtobufMessages.Request, ProtobufMessages.Timeout), targets.Length);
+    return new JsonObject { ["answered"] = answered, ["seconds"] = time.TotalSeconds };
+}
+
+async Task<JsonObject> SendAsync(JsonObject command)
+{
+    var (started, start) = (Stopwatch.GetTimestamp(), new OneWayRun.Start(TimeOf(command)));
+    system.Root.Send(teller!, start);
+    return new JsonObject { ["messages"] = await start.Sent.Task, ["startedAt"] = started };
+}
+
+async Task<JsonObject> CountAsync(JsonObject command)
+{
+    while (arrivals.Messages < (long)command["sent"]!)
+        await Task.Delay(1);
+    return new JsonObject { ["messages"] = arrivals.Messages, ["lastAt"] = arrivals.LastAt };
+}
+
+async Task StopAsync()
+{
+    await Task.WhenAll(spawned.Select(system.Root.StopAsync));
+    spawned.Clear();
+}
+
+static int Option(JsonObject command, string name) => (int)command["options"]![name]!;
+
+static TimeSpan TimeOf(JsonObject command) => TimeSpan.FromSeconds((double)command["seconds"]!);
