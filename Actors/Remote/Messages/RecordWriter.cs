@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using ActorUdp.Endpoints;
 using ActorUdp.Messaging;
 using ActorUdp.Protocol;
@@ -16,10 +15,6 @@ internal static class RecordWriter
     // Kind, checkpoint, three parts with number and length, and what precedes them if the payload is compressed.
     private const int MaximumNumbers = 1 + (7 * VarInt.MaximumLength) + CompressedFormat.MaximumHeader;
 
-    // That of the last message on this thread. An actor usually sends several messages to the same recipient.
-    [ThreadStatic]
-    private static ShortHeader? _lastHeader;
-
     /// <summary>Queues a record on the connection of a snapshot. Only the sender's turn may pass one with a checkpoint.</summary>
     /// <returns>
     /// Whether it was accepted, or can never be (<see cref="SendResult.TooLarge"/>). With all other results, it must wait.
@@ -29,20 +24,35 @@ internal static class RecordWriter
         var (link, terms) = (to.Link!, to.Terms);
         if (terms.Epoch == 0 || (record.Reader is { } reader && reader.Uid != terms.Uid))
             return SendResult.NotConnected;
-        var header = _lastHeader ??= new ShortHeader();
-        if (record is not { Kind: RecordKind.Message, Compressed: null, Sender: not TracedSender }
-            || !(header.IsFor(record, lane, terms.Epoch) || header.TryRenew(record, lane, terms.Epoch, link.Numbered)))
-        {
-            return SendLong(record, lane, link, terms);
-        }
-        var bytes = header.Bytes;
-        return link.Send(new OutboundMessage
-        {
-            Channel = lane,
-            Head = MemoryMarshal.AsBytes(new ReadOnlySpan<uint>(ref bytes)),
-            OwnedBody = record.Payload,
-            Epoch = terms.Epoch,
-        });
+        var content = new OutboundMessage { Channel = lane, OwnedBody = record.Payload };
+        return record is { Kind: RecordKind.Message, Compressed: null, Sender: not TracedSender }
+            && TrySendKnown(record.Recipient.Encoded, record.SenderPath, record.Type, content, to) is { } result
+                ? result
+                : SendLong(record, lane, link, terms);
+    }
+
+    /// <summary>Queues an ordinary message whose recipient, sender and type the receiver already has numbers for.</summary>
+    /// <returns>Null if it doesn't.</returns>
+    [SkipLocalsInit]
+    public static SendResult? TrySendKnown(
+        EnvelopePart recipient, EnvelopePart? sender, EnvelopePart type, scoped in OutboundMessage content, PeerSnapshot to)
+    {
+        var (link, terms) = (to.Link!, to.Terms);
+        if (link.Numbered.NumbersOf(content.Channel) is not { } numbers || numbers.Epoch != terms.Epoch)
+            return null;
+        Span<byte> head = stackalloc byte[1 + (3 * OutboundReference.MaximumKnownLength)];
+        head[0] = (byte)RecordKind.Message;
+        var (length, allowsSiblings) = (1, terms.Allows(Features.Siblings));
+        if (OutboundReference.TryWriteKnown(recipient, numbers.Headings, allowsSiblings, head[length..]) is not (> 0 and var first))
+            return null;
+        length += first;
+        head[length] = 0;
+        if ((sender is null ? 1 : OutboundReference.TryWriteKnown(sender, numbers.Senders, allowsSiblings, head[length..])) is not (> 0 and var second))
+            return null;
+        length += second;
+        if (OutboundReference.TryWriteKnown(type, numbers.Headings, allowsSiblings: false, head[length..]) is not (> 0 and var third))
+            return null;
+        return link.Send(content with { Head = head[..(length + third)], Epoch = terms.Epoch });
     }
 
     [SkipLocalsInit]
@@ -106,49 +116,5 @@ internal static class RecordWriter
         if (record.Kind is RecordKind.Marker or RecordKind.MessageForGate)
             record.Checkpoint!.OnQueued(terms.Epoch);
         return result;
-    }
-
-    /// <summary>The header of an ordinary message that consists of the kind and three numbers of one byte each.</summary>
-    private sealed class ShortHeader
-    {
-        private const int MaximumNumber = 31;
-
-        private (EnvelopePart? Recipient, EnvelopePart? Sender, EnvelopePart? Type, int Lane, ulong Epoch) _for;
-
-        /// <summary>The header in the order of bytes in memory.</summary>
-        public uint Bytes { get; private set; }
-
-        public bool IsFor(in OutboundRecord record, int lane, ulong epoch) =>
-            ReferenceEquals(_for.Recipient, record.Recipient.Encoded)
-            && ReferenceEquals(_for.Sender, record.SenderPath)
-            && ReferenceEquals(_for.Type, record.Type)
-            && _for.Lane == lane
-            && _for.Epoch == epoch;
-
-        /// <summary>Writes the header of a message.</summary>
-        /// <returns>False if the receiver doesn't know all parts yet, or one of them has a longer number.</returns>
-        public bool TryRenew(in OutboundRecord record, int lane, ulong epoch, NumberedConnection connection)
-        {
-            Span<byte> bytes = [(byte)RecordKind.Message, 0, 0, 0];
-            if (connection.NumbersOf(lane) is not { } numbers
-                || numbers.Epoch != epoch
-                || !TryWrite(record.Recipient.Encoded, numbers.Headings, ref bytes[1])
-                || (record.SenderPath is not null && !TryWrite(record.SenderPath, numbers.Senders, ref bytes[2]))
-                || !TryWrite(record.Type, numbers.Headings, ref bytes[3]))
-            {
-                return false;
-            }
-            Bytes = BitConverter.ToUInt32(bytes);
-            _for = (record.Recipient.Encoded, record.SenderPath, record.Type, lane, epoch);
-            return true;
-        }
-
-        private static bool TryWrite(EnvelopePart part, NumberTable table, ref byte target)
-        {
-            if (part.KnownNumberIn(table) is not { IsAnnounced: true, Number: <= MaximumNumber } number)
-                return false;
-            target = (byte)(2 * number.Number);
-            return true;
-        }
     }
 }

@@ -14,6 +14,7 @@ internal sealed class UdpActorRef : RemoteActorRef
     private const string DaemonPath = RemotingInternals.Daemon;
 
     private static readonly TimeSpan _pollInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly ulong _temporaryHash = HashOf($"/{RemotingInternals.Temporary}/", ChannelIds.HashOf([]));
 
     private readonly UdpRemoting _remoting;
     private readonly Introducer? _introducer;
@@ -37,6 +38,20 @@ internal sealed class UdpActorRef : RemoteActorRef
         IsDaemon = elements == DaemonPath;
     }
 
+    /// <summary>A reference to an actor that waits for the answer to an <c>Ask</c>. Each is used once, so this must be cheap.</summary>
+    /// <param name="remoting">The remoting.</param>
+    /// <param name="parent">The parent of all such actors of its node.</param>
+    /// <param name="name">Its name.</param>
+    public UdpActorRef(UdpRemoting remoting, TemporaryParent parent, string name)
+        : base(remoting, parent.LocalAddress, new ChildActorPath(parent.Path, name, ActorCell.UndefinedUid), ActorRefs.Nobody, AkkaProps.None, Deploy.None)
+    {
+        _remoting = remoting;
+        _introducer = InboundPeer.Introducing;
+        _peer = _introducer is null ? null : parent.Peer;
+        Channel = ChannelIds.OrdinaryFor(HashOf(name, _temporaryHash), remoting.Core.Protocol.OrdinaryLanes);
+        Encoded = new EnvelopePart(parent.Encoded, name);
+    }
+
     /// <summary>The channel for all messages to this actor.</summary>
     public int Channel { get; }
 
@@ -55,7 +70,7 @@ internal sealed class UdpActorRef : RemoteActorRef
     public EnvelopePart Encoded
     {
         get => field ??= new EnvelopePart(Encoding.UTF8.GetBytes(Path.ToSerializationFormat()), !IsTemporary(Path));
-        init;
+        private init;
     }
 
     /// <summary>The actor with a known path at a node, for example its system guardian.</summary>
@@ -102,9 +117,10 @@ internal sealed class UdpActorRef : RemoteActorRef
         // The announcer answers which formats this node accepts, and messages on other channels wait for that.
         if (RemotingInternals.IsControl(path) || path == IMessageFormats.Announcer || remoting.Cluster?.Owns(path) == true)
             return ChannelIds.Control;
-        return ChannelIds.OrdinaryFor(
-            ChannelIds.HashOf(MemoryMarshal.AsBytes(path.AsSpan())), remoting.Core.Protocol.OrdinaryLanes);
+        return ChannelIds.OrdinaryFor(HashOf(path, ChannelIds.HashOf([])), remoting.Core.Protocol.OrdinaryLanes);
     }
+
+    private static ulong HashOf(string text, ulong before) => ChannelIds.HashOf(MemoryMarshal.AsBytes(text.AsSpan()), before);
 
     /// <summary>
     /// The parent stops this actor, and waits until it has stopped. If the whole system ends, it doesn't wait for a node that has stopped answering,

@@ -9,38 +9,65 @@ namespace ActorUdp.Remote;
 /// </summary>
 internal sealed class TemporaryActors(UdpRemoting remoting)
 {
-    // The path of all such actors of a node, with a slash at the end.
-    private EnvelopePart _container = new([], isLasting: true);
-    private ActorPath? _containerPath;
-    private bool _isLocal;
+    private TemporaryParent? _last;
 
-    /// <param name="path">The path in a record. Must not change.</param>
-    /// <returns>Null if it isn't the path of such an actor, or if the actor has stopped.</returns>
-    public IInternalActorRef? Find(byte[] path)
+    /// <summary>Whether this can be the name of such an actor. Akka reads paths with other names.</summary>
+    public static bool IsName(ReadOnlySpan<byte> name)
     {
-        var length = path.AsSpan().LastIndexOf((byte)'/') + 1;
-        ReadOnlySpan<byte> container = path.AsSpan(0, length);
-        if (!container.EndsWith(RemotingInternals.TemporaryInPath) || path.AsSpan(length).Contains((byte)'#')
-            || !(container.SequenceEqual(_container.Bytes) || TryRemember(container)))
+        foreach (var letter in name)
         {
-            return null;
+            if (letter is >= 0x80 or (byte)'/' or (byte)'#')
+                return false;
         }
-        var name = Encoding.UTF8.GetString(path, length, path.Length - length);
-        if (_isLocal)
-            return remoting.Provider.TempContainer.GetChild([name]) is IInternalActorRef actor and not Nobody ? actor : null;
-        return new UdpActorRef(remoting, remoting.DefaultAddress, _containerPath! / name)
-        {
-            Encoded = new EnvelopePart(path, isLasting: false) { Container = _container },
-        };
+        return true;
     }
 
-    private bool TryRemember(ReadOnlySpan<byte> container)
+    /// <param name="path">The path in a record.</param>
+    /// <returns>Null if it isn't the path of such an actor, or if the actor has stopped.</returns>
+    public IInternalActorRef? Find(ReadOnlySpan<byte> path)
     {
-        if (!ActorPath.TryParse(Encoding.UTF8.GetString(container), out var path) || path.Parent is not RootActorPath)
-            return false;
-        _container = new EnvelopePart(container.ToArray(), isLasting: true);
-        _containerPath = path;
-        _isLocal = remoting.Provider.HasAddress(path.Address);
-        return true;
+        var name = path[(path.LastIndexOf((byte)'/') + 1)..];
+        return IsName(name) ? ParentOf(path)?.Find(Encoding.ASCII.GetString(name)) : null;
+    }
+
+    /// <returns>Null if it isn't the path of such an actor.</returns>
+    public TemporaryParent? ParentOf(ReadOnlySpan<byte> path)
+    {
+        var container = path[..(path.LastIndexOf((byte)'/') + 1)];
+        if (!container.EndsWith(RemotingInternals.TemporaryInPath))
+            return null;
+        if (_last is not null && container.SequenceEqual(_last.Encoded.Bytes))
+            return _last;
+        return ActorPath.TryParse(Encoding.UTF8.GetString(container), out var parsed) && parsed.Parent is RootActorPath
+            ? _last = new TemporaryParent(remoting, parsed, new EnvelopePart(container.ToArray(), isLasting: true))
+            : null;
+    }
+}
+
+/// <summary>The parent of a node's temporary actors. Owned by a lane.</summary>
+/// <param name="remoting">The remoting.</param>
+/// <param name="path">Its path.</param>
+/// <param name="encoded">The same with a slash at the end.</param>
+internal sealed class TemporaryParent(UdpRemoting remoting, ActorPath path, EnvelopePart encoded)
+{
+    private readonly IInternalActorRef? _local = remoting.Provider.HasAddress(path.Address) ? remoting.Provider.TempContainer : null;
+    private readonly string[] _name = [""];
+
+    public ActorPath Path => path;
+
+    public EnvelopePart Encoded => encoded;
+
+    public Address LocalAddress { get; } = remoting.DefaultAddress;
+
+    /// <summary>Its node; null if nothing was sent to it yet.</summary>
+    public RemotePeer? Peer => field is { IsRetired: false } ? field : field = remoting.Peers.Find(path.Address);
+
+    /// <returns>Null if the actor has stopped.</returns>
+    public IInternalActorRef? Find(string name)
+    {
+        if (_local is null)
+            return new UdpActorRef(remoting, this, name);
+        _name[0] = name;
+        return _local.GetChild(_name) is IInternalActorRef actor and not Nobody ? actor : null;
     }
 }

@@ -47,7 +47,7 @@ internal sealed class UnreadMessages(UdpRemoting remoting, PeerLink link, Remote
         var record = InboundRecord.Read(bytes);
         try
         {
-            var message = PartOf(record.Type, headings).Deserialize(remoting.System, PayloadOf(record));
+            var message = PartOf(record.Type, headings).Deserialize(remoting, PayloadOf(record));
             var sender = record.Sender.IsNone ? null : PartOf(record.Sender, senders).Actor(remoting.Provider, _temporary);
             var recipient = (UdpActorRef)PartOf(record.Recipient, headings).Actor(remoting.Provider, _temporary);
             var trace = TraceFormat.Read(record.Trace);

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Messaging;
 using ActorUdp.Protocol;
+using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Endpoints;
 
@@ -13,6 +14,7 @@ internal sealed class PeerLink : EndpointLink
 {
     private readonly TaskCompletionSource _removed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SecondPath _secondPath;
+    private readonly SendGathering? _gathering;
     private volatile NumberedConnection _numbered;
     private volatile bool _isRemoved;
     private volatile bool _isRequested;
@@ -25,6 +27,7 @@ internal sealed class PeerLink : EndpointLink
         _numbered = NewConnection();
         Introductions = new Introductions(peer);
         Waits = new PeerWaits(this);
+        _gathering = core is { Remoting: not null, Thread: not null } ? new SendGathering(this) : null;
         var remoting = peer.NeedsConnection ? null : core.Remoting;
         Node = remoting?.NewNode(this);
         _secondPath = remoting?.NewSecondPath(this) ?? new TcpSecondPath(this);
@@ -127,7 +130,7 @@ internal sealed class PeerLink : EndpointLink
         if (_isRemoved || Turn.IsDropped)
             return SendResult.Closed;
         var result = Connection.Send(message, out var wake);
-        if (wake)
+        if (wake && !(result == SendResult.Accepted && message.Channel >= ChannelIds.FirstOrdinary && _gathering?.TryWait() == true))
             WakeToSend();
         return result;
     }

@@ -1,27 +1,49 @@
+using System.Text;
+
 namespace ActorUdp.Messaging;
 
 /// <summary>
-/// The encoded form of a heading or sender, with its number on the last channel that it was sent on. Thread-safe.
+/// The encoded form of a heading or sender, with its numbers on the channels that it was sent on. Thread-safe.
 /// </summary>
-/// <param name="bytes">The full encoding. Must not change.</param>
-/// <param name="isLasting">
-/// False for parts that are probably used only once. They get a number only when they are used again.
-/// </param>
-internal sealed class EnvelopePart(byte[] bytes, bool isLasting)
+internal sealed class EnvelopePart
 {
+    private byte[]? _bytes;
     private volatile AssignedNumber? _number;
-    private bool _isUsed = isLasting;
+    private bool _isUsed;
 
-    public byte[] Bytes => bytes;
+    // Announced numbers, each added to the key of its table: the first one, and those of other channels.
+    private long _announced;
+    private long[]? _announcedOn;
 
-    /// <summary>
-    /// What the paths of many actors beside this one begin with, up to the last slash; null if that isn't known. It gets a number, so that
-    /// only the rest must be sent.
-    /// </summary>
-    public EnvelopePart? Container { get; init; }
+    /// <param name="bytes">The full encoding. Must not change.</param>
+    /// <param name="isLasting">
+    /// False for parts that are probably used only once. They get a number only when they are used again.
+    /// </param>
+    public EnvelopePart(byte[] bytes, bool isLasting) => (_bytes, _isUsed) = (bytes, isLasting);
 
-    /// <summary>Returns the part's number in a table if that is the one that it was used in last.</summary>
-    public AssignedNumber? KnownNumberIn(NumberTable table) => _number is { } known && ReferenceEquals(known.Table, table) ? known : null;
+    /// <summary>The path of an actor that is probably used only once, and that has many others beside it.</summary>
+    /// <param name="container">What their paths begin with, up to the last slash.</param>
+    /// <param name="name">The rest.</param>
+    public EnvelopePart(EnvelopePart container, string name) => (Container, Name) = (container, name);
+
+    public byte[] Bytes => _bytes ??= [.. Container!.Bytes, .. Encoding.UTF8.GetBytes(Name)];
+
+    /// <summary>The beginning of the path, if others share it; otherwise null. It gets a number, so that only the name must be sent.</summary>
+    public EnvelopePart? Container { get; }
+
+    /// <summary>What follows the <see cref="Container"/>.</summary>
+    public string Name { get; } = "";
+
+    /// <summary>Returns the number that the receiver knows this part by; 0 if the part must be written in full.</summary>
+    public int AnnouncedIn(NumberTable table)
+    {
+        var number = Volatile.Read(ref _announced) - table.Key;
+        if ((ulong)number <= Envelope.MaximumNumber)
+            return (int)number;
+        return _announcedOn is { } known && (ulong)(number = Volatile.Read(ref known[table.Slot]) - table.Key) <= Envelope.MaximumNumber
+            ? (int)number
+            : Remember(table);
+    }
 
     /// <summary>
     /// Returns the part's number in a table: null on the first use of a part that isn't lasting, 0 if the table is full.
@@ -36,6 +58,15 @@ internal sealed class EnvelopePart(byte[] bytes, bool isLasting)
             _isUsed = true;
             return null;
         }
-        return _number = table.NumberOf(bytes);
+        return _number = table.NumberOf(Bytes);
+    }
+
+    private int Remember(NumberTable table)
+    {
+        if (!_isUsed || NumberIn(table) is not { IsAnnounced: true, Number: var number })
+            return 0;
+        if (Interlocked.CompareExchange(ref _announced, table.Key + number, 0) != 0)
+            Volatile.Write(ref (_announcedOn ??= new long[NumberTable.Slots])[table.Slot], table.Key + number);
+        return number;
     }
 }

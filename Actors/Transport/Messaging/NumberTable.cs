@@ -8,11 +8,22 @@ namespace ActorUdp.Messaging;
 /// </summary>
 internal sealed class NumberTable
 {
+    /// <summary>The number of values of <see cref="Slot"/>.</summary>
+    public const int Slots = 16;
+
+    private static long _lastKey;
+
     private readonly ConcurrentDictionary<byte[], AssignedNumber> _byBytes = new(concurrencyLevel: 1, capacity: 4, ByContent.Instance);
     private readonly AssignedNumber _none;
     private int _last;
 
-    public NumberTable() => _none = new AssignedNumber(this, 0);
+    public NumberTable(int channel = 0) => (_none, Slot) = (new AssignedNumber(this, 0), channel % Slots);
+
+    /// <summary>Identifies the table in this process. Keys are so far apart that a number can be added to one.</summary>
+    public long Key { get; } = Interlocked.Add(ref _lastKey, Envelope.MaximumNumber + 1);
+
+    /// <summary>Where a part remembers its number in this table. It differs between the usual lanes of a connection.</summary>
+    public int Slot { get; }
 
     /// <summary>
     /// Returns the number of a part and assigns one if necessary. It is 0 if the part must always be written in full.

@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Text;
 using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Messaging;
@@ -8,6 +10,12 @@ namespace ActorUdp.Messaging;
 /// </summary>
 internal readonly struct OutboundReference
 {
+    /// <summary>The most bytes that <see cref="TryWriteKnown"/> writes.</summary>
+    public const int MaximumKnownLength = 3 + MaximumName;
+
+    // Akka's names of temporary actors have up to 11 characters.
+    private const int MaximumName = 16;
+
     private readonly EnvelopePart? _part;
     private readonly AssignedNumber? _number;
     private readonly bool _isAnnounced;
@@ -19,6 +27,29 @@ internal readonly struct OutboundReference
         _container = allowsSiblings && part?.Bytes.Length <= Envelope.MaximumNumberedLength ? part.Container : null;
         _number = (_container ?? part)?.NumberIn(table);
         _isAnnounced = _number is { IsAnnounced: true };
+    }
+
+    /// <summary>Writes a part if that needs only a known number, and perhaps a short name. So it is with almost all messages.</summary>
+    /// <param name="part">The part.</param>
+    /// <param name="table">The numbers.</param>
+    /// <param name="allowsSiblings">Whether the receiver understands names.</param>
+    /// <param name="target">Has room for <see cref="MaximumKnownLength"/> bytes.</param>
+    /// <returns>The number of bytes; 0 if the part needs more.</returns>
+    public static int TryWriteKnown(EnvelopePart part, NumberTable table, bool allowsSiblings, Span<byte> target)
+    {
+        if (part.Container is not { } container)
+            return part.AnnouncedIn(table) is > 0 and var own ? VarInt.Write(target, 2 * (ulong)own) : 0;
+        if (!allowsSiblings
+            || container.Bytes.Length > Envelope.MaximumNumberedLength - MaximumName
+            || container.AnnouncedIn(table) is not (> 0 and var number))
+        {
+            return 0;
+        }
+        var length = VarInt.Write(target, InboundReference.FirstSibling + (2 * (ulong)number));
+        if (Ascii.FromUtf16(part.Name, target.Slice(length + 1, MaximumName), out var name) != OperationStatus.Done)
+            return 0;
+        target[length] = (byte)name;
+        return length + 1 + name;
     }
 
     public void Write(ref SpanWriter writer)

@@ -54,6 +54,12 @@ internal sealed class SendSession
     /// <summary>A datagram with more unused bytes than this is not full, so no data follows it.</summary>
     private const int FullTolerance = 64;
 
+    /// <summary>The number of datagrams of a conversation that one acknowledgement may cover.</summary>
+    private const int ConversationThreshold = 16;
+
+    /// <summary>After a loss, small datagrams are acknowledged in pairs for so long, so that further losses show early.</summary>
+    private const long CautionAfterLoss = 10 * MonotonicNanos.PerSecond;
+
     private readonly SendChannels _channels;
     private readonly RttEstimator _rtt;
     private readonly ICongestionController _congestion;
@@ -65,6 +71,8 @@ internal sealed class SendSession
     private Heartbeat _heartbeat;
     private int _datagramSize;
     private int _ackThreshold = AckThreshold.Minimum;
+    private long _packetsLost;
+    private long _losslessFrom = long.MinValue;
     private long _pathProbe;
     private long _lastSent;
     private long _pacedUntil = Deadline.Never;
@@ -160,6 +168,8 @@ internal sealed class SendSession
                 _host.OnAck(_loss.Delivered, _loss.PacketsLost, _channels.HasSendable ? _datagramSize : 0, now);
             ChooseDatagramSize(now);
             ChooseAckThreshold();
+            if (_packetsLost != _loss.PacketsLost)
+                (_packetsLost, _losslessFrom) = (_loss.PacketsLost, now + CautionAfterLoss);
         }
         else if (frame.Type == FrameType.PathChallenge)
         {
@@ -303,9 +313,21 @@ internal sealed class SendSession
         // The last datagram of a flight must be acknowledged soon, because no other follows.
         if (!isProbe && writer.Remaining <= FullTolerance)
             writer.AckThreshold = _ackThreshold;
+        else if (!isProbe && IsConversation(packet.SentAt))
+            writer.AckThreshold = ConversationThreshold;
         return !isProbe && packet.RangeCount > 0 && writer.Remaining > FullTolerance && _loss.ShouldWatchTail(packet.SentAt)
             && writer.TryPing();
     }
+
+    /// <summary>
+    /// Whether small datagrams follow each other quickly on a short path without loss, far below the window, as requests and replies do.
+    /// Nothing waits for their acknowledgements then, and each would wake a thread at both nodes.
+    /// </summary>
+    private bool IsConversation(long now) =>
+        _rtt.Minimum < RttEstimator.LocalPath
+        && now - _lastSent < RttEstimator.LocalPath
+        && now >= _losslessFrom
+        && _loss.BytesInFlight < _congestion.Window / AcksPerLocalWindow;
 
     // The PING that follows reveals the loss of the probe within a round trip.
     private int WritePathProbe(Span<byte> target, long now)

@@ -21,9 +21,10 @@ internal static class ChannelIds
     /// <summary>
     /// A hash for <see cref="OrdinaryFor"/> (FNV-1a). Any hash that spreads names over a few lanes is sufficient.
     /// </summary>
-    public static ulong HashOf(ReadOnlySpan<byte> recipient)
+    /// <param name="recipient">The name.</param>
+    /// <param name="hash">The hash of what precedes these bytes in the name.</param>
+    public static ulong HashOf(ReadOnlySpan<byte> recipient, ulong hash = 14695981039346656037UL)
     {
-        var hash = 14695981039346656037UL;
         foreach (var b in recipient)
             hash = (hash ^ b) * 1099511628211UL;
         return hash;
