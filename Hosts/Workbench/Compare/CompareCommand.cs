@@ -33,7 +33,7 @@ internal static class CompareCommand
                 + $"That machine must reach this one at the port after the given one (UDP and TCP), by default {Port + 1}.");
         var command = new Command(
             "compare",
-            "Compares ActorUdp with DotNetty, Orleans and Proto.Actor on this machine, and prints a page in Markdown. Takes about 7 minutes. "
+            "Compares ActorUdp with DotNetty, Orleans and Proto.Actor on this machine, and prints a page in Markdown. Takes about 6 minutes. "
                 + "With --listen on one machine and --peer on another, it measures the network between them.")
         {
             listen,
