@@ -130,7 +130,9 @@ internal sealed class PeerLink : EndpointLink
         if (_isRemoved || Turn.IsDropped)
             return SendResult.Closed;
         var result = Connection.Send(message, out var wake);
-        if (wake && !(result == SendResult.Accepted && message.Channel >= ChannelIds.FirstOrdinary && _gathering?.TryWait() == true))
+
+        // Only the first message wakes the sender. If that one waits for others, a control message must end the wait.
+        if (wake ? !TryGather(message.Channel, result) : message.Channel == ChannelIds.Control && _gathering is { IsWaiting: true })
             WakeToSend();
         return result;
     }
@@ -230,6 +232,10 @@ internal sealed class PeerLink : EndpointLink
         // The application may have requested the peer meanwhile, and then no limit applies.
         Node?.OnRemoved(isRefused && (!IsRequested || Peer.IsUnadvertised) ? why.Message : null, Core.Clock.Now);
     }
+
+    private bool TryGather(int channel, SendResult result) =>
+        _gathering is not null && result == SendResult.Accepted && channel >= ChannelIds.FirstOrdinary && !Connection.IsHigh(channel)
+        && _gathering.TryWait();
 
     private NumberedConnection NewConnection()
     {

@@ -24,6 +24,9 @@ internal sealed class SendGathering(PeerLink link) : IThreadPoolWorkItem
     private int _isQueued;
     private int _rounds;
 
+    /// <summary>Whether a turn is in line.</summary>
+    public bool IsWaiting => Volatile.Read(ref _isQueued) != 0;
+
     /// <summary>Called after a message was queued for a sender that rests.</summary>
     /// <returns>False if the caller must wake the sender.</returns>
     public bool TryWait()

@@ -57,6 +57,9 @@ internal sealed class SendSession
     /// <summary>The number of datagrams of a conversation that one acknowledgement may cover.</summary>
     private const int ConversationThreshold = 16;
 
+    /// <summary>The most bytes of a conversation that are under way: a quarter of the smallest send queue.</summary>
+    private const int ConversationBytes = 16 << 10;
+
     /// <summary>After a loss, small datagrams are acknowledged in pairs for so long, so that further losses show early.</summary>
     private const long CautionAfterLoss = 10 * MonotonicNanos.PerSecond;
 
@@ -72,7 +75,7 @@ internal sealed class SendSession
     private int _datagramSize;
     private int _ackThreshold = AckThreshold.Minimum;
     private long _packetsLost;
-    private long _losslessFrom = long.MinValue;
+    private long _conversationFrom = long.MinValue;
     private long _pathProbe;
     private long _lastSent;
     private long _pacedUntil = Deadline.Never;
@@ -169,7 +172,7 @@ internal sealed class SendSession
             ChooseDatagramSize(now);
             ChooseAckThreshold();
             if (_packetsLost != _loss.PacketsLost)
-                (_packetsLost, _losslessFrom) = (_loss.PacketsLost, now + CautionAfterLoss);
+                (_packetsLost, _conversationFrom) = (_loss.PacketsLost, now + CautionAfterLoss);
         }
         else if (frame.Type == FrameType.PathChallenge)
         {
@@ -312,22 +315,27 @@ internal sealed class SendSession
             _heartbeat.OnMessage();
         // The last datagram of a flight must be acknowledged soon, because no other follows.
         if (!isProbe && writer.Remaining <= FullTolerance)
+        {
             writer.AckThreshold = _ackThreshold;
+            _conversationFrom = Math.Max(_conversationFrom, packet.SentAt + RttEstimator.LocalPath);
+        }
         else if (!isProbe && IsConversation(packet.SentAt))
+        {
             writer.AckThreshold = ConversationThreshold;
+        }
         return !isProbe && packet.RangeCount > 0 && writer.Remaining > FullTolerance && _loss.ShouldWatchTail(packet.SentAt)
             && writer.TryPing();
     }
 
     /// <summary>
     /// Whether small datagrams follow each other quickly on a short path without loss, far below the window, as requests and replies do.
-    /// Nothing waits for their acknowledgements then, and each would wake a thread at both nodes.
+    /// Nothing waits for their acknowledgements, and each would wake a thread at both nodes. The end of a large transfer doesn't count.
     /// </summary>
     private bool IsConversation(long now) =>
         _rtt.Minimum < RttEstimator.LocalPath
         && now - _lastSent < RttEstimator.LocalPath
-        && now >= _losslessFrom
-        && _loss.BytesInFlight < _congestion.Window / AcksPerLocalWindow;
+        && now >= _conversationFrom
+        && _loss.BytesInFlight < Math.Min(_congestion.Window / AcksPerLocalWindow, ConversationBytes);
 
     // The PING that follows reveals the loss of the probe within a round trip.
     private int WritePathProbe(Span<byte> target, long now)

@@ -117,6 +117,17 @@ public sealed class RequestSpec
             () => $"{callers.Count(caller => caller.IsAlive)} callers are still in memory.");
     }
 
+    [Fact]
+    public async Task The_caller_of_an_ended_request_gets_no_number()
+    {
+        await using var a = RemoteNode.Start("a");
+        var ended = a.Provider.ResolveActorRef($"{a.Address}/temp/ended");
+
+        var encoded = ActorUdp.Remote.UdpRemoting.Of(a.System)!.Encoder.SenderPathOf(ended)!;
+
+        Assert.Equal(("ended", true), (encoded.Name, encoded.Container is not null));
+    }
+
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static async Task<List<WeakReference>> AskInVain(IActorRef silent)
     {
