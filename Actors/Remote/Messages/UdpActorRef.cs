@@ -14,7 +14,7 @@ internal sealed class UdpActorRef : RemoteActorRef
     private const string DaemonPath = RemotingInternals.Daemon;
 
     private static readonly TimeSpan _pollInterval = TimeSpan.FromMilliseconds(100);
-    private static readonly ulong _temporaryHash = HashOf($"/{RemotingInternals.Temporary}/", ChannelIds.HashOf([]));
+    private static readonly ulong _temporaryHash = HashOf($"/{RemotingInternals.Temporary}/");
 
     private readonly UdpRemoting _remoting;
     private readonly Introducer? _introducer;
@@ -117,10 +117,11 @@ internal sealed class UdpActorRef : RemoteActorRef
         // The announcer answers which formats this node accepts, and messages on other channels wait for that.
         if (RemotingInternals.IsControl(path) || path == IMessageFormats.Announcer || remoting.Cluster?.Owns(path) == true)
             return ChannelIds.Control;
-        return ChannelIds.OrdinaryFor(HashOf(path, ChannelIds.HashOf([])), remoting.Core.Protocol.OrdinaryLanes);
+        return ChannelIds.OrdinaryFor(HashOf(path), remoting.Core.Protocol.OrdinaryLanes);
     }
 
-    private static ulong HashOf(string text, ulong before) => ChannelIds.HashOf(MemoryMarshal.AsBytes(text.AsSpan()), before);
+    private static ulong HashOf(string text, ulong before = ChannelIds.EmptyHash) =>
+        ChannelIds.HashOf(MemoryMarshal.AsBytes(text.AsSpan()), before);
 
     /// <summary>
     /// The parent stops this actor, and waits until it has stopped. If the whole system ends, it doesn't wait for a node that has stopped answering,

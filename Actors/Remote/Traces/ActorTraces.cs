@@ -16,11 +16,15 @@ internal sealed class ActorTraces
         _system = system;
         system.Mailboxes.Lookup(Mailboxes.DefaultMailboxId);
         system.Mailboxes.LookupByQueueType(typeof(IUnboundedDequeBasedMessageQueueSemantics));
+        NamesMessages = IsOn(system, "actor-udp.trace-message-types");
         WrapMailboxTypes();
     }
 
+    /// <summary>Whether the name of a span ends with the type of its message.</summary>
+    public bool NamesMessages { get; }
+
     /// <summary>Reads a setting. That also works before the transport exists.</summary>
-    public static bool IsOn(ActorSystem system, string key) => system.Settings.Config.GetValue(key) is { } value
+    private static bool IsOn(ActorSystem system, string key) => system.Settings.Config.GetValue(key) is { } value
         && value.IsString() && Configuration.SettingKind.Boolean().Read(value) is true;
 
     /// <summary>Called before the first actor is created. The transport rejects an invalid value later.</summary>

@@ -187,7 +187,7 @@ internal sealed class SpanTemplate(ActorCell cell)
 {
     public string Name { get; } = $"process {cell.Props.Type.Name}";
 
-    public bool NamesMessages { get; } = ActorTraces.IsOn(cell.System, "actor-udp.trace-message-types");
+    public bool NamesMessages { get; } = UdpRemoting.Of(cell.System)?.Traces is { NamesMessages: true };
 
     public KeyValuePair<string, object?>[] Tags { get; } =
     [

@@ -18,12 +18,15 @@ internal static class ChannelIds
     /// <summary>The highest channel number.</summary>
     public const byte Maximum = FirstOrdinary + MaximumOrdinaryLanes - 1;
 
+    /// <summary>The result of <see cref="HashOf"/> for no bytes.</summary>
+    public const ulong EmptyHash = 14695981039346656037UL;
+
     /// <summary>
     /// A hash for <see cref="OrdinaryFor"/> (FNV-1a). Any hash that spreads names over a few lanes is sufficient.
     /// </summary>
     /// <param name="recipient">The name.</param>
     /// <param name="hash">The hash of what precedes these bytes in the name.</param>
-    public static ulong HashOf(ReadOnlySpan<byte> recipient, ulong hash = 14695981039346656037UL)
+    public static ulong HashOf(ReadOnlySpan<byte> recipient, ulong hash = EmptyHash)
     {
         foreach (var b in recipient)
             hash = (hash ^ b) * 1099511628211UL;
