@@ -91,8 +91,8 @@ internal sealed class Ports(TransportCore core) : IDisposable
     /// <summary>Accepts TCP connections from now on.</summary>
     public void Start()
     {
-        if (_listener is { } listener)
-            _ = Task.Run(() => AcceptAsync(listener));
+        if (_listener?.Server is { } socket)
+            _ = Task.Run(() => AcceptAsync(socket));
     }
 
     /// <summary>Counts a connection. If true, <see cref="ReceiveAsync"/> or <see cref="Release"/> must follow.</summary>
@@ -140,13 +140,13 @@ internal sealed class Ports(TransportCore core) : IDisposable
         }
     }
 
-    private async Task AcceptAsync(TcpListener listener)
+    private async Task AcceptAsync(Socket listener)
     {
         while (!_end.IsCancellationRequested)
         {
             try
             {
-                Accept(await listener.AcceptSocketAsync().ConfigureAwait(false));
+                Accept(await Accepting.NextAsync(listener).ConfigureAwait(false));
             }
             catch (Exception e) when (e is SocketException or InvalidOperationException)
             {

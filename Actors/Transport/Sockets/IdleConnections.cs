@@ -162,9 +162,9 @@ internal sealed class IdleConnections(SocketOptions options) : IIdleConnections
             {
                 try
                 {
-                    _ = ServeAsync(await listener.AcceptAsync(ended).ConfigureAwait(false), ended);
+                    _ = ServeAsync(await Accepting.NextAsync(listener).ConfigureAwait(false), ended);
                 }
-                catch (Exception e) when (e is SocketException or OperationCanceledException or ObjectDisposedException)
+                catch (Exception e) when (e is SocketException or ObjectDisposedException)
                 {
                     await Task.Delay(_pause, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 }

@@ -65,12 +65,33 @@ public sealed class IdleConnectionsSpec : IDisposable
     }
 
     [Fact]
+    public async Task Connections_that_are_reset_before_they_are_accepted_do_no_harm()
+    {
+        for (var i = 0; i < 200; i++)
+        {
+            using var hasty = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            hasty.Connect(_address);
+            hasty.Close(timeout: 0);
+        }
+
+        // The last ones may still count against the limit of their host.
+        IdleState state;
+        do
+        {
+            using var connection = Open(_address, Ticket, Uid);
+            state = await Next();
+        }
+        while (state == IdleState.Broken);
+        Assert.Equal(IdleState.Opened, state);
+    }
+
+    [Fact]
     public async Task A_connection_through_a_proxy_proves_nothing()
     {
         using var proxy = new TcpListener(IPAddress.Loopback, 0);
         proxy.Start();
         using var connection = Open((IPEndPoint)proxy.LocalEndpoint, Ticket, Uid);
-        using var near = await proxy.AcceptTcpClientAsync(_limit.Token);
+        using var near = new TcpClient { Client = await Accepting.NextAsync(proxy.Server).WaitAsync(_limit.Token) };
         using var far = new TcpClient();
         await far.ConnectAsync(_address, _limit.Token);
 

@@ -86,7 +86,7 @@ public sealed class RefusedOptionsSpec
         await other.ConnectAsync((IPEndPoint)listener.LocalEndpoint);
         var options = new Refusing(SocketError.ProtocolOption);
         using var path = new StreamSocket(
-            await listener.AcceptSocketAsync(), new ReceivePool(), TimeProvider.System, _patience, _patience, options);
+            await Accepting.NextAsync(listener.Server), new ReceivePool(), TimeProvider.System, _patience, _patience, options);
 
         Assert.Equal(SocketError.Success, path.SendTo([7], path.Remote));
 

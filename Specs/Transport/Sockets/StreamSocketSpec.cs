@@ -20,7 +20,7 @@ public sealed class StreamSocketSpec : IAsyncLifetime
         listener.Listen();
         _other = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         await _other.ConnectAsync(listener.LocalEndPoint!);
-        _path = new StreamSocket(await listener.AcceptAsync(), _pool, TimeProvider.System, _patience, _patience);
+        _path = new StreamSocket(await Accepting.NextAsync(listener), _pool, TimeProvider.System, _patience, _patience);
     }
 
     public async Task DisposeAsync()
@@ -92,7 +92,7 @@ public sealed class StreamSocketSpec : IAsyncLifetime
             {
                 var other = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
                 await other.ConnectAsync(listener.LocalEndPoint!);
-                floods.Add(new Flood(other, new StreamSocket(await listener.AcceptAsync(), _pool, TimeProvider.System, _patience, _patience)));
+                floods.Add(new Flood(other, new StreamSocket(await Accepting.NextAsync(listener), _pool, TimeProvider.System, _patience, _patience)));
             }
             floods.ForEach(flood => flood.Start());
 

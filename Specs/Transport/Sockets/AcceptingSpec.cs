@@ -1,0 +1,39 @@
+using System.Net;
+using System.Net.Sockets;
+using ActorUdp.Sockets;
+
+namespace ActorUdp.Specs.Transport.Sockets;
+
+/// <summary>How systems other than Linux accept TCP connections.</summary>
+public sealed class AcceptingSpec
+{
+    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
+
+    [Fact]
+    public async Task A_connection_without_an_address_is_skipped()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var calls = 0;
+        var next = Accepting.OnThreadAsync(() => calls++ == 0 ? throw new ArgumentException("invalid size") : listener.AcceptSocket());
+        using var client = new TcpClient();
+
+        await client.ConnectAsync((IPEndPoint)listener.LocalEndpoint);
+
+        using var accepted = await next.WaitAsync(_patience);
+        Assert.Equal(((IPEndPoint)client.Client.LocalEndPoint!).Port, ((IPEndPoint)accepted.RemoteEndPoint!).Port);
+    }
+
+    [Fact]
+    public async Task The_wait_ends_with_the_listener()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var next = Accepting.OnThreadAsync(listener.Server.Accept);
+
+        listener.Dispose();
+
+        var error = await Record.ExceptionAsync(() => next.WaitAsync(_patience));
+        Assert.True(error is SocketException or ObjectDisposedException, $"{error}");
+    }
+}
