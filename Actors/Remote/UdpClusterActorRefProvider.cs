@@ -49,6 +49,8 @@ public sealed class UdpClusterActorRefProvider : ClusterActorRefProvider, IRemot
         return actor;
     }
 
+    FutureActorRef<T> IActorRefProvider.CreateFutureRef<T>(TaskCompletionSource<T> tcs) => _remoting!.Callers.Create(tcs);
+
     IActorRef IActorRefProvider.RootGuardianAt(Address address) => RootGuardianAt(_remoting!.OtherProtocols.Check(address));
 
     void IRemoteActorRefProvider.Quarantine(Address address, int? uid) => _remoting!.Quarantine(address, uid);

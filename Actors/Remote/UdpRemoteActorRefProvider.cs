@@ -38,6 +38,8 @@ public sealed class UdpRemoteActorRefProvider : RemoteActorRefProvider, IRemoteA
         ActorOf(system, props, supervisor, path, systemService, deploy, lookupDeploy,
             _remoting!.Traces?.Prepare(props, path, deploy, lookupDeploy) != false && async);
 
+    FutureActorRef<T> IActorRefProvider.CreateFutureRef<T>(TaskCompletionSource<T> tcs) => _remoting!.Callers.Create(tcs);
+
     IActorRef IActorRefProvider.RootGuardianAt(Address address) => RootGuardianAt(_remoting!.OtherProtocols.Check(address));
 
     void IRemoteActorRefProvider.Quarantine(Address address, int? uid) => _remoting!.Quarantine(address, uid);

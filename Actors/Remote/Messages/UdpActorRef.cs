@@ -12,9 +12,10 @@ internal sealed class UdpActorRef : RemoteActorRef
 {
     private const string SupervisorPath = "/system/actor-udp";
     private const string DaemonPath = RemotingInternals.Daemon;
+    private const string TemporaryPath = $"/{RemotingInternals.Temporary}/";
 
     private static readonly TimeSpan _pollInterval = TimeSpan.FromMilliseconds(100);
-    private static readonly ulong _temporaryHash = HashOf($"/{RemotingInternals.Temporary}/");
+    private static readonly ulong _temporaryHash = HashOf(TemporaryPath);
 
     private readonly UdpRemoting _remoting;
     private readonly Introducer? _introducer;
@@ -48,7 +49,7 @@ internal sealed class UdpActorRef : RemoteActorRef
         _remoting = remoting;
         _introducer = InboundPeer.Introducing;
         _peer = _introducer is null ? null : parent.Peer;
-        Channel = ChannelIds.OrdinaryFor(HashOf(name, _temporaryHash), remoting.Core.Protocol.OrdinaryLanes);
+        Channel = ChannelIds.OrdinaryFor(HashOfCaller(name), remoting.Core.Protocol.OrdinaryLanes);
         Encoded = new EnvelopePart(parent.Encoded, name);
     }
 
@@ -117,11 +118,14 @@ internal sealed class UdpActorRef : RemoteActorRef
         // The announcer answers which formats this node accepts, and messages on other channels wait for that.
         if (RemotingInternals.IsControl(path) || path == IMessageFormats.Announcer || remoting.Cluster?.Owns(path) == true)
             return ChannelIds.Control;
-        return ChannelIds.OrdinaryFor(HashOf(path), remoting.Core.Protocol.OrdinaryLanes);
+        var hash = path.StartsWith(TemporaryPath, StringComparison.Ordinal) ? HashOfCaller(path.AsSpan(TemporaryPath.Length)) : HashOf(path);
+        return ChannelIds.OrdinaryFor(hash, remoting.Core.Protocol.OrdinaryLanes);
     }
 
-    private static ulong HashOf(string text, ulong before = ChannelIds.EmptyHash) =>
-        ChannelIds.HashOf(MemoryMarshal.AsBytes(text.AsSpan()), before);
+    private static ulong HashOfCaller(ReadOnlySpan<char> name) => HashOf(Callers.LaneKeyOf(name), _temporaryHash);
+
+    private static ulong HashOf(ReadOnlySpan<char> text, ulong before = ChannelIds.EmptyHash) =>
+        ChannelIds.HashOf(MemoryMarshal.AsBytes(text), before);
 
     /// <summary>
     /// The parent stops this actor, and waits until it has stopped. If the whole system ends, it doesn't wait for a node that has stopped answering,
