@@ -15,7 +15,7 @@ namespace ActorUdp.Workbench.Compare;
 internal static class CompareCommand
 {
     private static readonly BenchOptions _options =
-        RemoteBench.Defaults with { Runs = 3, Time = TimeSpan.FromSeconds(1), WarmUp = TimeSpan.FromSeconds(0.5) };
+        RemoteBench.Defaults with { Runs = 5, Time = TimeSpan.FromSeconds(1), WarmUp = TimeSpan.FromSeconds(0.5) };
 
     public static Command Create()
     {
@@ -33,7 +33,7 @@ internal static class CompareCommand
                 + $"That machine must reach this one at the port after the given one (UDP and TCP), by default {Port + 1}.");
         var command = new Command(
             "compare",
-            "Compares ActorUdp with DotNetty, Orleans and Proto.Actor on this machine, and prints a page in Markdown. Takes about 6 minutes. "
+            "Compares ActorUdp with DotNetty, Orleans and Proto.Actor on this machine, and prints a page in Markdown. Takes about 8 minutes. "
                 + "With --listen on one machine and --peer on another, it measures the network between them.")
         {
             listen,

@@ -36,7 +36,7 @@ internal sealed record ComparePage(
         # ActorUdp compared with DotNetty
 
         **ActorUdp carried {RecordRatios.Min():0} to {RecordRatios.Max():0} times as many records per second as DotNetty on {Environment.ProcessorCount} cores.**
-        Measured with `./actorudp compare` on {DateTime.UtcNow:yyyy-MM-dd}.
+        Measured with `./actorudp compare`.
 
         - Machine: {Processor()}, {Environment.ProcessorCount} logical cores for all processes together, {RuntimeInformation.OSDescription}, {RuntimeInformation.OSArchitecture}.
           All traffic uses loopback, without TLS. Loopback allows larger datagrams than Ethernet.{Buffers()}
