@@ -3,6 +3,7 @@ using ActorUdp.TestKit;
 namespace ActorUdp.Specs.Dashboard;
 
 /// <summary>The page in a real browser.</summary>
+[Trait("Category", "Slow")]
 public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
 {
     private const string HostileName = "<img src=x onerror=alert(1)>";

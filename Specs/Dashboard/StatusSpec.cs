@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace ActorUdp.Specs.Dashboard;
 
+[Trait("Category", "Slow")]
 public sealed class StatusSpec
 {
     [Fact]

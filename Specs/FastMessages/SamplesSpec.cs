@@ -6,6 +6,7 @@ using Akka.Event;
 namespace ActorUdp.Specs.FastMessages;
 
 /// <summary>All messages of the catalogue arrive as they were sent, or as over DotNetty if the log names their type.</summary>
+[Trait("Category", "Slow")]
 public sealed class SamplesSpec
 {
     /// <summary>Two nodes in this process.</summary>

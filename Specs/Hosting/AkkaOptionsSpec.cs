@@ -7,6 +7,7 @@ using TlsCertificateSource = Akka.IO.TlsCertificateSource;
 namespace ActorUdp.Specs.Hosting;
 
 /// <summary>The TLS options of <c>WithRemoting</c> have the same effect with ActorUdp as without it.</summary>
+[Trait("Category", "Slow")]
 public sealed class AkkaOptionsSpec : IDisposable
 {
     private const string Password = "secret";

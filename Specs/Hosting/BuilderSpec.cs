@@ -10,6 +10,7 @@ using Ceen.Httpd;
 namespace ActorUdp.Specs.Hosting;
 
 /// <summary><c>WithActorUdp</c> together with the other methods of Akka.Hosting.</summary>
+[Trait("Category", "Slow")]
 public sealed class BuilderSpec
 {
     [Theory]

@@ -3,6 +3,7 @@ using System.Diagnostics;
 namespace ActorUdp.Specs.Hosting;
 
 /// <summary>The health check reports how messages travel, and what to do.</summary>
+[Trait("Category", "Slow")]
 public sealed class HealthCheckSpec
 {
     [Fact]

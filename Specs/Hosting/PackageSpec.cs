@@ -10,6 +10,7 @@ namespace ActorUdp.Specs.Hosting;
 /// <summary>
 /// What a new user does: creates a program, adds the package, and pastes the code from README.md. Or installs the tool.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSpec.Feed>, IDisposable
 {
     // A busy machine needs minutes to build all packages.

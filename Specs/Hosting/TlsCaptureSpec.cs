@@ -5,6 +5,7 @@ using ActorUdp.TestKit;
 namespace ActorUdp.Specs.Hosting;
 
 /// <summary>What somebody can read who captures the packets between nodes.</summary>
+[Trait("Category", "Slow")]
 public sealed class TlsCaptureSpec
 {
     private const string ActorName = "known-actor";

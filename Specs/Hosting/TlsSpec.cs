@@ -8,6 +8,7 @@ using TlsCertificateSource = Akka.IO.TlsCertificateSource;
 namespace ActorUdp.Specs.Hosting;
 
 /// <summary>TLS for UDP and TCP, set up in each way that Akka's users know.</summary>
+[Trait("Category", "Slow")]
 public sealed class TlsSpec : IDisposable
 {
     private readonly CertificateAuthority _authority = new("shop");

@@ -5,6 +5,7 @@ using Akka.Serialization;
 namespace ActorUdp.Specs.TestKit;
 
 /// <summary>Nodes with Akka.Remote and Akka.Cluster.</summary>
+[Trait("Category", "Slow")]
 public sealed class ClusterSpec : NetworkSpec
 {
     private const string Settings = """

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace ActorUdp.Specs.TestKit;
 
 /// <summary>A large cluster with Akka's defaults, in virtual time. <c>ACTORUDP_NODES</c> sets its size.</summary>
+[Trait("Category", "Slow")]
 public sealed class ManyNodesSpec(ITestOutputHelper output)
 {
     private const string Settings = """

@@ -3,6 +3,7 @@ using ActorUdp.Specs.TestKit.Support;
 
 namespace ActorUdp.Specs.TestKit;
 
+[Trait("Category", "Slow")]
 public sealed class TimeSpec : NetworkSpec
 {
     [Fact]

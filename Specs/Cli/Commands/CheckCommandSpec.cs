@@ -5,6 +5,7 @@ using ActorUdp.Configuration;
 namespace ActorUdp.Specs.Cli.Commands;
 
 /// <summary>The exit code of <c>actorudp check</c>, for scripts.</summary>
+[Trait("Category", "Slow")]
 public sealed class CheckCommandSpec : IDisposable
 {
     private readonly TempFolder _folder = new();

@@ -6,6 +6,7 @@ using ActorUdp.Simulation.Nodes;
 namespace ActorUdp.Specs.Core.Security;
 
 /// <summary>All clients of a node with TLS connect at once, as after its restart. The time is virtual.</summary>
+[Trait("Category", "Slow")]
 public class CrowdSpec
 {
     // The node computes one handshake in this time: two flights and the answer.

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 namespace ActorUdp.Specs.Dashboard.Gateway;
 
 /// <summary>The connection of a client breaks, and a new one follows. Nothing is lost, repeated or reordered.</summary>
+[Trait("Category", "Slow")]
 public sealed class OutageSpec
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);

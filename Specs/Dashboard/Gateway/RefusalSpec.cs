@@ -9,6 +9,7 @@ using Microsoft.AspNetCore.HttpOverrides;
 namespace ActorUdp.Specs.Dashboard.Gateway;
 
 /// <summary>Refused connections, and the reasons that both ends report.</summary>
+[Trait("Category", "Slow")]
 public sealed class RefusalSpec
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);

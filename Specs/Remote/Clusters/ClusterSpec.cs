@@ -4,6 +4,7 @@ using Akka.Cluster;
 namespace ActorUdp.Specs.Remote.Clusters;
 
 /// <summary>Akka.Cluster over ActorUdp, and together with nodes that don't use it.</summary>
+[Trait("Category", "Slow")]
 public sealed class ClusterSpec : IAsyncLifetime
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);

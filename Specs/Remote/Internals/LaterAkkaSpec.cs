@@ -7,6 +7,7 @@ using ActorUdp.Remote;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Nodes start with a copy of Akka in which something has another name, as it may have in a later version.</summary>
+[Trait("Category", "Slow")]
 public sealed class LaterAkkaSpec
 {
     private const string Traces = "actor-udp.traces = on";

@@ -8,6 +8,7 @@ using Akka.TestKit.TestActors;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Messages whose own code takes long, or runs at all.</summary>
+[Trait("Category", "Slow")]
 public sealed class SlowConstructorSpec : IAsyncLifetime
 {
     private const int Answers = 200;

@@ -3,6 +3,7 @@ using ActorUdp.Remote;
 namespace ActorUdp.Specs.Remote.Paths;
 
 /// <summary>Messages take Akka's TCP connection if UDP is blocked from the start.</summary>
+[Trait("Category", "Slow")]
 public sealed class BlockedUdpSpec : TwoPathsSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);

@@ -4,6 +4,7 @@ using Akka.Dispatch.SysMsg;
 namespace ActorUdp.Specs.Remote.Paths;
 
 /// <summary>The order of messages to a node that turns out to use DotNetty, as during a rolling upgrade.</summary>
+[Trait("Category", "Slow")]
 public sealed class DotNettyNodeSpec : NodesSpec
 {
     private const string Settings = "akka.log-dead-letters = off\nakka.remote.dot-netty.tcp.connection-timeout = 1 m";

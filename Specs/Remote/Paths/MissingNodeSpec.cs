@@ -3,6 +3,7 @@ using ActorUdp.Remote;
 namespace ActorUdp.Specs.Remote.Paths;
 
 /// <summary>The path to a node that stops or restarts.</summary>
+[Trait("Category", "Slow")]
 public sealed class MissingNodeSpec : TwoPathsSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);

@@ -5,6 +5,7 @@ using ActorUdp.Remote;
 namespace ActorUdp.Specs.Remote.Paths;
 
 /// <summary>Messages take Akka's TCP connection while UDP doesn't work. None is lost, and their order doesn't change.</summary>
+[Trait("Category", "Slow")]
 public sealed class PathSpec : TwoPathsSpec
 {
     private const string UdpOnly = """

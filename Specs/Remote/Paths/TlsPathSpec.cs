@@ -5,6 +5,7 @@ using ActorUdp.Remote;
 namespace ActorUdp.Specs.Remote.Paths;
 
 /// <summary>TLS on both paths.</summary>
+[Trait("Category", "Slow")]
 public sealed class TlsPathSpec : TwoPathsSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);

@@ -5,6 +5,7 @@ using ActorUdp.Remote;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Nodes that start, crash, and restart at the same address.</summary>
+[Trait("Category", "Slow")]
 public sealed class ComingAndGoingSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);

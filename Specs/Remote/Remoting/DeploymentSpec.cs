@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Actors that a node creates at another one.</summary>
+[Trait("Category", "Slow")]
 public sealed class DeploymentSpec : NodesSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);

@@ -4,6 +4,7 @@ using Akka.Cluster;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Nodes that terminate, or that the cluster removes.</summary>
+[Trait("Category", "Slow")]
 public sealed class LeavingSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);

@@ -4,6 +4,7 @@ using Akka.Routing;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Messages between actors of different nodes.</summary>
+[Trait("Category", "Slow")]
 public sealed class MessagingSpec : IAsyncLifetime
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);

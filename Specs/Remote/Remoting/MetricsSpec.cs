@@ -1,5 +1,6 @@
 namespace ActorUdp.Specs.Remote;
 
+[Trait("Category", "Slow")]
 public sealed class MetricsSpec
 {
     private const string Undelivered = "actorudp.message.undelivered";

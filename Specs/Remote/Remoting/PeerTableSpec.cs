@@ -7,6 +7,7 @@ using Akka.Serialization;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>What a node remembers about others, and when it forgets them.</summary>
+[Trait("Category", "Slow")]
 public sealed class PeerTableSpec : IAsyncLifetime
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);

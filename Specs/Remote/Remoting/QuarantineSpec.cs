@@ -4,6 +4,7 @@ using System.Net.Sockets;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Nodes that refuse messages from an incarnation of another node.</summary>
+[Trait("Category", "Slow")]
 public sealed class QuarantineSpec : NodesSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);

@@ -1,6 +1,7 @@
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Programs create actor systems with the configuration of another one. Specs often do.</summary>
+[Trait("Category", "Slow")]
 public sealed class ReusedConfigurationSpec
 {
     [Theory]

@@ -9,6 +9,7 @@ using TlsCertificateSource = Akka.IO.TlsCertificateSource;
 namespace ActorUdp.Specs.Remote.Security;
 
 /// <summary>The TLS settings of Akka's TCP transport refuse the same nodes over UDP.</summary>
+[Trait("Category", "Slow")]
 public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certificates>
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);

@@ -9,6 +9,7 @@ namespace ActorUdp.Specs.Remote.Json;
 /// Akka's default serializer and the one that replaces it write the same bytes, read the same objects, and call the application's code in the same way.
 /// <c>ACTORUDP_JSON_OBJECTS</c> is the number of messages that each spec compares, and <c>ACTORUDP_JSON_SEED</c> the first of them.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassFixture<DefaultFormatSpec.Shared>
 {
     private static readonly int _objects = Setting("ACTORUDP_JSON_OBJECTS") ?? 1_000;

@@ -2,6 +2,7 @@
 namespace ActorUdp.Specs.Simulation.Efficiency;
 
 /// <summary>Goodput, control latency and retransmissions on a saturated bottleneck.</summary>
+[Trait("Category", "Slow")]
 public class BulkSpec
 {
     [Theory]

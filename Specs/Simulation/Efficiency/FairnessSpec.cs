@@ -6,6 +6,7 @@ using static System.TimeSpan;
 namespace ActorUdp.Specs.Simulation.Efficiency;
 
 /// <summary>Two bulk transfers share a bottleneck. The second starts when the first uses all of the bandwidth.</summary>
+[Trait("Category", "Slow")]
 public class FairnessSpec
 {
     private const int Size = 10_000;

@@ -7,6 +7,7 @@ namespace ActorUdp.Specs.Simulation.Efficiency;
 /// Paths that are policed or shared. Each seed draws a rate, a queue and a bucket, and the median of three runs counts. The
 /// variable ACTORUDP_PATH_SEEDS sets the number of seeds; the default is 1.
 /// </summary>
+[Trait("Category", "Slow")]
 public class SharedPathSpec
 {
     private const double Payload = 0.96;

@@ -8,6 +8,7 @@ namespace ActorUdp.Specs.Simulation.Seeds;
 /// Runs the simulator with a fixed set of seeds, and with new ones each time. For more seeds use
 /// <c>./actorudp simulate --seeds 20000</c>. To replay one use <c>./actorudp simulate --seed N --trace</c>.
 /// </summary>
+[Trait("Category", "Slow")]
 public class RandomSeedsSpec(ITestOutputHelper output)
 {
     private const int FixedSeeds = 300;

@@ -3,6 +3,7 @@ using ActorUdp.Simulation.Runs;
 namespace ActorUdp.Specs.Simulation.Seeds;
 
 /// <summary>The seed determines the whole run, so any run can be replayed.</summary>
+[Trait("Category", "Slow")]
 public class TraceSpec
 {
     [Fact]

@@ -7,6 +7,7 @@ namespace ActorUdp.Specs.TestKit.Deployments;
 /// Each way in which Akka loses messages when a shard moves, with <c>lossless-hand-off</c> and without. The coordinator is on a,
 /// and the shards move from b to c.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class HandOffSpec
 {
     private const string Off = "actor-udp.lossless-hand-off = off\n";

@@ -7,6 +7,7 @@ namespace ActorUdp.Specs.TestKit.Deployments;
 /// Nodes leave and join under load, and Akka rebalances. The seed determines settings, delays and steps. ACTORUDP_DEPLOY_SEEDS
 /// names other seeds: 200 means the first 200, and 100-199 a range.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class RandomDeploymentsSpec(ITestOutputHelper output)
 {
     private const int Shards = 9;

@@ -7,6 +7,7 @@ using Akka.Remote;
 namespace ActorUdp.Specs.TestKit.Failover;
 
 /// <summary><c>busy-node-patience</c>, and what the log says about late heartbeats. Akka's own times apply.</summary>
+[Trait("Category", "Slow")]
 public sealed class BusyNodeSpec : NetworkSpec
 {
     private static readonly string _patient = AkkasTimes.Settings + ShopCluster.Patient;

@@ -5,6 +5,7 @@ using Akka.Coordination;
 namespace ActorUdp.Specs.TestKit.Failover;
 
 /// <summary>If a member is lost and <c>fast-failover</c> can't act, one line says why.</summary>
+[Trait("Category", "Slow")]
 public sealed class ExplanationSpec : NetworkSpec
 {
     private const string Line = "Fast failover can't";

@@ -10,6 +10,7 @@ using Akka.Routing;
 namespace ActorUdp.Specs.TestKit.Failover;
 
 /// <summary><c>fast-failover</c>, and nodes that were removed while they were paused. Requests are sent twice a second.</summary>
+[Trait("Category", "Slow")]
 public sealed class FailoverSpec : NetworkSpec
 {
     [Theory]

@@ -5,6 +5,7 @@ using Akka.Cluster;
 namespace ActorUdp.Specs.TestKit.Failover;
 
 /// <summary><c>fast-failover</c> while members come and go. Node a is the oldest, and b its successor.</summary>
+[Trait("Category", "Slow")]
 public sealed class LeavingSpec : NetworkSpec
 {
     /// <summary>

@@ -8,6 +8,7 @@ namespace ActorUdp.Specs.TestKit.Failover;
 /// the same scenario with all features for clusters off, and nothing else changed. ACTORUDP_FAILOVER_SEEDS names other seeds: 300
 /// means the first 300, 100-199 a range, and 7,12 these two.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class RandomFaultsSpec(ITestOutputHelper output)
 {
     // If the setting has no effect, all runs with it are worse than all without it in one of 3,432 cases.

@@ -5,6 +5,7 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Specs.Transport.Endpoints;
 
 /// <summary>A node replaces a socket that has become unusable, also if it may not use TCP.</summary>
+[Trait("Category", "Slow")]
 public sealed class BrokenSocketSpec
 {
     // A search for a silent peer must not take as long as the production timeouts.

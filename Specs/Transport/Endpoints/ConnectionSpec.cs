@@ -3,6 +3,7 @@ using ActorUdp.TestKit;
 
 namespace ActorUdp.Specs.Transport.Endpoints;
 
+[Trait("Category", "Slow")]
 public sealed class ConnectionSpec
 {
     [Theory]

@@ -8,6 +8,7 @@ namespace ActorUdp.Specs.Transport.Endpoints;
 /// <summary>
 /// Peers that received messages name: as the dialer's advertised address, or in the message, as those of ActorUdp.Remote do.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class IntroductionSpec
 {
     [Fact]

@@ -7,6 +7,7 @@ using ActorUdp.TestKit;
 namespace ActorUdp.Specs.Transport.Endpoints;
 
 /// <summary>Datagrams travel over TCP while UDP doesn't work. No message is lost, repeated or reordered.</summary>
+[Trait("Category", "Slow")]
 public sealed class PathSpec
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);

@@ -5,6 +5,7 @@ using System.Net.Sockets;
 namespace ActorUdp.Specs.Transport.Endpoints;
 
 /// <summary>Belongs to <see cref="IntroductionSpec"/>. It waits for a long time, and only classes run in parallel.</summary>
+[Trait("Category", "Slow")]
 public sealed class RedirectedNameSpec
 {
     private const string Name = "peer.test";

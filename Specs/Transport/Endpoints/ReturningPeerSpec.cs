@@ -8,6 +8,7 @@ namespace ActorUdp.Specs.Transport.Endpoints;
 /// A peer crashes and returns with another address or secret, or its name resolves slowly or to several addresses. The node
 /// reconnects although the application sends nothing.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class ReturningPeerSpec
 {
     private const string Name = "peer.test";

@@ -1,6 +1,7 @@
 namespace ActorUdp.Specs.Transport.Endpoints;
 
 /// <summary>Belongs to <see cref="IntroductionSpec"/>. It waits for a long time, and only classes run in parallel.</summary>
+[Trait("Category", "Slow")]
 public sealed class ReturningSubscriberSpec
 {
     [Fact]

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 
 namespace ActorUdp.Specs.Transport.Endpoints;
 
+[Trait("Category", "Slow")]
 public sealed class ShutdownSpec
 {
     [Theory]

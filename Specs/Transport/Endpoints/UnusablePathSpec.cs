@@ -6,6 +6,7 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Specs.Transport.Endpoints;
 
 /// <summary>What the log says about peers that refuse connections, or that UDP can't reach.</summary>
+[Trait("Category", "Slow")]
 public sealed class UnusablePathSpec
 {
     [Theory]

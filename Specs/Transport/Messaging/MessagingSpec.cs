@@ -1,6 +1,7 @@
 namespace ActorUdp.Specs.Transport.Messaging;
 
 /// <summary>The same over unix sockets.</summary>
+[Trait("Category", "Slow")]
 public sealed class UnixMessagingSpec() : MessagingSpec(isUnix: true);
 
 public sealed class UdpMessagingSpec() : MessagingSpec(isUnix: false);

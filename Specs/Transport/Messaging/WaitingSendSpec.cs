@@ -3,6 +3,7 @@ using ActorUdp.TestKit;
 namespace ActorUdp.Specs.Transport.Messaging;
 
 /// <summary><c>SendAsync</c> waits while the queue is full, and no longer.</summary>
+[Trait("Category", "Slow")]
 public sealed class WaitingSendSpec : IAsyncLifetime
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);

@@ -137,6 +137,7 @@ public abstract class TlsConnectionSpec(bool isUnix) : IDisposable
     }
 }
 
+[Trait("Category", "Slow")]
 public sealed class UdpTlsConnectionSpec() : TlsConnectionSpec(isUnix: false)
 {
     [Fact]
@@ -160,4 +161,5 @@ public sealed class UdpTlsConnectionSpec() : TlsConnectionSpec(isUnix: false)
     }
 }
 
+[Trait("Category", "Slow")]
 public sealed class UnixTlsConnectionSpec() : TlsConnectionSpec(isUnix: true);

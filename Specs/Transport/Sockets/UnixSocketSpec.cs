@@ -7,6 +7,7 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Specs.Transport.Sockets;
 
 /// <summary>The files of unix sockets, and what reaches them from sockets of other programs.</summary>
+[Trait("Category", "Slow")]
 public sealed class UnixSocketSpec : IDisposable
 {
     private static readonly SocketBuffers _buffers = new(1 << 16, 1 << 16, Clamped: null);

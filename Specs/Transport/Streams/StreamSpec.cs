@@ -323,6 +323,8 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
     }
 }
 
+[Trait("Category", "Slow")]
 public sealed class UdpStreamSpec() : StreamSpec(isUnix: false);
 
+[Trait("Category", "Slow")]
 public sealed class UnixStreamSpec() : StreamSpec(isUnix: true);

@@ -4,6 +4,7 @@ using ActorUdp.Workbench.Fuzz.Engine;
 
 namespace ActorUdp.Specs.Workbench.Fuzz;
 
+[Trait("Category", "Slow")]
 public sealed class FuzzRunSpec : IDisposable
 {
     private const string Invariant = "a length is not above what there is";

@@ -144,14 +144,19 @@ internal static class StoreNode
 
     private static async Task StartAsync(EmbeddedKahunaNode node)
     {
+        var isRestored = new bool[Shards + 1];
+        node.Raft.OnRestoreFinished += shard => isRestored[shard] = true;
         try
         {
-            await node.StartAsync().ConfigureAwait(false);
+            // The engine waits for its logs and for leaders without a limit.
+            await node.StartAsync().WaitAsync(TimeSpan.FromSeconds(55)).ConfigureAwait(false);
             Tell(new JsonObject { ["event"] = "Started" });
         }
         catch (Exception e)
         {
-            await System.Console.Error.WriteLineAsync(e.ToString()).ConfigureAwait(false);
+            var shards = isRestored.Select(
+                (restored, shard) => $"shard {shard}: restored {restored}, leader {node.Raft.GetPartitionLeaderHint(shard) ?? "unknown"}");
+            await System.Console.Error.WriteLineAsync($"{e}\n{string.Join('\n', shards)}").ConfigureAwait(false);
             Environment.Exit(1);
         }
     }
