@@ -15,7 +15,7 @@ internal static class BenchPlot
             var distribution = new Chart(title, "percentile, in nines (1: 90 %, 2: 99 %, 3: 99.9 %)");
             var times = distribution.AddPanel("round trip, µs", isLogarithmic: true);
             foreach (var subject in report.Subjects)
-                times.AddLine(subject.Name, Chart.Colors[(int)subject.Subject], Distribution(subject));
+                times.AddLine(subject.Name, ColorOf(subject, report), Distribution(subject));
             return distribution;
         }
         var chart = new Chart(title, "run");
@@ -30,9 +30,12 @@ internal static class BenchPlot
         foreach (var subject in report.Subjects)
         {
             var points = values(subject).Select((value, i) => new Coordinates(i + 1, value));
-            panel.AddLine(subject.Name, Chart.Colors[(int)subject.Subject], points).MarkerSize = 6;
+            panel.AddLine(subject.Name, ColorOf(subject, report), points).MarkerSize = 6;
         }
     }
+
+    private static Color ColorOf(SubjectFigures subject, BenchReport report) =>
+        Chart.Colors[report.Subjects.TakeWhile(other => other.Subject != subject.Subject).Count() % Chart.Colors.Count];
 
     private static IEnumerable<Coordinates> Distribution(SubjectFigures s) => Enumerable.Range(0, s.Runs[0].Pings!.Curve.Count)
         .Select(i => new Coordinates((double)i / PingDriver.PointsPerNine, Median.Of(s.Runs.Select(r => r.Pings!.Curve[i]))));
