@@ -18,7 +18,7 @@ internal sealed class DemoComparison(CancellationToken cancelled) : IDisposable
         """;
 
     /// <summary>The result of docs/comparison.md, which README quotes, too.</summary>
-    public const string Headline = "14 to 20 times as many records per second as DotNetty on 2 cores";
+    public const string Headline = "13 to 21 times as many records per second as DotNetty on 2 cores";
 
     private const int Rounds = 3;
 

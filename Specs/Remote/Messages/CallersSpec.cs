@@ -1,4 +1,3 @@
-using ActorUdp.Protocol;
 using ActorUdp.Remote;
 
 namespace ActorUdp.Specs.Remote;
