@@ -45,12 +45,13 @@ internal sealed record ComparePage(
           Orleans' documentation recommends the concurrent server collector, too.
         - Both Akka transports have their default settings, except for less logging, and a failure detector that waits longer under full load.
         - Both send the same {MessageFormat.RecordSize} bytes of JSON for a record: Akka's default format. Much of the gain comes from ActorUdp's faster
-          serializer for it; the row with a text shows the transports alone. Orleans uses its own binary format, from a client to a silo.
+          serializer for it; the row with a text shows the transports alone. Orleans uses its own binary format, from a client to a server.
 
         ## Messages per second
 
-        Between two processes, after .NET has optimized the code. Medians of {Records.Options.Runs} alternating runs of {Records.Options.Time.TotalSeconds} s, with the lowest and highest run,
-        and the processor time of both processes for each message. One way, the receiver limits how many records are under way.
+        Between two processes, after .NET has optimized the code. Medians of {Records.Options.Runs} alternating runs of {Records.Options.Time.TotalSeconds} s.
+        Each cell has the median, then the lowest and highest run in brackets, and then the processor time of both processes for one message.
+        In the rows "one way", the sender pauses while too many of its messages haven't arrived yet.
 
         {Table(["", "ActorUdp", "DotNetty", "Orleans", "ActorUdp : DotNetty"], Parts.Where(part => !IsProtobuf(part)).Select(part => RowOf(part, Subject.Orleans, Subject.Akka)))}
 
@@ -61,7 +62,8 @@ internal sealed record ComparePage(
 
         ## Latency
 
-        One way, at fixed rates, from the moment at which a record was due until its actor has it. This includes the sender's timer, which is
+        Records are sent one way at fixed rates. The time counts from the moment at which a record should have been sent, until its actor has it.
+        Half of the records arrive within p50, 99 % within p99, and 99.9 % within p99.9. This includes the sender's timer, which is
         coarse on Windows. Each figure is the median of {Latency.Options.Runs} alternating runs of {Latency.Options.Time.TotalSeconds} s, so p99.9 rests on few records.
         {Latency.Note}
 
@@ -69,8 +71,8 @@ internal sealed record ComparePage(
 
         ## Clusters
 
-        One run each. The idle clusters have {IdleNodes} nodes. Both are measured for {IdleTime.TotalSeconds} s while .NET still compiles, beside each other and
-        DotNetty's crashed cluster.
+        One run each. The idle clusters have {IdleNodes} nodes. Both are measured for {IdleTime.TotalSeconds} s, soon after their start, while .NET still
+        compiles code. They run at the same time, while DotNetty's cluster for the crash waits for its timeouts.
 
         In the crash, one of 4 nodes is killed, not the oldest, while 200 sharded entities are asked every 100 ms. Requests meanwhile may be lost.
         ActorUdp has `fast-failover = on`, which isn't its default. DotNetty waits for Akka's default timeouts. So does ActorUdp without that

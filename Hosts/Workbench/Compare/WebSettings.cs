@@ -22,7 +22,7 @@ internal static class WebSettings
         var isAdaptive = GCSettings.IsServerGC && $"{collector.GetValueOrDefault("GCDynamicAdaptationMode")}" == "1";
         ThreadPool.GetMinThreads(out var threads, out _);
         return $"{(GCSettings.IsServerGC ? "server" : "workstation")} garbage collector"
-            + $"{(GCSettings.LatencyMode == GCLatencyMode.Batch ? "" : ", concurrent")}{(isAdaptive ? ", with DATAS" : "")}; "
+            + $"{(GCSettings.LatencyMode == GCLatencyMode.Batch ? "" : ", concurrent")}{(isAdaptive ? ", with a heap that adapts its size (DATAS)" : "")}; "
             + $"the thread pool has at least {threads} threads";
     }
 }
