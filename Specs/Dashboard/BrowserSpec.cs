@@ -110,6 +110,9 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
         await network.Advance(TimeSpan.FromSeconds(8));
         await using var end = new Ending(network);
 
+        // Akka's failure detector has no fixed time.
+        await network.Until(() => Akka.Cluster.Cluster.Get(network["a"].System).State.Unreachable.Count > 0, TimeSpan.FromMinutes(1));
+
         await browser.Until("document.querySelector('#summary').textContent === '5 members: 1 busy, 1 silent'");
         Assert.Equal(["Responsive", "Responsive", "Busy", "Responsive", "Silent"], await Texts(browser, "#members .state"));
         Assert.Equal(["Up, unreachable"], await Texts(browser, "#members .high"));
