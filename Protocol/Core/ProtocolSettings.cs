@@ -92,7 +92,7 @@ public record ProtocolSettings
     public int MaximumWindow { get; init; } = 16 << 20;
 
     /// <summary>
-    /// The minimum share of the sent data for the bulk channel while other channels have data to send: 0 to 0.9.
+    /// The minimum share of the sent data for the bulk channel while other channels have data to send: 0.01 to 0.5.
     /// </summary>
     [Setting("bulk-share", "0.01", "0.5")]
     public double BulkShare { get; init; } = 0.1;
