@@ -40,45 +40,49 @@ internal sealed record ComparePage(
 
         - Machine: {Processor()}, {Environment.ProcessorCount} logical cores for all processes together, {RuntimeInformation.OSDescription}, {RuntimeInformation.OSArchitecture}.
           All traffic uses loopback, without TLS. Loopback allows larger datagrams than Ethernet.{Buffers()}
-        - Versions: {RuntimeInformation.FrameworkDescription}, ActorUdp {VersionOf(typeof(UdpTransport).Assembly.Location)} {(IsPrecompiled() ? "with" : "without")} the precompiled code of its packages, Akka.NET {VersionOf(typeof(ActorSystem).Assembly.Location)}, Orleans {VersionOf(RivalProgram.Orleans.FileOf("Orleans.Core"))} and Proto.Actor {VersionOf(RivalProgram.ProtoActor.FileOf("Proto.Remote"))}.
+        - Versions: {RuntimeInformation.FrameworkDescription}, ActorUdp {VersionOf(typeof(UdpTransport).Assembly.Location)} {(IsPrecompiled() ? "with" : "without")} the precompiled code (ReadyToRun) of its packages, Akka.NET {VersionOf(typeof(ActorSystem).Assembly.Location)}, Orleans {VersionOf(RivalProgram.Orleans.FileOf("Orleans.Core"))} and Proto.Actor {VersionOf(RivalProgram.ProtoActor.FileOf("Proto.Remote"))}.
         - All processes have the settings of a new web project: {Settings}.
-          Orleans' documentation recommends the concurrent server collector, too.
+          Orleans' documentation recommends the concurrent server garbage collector, too.
         - Both Akka transports have their default settings, except for less logging, and a failure detector that waits longer under full load.
         - Both send the same {MessageFormat.RecordSize} bytes of JSON for a record: Akka's default format. Much of the gain comes from ActorUdp's faster
-          serializer for it; the row with a text shows the transports alone. Orleans uses its own binary format, from a client to a server.
+          serializer for that format. A text needs no JSON, so the row "Ask with a text" compares only the transports.
+        - Orleans sends from a client to a server, in its own binary format.
 
         ## Messages per second
 
-        Between two processes, after .NET has optimized the code. Medians of {Records.Options.Runs} alternating runs of {Records.Options.Time.TotalSeconds} s.
+        The rates are measured between two processes, after .NET has optimized the code. The transports take turns, and each gets {Records.Options.Runs} runs of {Records.Options.Time.TotalSeconds} s.
         Each cell has the median, then the lowest and highest run in brackets, and then the processor time of both processes for one message.
         In the rows "one way", the sender pauses while too many of its messages haven't arrived yet.
 
         {Table(["", "ActorUdp", "DotNetty", "Orleans", "ActorUdp : DotNetty"], Parts.Where(part => !IsProtobuf(part)).Select(part => RowOf(part, Subject.Orleans, Subject.Akka)))}
 
-        Proto.Actor needs Protobuf, so all three send the same small Protobuf messages here: a number as a request with a timeout, and
-        {ProtobufMessages.Length} characters one way. Proto.Actor has its default settings, with batches over gRPC.
+        Proto.Actor needs Protobuf, so all three send the same small Protobuf messages here. A request contains a number, and has a timeout.
+        A one-way message contains {ProtobufMessages.Length} characters. Proto.Actor has its default settings, with batches over gRPC.
 
         {Table(["", "ActorUdp", "DotNetty", "Proto.Actor", "ActorUdp : Proto.Actor"], Parts.Where(IsProtobuf).Select(part => RowOf(part, Subject.ProtoActor, Subject.ProtoActor)))}
 
         ## Latency
 
         Records are sent one way at fixed rates. The time counts from the moment at which a record should have been sent, until its actor has it.
-        Half of the records arrive within p50, 99 % within p99, and 99.9 % within p99.9. This includes the sender's timer, which is
-        coarse on Windows. Each figure is the median of {Latency.Options.Runs} alternating runs of {Latency.Options.Time.TotalSeconds} s, so p99.9 rests on few records.
+        Half of the records arrive within p50, 99 % within p99, and 99.9 % within p99.9. The times include any delay of the sender's timer, which is
+        coarse on Windows. Each figure is the median of {Latency.Options.Runs} runs of {Latency.Options.Time.TotalSeconds} s, so p99.9 rests on few records. The transports take turns here, too.
+
         {Latency.Note}
 
         {Table(RateReport.Columns, Latency.Results.Select(RateReport.RowOf))}
 
         ## Clusters
 
-        One run each. The idle clusters have {IdleNodes} nodes. Both are measured for {IdleTime.TotalSeconds} s, soon after their start, while .NET still
-        compiles code. They run at the same time, while DotNetty's cluster for the crash waits for its timeouts.
+        There are three tests, and each runs once for each transport.
 
-        In the crash, one of 4 nodes is killed, not the oldest, while 200 sharded entities are asked every 100 ms. Requests meanwhile may be lost.
-        ActorUdp has `fast-failover = on`, which isn't its default. DotNetty waits for Akka's default timeouts. So does ActorUdp without that
-        setting, or if a whole machine falls silent.
+        **Idle nodes.** Each transport has an idle cluster of {IdleNodes} nodes. Both clusters are measured at the same time, for {IdleTime.TotalSeconds} s. That happens soon after
+        their start, while .NET still compiles code. DotNetty's crash test also runs during that time, but it mostly waits for timeouts.
 
-        In the replacement, one of {DeployRun.Workers} nodes leaves in an orderly way, not the oldest, and a new one joins.
+        **A crash.** One of 4 nodes is killed, but not the oldest. 200 sharded entities are asked every 100 ms, and requests may be lost during the
+        interruption. ActorUdp has `fast-failover = on`, which isn't its default. DotNetty waits for Akka's default timeouts. ActorUdp
+        also waits for them if that setting is off, or if a whole machine stops answering.
+
+        **A node is replaced.** One of {DeployRun.Workers} nodes leaves in an orderly way, but not the oldest. A new node joins.
         Meanwhile, persistent entities get {DeployRun.Rate:#,0} requests per second. A request is lost if it isn't in the journal.
 
         {Table(["", "ActorUdp", "DotNetty"], [
@@ -106,7 +110,9 @@ internal sealed record ComparePage(
 
     private static string Round(double rate) => $"{Math.Round(rate / 100) * 100:#,0}";
 
-    internal static string Buffers() => File.Exists(BufferLimit) ? $" `net.core.rmem_max` is {File.ReadAllText(BufferLimit).Trim()}." : "";
+    internal static string Buffers() => File.Exists(BufferLimit)
+        ? $" Linux limits a socket's receive buffer to {File.ReadAllText(BufferLimit).Trim()} bytes (`net.core.rmem_max`)."
+        : "";
 
     internal static string Table(IEnumerable<string> columns, IEnumerable<string[]> rows) =>
         string.Join('\n', rows.Prepend([.. columns.Select(_ => "---")]).Prepend([.. columns]).Select(row => $"| {string.Join(" | ", row)} |"));

@@ -19,8 +19,8 @@ internal sealed record RateReport(BenchOptions Options, int Half, IReadOnlyList<
     public static IEnumerable<string> Columns => ["records per second", "transport", .. _figures.Select(figure => figure.Name)];
 
     /// <summary>Says which rates were measured.</summary>
-    public string Note => $"{Half:#,0} is half of DotNetty's highest rate, and one further rate is five times that. "
-        + "DotNetty only gets rates that it can carry. "
+    public string Note => $"The rate {Half:#,0} is half of DotNetty's one-way rate, and one further rate is five times {Half:#,0}. "
+        + "DotNetty is only measured at rates that it can carry. "
         + "A transport whose p50 is above 100 ms hasn't kept up, and isn't measured at higher rates.";
 
     public static string[] RowOf(RateResult result) =>
