@@ -48,7 +48,7 @@ internal sealed class DemoRun : IDisposable
     public async Task RunAsync()
     {
         _report.Print($"""
-            ActorUdp carries the messages of Akka.NET clusters over UDP. This demo takes about 40 seconds.
+            ActorUdp carries the messages of Akka.NET clusters over UDP. This demo takes about a minute.
             It runs a cluster of three nodes (A, B and C), each a process on this machine. The cluster has
             {DemoApplication.EntityCount} actors that are distributed over the nodes (sharded entities), and one that exists only
             once (a singleton). All nodes keep sending requests to these actors. Every step is verified.
