@@ -9,7 +9,11 @@ namespace ActorUdp.Specs.TestKit;
 /// <summary>Akka's modules that have a protocol of their own between actors, on a network that loses and reorders datagrams.</summary>
 public sealed class OtherModulesSpec : NetworkSpec
 {
-    private const string Settings = "akka.actor.provider = remote";
+    // Akka.Cluster has the serializer for Akka.Delivery's messages.
+    private const string Settings = """
+        akka.actor.provider = cluster
+        akka.cluster.seed-nodes = ["akka.tcp://shop@a:9000"]
+        """;
 
     private static readonly TimeSpan _limit = TimeSpan.FromMinutes(2);
     private static readonly int[] _numbers = [.. Enumerable.Range(0, 300)];
@@ -51,19 +55,13 @@ public sealed class OtherModulesSpec : NetworkSpec
     [Fact]
     public async Task Akka_Delivery_carries_all_messages_in_order()
     {
-        // Akka.Cluster has the serializer for Akka.Delivery's messages.
-        const string cluster = """
-            akka.actor.provider = cluster
-            akka.cluster.seed-nodes = ["akka.tcp://shop@c:9000"]
-            """;
-        var (c, d) = (Network.CreateNode("c", cluster).System, Network.CreateNode("d", cluster).System);
         var received = new TaskCompletionSource<List<int>>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var producing = c.ActorOf(ProducerController.Create<int>(c, "numbers", Option<Props>.None), "producing");
-        var consuming = d.ActorOf(ConsumerController.Create<int>(d, Option<IActorRef>.None));
-        var remote = await Network.Until(d.ActorSelection("akka.tcp://shop@c:9000/user/producing").ResolveOne(_limit), _limit);
+        var producing = _a.ActorOf(ProducerController.Create<int>(_a, "numbers", Option<Props>.None), "producing");
+        var consuming = _b.ActorOf(ConsumerController.Create<int>(_b, Option<IActorRef>.None));
+        var remote = await Network.Until(_b.ActorSelection("akka.tcp://shop@a:9000/user/producing").ResolveOne(_limit), _limit);
 
-        producing.Tell(new ProducerController.Start<int>(c.ActorOf(Props.Create(() => new Producer()))));
-        consuming.Tell(new ConsumerController.Start<int>(d.ActorOf(Props.Create(() => new Consumer(received)))));
+        producing.Tell(new ProducerController.Start<int>(_a.ActorOf(Props.Create(() => new Producer()))));
+        consuming.Tell(new ConsumerController.Start<int>(_b.ActorOf(Props.Create(() => new Consumer(received)))));
         consuming.Tell(new ConsumerController.RegisterToProducerController<int>(remote));
 
         Assert.Equal(_numbers, await Network.Until(received.Task, _limit));
