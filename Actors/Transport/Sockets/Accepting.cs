@@ -25,6 +25,11 @@ internal static class Accepting
                 {
                     // .NET doesn't hand this connection over. Its finalizer closes it.
                 }
+                catch (SocketException e) when (e.SocketErrorCode
+                    is SocketError.ConnectionReset or SocketError.ConnectionAborted or SocketError.NotConnected)
+                {
+                    // The client has reset this connection. Callers pause after an error, which would delay all other clients.
+                }
             }
         },
         CancellationToken.None,

@@ -10,18 +10,22 @@ public sealed class AcceptingSpec
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task A_connection_without_an_address_is_skipped()
+    public Task A_connection_without_an_address_is_skipped() => AssertSkipped(new ArgumentException("invalid size"));
+
+    [Theory]
+    [InlineData(SocketError.ConnectionReset)]
+    [InlineData(SocketError.ConnectionAborted)]
+    [InlineData(SocketError.NotConnected)]
+    public Task A_connection_that_its_client_has_reset_is_skipped(SocketError error) => AssertSkipped(new SocketException((int)error));
+
+    [Fact]
+    public async Task An_error_of_the_listener_is_passed_on()
     {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        var calls = 0;
-        var next = Accepting.OnThreadAsync(() => calls++ == 0 ? throw new ArgumentException("invalid size") : listener.AcceptSocket());
-        using var client = new TcpClient();
+        var next = Accepting.OnThreadAsync(() => throw new SocketException((int)SocketError.TooManyOpenSockets));
 
-        await client.ConnectAsync((IPEndPoint)listener.LocalEndpoint);
+        var error = await Assert.ThrowsAsync<SocketException>(() => next.WaitAsync(_patience));
 
-        using var accepted = await next.WaitAsync(_patience);
-        Assert.Equal(((IPEndPoint)client.Client.LocalEndPoint!).Port, ((IPEndPoint)accepted.RemoteEndPoint!).Port);
+        Assert.Equal(SocketError.TooManyOpenSockets, error.SocketErrorCode);
     }
 
     [Fact]
@@ -35,5 +39,19 @@ public sealed class AcceptingSpec
 
         var error = await Record.ExceptionAsync(() => next.WaitAsync(_patience));
         Assert.True(error is SocketException or ObjectDisposedException, $"{error}");
+    }
+
+    private static async Task AssertSkipped(Exception error)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var calls = 0;
+        var next = Accepting.OnThreadAsync(() => calls++ == 0 ? throw error : listener.AcceptSocket());
+        using var client = new TcpClient();
+
+        await client.ConnectAsync((IPEndPoint)listener.LocalEndpoint);
+
+        using var accepted = await next.WaitAsync(_patience);
+        Assert.Equal(((IPEndPoint)client.Client.LocalEndPoint!).Port, ((IPEndPoint)accepted.RemoteEndPoint!).Port);
     }
 }
