@@ -81,8 +81,11 @@ internal sealed class IdleConnections(SocketOptions options) : IIdleConnections
             }
             if (answer[^1] != 1)
                 return IdleState.Indirect;
+
+            // The read starts first, because Wine reports a reset as FIN if no receive waits for it.
+            var end = ReadAsync(socket, 1, ended);
             report(IdleState.Opened);
-            return await ReadAsync(socket, 1, ended).ConfigureAwait(false) switch
+            return await end.ConfigureAwait(false) switch
             {
                 null => IdleState.Closed,
                 [StoppedByte] => IdleState.Stopped,
