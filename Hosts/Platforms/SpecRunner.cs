@@ -27,6 +27,7 @@ internal static class SpecRunner
             .Where(spec => (filters is [] ? _namespaces : filters).Any(spec.DisplayName.Contains))
             .ToLookup(spec => filters is [] ? EmulatorLimits.Of(platform, spec.DisplayName) : null);
 
+        SynchronizationContext.SetSynchronizationContext(new PoolContext());
         xunit.GetExecutor(assembly.GetName()).RunTests(specs[null], results, options);
         var hasEnded = results.Completed.Wait(_limit);
         foreach (var name in results.Running.Keys)
@@ -39,6 +40,19 @@ internal static class SpecRunner
         // Specs may leave threads behind.
         Environment.Exit(hasEnded && results is { Failed: 0, Passed: > 0 } ? 0 : 1);
         return 0;
+    }
+
+    /// <summary>
+    /// Continues specs on the thread pool. Without a context, xunit starts a thread for each continuation. If such a thread ends
+    /// while data arrives for a receive that it has started, Wine completes the receive with 0 bytes.
+    /// </summary>
+    private sealed class PoolContext : SynchronizationContext
+    {
+        public override void Post(SendOrPostCallback d, object? state) => ThreadPool.QueueUserWorkItem(_ =>
+        {
+            SetSynchronizationContext(this);
+            d(state);
+        });
     }
 
     private sealed class Options : ITestFrameworkDiscoveryOptions, ITestFrameworkExecutionOptions
