@@ -36,6 +36,7 @@ internal sealed record ComparePage(
         # ActorUdp compared with DotNetty
 
         **ActorUdp carried {RecordRatios.Min():0} to {RecordRatios.Max():0} times as many records per second as DotNetty on {Environment.ProcessorCount} cores.**
+        A *record* is a C# record that is sent as one message. DotNetty is Akka's default transport, over TCP.
         Measured with `./actorudp compare`.
 
         - Machine: {Processor()}, {Environment.ProcessorCount} logical cores for all processes together, {RuntimeInformation.OSDescription}, {RuntimeInformation.OSArchitecture}.
@@ -43,29 +44,33 @@ internal sealed record ComparePage(
         - Versions: {RuntimeInformation.FrameworkDescription}, ActorUdp {VersionOf(typeof(UdpTransport).Assembly.Location)} {(IsPrecompiled() ? "with" : "without")} the precompiled code (ReadyToRun) of its packages, Akka.NET {VersionOf(typeof(ActorSystem).Assembly.Location)}, Orleans {VersionOf(RivalProgram.Orleans.FileOf("Orleans.Core"))} and Proto.Actor {VersionOf(RivalProgram.ProtoActor.FileOf("Proto.Remote"))}.
         - All processes have the settings of a new web project: {Settings}.
           Orleans' documentation recommends the concurrent server garbage collector, too.
-        - Both Akka transports have their default settings, except for less logging, and a failure detector that waits longer under full load.
-        - Both send the same {MessageFormat.RecordSize} bytes of JSON for a record: Akka's default format. Much of the gain comes from ActorUdp's faster
-          serializer for that format. A text needs no JSON, so the row "Ask with a text" compares only the transports.
-        - Orleans sends from a client to a server, in its own binary format.
+        - ActorUdp and DotNetty have their default settings, with two exceptions. They log less, and Akka's failure detector waits longer, so that
+          it doesn't give up a node under full load.
+        - Both send the same {MessageFormat.RecordSize} bytes of JSON for a record: Akka's default format. Much of ActorUdp's advantage comes from its faster
+          serializer for that format. The row "Ask with a text" sends strings, which need no JSON, so it compares only the transports.
+        - Orleans and Proto.Actor are other actor frameworks for .NET. Orleans sends from a client to a server, in its own binary format.
 
         ## Messages per second
 
         The rates are measured between two processes, after .NET has optimized the code. The transports take turns, and each gets {Records.Options.Runs} runs of {Records.Options.Time.TotalSeconds} s.
-        Each cell has the median, then the lowest and highest run in brackets, and then the processor time of both processes for one message.
-        In the rows "one way", the sender pauses while too many of its messages haven't arrived yet.
+        Each cell starts with the median rate. The rates of the slowest and the fastest run follow in brackets. The last figure is the processor
+        time for one message, in both processes together. The last column divides ActorUdp's median by that of the other transport.
+        The rows "one way" use `Tell`, without an answer. There, the sender pauses while too many of its messages haven't arrived yet.
 
         {Table(["", "ActorUdp", "DotNetty", "Orleans", "ActorUdp : DotNetty"], Parts.Where(part => !IsProtobuf(part)).Select(part => RowOf(part, Subject.Orleans, Subject.Akka)))}
 
-        Proto.Actor needs Protobuf, so all three send the same small Protobuf messages here. A request contains a number, and has a timeout.
-        A one-way message contains {ProtobufMessages.Length} characters. Proto.Actor has its default settings, with batches over gRPC.
+        Proto.Actor needs Protobuf. For the next table, all three transports therefore send the same small Protobuf messages.
+        A request contains a number, and has a timeout. A one-way message contains {ProtobufMessages.Length} characters.
+        Proto.Actor has its default settings, with which it sends batches of messages over gRPC.
 
         {Table(["", "ActorUdp", "DotNetty", "Proto.Actor", "ActorUdp : Proto.Actor"], Parts.Where(IsProtobuf).Select(part => RowOf(part, Subject.ProtoActor, Subject.ProtoActor)))}
 
         ## Latency
 
-        Records are sent one way at fixed rates. The time counts from the moment at which a record should have been sent, until its actor has it.
-        Half of the records arrive within p50, 99 % within p99, and 99.9 % within p99.9. The times include any delay of the sender's timer, which is
-        coarse on Windows. Each figure is the median of {Latency.Options.Runs} runs of {Latency.Options.Time.TotalSeconds} s, so p99.9 rests on few records. The transports take turns here, too.
+        Records are sent one way at fixed rates. A record's latency starts when it is due to be sent, and ends when the actor receives it.
+        If the sender's timer is late, that delay counts too. This matters on Windows, whose timer is less exact.
+        *p50* is the time within which half of the records arrive. *p99* is the time for 99 % of them, and *p99.9* for 99.9 %.
+        Each figure is the median of {Latency.Options.Runs} runs of {Latency.Options.Time.TotalSeconds} s, and the transports take turns. Only a few records of a run decide p99.9.
 
         {Latency.Note}
 
@@ -75,15 +80,17 @@ internal sealed record ComparePage(
 
         There are three tests, and each runs once for each transport.
 
-        **Idle nodes.** Each transport has an idle cluster of {IdleNodes} nodes. Both clusters are measured at the same time, for {IdleTime.TotalSeconds} s. That happens soon after
-        their start, while .NET still compiles code. DotNetty's crash test also runs during that time, but it mostly waits for timeouts.
+        **Idle nodes.** Each transport has an idle cluster of {IdleNodes} nodes. Both clusters are measured at the same time, for {IdleTime.TotalSeconds} s. The measurement starts soon
+        after the nodes, so it includes time in which .NET still compiles code. DotNetty's crash test (see below) runs on the same machine at that
+        time, but it mostly waits for timeouts.
 
-        **A crash.** One of 4 nodes is killed, but not the oldest. 200 sharded entities are asked every 100 ms, and requests may be lost during the
-        interruption. ActorUdp has `fast-failover = on`, which isn't its default. DotNetty waits for Akka's default timeouts. ActorUdp
-        also waits for them if that setting is off, or if a whole machine stops answering.
+        **A crash.** One of 4 nodes is killed, but not the oldest. A client asks each of 200 sharded entities every 100 ms. The table shows how
+        long it takes until all of them answer again. Requests may be lost until then.
+        ActorUdp runs with `fast-failover = on`, which isn't its default. With DotNetty, the cluster waits for Akka's default timeouts.
+        With ActorUdp, it waits for the same timeouts if that setting is off, or if a whole machine stops answering.
 
         **A node is replaced.** One of {DeployRun.Workers} nodes leaves in an orderly way, but not the oldest. A new node joins.
-        Meanwhile, persistent entities get {DeployRun.Rate:#,0} requests per second. A request is lost if it isn't in the journal.
+        Meanwhile, persistent entities get {DeployRun.Rate:#,0} requests per second. A request counts as lost if no entity has stored it in the journal.
 
         {Table(["", "ActorUdp", "DotNetty"], [
             ["processor time of an idle node", .. Idle.Select(idle => $"{idle.CoreShare:0.0 %} of a core")],

@@ -19,9 +19,9 @@ internal sealed record RateReport(BenchOptions Options, int Half, IReadOnlyList<
     public static IEnumerable<string> Columns => ["records per second", "transport", .. _figures.Select(figure => figure.Name)];
 
     /// <summary>Says which rates were measured.</summary>
-    public string Note => $"The rate {Half:#,0} is half of DotNetty's one-way rate, and one further rate is five times {Half:#,0}. "
-        + "DotNetty is only measured at rates that it can carry. "
-        + "A transport whose p50 is above 100 ms hasn't kept up, and isn't measured at higher rates.";
+    public string Note => $"Two of the rates depend on DotNetty. The first, {Half:#,0}, is half of what DotNetty carries one way. "
+        + "The second is five times the first. DotNetty is only measured at rates that it can carry. "
+        + "If a transport's p50 is above 100 ms, it isn't measured at higher rates.";
 
     public static string[] RowOf(RateResult result) =>
     [
