@@ -54,7 +54,8 @@ internal sealed record ComparePage(
 
         The rates are measured between two processes, after .NET has optimized the code. The transports take turns, and each gets {Records.Options.Runs} runs of {Records.Options.Time.TotalSeconds} s.
         Each cell starts with the median rate. The rates of the slowest and the fastest run follow in brackets. The last figure is the processor
-        time for one message, in both processes together. The last column divides ActorUdp's median by that of the other transport.
+        time for one message, in both processes together. The last column divides ActorUdp's median by the median of the transport
+        named in that column's heading.
         The rows "one way" use `Tell`, without an answer. There, the sender pauses while too many of its messages haven't arrived yet.
 
         {Table(["", "ActorUdp", "DotNetty", "Orleans", "ActorUdp : DotNetty"], Parts.Where(part => !IsProtobuf(part)).Select(part => RowOf(part, Subject.Orleans, Subject.Akka)))}
@@ -70,7 +71,7 @@ internal sealed record ComparePage(
         Records are sent one way at fixed rates. A record's latency starts when it is due to be sent, and ends when the actor receives it.
         If the sender's timer is late, that delay counts too. This matters on Windows, whose timer is less exact.
         *p50* is the time within which half of the records arrive. *p99* is the time for 99 % of them, and *p99.9* for 99.9 %.
-        Each figure is the median of {Latency.Options.Runs} runs of {Latency.Options.Time.TotalSeconds} s, and the transports take turns. Only a few records of a run decide p99.9.
+        Each figure is the median of {Latency.Options.Runs} runs of {Latency.Options.Time.TotalSeconds} s, and the transports take turns. p99.9 is less exact, because it depends on few records.
 
         {Latency.Note}
 
@@ -80,8 +81,8 @@ internal sealed record ComparePage(
 
         There are three tests, and each runs once for each transport.
 
-        **Idle nodes.** Each transport has an idle cluster of {IdleNodes} nodes. Both clusters are measured at the same time, for {IdleTime.TotalSeconds} s. The measurement starts soon
-        after the nodes, so it includes time in which .NET still compiles code. DotNetty's crash test (see below) runs on the same machine at that
+        **Idle nodes.** Each transport has an idle cluster of {IdleNodes} nodes. Both clusters are measured at the same time, for {IdleTime.TotalSeconds} s. The measurement begins
+        soon after the nodes have started, so it includes time in which .NET still compiles code. DotNetty's crash test (see below) runs on the same machine at that
         time, but it mostly waits for timeouts.
 
         **A crash.** One of 4 nodes is killed, but not the oldest. A client asks each of 200 sharded entities every 100 ms. The table shows how

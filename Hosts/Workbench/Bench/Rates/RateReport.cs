@@ -19,8 +19,8 @@ internal sealed record RateReport(BenchOptions Options, int Half, IReadOnlyList<
     public static IEnumerable<string> Columns => ["records per second", "transport", .. _figures.Select(figure => figure.Name)];
 
     /// <summary>Says which rates were measured.</summary>
-    public string Note => $"Two of the rates depend on DotNetty. The first, {Half:#,0}, is half of what DotNetty carries one way. "
-        + "The second is five times the first. DotNetty is only measured at rates that it can carry. "
+    public string Note => $"Two of the rates depend on DotNetty. {Half:#,0} is half of what DotNetty carries one way. "
+        + $"The other rate is five times {Half:#,0}. DotNetty is only measured at rates that it can carry. "
         + "If a transport's p50 is above 100 ms, it isn't measured at higher rates.";
 
     public static string[] RowOf(RateResult result) =>
