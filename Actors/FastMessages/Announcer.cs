@@ -37,7 +37,7 @@ internal sealed class Announcer : UntypedActor, IWithTimers
 
     // Other nodes wait for the answers, so they don't depend on a default dispatcher that the application has replaced.
     public static Props Props(FastFormats formats, UdpRemoting remoting) =>
-        Akka.Actor.Props.Create(() => new Announcer(formats, remoting)).WithDispatcher("akka.actor.internal-dispatcher");
+        Endpoints.OrdinaryDispatcher.For(Akka.Actor.Props.Create(() => new Announcer(formats, remoting)));
 
     /// <inheritdoc/>
     protected override void PostStop()

@@ -21,6 +21,14 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
 
     public AkkaSocket Socket { get; } = new(remoting);
 
+    public PlainRemoting Plain { get; } = new(remoting);
+
+    /// <summary>Runs the ordinary lanes.</summary>
+    public DeliveryExecutor Messages { get; private set; } = null!;
+
+    /// <summary>Runs the control lanes.</summary>
+    public DeliveryExecutor Control { get; private set; } = null!;
+
     /// <summary>The open questions whether a node has ActorUdp.</summary>
     public ConcurrentDictionary<string, AkkaSecondPath> Questions { get; } = new();
 
@@ -54,6 +62,7 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
     public void Attach(TransportCore core)
     {
         Core = core;
+        (Messages, Control) = (DeliveryExecutor.ForMessages(remoting.System), DeliveryExecutor.ForControl(remoting.System));
         remoting.Encoder.MaximumMessage = (int)core.Settings.MaximumMessageSize;
         core.Peers.Refuses = (peer, uid) => remoting.Quarantines.IsBlocked(peer, AkkaUid.In(uid));
     }

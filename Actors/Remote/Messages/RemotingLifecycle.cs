@@ -22,7 +22,7 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
     private IActorRef? _guardian;
     private bool _isRemotingShutDown;
 
-    public static Props Props(UdpRemoting remoting) => AkkaProps.Create(() => new RemotingLifecycle(remoting));
+    public static Props Props(UdpRemoting remoting) => OrdinaryDispatcher.For(AkkaProps.Create(() => new RemotingLifecycle(remoting)));
 
     protected override void PreStart()
     {
@@ -120,7 +120,8 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
         var core = remoting.Core;
         var (start, wait) = (core.Clock.Now.Value, (long)remoting.Provider.RemoteSettings.FlushWait.TotalNanoseconds);
         while (core.Clock.Now.Value - start is var waited && waited < wait
-            && remoting.Peers.Where(peer => peer.IsSending(includes)).ToArray() is [_, ..] peers)
+            && remoting.Peers.Where(peer => peer.IsSending(includes)).ToArray() is var peers
+            && (peers is [_, ..] || remoting.Binding.Plain.IsHolding))
         {
             // Messages that wait for their format need the rest of the time.
             foreach (var peer in waited >= Math.Min(wait / 2, FormatWait) ? peers : [])

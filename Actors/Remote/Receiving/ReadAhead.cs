@@ -4,11 +4,11 @@ using System.Diagnostics;
 namespace ActorUdp.Remote;
 
 /// <summary>
-/// The messages that a lane has read ahead, because their deserialization takes long. Other threads of the lane's dispatcher help with it.
+/// The messages that a lane has read ahead, because their deserialization takes long. Other threads of the lane's executor help with it.
 /// The lane's thread deserializes what nobody has taken, and delivers the messages in order, so that nothing depends on a thread that may
 /// not run. Owned by the lane, except for <see cref="Run"/>.
 /// </summary>
-internal sealed class ReadAhead(InboundPeer peer, InboundLane lane, Delivery delivery, MessageDispatcher dispatcher) : IRunnable
+internal sealed class ReadAhead(InboundPeer peer, InboundLane lane, Delivery delivery, ExecutorService executor) : IRunnable
 {
     private const int MaximumMessages = 256;
 
@@ -154,7 +154,7 @@ internal sealed class ReadAhead(InboundPeer peer, InboundLane lane, Delivery del
     private void RequestHelp()
     {
         if (Volatile.Read(ref _helpers) < _maximumHelpers && Interlocked.Exchange(ref _isHelpRequested, 1) == 0)
-            dispatcher.Schedule(this);
+            executor.Execute(this);
     }
 }
 

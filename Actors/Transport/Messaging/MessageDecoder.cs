@@ -164,7 +164,8 @@ internal sealed class MessageDecoder(
             return;
         }
         var needsApplication = recipient.Handler is null ? !recipient.IsOrdinary : traceParent is not null && TraceContext.HasListeners;
-        if (needsApplication && TryPostpone())
+        var entrance = needsApplication ? recipient.Entrance : null;
+        if (needsApplication && entrance is null && TryPostpone())
             return;
         _hasMessages |= channel != ChannelKind.Bulk && !recipient.IsOfStreams;
         if (recipient.Handler is not null)
@@ -184,12 +185,19 @@ internal sealed class MessageDecoder(
             var copy = length == 0 ? payload.ToArray() : GC.AllocateUninitializedArray<byte>(length);
             if (length == 0 || TryDecompress(payload, copy))
             {
-                recipient.Actor!.Tell(new PeerMessage(copy, link.Peer, heading.ReplyTo) { TraceParent = traceParent }, ActorRefs.NoSender);
+                var received = new PeerMessage(copy, link.Peer, heading.ReplyTo) { TraceParent = traceParent };
+                if (entrance is null)
+                    recipient.Actor!.Tell(received, ActorRefs.NoSender);
+                else
+                    TellLater(entrance, recipient.Actor!, received);
                 _delivered++;
                 _deliveredToActors++;
             }
         }
     }
+
+    private static void TellLater(OrderedCalls entrance, IActorRef actor, PeerMessage message) =>
+        entrance.Add(() => actor.Tell(message, ActorRefs.NoSender));
 
     private bool TryDecompress(ReadOnlySpan<byte> payload, Span<byte> target)
     {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using ActorUdp.Endpoints;
 using Akka.Dispatch.MessageQueues;
 
@@ -7,6 +8,9 @@ namespace ActorUdp.Messaging;
 /// <summary>The actor or handler of a registered name. Immutable except for its revocation.</summary>
 internal sealed class Recipient
 {
+    // One for each dispatcher, so that messages to an actor with several names stay in order.
+    private static readonly ConditionalWeakTable<MessageDispatcher, OrderedCalls?> _entrances = [];
+
     private volatile bool _isRevoked;
     private MessageDispatcher? _ordinary;
 
@@ -31,6 +35,16 @@ internal sealed class Recipient
         && ((queue as IWrappedQueue)?.Inner ?? queue).GetType() is var type
         && (type == typeof(UnboundedMessageQueue) || type == typeof(UnboundedDequeMessageQueue))
         && (ReferenceEquals(cell.Dispatcher, _ordinary) || TryRemember(cell.Dispatcher));
+
+    /// <summary>
+    /// Passes messages to an actor whose dispatcher could keep the receiver's thread for a long time; null for other actors.
+    /// A bounded mailbox gets none, because it must slow the receiver down.
+    /// </summary>
+    public OrderedCalls? Entrance =>
+        Actor is ActorRefWithCell { Underlying: ActorCell { Mailbox.MessageQueue: not IBoundedMessageQueueSemantics } cell }
+            ? _entrances.GetValue(cell.Dispatcher, static dispatcher =>
+                OrdinaryDispatcher.KeepsCallers(dispatcher) ? new(work => DeliveryExecutor.Enter(dispatcher, work)) : null)
+            : null;
 
     public PayloadBatchHandler? Handler { get; }
 
