@@ -51,6 +51,8 @@ public sealed class UdpClusterActorRefProvider : ClusterActorRefProvider, IRemot
 
     FutureActorRef<T> IActorRefProvider.CreateFutureRef<T>(TaskCompletionSource<T> tcs) => _remoting!.Callers.Create(tcs);
 
+    ActorPath IActorRefProvider.TempPath() => _remoting!.Callers.NextPath();
+
     IActorRef IActorRefProvider.RootGuardianAt(Address address) => RootGuardianAt(_remoting!.OtherProtocols.Check(address));
 
     void IRemoteActorRefProvider.Quarantine(Address address, int? uid) => _remoting!.Quarantine(address, uid);

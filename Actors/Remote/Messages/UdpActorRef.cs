@@ -37,6 +37,7 @@ internal sealed class UdpActorRef : RemoteActorRef
         Channel = ChannelOf(remoting, elements);
         IsSupervisor = elements == SupervisorPath;
         IsDaemon = elements == DaemonPath;
+        Asker = IsTemporary(path) && !Callers.IsUnique(path.Name) ? Asker.Unknown : null;
     }
 
     /// <summary>A reference to an actor that waits for the answer to an <c>Ask</c>. Each is used once, so this must be cheap.</summary>
@@ -51,7 +52,11 @@ internal sealed class UdpActorRef : RemoteActorRef
         _peer = _introducer is null ? null : parent.Peer;
         Channel = ChannelIds.OrdinaryFor(HashOfCaller(name), remoting.Core.Protocol.OrdinaryLanes);
         Encoded = new EnvelopePart(parent.Encoded, name);
+        Asker = Callers.IsUnique(name) ? null : parent.Asker;
     }
+
+    /// <summary>The process of a caller whose name a later process may use, too; null for all other actors.</summary>
+    public Asker? Asker { get; }
 
     /// <summary>The channel for all messages to this actor.</summary>
     public int Channel { get; }

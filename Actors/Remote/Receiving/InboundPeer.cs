@@ -57,6 +57,10 @@ internal sealed class InboundPeer
     /// <summary>Whether no more messages arrive.</summary>
     public bool HasEnded => _hasEnded;
 
+    /// <summary>The dialer's process, if it has an address. Null: the dialer only forwards questions from there.</summary>
+    public Asker? AskerAt(Address address) =>
+        AkkaAddresses.TryToPeer(address, out var name) && name == Link.Peer ? new(Link.Connection.Peer.Uid, Link.AcceptedAt) : null;
+
     /// <summary>Called by the transport's thread.</summary>
     public void OnMessage(in InboundMessage message)
     {
@@ -99,8 +103,10 @@ internal sealed class InboundPeer
             _afterMarker.Clear();
         }
         ScheduleLanes();
-        foreach (var action in deliver)
-            action();
+
+        // The transport's thread may end a connection, and must not call the dispatchers of the recipients.
+        if (deliver is [_, ..])
+            LaneOf(ChannelIds.Control).AfterDelivery(_ => Array.ForEach(deliver, action => action()));
         var lanes = _lanes.Length;
         AfterDelivery(_ =>
         {

@@ -7,7 +7,9 @@ namespace ActorUdp.Remote;
 /// Finds the actors that receive the answers to <c>Ask</c>. Each has a path of its own and is used once, so that Akka's caches don't help. Remembers the
 /// node of the last one, which parses most of the path only once. Owned by a lane.
 /// </summary>
-internal sealed class TemporaryActors(UdpRemoting remoting)
+/// <param name="remoting">The remoting.</param>
+/// <param name="askerAt">Returns the process of the callers at an address; null if it isn't known.</param>
+internal sealed class TemporaryActors(UdpRemoting remoting, Func<Address, Asker?> askerAt)
 {
     private TemporaryParent? _last;
 
@@ -39,7 +41,7 @@ internal sealed class TemporaryActors(UdpRemoting remoting)
         if (_last is not null && container.SequenceEqual(_last.Encoded.Bytes))
             return _last;
         return ActorPath.TryParse(Encoding.UTF8.GetString(container), out var parsed) && parsed.Parent is RootActorPath
-            ? _last = new TemporaryParent(remoting, parsed, new EnvelopePart(container.ToArray(), isLasting: true))
+            ? _last = new TemporaryParent(remoting, parsed, new(container.ToArray(), isLasting: true), askerAt(parsed.Address))
             : null;
     }
 }
@@ -48,7 +50,8 @@ internal sealed class TemporaryActors(UdpRemoting remoting)
 /// <param name="remoting">The remoting.</param>
 /// <param name="path">Its path.</param>
 /// <param name="encoded">The same with a slash at the end.</param>
-internal sealed class TemporaryParent(UdpRemoting remoting, ActorPath path, EnvelopePart encoded)
+/// <param name="asker">Its process; null if it isn't known.</param>
+internal sealed class TemporaryParent(UdpRemoting remoting, ActorPath path, EnvelopePart encoded, Asker? asker)
 {
     private readonly IInternalActorRef? _local = remoting.Provider.HasAddress(path.Address) ? remoting.Provider.TempContainer : null;
     private readonly string[] _name = [""];
@@ -56,6 +59,9 @@ internal sealed class TemporaryParent(UdpRemoting remoting, ActorPath path, Enve
     public ActorPath Path => path;
 
     public EnvelopePart Encoded => encoded;
+
+    /// <summary>The process of a caller whose question arrives now.</summary>
+    public Asker Asker => asker ?? new(0, remoting.Core.Clock.Now.Value);
 
     public Address LocalAddress { get; } = remoting.DefaultAddress;
 

@@ -98,6 +98,17 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
         LeavePlain();
     }
 
+    /// <summary>A connection over TCP that began at some time has failed.</summary>
+    public void OnTcpFailed(MonotonicNanos began, MonotonicNanos now)
+    {
+        OnGated(began);
+        if (link.Route.IsOverdue(now))
+            OnVacant(began);
+    }
+
+    /// <summary>At some time, Akka's own remoting would have dropped a message to the node.</summary>
+    public void OnGated(MonotonicNanos at) => Array.ForEach(_peers, peer => peer.Vacancy.OnTcp = at.Value);
+
     /// <summary>Makes dead letters of the waiting messages of all peers.</summary>
     /// <returns>The number of messages, without system messages.</returns>
     public int GiveUp(Rejection why) => _peers.Sum(peer => GiveUp(peer, why, includesSystem: true));
@@ -117,6 +128,8 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
     bool IRemoteNode.OnTurn(RouteWork work, MonotonicNanos now)
     {
         var more = false;
+        if (!remoting.HasTcp && link.Connection.State == OutboundState.BackingOff && link.Waits.Unavailable is { IsRefusal: true })
+            OnVacant(now);
         foreach (var peer in _peers)
         {
             var backlog = peer.Backlog;
@@ -172,6 +185,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
             case ConnectionEventKind.ClosedByPeer when happened.Close == CloseReason.Shutdown:
                 // Akka would log that it can't connect. If the node returns, it is reached over UDP at once.
                 remoting.Departed.Add(link.Peer);
+                OnVacant(link.Core.Clock.Now);
                 break;
         }
         foreach (var peer in _peers)
@@ -225,10 +239,26 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
             State = state,
             Terms = terms,
             EndPoint = link.EndPoint,
-            Incarnation = isOther ? new Incarnation(peer, terms.Uid, terms.Features) : known.Incarnation,
+            Incarnation = isOther ? new Incarnation(peer, terms.Uid, terms.Features) { Lifetime = LifetimeOf(peer) } : known.Incarnation,
         };
         if (state.Responds() && !known.IsConnected)
             peer.Report.OnConnected(usesUdp: !link.Route.UsesSecondPath);
+    }
+
+    private void OnVacant(MonotonicNanos at) => Array.ForEach(_peers, peer => peer.Vacancy.OnAllPaths = at.Value);
+
+    /// <summary>What is known about the start of the process that has just answered for the first time.</summary>
+    private Lifetime LifetimeOf(RemotePeer peer)
+    {
+        var (uid, heard) = (link.Connection.RemoteUid, link.Connection.Heard);
+        var after = Math.Max(peer.Vacancy.OnAllPaths, link.Route.UsesSecondPath ? peer.Vacancy.OnTcp : PeerSnapshot.Never);
+        if (peer.Snapshot.Incarnation is { } last)
+            after = Math.Max(after, heard.Uid == last.Uid ? heard.At.Value : last.Lifetime.AnsweredAt);
+
+        // It may have run while this node couldn't reach it.
+        foreach (var dialer in link.Core.Peers.DialersAt(link.Peer).Where(dialer => dialer.Connection.Peer.Uid == uid))
+            after = Math.Min(after, dialer.AcceptedAt);
+        return new(uid, after, link.Core.Clock.Now.Value);
     }
 
     /// <summary>Stops messages to Akka's own remoting at once, if an input has ended that state.</summary>

@@ -120,11 +120,17 @@ internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<Ou
         if (message.Checkpoint is { Number: 0 } checkpoint)
             checkpoint.Number = remoting.Peers.NextCheckpoint();
         SystemMessages += message.IsSystemMessage ? 1 : 0;
+
+        // Later, another process may run there, and nobody could tell it from the one that has asked.
+        if (Asker.Of(message.Message, message.Recipient) is { Uid: 0 })
+            peer.Snapshot.Link?.Route.CheckSoon();
     }
 
     protected override bool TryQueue(in Held<OutboundRecord> held)
     {
         var (record, known) = (held.Message, peer.Snapshot);
+        if (Asker.Of(record.Message, record.Recipient) is { } asker && known.Reader?.Lifetime.Admits(asker, held.Since) == false)
+            return Drop(held, Rejection.AskerEnded);
         try
         {
             if (record.Choice is { } choice)
@@ -155,6 +161,11 @@ internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<Ou
     protected override void SendPlain(in Held<OutboundRecord> held)
     {
         var record = held.Message;
+        if (Asker.Of(record.Message, record.Recipient) is { } asker && (asker.Uid != 0 || held.Since <= peer.Vacancy.OnTcp))
+        {
+            Drop(held, Rejection.AskerEnded);
+            return;
+        }
         if (record.HasMessage && !remoting.TrySendPlain(record.Message, record.Sender, record.Recipient))
         {
             Drop(held, Rejection.ShuttingDown);

@@ -17,6 +17,8 @@ internal sealed class Incarnation(RemotePeer peer, ulong uid, Features features)
 
     public ulong Uid => uid;
 
+    public Lifetime Lifetime { get; init; } = new(uid, PeerSnapshot.Never, PeerSnapshot.Never);
+
     public Features Features => features;
 
     public bool AcceptsFormats => features.HasFlag(Features.Formats);

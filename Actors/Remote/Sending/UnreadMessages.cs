@@ -10,7 +10,7 @@ namespace ActorUdp.Remote;
 /// </summary>
 internal sealed class UnreadMessages(UdpRemoting remoting, PeerLink link, RemotePeer peer)
 {
-    private readonly TemporaryActors _temporary = new(remoting);
+    private readonly Asker? _asker = peer.Snapshot.Incarnation?.Lifetime.LatestAsker;
 
     /// <summary>Sends the messages of Akka's remoting to a node, and takes them out of the list.</summary>
     public void SendAgain(List<(int Channel, byte[] Message)> unread)
@@ -45,11 +45,12 @@ internal sealed class UnreadMessages(UdpRemoting remoting, PeerLink link, Remote
     private OutboundRecord Read(byte[] bytes, Dictionary<int, byte[]> headings, Dictionary<int, byte[]> senders)
     {
         var record = InboundRecord.Read(bytes);
+        var temporary = new TemporaryActors(remoting, _ => _asker);
         try
         {
             var message = PartOf(record.Type, headings).Deserialize(remoting, PayloadOf(record));
-            var sender = record.Sender.IsNone ? null : PartOf(record.Sender, senders).Actor(remoting.Provider, _temporary);
-            var recipient = (UdpActorRef)PartOf(record.Recipient, headings).Actor(remoting.Provider, _temporary);
+            var sender = record.Sender.IsNone ? null : PartOf(record.Sender, senders).Actor(remoting.Provider, temporary);
+            var recipient = (UdpActorRef)PartOf(record.Recipient, headings).Actor(remoting.Provider, temporary);
             var trace = TraceFormat.Read(record.Trace);
             return remoting.Encoder.Encode(message, trace is null ? sender : new TracedSender(sender, trace), recipient);
         }

@@ -88,6 +88,9 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     // After an answer that says that the peer doesn't have this transport.
     private const long DoubtInterval = MonotonicNanos.PerSecond / 4;
 
+    // The shortest time between two attempts after CheckSoon.
+    private const long CheckInterval = 50 * MonotonicNanos.PerMillisecond;
+
     // The actor that answers appears shortly after the peer's port opens, so that one empty answer means nothing.
     private const int EmptyAnswersNeeded = 2;
 
@@ -104,6 +107,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     private long _gaveUpAt = Never;
     private int _emptyAnswers;
     private bool _isTrying;
+    private bool _checksSoon;
     private bool _holdsRefusal;
     private bool _wasMissing;
     private bool _wasRefusing;
@@ -138,6 +142,8 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         RouteState.Udp or RouteState.Plain => Deadline.Never,
         RouteState.SecondPath => AllowsUdp ? _probedAt + ProbeInterval : Deadline.Never,
         RouteState.AskedOnSecondPath or RouteState.SecondPathSilent => _silentSince + SecondPathPatience,
+        RouteState.Asked when _checksSoon && !_isTrying && Facts.AllowsSecondPath =>
+            Math.Max(_triedAt + CheckInterval, _tlsFailedAt + TlsPause),
         _ => Math.Max(_holdsRefusal ? Never : _silentSince + Grace, AttemptAt),
     };
 
@@ -167,7 +173,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         if (RouteTable.Next(_state, input) is not { } next)
             return false;
         var (previous, wasUndecided) = (_state, IsUndecided);
-        _state = next;
+        (_state, _checksSoon) = (next, false);
         if (previous != RouteState.Settling)
             _silentSince = now.Value;
         if (!wasUndecided && IsUndecided)
@@ -277,6 +283,12 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         (_waitingSince, _gaveUpAt) = (now.Value, Never);
     }
 
+    /// <summary>If the peer hasn't answered, the second path is tried without the usual pauses, to see whether it runs.</summary>
+    public void CheckSoon() => _checksSoon = _state == RouteState.Asked;
+
+    /// <summary>Whether UDP was refused, or the peer has had enough time to answer there.</summary>
+    public bool IsOverdue(MonotonicNanos now) => !Responds && now.Value - _silentSince >= Grace;
+
     /// <summary>A TLS handshake with the peer has failed.</summary>
     public void OnTlsFailed(MonotonicNanos now) => _tlsFailedAt = now.Value;
 
@@ -305,7 +317,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         var work = RouteWork.None;
         if (now.Value >= PathAt)
         {
-            (_triedAt, _isTrying) = (now.Value, true);
+            (_triedAt, _isTrying, _checksSoon) = (now.Value, true, false);
             work = RouteWork.TrySecondPath;
         }
         return IsUndecided && patience is not null ? work | GiveUp(now.Value) : work;

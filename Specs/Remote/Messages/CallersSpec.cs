@@ -21,7 +21,7 @@ public sealed class CallersSpec : IAsyncLifetime
     {
         var names = Names(new Callers(Udp), 200_000, microseconds: 5).Skip(128).ToArray();
 
-        Assert.All(names, Assert.NotNull);
+        Assert.All(names, Shares);
         Assert.Equal(names.Length, names.Distinct().Count());
         var lanes = Array.ConvertAll(names, name => UdpActorRef.ChannelOf(Udp, $"/temp/{name}"));
         Assert.InRange(lanes.Zip(lanes.Skip(1)).Count(pair => pair.First != pair.Second), 1, 200_000 / 4_096);
@@ -29,13 +29,13 @@ public sealed class CallersSpec : IAsyncLifetime
     }
 
     [Fact]
-    public void Akka_names_rare_callers_also_soon_after_a_burst()
+    public void Rare_callers_share_no_lane_also_soon_after_a_burst()
     {
         var callers = new Callers(Udp);
-        Assert.All(Names(callers, 1_000, microseconds: 40), Assert.Null);
-        Assert.NotNull(Names(callers, 1_000, microseconds: 5)[^1]);
+        Assert.All(Names(callers, 1_000, microseconds: 40), SharesNone);
+        Shares(Names(callers, 1_000, microseconds: 5)[^1]);
 
-        Assert.All(Names(callers, 100, microseconds: 2_000), Assert.Null);
+        Assert.All(Names(callers, 100, microseconds: 2_000), SharesNone);
     }
 
     [Fact]
@@ -45,8 +45,8 @@ public sealed class CallersSpec : IAsyncLifetime
 
         callers.OnLargeMessage(_now);
 
-        Assert.All(Names(callers, 499_999, microseconds: 20), Assert.Null);
-        Assert.NotNull(Names(callers, 1, microseconds: 20)[0]);
+        Assert.All(Names(callers, 499_999, microseconds: 20), SharesNone);
+        Shares(Names(callers, 1, microseconds: 20)[0]);
     }
 
     [Theory]
@@ -57,7 +57,7 @@ public sealed class CallersSpec : IAsyncLifetime
         await using var b = RemoteNode.Start("b", other);
         var server = b.Probe("server");
         var target = _node.Provider.ResolveActorRef(server.Ref.Path.ToSerializationFormatWithAddress(b.Address));
-        foreach (var name in Names(new Callers(Udp), 200, microseconds: 5).OfType<string>())
+        foreach (var name in Names(new Callers(Udp), 200, microseconds: 5).Skip(128))
         {
             var answer = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
             var caller = new FutureActorRef<string>(answer, _node.Provider.TempContainer.Path / name, _node.Provider);
@@ -73,6 +73,10 @@ public sealed class CallersSpec : IAsyncLifetime
         }
     }
 
-    private string?[] Names(Callers callers, int count, int microseconds) =>
+    private static void Shares(string name) => Assert.NotEqual(name, Callers.LaneKeyOf(name).ToString());
+
+    private static void SharesNone(string name) => Assert.Equal(name, Callers.LaneKeyOf(name).ToString());
+
+    private string[] Names(Callers callers, int count, int microseconds) =>
         [.. Enumerable.Range(0, count).Select(_ => callers.NextName(_now = _now.Plus(microseconds * MonotonicNanos.PerMicrosecond)))];
 }

@@ -1,0 +1,61 @@
+using Akka.Dispatch.SysMsg;
+
+namespace ActorUdp.Remote;
+
+/// <summary>
+/// What is known about the process that waits for the answer to an <c>Ask</c>. Nodes with DotNetty, or with ActorUdp before 0.5.0,
+/// number their callers from 1 in each process. So a later process at that address would take the answer for one of its own.
+/// </summary>
+/// <param name="Uid">The process, if it has sent the question itself over this transport; otherwise 0.</param>
+/// <param name="StartedBy">A time at which it had started, in nanoseconds on the transport's clock.</param>
+internal sealed record Asker(ulong Uid, long StartedBy)
+{
+    /// <summary>For references that Akka creates. Its caches give the same one to the callers of several processes.</summary>
+    public static readonly Asker Unknown = new(0, long.MaxValue);
+
+    /// <returns>Null if the message isn't an answer, or if the caller's name protects it (see <see cref="Callers"/>).</returns>
+    public static Asker? Of(object message, UdpActorRef? recipient) =>
+        recipient?.Asker is { } asker ? (message is ISystemMessage ? null : asker)
+        : message is ActorSelectionMessage { Elements: [SelectChildName { Name: RemotingInternals.Temporary }, SelectChildName to] }
+            && !Callers.IsUnique(to.Name) ? Unknown
+        : null;
+}
+
+/// <summary>When a process that this node has connected to has started, and so which answers aren't for it. Thread-safe.</summary>
+/// <param name="uid">The process.</param>
+/// <param name="startedAfter">A time at which it didn't run at its address yet.</param>
+/// <param name="answeredAt">When it has first answered there.</param>
+internal sealed class Lifetime(ulong uid, long startedAfter, long answeredAt)
+{
+    private long _newestQuestion = long.MinValue;
+
+    public long AnsweredAt => answeredAt;
+
+    /// <summary>Stands for the askers of all answers that were sent to this process, in case that it had already ended.</summary>
+    public Asker LatestAsker => new(0, Volatile.Read(ref _newestQuestion));
+
+    /// <summary>Whether the process may get an answer.</summary>
+    /// <param name="asker">Who has asked.</param>
+    /// <param name="toldAt">When the answer began to wait, if it did.</param>
+    public bool Admits(Asker asker, long toldAt = long.MaxValue)
+    {
+        if (asker.Uid == uid)
+            return true;
+        if (Math.Min(asker.StartedBy, toldAt) < (asker.Uid == 0 ? startedAfter : answeredAt))
+            return false;
+        Volatile.Write(ref _newestQuestion, Math.Max(_newestQuestion, asker.StartedBy));
+        return true;
+    }
+}
+
+/// <summary>
+/// The last times at which no process ran at a peer's address. Whoever has asked before has ended. Owned by the sender's turn.
+/// </summary>
+internal sealed class Vacancy
+{
+    /// <summary>When no path led to a process.</summary>
+    public long OnAllPaths { get; set => field = Math.Max(field, value); } = PeerSnapshot.Never;
+
+    /// <summary>When Akka's remoting couldn't connect. That says nothing about a node that has only UDP.</summary>
+    public long OnTcp { get; set => field = Math.Max(field, value); } = PeerSnapshot.Never;
+}
