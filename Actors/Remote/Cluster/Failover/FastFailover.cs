@@ -1,3 +1,4 @@
+using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 using Akka.Cluster;
 using Akka.Dispatch.SysMsg;
@@ -56,7 +57,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
 
     // Like Akka's gossip, which a failover needs anyway. So a node whose thread pool is blocked doesn't vote.
     public static Props Props(UdpRemoting remoting, Readiness readiness) =>
-        AkkaProps.Create(() => new FastFailover(remoting, readiness)).WithDispatcher(RemotingInternals.InternalDispatcher);
+        OrdinaryDispatcher.For(AkkaProps.Create(() => new FastFailover(remoting, readiness)));
 
     protected override void PreStart()
     {
