@@ -29,9 +29,6 @@ internal static class JsonInternals
                 typeof(NewtonSoftJsonSerializer).GetNestedTypes(AkkaEntry.Any),
                 typeof(DefaultContractResolver).IsAssignableFrom)),
 
-        // DefaultSerializerSpec. Without it, the serializer's constructor throws.
-        AkkaEntry.Later($"the identifier of {nameof(NewtonSoftJsonSerializer)} in akka.actor.serialization-identifiers"),
-
         // DefaultFormatSpec compares the results with those of Akka's serializer.
         AkkaEntry.Later("its settings for Newtonsoft.Json, and its format of numbers and surrogates"));
 

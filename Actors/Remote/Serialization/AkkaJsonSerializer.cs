@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using ActorUdp.Endpoints;
 using Akka.Serialization;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Converters;
@@ -13,6 +14,9 @@ namespace ActorUdp.Remote;
 /// </summary>
 internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer
 {
+    // Messages and stored events contain it, also if Akka's configuration doesn't.
+    private const int DefaultIdentifier = 1;
+
     private readonly JsonConverter? _numbers;
     private readonly WatchedResolver? _resolver;
 
@@ -21,24 +25,26 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer
 
     /// <summary>Called by Akka if the application has removed <c>akka.actor.serialization-settings.json</c>.</summary>
     public AkkaJsonSerializer(ExtendedActorSystem system)
-        : this(system, NewtonSoftJsonSerializerSettings.Default, JsonFormats.DefaultPatience)
+        : this(system, NewtonSoftJsonSerializerSettings.Default, JsonFormats.DefaultPatience, compilesAtOnce: false)
     {
     }
 
     /// <summary>Called by Akka with <c>akka.actor.serialization-settings.json</c>.</summary>
     public AkkaJsonSerializer(ExtendedActorSystem system, Config config)
-        : this(system, NewtonSoftJsonSerializerSettings.Create(config), JsonFormats.DefaultPatience)
+        : this(system, NewtonSoftJsonSerializerSettings.Create(config), JsonFormats.DefaultPatience, compilesAtOnce: false)
     {
     }
 
     /// <param name="system">The actor system.</param>
     /// <param name="settings">The settings.</param>
     /// <param name="patience">How many messages with a type Newtonsoft handles before code for it is compiled.</param>
-    internal AkkaJsonSerializer(ExtendedActorSystem system, NewtonSoftJsonSerializerSettings settings, int patience)
+    /// <param name="compilesAtOnce">Whether the next message waits for that code. In a simulation, it always does.</param>
+    internal AkkaJsonSerializer(
+        ExtendedActorSystem system, NewtonSoftJsonSerializerSettings settings, int patience, bool compilesAtOnce)
         : base(system, settings)
     {
         NumberConverter.Add(this, system);
-        Identifier = SerializerIdentifierHelper.GetSerializerIdentifierFromConfig(typeof(NewtonSoftJsonSerializer), system);
+        Identifier = IdentifierIn(system.Settings.Config);
         for (var i = 0; i < Settings.Converters.Count; i++)
         {
             if (Settings.Converters[i].GetType() == typeof(DiscriminatedUnionConverter))
@@ -49,7 +55,11 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer
             && Settings.ContractResolver is DefaultContractResolver akkas)
         {
             Settings.ContractResolver = ((JsonSerializer)Serializer).ContractResolver = _resolver = new WatchedResolver(akkas);
-            _message = new JsonSlot(new JsonFormats(akkas, patience), typeof(object));
+
+            // Simulations must be repeatable. A system may get its simulated network after its serializers.
+            var formats = new JsonFormats(
+                akkas, patience, () => compilesAtOnce || TransportEnvironment.Of(system).Network.IsSimulated);
+            _message = new JsonSlot(formats, typeof(object));
         }
     }
 
@@ -89,6 +99,9 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer
             WatchedResolver.Use(outer);
         }
     }
+
+    private static int IdentifierIn(Config config) => config.GetConfig("akka.actor.serialization-identifiers")?.AsEnumerable()
+        .FirstOrDefault(row => Type.GetType(row.Key) == typeof(NewtonSoftJsonSerializer)).Value?.GetInt() ?? DefaultIdentifier;
 
     // A resolver of the application may ask this one for contracts, and change them.
     private WatchedResolver? UseResolver() => WatchedResolver.Use(Settings.ContractResolver == _resolver ? _resolver : null);

@@ -14,7 +14,8 @@ namespace ActorUdp.Remote;
 /// </summary>
 /// <param name="contracts">Akka's contracts.</param>
 /// <param name="patience">How many messages with a type Newtonsoft handles before code for it is compiled.</param>
-internal sealed class JsonFormats(IContractResolver contracts, int patience)
+/// <param name="compilesAtOnce">Whether a message waits for the compiler. Otherwise, Newtonsoft continues meanwhile.</param>
+internal sealed class JsonFormats(IContractResolver contracts, int patience, Func<bool> compilesAtOnce)
 {
     /// <summary>Compiling takes about as long as Newtonsoft needs for so many messages.</summary>
     public const int DefaultPatience = 200;
@@ -36,6 +37,9 @@ internal sealed class JsonFormats(IContractResolver contracts, int patience)
     // Newtonsoft writes the name of each type.
     private readonly JsonSerializer _namer = JsonSerializer.Create(new() { TypeNameHandling = TypeNameHandling.Arrays });
 
+    private readonly Lock _gate = new();
+    private Task _compiling = Task.CompletedTask;
+
     /// <summary>Whether values of exactly this type are allowed where it's declared.</summary>
     public bool IsSealed(Type type) => _declared.ResolveContract(type).CreatedType.IsSealed;
 
@@ -47,9 +51,13 @@ internal sealed class JsonFormats(IContractResolver contracts, int patience)
     {
         if (_types.TryGetValue(type, out var format))
             return format;
-        return _uses.Count < MaximumTypes && _uses.AddOrUpdate(type, 1, static (_, uses) => uses + 1) > patience
-            ? _types.GetOrAdd(type, TryCreate)
-            : null;
+        if (_uses.Count >= MaximumTypes || _uses.AddOrUpdate(type, 1, static (_, uses) => uses + 1) <= patience)
+            return null;
+        if (compilesAtOnce())
+            return _types.GetOrAdd(type, TryCreate);
+        if (_types.TryAdd(type, null))
+            CompileLater(type);
+        return null;
     }
 
     /// <summary>Reads the name of a type. Returns null if Newtonsoft must read it, or knows why it's wrong.</summary>
@@ -87,6 +95,17 @@ internal sealed class JsonFormats(IContractResolver contracts, int patience)
         catch (JsonSerializationException)
         {
             return null;
+        }
+    }
+
+    // One type at a time, and not on the thread pool, whose few threads deliver the messages.
+    private void CompileLater(Type type)
+    {
+        lock (_gate)
+        {
+            _compiling = _compiling.ContinueWith(
+                _ => _types[type] = TryCreate(type),
+                CancellationToken.None, TaskContinuationOptions.LongRunning, TaskScheduler.Default);
         }
     }
 

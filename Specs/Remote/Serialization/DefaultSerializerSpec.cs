@@ -21,6 +21,28 @@ public sealed class DefaultSerializerSpec : NodesSpec
         Assert.Equal("", Akka.Serialization.Serialization.ManifestFor(serializer, new Line("a", 1, 2)));
     }
 
+    [Theory]
+    [InlineData("", 1)]
+    [InlineData("serialization-identifiers { \"Akka.Serialization.ByteArraySerializer, Akka\" = 4 }", 1)]
+    [InlineData("serialization-identifiers { \"Akka.Serialization.NewtonSoftJsonSerializer, Akka\" = 77 }", 77)]
+    public void The_identifier_is_1_unless_the_configuration_has_another(string settings, int identifier)
+    {
+        using var serializers = new SerializerPair();
+        var (system, original) = (serializers.System, serializers.System.Settings.Config);
+
+        // HOCON can't remove a row of Akka's defaults.
+        var config = typeof(Settings).GetProperty(nameof(Settings.Config))!;
+        config.SetValue(system.Settings, ConfigurationFactory.ParseString($"akka.actor {{ {settings} }}"));
+        try
+        {
+            Assert.Equal(identifier, new AkkaJsonSerializer(system).Identifier);
+        }
+        finally
+        {
+            config.SetValue(system.Settings, original);
+        }
+    }
+
     [Fact]
     public void Other_nodes_keep_Akkas_default_serializer() =>
         Assert.IsType<NewtonSoftJsonSerializer>(SerializerOf(Start("a", Remoting.DotNetty).System));

@@ -29,7 +29,7 @@ internal sealed class SerializerPair : IDisposable
         // Damaged messages would end the process.
         NumberConverter.Add(akkas, System);
         Akkas = akkas;
-        Ours = new AkkaJsonSerializer(System, common, patience);
+        Ours = new AkkaJsonSerializer(System, common, patience, compilesAtOnce: true);
     }
 
     public ExtendedActorSystem System { get; }
