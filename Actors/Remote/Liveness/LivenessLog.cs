@@ -33,7 +33,9 @@ internal sealed class LivenessLog(UdpRemoting remoting)
             StallCause.ThreadPool => $"The pool has {ThreadPool.ThreadCount} threads now. Look for code that waits with .Result, "
                 + ".Wait() or a lock, or that computes for long, and move it to threads of its own. "
                 + "Too little processor time has the same effect.",
-            StallCause.GarbageCollector => "Give the process more memory, or keep fewer objects.",
+            StallCause.GarbageCollector when ProcessStops.IsShortOfMemory =>
+                "Memory is nearly full. Give the process more memory, or keep fewer objects.",
+            StallCause.GarbageCollector => "Create or keep fewer objects. Too little processor time also prolongs collections.",
             StallCause.Throttling => "Raise or remove the container's processor limit.",
             _ => "Look for SIGSTOP, a debugger, a suspended machine, swapping, or too little processor time.",
         };

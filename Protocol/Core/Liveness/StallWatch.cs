@@ -31,8 +31,22 @@ internal readonly record struct Stall(StallCause Cause, long Length, long Age)
     public bool IsRecent => Cause != StallCause.None && Age < Aftermath;
 }
 
-/// <summary>For how many nanoseconds the garbage collector and the container's limit have stopped a process so far.</summary>
-internal readonly record struct StoppedTimes(long Collecting, long Throttled);
+/// <summary>The nanoseconds that show what has stopped a process so far.</summary>
+/// <param name="Collecting">The pauses of the garbage collector, including the time in which it waited for a processor.</param>
+/// <param name="Throttled">The time that the container's limit has refused, added up over all processors.</param>
+/// <param name="Running">The time that the process has used, added up over all processors.</param>
+/// <param name="Limited">The length of the scheduler's periods in which the container has reached its limit.</param>
+internal readonly record struct StoppedTimes(long Collecting, long Throttled, long Running, long Limited)
+{
+    /// <summary>For how long the garbage collector may have worked. It can't have used more time than the process.</summary>
+    public long ByCollector => Math.Min(Collecting, Running);
+
+    /// <summary>For how long the limit has stopped the process: the share of the limited periods that was refused.</summary>
+    public long ByLimit => Throttled <= 0 ? 0 : Math.Min(Throttled, (long)((double)Limited * Throttled / (Throttled + Running)));
+
+    public static StoppedTimes operator -(StoppedTimes a, StoppedTimes b) =>
+        new(a.Collecting - b.Collecting, a.Throttled - b.Throttled, a.Running - b.Running, a.Limited - b.Limited);
+}
 
 /// <summary>
 /// Finds out when a node's actors can't run, and why. The transport's thread looks regularly, and gives the thread pool an empty
@@ -107,18 +121,14 @@ internal sealed class StallWatch(MonotonicNanos began, Func<StoppedTimes> read, 
             return;
         _pause = (Explain(before.Times, late, StallCause.Pause), now.Value);
         if (_probe is var (at, times))
-        {
-            _probe = (at + late, new(
-                times.Collecting + _look.Times.Collecting - before.Times.Collecting,
-                times.Throttled + _look.Times.Throttled - before.Times.Throttled));
-        }
+            _probe = (at + late, _look.Times - (before.Times - times));
         ended(_pause.Stall);
     }
 
-    // Many short pauses also make work wait for the pool.
+    // Many short pauses also make work wait for the pool. The limit comes first, because it also prolongs collections.
     private Stall Explain(StoppedTimes before, long length, StallCause otherwise) => new(
-        2 * (_look.Times.Collecting - before.Collecting) >= length ? StallCause.GarbageCollector
-            : 2 * (_look.Times.Throttled - before.Throttled) >= length ? StallCause.Throttling
+        2 * (_look.Times - before).ByLimit >= length ? StallCause.Throttling
+            : 2 * (_look.Times - before).ByCollector >= length ? StallCause.GarbageCollector
             : otherwise,
         length,
         Age: 0);

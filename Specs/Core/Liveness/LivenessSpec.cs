@@ -20,7 +20,7 @@ public sealed class LivenessSpec
         var watch = NewWatch();
         Assert.True(watch.Look(At(0.5)));
 
-        _times = new(collecting * Second, throttled * Second);
+        _times = new(collecting * Second, throttled * Second, Running: collecting * Second, Limited: throttled * Second);
         watch.OnProbeRan(At(6));
 
         Assert.Equal([new Stall(Enum.Parse<StallCause>(cause), 5 * Second, Age: 0)], _stalls);
@@ -35,7 +35,7 @@ public sealed class LivenessSpec
     {
         var watch = NewWatch();
         Assert.True(watch.Look(At(0.5)));
-        _times = new(collecting * Second, throttled * Second);
+        _times = new(collecting * Second, throttled * Second, Running: collecting * Second, Limited: throttled * Second);
         for (var look = 2; look <= 9; look++)
             Assert.False(watch.Look(At(look / 2.0)));
         Assert.True(watch.Pool(At(4.5)).Continues);
@@ -45,6 +45,23 @@ public sealed class LivenessSpec
         Assert.Equal([new Stall(Enum.Parse<StallCause>(cause), 4 * Second, Age: 0)], _stalls);
         Assert.Equal(
             (false, true, false), (watch.Pool(At(4.5)).Continues, watch.Pool(At(7)).IsRecent, watch.Pool(At(8)).IsRecent));
+    }
+
+    [Theory]
+    [InlineData(4, 0, 0.5, 0, nameof(StallCause.Pause))] // The collector waits for a processor.
+    [InlineData(4, 16, 4, 5, nameof(StallCause.Throttling))] // It waits for the container's limit.
+    [InlineData(0, 6, 0.4, 0.1, nameof(StallCause.Pause))] // 64 processors are throttled once.
+    [InlineData(0, 4, 76, 5, nameof(StallCause.Pause))] // 16 processors lose a twentieth of their time.
+    [InlineData(0, 4.5, 0.5, 5, nameof(StallCause.Throttling))] // One processor loses nine tenths.
+    public void A_cause_is_only_named_if_it_took_half_of_the_stall(
+        double collecting, double throttled, double running, double limited, string cause)
+    {
+        var watch = NewWatch();
+
+        _times = new(At(collecting).Value, At(throttled).Value, At(running).Value, At(limited).Value);
+        watch.Look(At(5.5));
+
+        Assert.Equal(Enum.Parse<StallCause>(cause), Assert.Single(_stalls).Cause);
     }
 
     [Theory]
