@@ -132,6 +132,18 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
 
         Assert.NotEmpty(dependencies);
         Assert.All(dependencies, dependency => Assert.Equal($"[{feed.Version}]", dependency.Attribute("version")!.Value));
+        Assert.All(dependencies, dependency =>
+            Assert.Single(Directory.GetFiles(feed.Path, $"{dependency.Attribute("id")!.Value}.{feed.Version}.nupkg")));
+    }
+
+    [Theory]
+    [InlineData("ActorUdp", "ActorUdp.Protocol.dll")]
+    [InlineData("ActorUdp.TestKit", "ActorUdp.Simulation.dll")]
+    public void Programs_can_use_the_assemblies_that_are_no_packages(string id, string assembly)
+    {
+        using var package = ZipFile.OpenRead(Path.Combine(feed.Path, $"{id}.{feed.Version}.nupkg"));
+
+        Assert.NotNull(package.GetEntry($"lib/net10.0/{assembly}"));
     }
 
     [Theory]
