@@ -12,7 +12,7 @@ public sealed class DocumentCodeSpec
 
     private static readonly MetadataReference[] _references =
     [
-        .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
+        .. File.ReadLines(Path.Combine(AppContext.BaseDirectory, "references.txt"))
             .Select(path => MetadataReference.CreateFromFile(path)),
     ];
 
@@ -46,6 +46,29 @@ public sealed class DocumentCodeSpec
 
     [Fact]
     public void The_dashboard_needs_no_using() => Compile($"{WebApplication}{Block("monitoring.md", 0)}");
+
+    [Fact]
+    public void The_export_of_metrics_has_its_usings() => Compile(Block("monitoring.md", 1), surroundings: """
+        global using Microsoft.AspNetCore.Builder;
+        global using Microsoft.AspNetCore.Http;
+        global using Microsoft.Extensions.Configuration;
+        global using Microsoft.Extensions.DependencyInjection;
+        """);
+
+    /// <summary>With Akka's default, the coordinator's state ends with its node, and entities then run twice.</summary>
+    [Fact]
+    public void Each_example_with_a_shard_region_uses_Distributed_Data()
+    {
+        var examples = Directory.GetFiles(Path.Combine(Readme.Repository, "docs"), "*.md").Append("README.md").SelectMany(Blocks)
+            .Concat(Directory.GetFiles(Path.Combine(Readme.Repository, "Hosts", "Samples"), "*.cs", SearchOption.AllDirectories)
+                .Select(File.ReadAllText))
+            .Where(code => code.Contains("WithShardRegion<", StringComparison.Ordinal)
+                || code.Contains("ClusterSharding.Get", StringComparison.Ordinal))
+            .ToList();
+
+        Assert.NotEmpty(examples);
+        Assert.All(examples, code => Assert.Matches(@"StateStoreMode\.DData|state-store-mode = ddata", code));
+    }
 
     [Fact]
     public void The_gateway_needs_no_using() => Compile($"{WebApplication}{Block("channels.md", 4)}");

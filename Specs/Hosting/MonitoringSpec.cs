@@ -1,7 +1,10 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry.Metrics;
@@ -69,20 +72,27 @@ public sealed partial class MonitoringSpec
 
     private static async Task<List<Series>> Scrape()
     {
-        var builder = WebApplication.CreateSlimBuilder();
+        string[] args = [];
+        var builder = WebApplication.CreateBuilder(args);
         builder.Logging.ClearProviders();
-        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        builder.WebHost.UseUrls("http://127.0.0.1:0", "http://127.0.0.1:0");
         builder.Services.AddOpenTelemetry()
             .WithMetrics(metrics => metrics.AddMeter("ActorUdp").AddPrometheusExporter())
             .WithTracing(tracing => tracing.AddSource("ActorUdp"));
         await using var app = builder.Build();
-        app.MapPrometheusScrapingEndpoint();
+        app.MapPrometheusScrapingEndpoint().AddEndpointFilter(async (call, next) =>
+            call.HttpContext.Connection.LocalPort == app.Configuration.GetValue("MetricsPort", 9464)
+                ? await next(call)
+                : Results.NotFound());
         await app.StartAsync();
         await using HostedNode a = await HostedNode.StartRemoting(), b = await HostedNode.StartRemoting();
         await a.Reach(b);
         await a.HasPath(b, RemotePath.Udp);
         using var http = new HttpClient();
-        var text = await http.GetStringAsync($"{app.Urls.Single()}/metrics");
+        app.Configuration["MetricsPort"] = $"{new Uri(app.Urls.Last()).Port}";
+        using var onPublicPort = await http.GetAsync($"{app.Urls.First()}/metrics");
+        Assert.Equal(HttpStatusCode.NotFound, onPublicPort.StatusCode);
+        var text = await http.GetStringAsync($"{app.Urls.Last()}/metrics");
         return [.. SeriesPattern().Matches(text).Select(match => new Series(
             match.Groups[1].Value,
             ConditionPattern().Matches(match.Groups[2].Value).ToDictionary(label => label.Groups[1].Value, label => label.Groups[3].Value)))];

@@ -39,6 +39,20 @@ internal sealed class Clients
     /// <summary>How many requests failed twice. Such a request is lost for a client that repeats it once.</summary>
     public int Lost => Volatile.Read(ref _secondFailures);
 
+    /// <summary>Asks for some customers through each pod, twice. Returns how many of them run on several pods.</summary>
+    public async Task<int> CountDuplicatesAsync() => (await Task.WhenAll(Enumerable.Range(0, 60).Select(async customer =>
+    {
+        // An answer names the customer's pod. A customer that only moves doesn't return to an earlier pod.
+        List<string> places = [];
+        foreach (var pod in _pods.Concat(_pods).OfType<Pod>())
+        {
+            var answer = await _http.GetStringAsync(new Uri(pod.Address, $"/customers/{customer}"));
+            if (answer != places.LastOrDefault())
+                places.Add(answer);
+        }
+        return places.Distinct().Count() < places.Count;
+    }))).Count(isDuplicate => isDuplicate);
+
     /// <summary>Stops when all requests have their answers.</summary>
     /// <returns>How many requests were sent, and how many of them several times.</returns>
     public async Task<string> StopAsync()

@@ -88,11 +88,21 @@ public sealed class KubernetesSpec(ITestOutputHelper output)
     }
 
     [Fact]
+    public void The_liveness_probe_waits_longer_for_a_busy_pod_than_the_cluster()
+    {
+        // With the defaults of Kubernetes. The first probe may fail at once.
+        var seconds = ((Container.LivenessProbe.FailureThreshold ?? 3) - 1) * (Container.LivenessProbe.PeriodSeconds ?? 10);
+
+        Assert.True(seconds > 60, $"It waits {seconds} s.");
+        Assert.Contains("`busy-node-patience = 60 s`", _document, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Updates_do_not_conflict_with_the_next_apply() =>
         Assert.Contains("apply the file again. Avoid `kubectl set image`", _document, StringComparison.Ordinal);
 
     [PodFact]
-    public async Task A_rolling_update_gives_pods_new_addresses_and_loses_no_request()
+    public async Task A_rolling_update_gives_pods_new_addresses_loses_no_request_and_runs_no_entity_twice()
     {
         using var network = new PodNetwork();
         Assert.Equal("Parallel", Set.Spec.PodManagementPolicy);
@@ -103,12 +113,14 @@ public sealed class KubernetesSpec(ITestOutputHelper output)
         for (var i = pods.Length - 1; i >= 0; i--)
         {
             await clients.AnswersAsync(100);
+            Assert.Equal(0, await clients.CountDuplicatesAsync());
             var old = pods[i];
             pods[i] = null!;
             await old.StopAsync();
             pods[i] = await Pod.StartAsync(network, Container, old.Name);
         }
         await clients.AnswersAsync(100);
+        Assert.Equal(0, await clients.CountDuplicatesAsync());
         Assert.Equal(["shop-0"], network.Founders);
 
         output.WriteLine(await clients.StopAsync());

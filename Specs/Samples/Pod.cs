@@ -50,7 +50,10 @@ internal sealed class Pod
         var program = Path.Combine(AppContext.BaseDirectory, "ActorUdp.Samples.Kubernetes.dll");
         var start = new ProcessStartInfo(
             "ip",
-            ["netns", "exec", networkNamespace, "unshare", "--mount", "sh", "-c", "mount --bind \"$0\" /etc/hosts && exec dotnet \"$@\"", network.Hosts, program])
+            [
+                "netns", "exec", networkNamespace, "unshare", "--mount", "--uts", "sh", "-c",
+                "mount --bind \"$0\" /etc/hosts && hostname \"$1\" && exec dotnet \"$2\"", network.Hosts, name, program,
+            ])
         {
             RedirectStandardOutput = true,
             WorkingDirectory = AppContext.BaseDirectory,

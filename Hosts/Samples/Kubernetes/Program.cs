@@ -19,7 +19,7 @@ builder.Services.AddAkka("shop", akka => akka
         "customers",
         customer => Props.Create<Customer>(customer),
         HashCodeMessageExtractor.Create(30, message => (message as Greeting)?.Customer),
-        new ShardOptions()));
+        new ShardOptions { StateStoreMode = StateStoreMode.DData })); // With the default, entities can run twice after an update.
 
 var app = builder.Build();
 app.MapHealthChecks("/health/live", new() { Predicate = check => check.Tags.Contains("liveness") });

@@ -92,6 +92,8 @@ spec:
             httpGet:
               path: /health/live
               port: http
+            periodSeconds: 10
+            failureThreshold: 8
           lifecycle:
             preStop:
               sleep:

@@ -10,5 +10,5 @@ rule_files:
 scrape_configs:
   - job_name: actorudp
     static_configs:
-      # The HTTP ports of the nodes, not those of ActorUdp.
-      - targets: [10.0.0.7:8080, 10.0.0.8:8080, 10.0.0.9:8080]
+      # The HTTP ports for metrics, not those of ActorUdp.
+      - targets: [10.0.0.7:9464, 10.0.0.8:9464, 10.0.0.9:9464]

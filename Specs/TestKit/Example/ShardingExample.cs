@@ -8,6 +8,7 @@ public sealed class OrderShardingSpec : TestKit
 {
     private const string Settings = """
         akka.actor.provider = cluster
+        akka.cluster.sharding.state-store-mode = ddata
         akka.cluster.seed-nodes = ["akka.tcp://shop@a:9000"]
         """;
 
@@ -27,14 +28,17 @@ public sealed class OrderShardingSpec : TestKit
             await _network.Advance(TimeSpan.FromSeconds(1));
         }
 
-        for (var number = 0; number < 100; number++)
-            regions[number % regions.Length].Tell(new Book($"order-{number}"));
+        for (var number = 0; number < 300; number++)
+            regions[number % regions.Length].Tell(new Book($"order-{number / regions.Length}"));
         await _network.Advance(TimeSpan.FromSeconds(10));
 
         // The entities run on all nodes, and answer the test.
-        var answers = ReceiveN(100).Cast<Booked>().ToList();
+        var answers = ReceiveN(300).Cast<Booked>().ToList();
         Assert.Equal(100, answers.DistinctBy(answer => answer.Order).Count());
         Assert.Equal(3, answers.DistinctBy(answer => answer.Node).Count());
+
+        // Each order was sent through all regions. No entity has answered from two nodes.
+        Assert.Equal(100, answers.Distinct().Count());
 
         await _network.Shutdown();
     }

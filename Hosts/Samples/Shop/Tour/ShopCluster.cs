@@ -45,6 +45,8 @@ public sealed class ShopCluster : IAsyncDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("shop-").FullName;
     private readonly SortedDictionary<string, NodeProcess> _nodes = [];
     private readonly CancellationTokenSource _closing = new();
+    private readonly HashSet<string> _doubledShards = [];
+    private (string Shard, Address Node)[] _places = [];
     private IHost? _web;
     private Visitors? _visitors;
     private Task _visits = Task.CompletedTask;
@@ -199,15 +201,18 @@ public sealed class ShopCluster : IAsyncDisposable
     }
 
     /// <summary>Stops placing orders, and checks that all are stored.</summary>
-    /// <returns>Whether none was lost or stored twice.</returns>
+    /// <returns>Whether none was lost or stored twice, and no shard was seen on two nodes.</returns>
     public async Task<bool> CheckOrdersAsync()
     {
         await _closing.CancelAsync();
         await _visits;
+        for (var look = 0; look < 2; look++)
+            await UntilAsync("answers from all nodes", async () => (await GetStatsAsync()).Regions.Count == _nodes.Count);
         (var all, var lost, var doubled) = _visitors!.Check(new OrderStore(_folder));
         Console.WriteLine($"In total, {all}");
         Console.WriteLine($"Of the confirmed orders, {lost} were lost and {doubled} stored twice.");
-        return lost == 0 && doubled == 0;
+        Console.WriteLine($"{_doubledShards.Count} shards were seen on two nodes at once.");
+        return lost == 0 && doubled == 0 && _doubledShards.Count == 0;
     }
 
     /// <inheritdoc />
@@ -229,12 +234,23 @@ public sealed class ShopCluster : IAsyncDisposable
     {
         try
         {
-            return await Region.Ask<ClusterShardingStats>(new GetClusterShardingStats(_answerLimit), _answerLimit);
+            var stats = await Region.Ask<ClusterShardingStats>(new GetClusterShardingStats(_answerLimit), _answerLimit);
+            NoteDoubledShards(stats);
+            return stats;
         }
         catch (AskTimeoutException)
         {
             return new ClusterShardingStats(ImmutableDictionary<Address, ShardRegionStats>.Empty);
         }
+    }
+
+    // Nodes answer at different times, so a shard that moves can appear on two of them, but not twice in a row.
+    private void NoteDoubledShards(ClusterShardingStats stats)
+    {
+        var before = _places;
+        _places = [.. stats.Regions.SelectMany(region => region.Value.Stats.Keys.Select(shard => (shard, region.Key)))];
+        _doubledShards.UnionWith(
+            _places.Intersect(before).CountBy(place => place.Shard).Where(shard => shard.Value > 1).Select(shard => shard.Key));
     }
 
     private async Task<IHost> StartWebAsync(bool actorUdp)
