@@ -12,6 +12,9 @@ internal sealed class ProcessPool : IDisposable
 {
     private readonly ConcurrentQueue<NodeProcess> _idle = new();
 
+    /// <summary>All processes trust them.</summary>
+    public CertificateChain Certificates { get; } = new();
+
     public NodeProcess Take()
     {
         while (_idle.TryDequeue(out var process))
@@ -26,6 +29,7 @@ internal sealed class ProcessPool : IDisposable
         // again.
         program.Environment["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0";
         program.Environment["DOTNET_TC_CallCountThreshold"] = "3E8";
+        Certificates.TrustIn(program);
         return NodeProcess.Start("the process", program);
     }
 
@@ -53,5 +57,6 @@ internal sealed class ProcessPool : IDisposable
     {
         foreach (var process in _idle)
             process.Dispose();
+        Certificates.Dispose();
     }
 }

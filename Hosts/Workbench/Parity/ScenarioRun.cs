@@ -154,13 +154,15 @@ internal sealed class ScenarioRun
             akka.stdout-loglevel = OFF
             akka.loggers = ["{{typeof(WarningLogger).FullName}}, {{typeof(WarningLogger).Assembly.GetName().Name}}"]
             akka.remote.dot-netty.tcp.port = {{port}}
+            {{Workers.Settings}}
+            {{(_scenario.HasTls ? _pool.Certificates.Settings : "")}}
             {{string.Join('\n', plan.Settings)}}
             """;
     }
 
     private async Task<Outcome> CommandAsync(RunningNode node, Step step, TimeSpan patience)
     {
-        var third = step.Act == Act.Forward ? _nodes[step.Detail].Address : "";
+        var third = step is { Act: Act.Forward or Act.Open, Detail.Length: > 0 } ? _nodes[step.Detail].Address : "";
         var to = step.Peer.Length > 0 ? _nodes[step.Peer].Address : "";
         return OutcomeOf(await SendAsync(
             node, "act", ("act", $"{step.Act}"), ("to", to), ("third", third), ("detail", step.Detail), ("seconds", patience.TotalSeconds)).ConfigureAwait(false));

@@ -38,6 +38,15 @@ internal static class NodeActions
             Act.Poison => PoisonAsync(system, detail),
             Act.Terminated => AwaitTerminatedAsync(system, detail),
             Act.Lose => LoseAsync(system, to, int.Parse(detail, CultureInfo.InvariantCulture), patience),
+            Act.Fill => TellAsync(system, ActorAt(system, to, detail), count: 100, patience),
+            Act.Block => Workers.BlockAsync(system),
+            Act.Employ => Workers.EmployAsync(ActorAt(system, to, "job")),
+            Act.Release => Task.FromResult(Workers.Release(system)),
+            Act.Wait => Workers.WaitAsync(system, () => AskAsync(system, ActorAt(system, to, "echo"), "record", patience)),
+            Act.Open => OpenAsync(system, to, (string)command["third"]!),
+            Act.Collect => InstructClerkAsync(system, ClerkActor.Collect, patience),
+            Act.Answer => InstructClerkAsync(system, ClerkActor.Answer, patience),
+            Act.Quiz => QuizAsync(system, to, patience),
             Act.Down => DownAsync(system, to),
             Act.Members => AwaitMembersAsync(system, int.Parse(detail, CultureInfo.InvariantCulture)),
             var act => throw new ArgumentException($"A node doesn't do {act}."),
@@ -52,12 +61,14 @@ internal static class NodeActions
 
     private static async Task<Outcome> AskAsync(ActorSystem system, ICanTell actor, string kind, TimeSpan patience)
     {
+        // Each question is another one, so that an answer to the wrong one is noticed.
+        var number = Random.Shared.Next();
         object message = kind switch
         {
-            "text" => "Grüße, 你好",
-            "number" => 42,
-            "bytes" => new byte[20_000],
-            _ => new Letter("order", long.MaxValue, new DateTime(2026, 12, 21, 8, 30, 0, DateTimeKind.Utc), _lines),
+            "text" => $"Grüße, 你好 {number}",
+            "number" => number,
+            "bytes" => (byte[])[.. BitConverter.GetBytes(number), .. new byte[20_000]],
+            _ => new Letter("order", long.MaxValue - number, new DateTime(2026, 12, 21, 8, 30, 0, DateTimeKind.Utc), _lines),
         };
         object? answer;
         if (kind == "reference")
@@ -89,10 +100,35 @@ internal static class NodeActions
 
     private static async Task<Outcome> ForwardAsync(ActorSystem system, string to, string third, TimeSpan patience)
     {
-        var forwarded = new Forwarded(ActorAt(system, third, "echo"), "forwarded");
-        return await AnswerOfAsync(ActorAt(system, to, "forwarder"), forwarded, patience).ConfigureAwait(false) is "forwarded"
+        var forwarded = new Forwarded(ActorAt(system, third, "echo"), $"{Guid.NewGuid()}");
+        return forwarded.Message.Equals(await AnswerOfAsync(ActorAt(system, to, "forwarder"), forwarded, patience).ConfigureAwait(false))
             ? Outcome.Best("answered")
             : Outcome.NotAnswered;
+    }
+
+    private static Task<Outcome> OpenAsync(ActorSystem system, string to, string third)
+    {
+        var clerk = ActorAt(system, to, "clerk");
+        for (var i = 0; i < ClerkActor.Questions; i++)
+        {
+            var question = $"open question {i}";
+            _ = third.Length > 0
+                ? AnswerOfAsync(ActorAt(system, third, "forwarder"), new Forwarded(clerk, question), LongPatience)
+                : AnswerOfAsync(clerk, question, LongPatience);
+        }
+        return Task.FromResult(Outcome.Best("asked"));
+    }
+
+    private static async Task<Outcome> InstructClerkAsync(ActorSystem system, string order, TimeSpan patience) =>
+        await AnswerOfAsync(ActorOf(system, "clerk"), order, patience).ConfigureAwait(false) is null
+            ? Outcome.NotAnswered
+            : Outcome.Best("done");
+
+    /// <summary>Returns the worst outcome. A wrong answer is worse than none.</summary>
+    private static async Task<Outcome> QuizAsync(ActorSystem system, string to, TimeSpan patience)
+    {
+        var asked = Enumerable.Range(0, ClerkActor.Questions).Select(_ => AskAsync(system, ActorAt(system, to, "echo"), "text", patience));
+        return (await Task.WhenAll(asked).ConfigureAwait(false)).MinBy(outcome => (outcome.IsBest, outcome == Outcome.NotAnswered))!;
     }
 
     private static async Task<Outcome> AskChildrenAsync(ActorSystem system, string to, TimeSpan patience)

@@ -14,6 +14,8 @@ internal static class Residents
         system.ActorOf(Props.Create<MakingActor>(), "maker");
         system.ActorOf(Props.Create<FarewellActor>(), "farewell");
         system.ActorOf(Props.Create<WatchingActor>(), "watcher");
+        system.ActorOf(Props.Create<ClerkActor>(), "clerk");
+        Workers.Create(system);
     }
 
     /// <summary>Sends each message back.</summary>

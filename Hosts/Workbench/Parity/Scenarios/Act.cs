@@ -63,6 +63,33 @@ internal enum Act
     /// <summary>Sends messages to a node that is gone, and counts dead letters.</summary>
     Lose,
 
+    /// <summary>Sends many numbered messages to an actor with a pinned dispatcher, or a bounded or priority mailbox.</summary>
+    Fill,
+
+    /// <summary>Blocks actors on the default dispatcher.</summary>
+    Block,
+
+    /// <summary>Gives an actor of the other node a long job with short steps.</summary>
+    Employ,
+
+    /// <summary>Ends the block or the job.</summary>
+    Release,
+
+    /// <summary>Several actors ask, and block until they have the answer.</summary>
+    Wait,
+
+    /// <summary>Asks questions that stay open. A third node may forward them.</summary>
+    Open,
+
+    /// <summary>Waits until the open questions have arrived.</summary>
+    Collect,
+
+    /// <summary>Answers the open questions.</summary>
+    Answer,
+
+    /// <summary>Asks many questions at once.</summary>
+    Quiz,
+
     /// <summary>Tells the cluster that a node is down.</summary>
     Down,
 

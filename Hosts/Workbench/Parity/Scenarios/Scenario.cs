@@ -10,11 +10,15 @@ namespace ActorUdp.Workbench.Parity.Scenarios;
 /// <param name="Steps">What they do.</param>
 internal sealed record Scenario(int Seed, bool IsCluster, IReadOnlyList<NodePlan> Nodes, IReadOnlyList<Step> Steps)
 {
+    /// <summary>Whether the nodes use TLS, with a chain of certificates.</summary>
+    public bool HasTls { get; init; }
+
     /// <summary>The steps as a table. Those that begin together have one number.</summary>
     public override string ToString()
     {
         var text = new StringBuilder();
-        text.AppendLine(CultureInfo.InvariantCulture, $"seed {Seed}: {(IsCluster ? "a cluster" : "nodes without a cluster")}");
+        var kind = (IsCluster ? "a cluster" : "nodes without a cluster") + (HasTls ? ", with TLS" : "");
+        text.AppendLine(CultureInfo.InvariantCulture, $"seed {Seed}: {kind}");
         foreach (var node in Nodes)
             text.AppendLine(CultureInfo.InvariantCulture, $"  {node.Name}: {string.Join("; ", [$"system {node.System}", .. node.Settings])}");
         var number = 0;

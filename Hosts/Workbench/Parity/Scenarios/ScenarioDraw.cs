@@ -26,7 +26,8 @@ internal sealed class ScenarioDraw
         var draw = new ScenarioDraw(seed);
         draw.DrawNodes();
         draw.DrawSteps();
-        return new Scenario(seed, draw._isCluster, draw._plans, draw._steps);
+        draw.DrawEnding();
+        return new Scenario(seed, draw._isCluster, draw._plans, draw._steps) { HasTls = draw._random.OneIn(5) };
     }
 
     private void DrawNodes()
@@ -55,9 +56,58 @@ internal sealed class ScenarioDraw
             if (i == 0 && late > 0)
                 Start(waiting[^1]);
         }
+    }
+
+    private void DrawEnding()
+    {
+        if (!_random.OneIn(3))
+        {
+            for (var i = 0; i < _plans.Count && !_plans[i].IsCopy; i++)
+                _plans[i] = _plans[i] with { Settings = [.. _plans[i].Settings, .. ThreadsDraw.Draw(_random)] };
+            Occupy();
+        }
+        if (_random.OneIn(3))
+            AbandonQuestions();
         foreach (var plan in _plans)
             Add(plan.Name, Act.Log);
     }
+
+    /// <summary>The actors of a node occupy its threads, while another node needs answers from it.</summary>
+    private void Occupy()
+    {
+        (var node, var other) = PickPair();
+        var third = ThirdOf(node, other) ?? other;
+        Add(other, Act.Fill, node, Pick(["pinned", "bounded", "priority"]));
+        Add(third, Act.Ask, node, Pick(Messages));
+        switch (_random.Below(5))
+        {
+            case 0:
+                Add(node, Act.Wait, other);
+                return;
+            case 1:
+                Add(node, Act.Block);
+                break;
+            default:
+                Add(other, Act.Employ, node);
+                break;
+        }
+        Add(third, Act.Fill, node, "pinned");
+        Add(node, Act.Release);
+    }
+
+    /// <summary>A process ends with open questions. They are answered before the next one at its address asks others.</summary>
+    private void AbandonQuestions()
+    {
+        (var node, var other) = PickPair();
+        Add(node, Act.Open, other, _random.OneIn(2) ? ThirdOf(node, other) ?? "" : "");
+        Add(other, Act.Collect);
+        Add(node, !_isCluster && _random.OneIn(2) ? Act.Kill : Act.End);
+        Add(other, Act.Answer);
+        Add(node, Act.Restart);
+        Add(node, Act.Quiz, other);
+    }
+
+    private string? ThirdOf(string one, string other) => _running.Find(node => node != one && node != other);
 
     private void DrawEpisode()
     {
@@ -110,7 +160,7 @@ internal sealed class ScenarioDraw
             7 => (Act.Resolve, Pick(["echo", "missing"])),
             8 => (Act.Children, ""),
             9 => (Act.Deploy, ""),
-            _ when _running.Find(other => other != from && other != to) is { } third => (Act.Forward, third),
+            _ when ThirdOf(from, to) is { } third => (Act.Forward, third),
             _ => (Act.Ask, "record"),
         };
         Add(from, act, to, detail, isAlongside);
@@ -266,5 +316,5 @@ internal sealed class ScenarioDraw
     private void Add(string node, Act act, string peer = "", string detail = "", bool isAlongside = false) =>
         _steps.Add(new Step(node, act, peer, detail, isAlongside));
 
-    private T Pick<T>(T[] values) => values[_random.Below(values.Length)];
+    private T Pick<T>(T[] values) => _random.Pick(values);
 }

@@ -26,6 +26,8 @@ internal sealed class ScenarioRandom(ulong seed)
 
     public bool OneIn(int times) => Below(times) == 0;
 
+    public T Pick<T>(T[] values) => values[Below(values.Length)];
+
     private static ulong Split(ref ulong state)
     {
         var z = state += 0x9E37_79B9_7F4A_7C15;

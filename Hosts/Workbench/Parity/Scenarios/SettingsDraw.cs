@@ -86,20 +86,18 @@ internal static class SettingsDraw
     public static string[][] Draw(ScenarioRandom random, int nodes, bool isCluster)
     {
         var address = DrawAddress(random);
-        string[] common = random.OneIn(5) ? [Pick(random, _common)] : [];
+        string[] common = random.OneIn(5) ? [random.Pick(_common)] : [];
         return [.. Enumerable.Range(0, nodes).Select(_ => (string[])
         [
             .. random.OneIn(6) ? DrawAddress(random) : address,
             .. common,
             .. DrawSome(random, _own),
-            .. isCluster ? DrawSome(random, _cluster) : random.OneIn(12) ? [Pick(random, _untrusted)] : [],
+            .. isCluster ? DrawSome(random, _cluster) : random.OneIn(12) ? [random.Pick(_untrusted)] : [],
         ])];
     }
 
-    private static string[] DrawAddress(ScenarioRandom random) => random.OneIn(2) ? _addresses[0] : Pick(random, _addresses);
+    private static string[] DrawAddress(ScenarioRandom random) => random.OneIn(2) ? _addresses[0] : random.Pick(_addresses);
 
     private static string[] DrawSome(ScenarioRandom random, string[] settings) =>
-        [.. Enumerable.Range(0, random.Below(3)).Select(_ => Pick(random, settings)).Distinct()];
-
-    private static T Pick<T>(ScenarioRandom random, T[] values) => values[random.Below(values.Length)];
+        [.. Enumerable.Range(0, random.Below(3)).Select(_ => random.Pick(settings)).Distinct()];
 }
