@@ -35,6 +35,7 @@ public sealed class UdpTransport : IExtension
         Settings = UdpSettings.CreateFromRoot(system.Settings.Config, remoting?.Defaults ?? new(), out var warnings);
         foreach (var warning in warnings)
             TransportLog.Of(system).Warning("{Problem}", warning);
+        Settings = remoting?.InForce(Settings) ?? Settings;
         _core = new TransportCore(system, Settings, remoting);
         if (Settings.Compression != _core.Compression)
         {

@@ -32,6 +32,10 @@ internal sealed class ClusterPeers(UdpRemoting remoting) : UntypedActor, IWithTi
     {
         switch (message)
         {
+            case RemovedBy by when remoting.TestLinks?.Find(by.Name) is { Inbound.IsCut: true } cut:
+                var self = Self;
+                cut.Hear(() => self.Tell(by, ActorRefs.NoSender));
+                break;
             case RemovedBy by:
                 OnRemovedBy(by);
                 break;

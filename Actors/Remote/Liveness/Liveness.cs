@@ -204,6 +204,10 @@ internal sealed class Liveness(UdpRemoting remoting) : IDeadlineTarget, IRunnabl
     {
         if (LivenessMessage.Read(received.Payload) is not { } message)
             return;
+
+        // Heartbeats need both directions, too. Without answers, each node finds the other one silent.
+        if (remoting.TestLinks?.Find(received.Peer) is { } test && (test.Inbound.IsBlocked || test.Outbound.IsBlocked))
+            return;
         var (name, uid, now) = (received.Peer, received.Link.Connection.Peer.Uid, Now);
         lock (_lock)
         {

@@ -86,12 +86,15 @@ internal sealed class ObservedNode(UdpRemoting remoting, PeerAddress name, Addre
     public LifeFacts Observe(MonotonicNanos now)
     {
         var link = Link;
+
+        // Acknowledgements pass a link that a test has cut, and only one of its ends knows about the cut.
+        var heard = remoting.TestLinks is null ? link?.Connection.Heard : null;
         return new()
         {
             IsLate = _detectors.Exists(detector => detector.IsLate(now)),
             IsUnreachable = Member is { IsUnreachable: true },
-            HeardAt = link?.Connection.Heard is var (uid, at) && Uid.IsKnown && AkkaUid.In(uid) == Uid ? at.Value : null,
-            HasEnded = HasLeft || IsReplaced || link?.Waits.Unavailable is { Reason: UnavailableReason.Refused },
+            HeardAt = heard is var (uid, at) && Uid.IsKnown && AkkaUid.In(uid) == Uid ? at.Value : null,
+            HasEnded = HasLeft || IsReplaced || link is { NeedsTcp: false, Waits.Unavailable.Reason: UnavailableReason.Refused },
         };
     }
 

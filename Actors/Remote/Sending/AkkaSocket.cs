@@ -31,6 +31,9 @@ internal sealed class AkkaSocket(UdpRemoting remoting) : IDatagramSocket
     /// <summary>A datagram arrived as a message. Called by this node's supervisor.</summary>
     public void OnDatagram(byte[] datagram, IActorRef sender)
     {
+        if (!remoting.AllowsTcp)
+            return;
+
         // The sender's address may be any text.
         if (sender is not UdpActorRef { IsSupervisor: true } || !AkkaAddresses.TryToPeer(sender.Path.Address, out _))
             return;

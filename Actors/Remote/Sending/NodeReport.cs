@@ -63,7 +63,10 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
             case ConnectionEventKind.Rejected
                 when happened.Reject == RejectReason.Refused && happened.Text != OutboundConnection.BlockedHere && !_isQuarantinedThere:
                 _isQuarantinedThere = true;
-                remoting.Events.Publish(new ThisActorSystemQuarantinedEvent(remoting.DefaultAddress, Address));
+                if (remoting.TestLinks?.Find(peer.Name) is { } link)
+                    link.Hear(PublishQuarantine);
+                else
+                    PublishQuarantine();
                 break;
             case ConnectionEventKind.Undelivered:
                 OnUndelivered(node, happened);
@@ -98,6 +101,9 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
         }
         _isBlocked = !responds;
     }
+
+    private void PublishQuarantine() =>
+        remoting.Events.Publish(new ThisActorSystemQuarantinedEvent(remoting.DefaultAddress, Address));
 
     private bool HasShutDown(long within) => remoting.Departed.HasLeft(peer.Name, within)
         || (remoting.Farewells.HasLeft(peer.Name, within)

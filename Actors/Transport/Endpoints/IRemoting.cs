@@ -46,6 +46,9 @@ internal interface IRemoting
     /// <summary>The configuration path of the settings with this node's address.</summary>
     string Section { get; }
 
+    /// <summary>The settings in force. Logs a warning for each one that has no effect on this node.</summary>
+    UdpSettings InForce(UdpSettings settings) => settings;
+
     /// <summary>What this node understands beyond <see cref="Features.Always"/>.</summary>
     Features FeaturesWith(UdpSettings settings);
 

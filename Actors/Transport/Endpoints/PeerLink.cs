@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using ActorUdp.Configuration;
 using ActorUdp.Messaging;
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
@@ -93,6 +94,9 @@ internal sealed class PeerLink : EndpointLink
         set => field = Owner.Checked(value);
     }
 
+    /// <summary>Whether the peer has last answered over TCP. Its closed UDP port then doesn't show that it has ended.</summary>
+    public bool NeedsTcp { get; set; }
+
     /// <summary>When the peer's host last reported that its UDP port is closed.</summary>
     public MonotonicNanos PortClosedAt
     {
@@ -181,7 +185,16 @@ internal sealed class PeerLink : EndpointLink
     {
         // The Hellos over UDP may have used up what is allowed before the first answer.
         Introductions.OnAnswered();
-        return Turn.Routing.OnFound(Connection, now);
+        if (Core.Settings.Path == PathKind.Udp && Peer.WebSocketUri is null)
+        {
+            // An Akka node has only asked whether the peer has ActorUdp.
+            Route.OnTransportAnswered(now);
+            Turn.Routing.OnMissing(Connection, isRefused: false, now);
+            return false;
+        }
+        var isUsed = Turn.Routing.OnFound(Connection, now);
+        NeedsTcp |= isUsed;
+        return isUsed;
     }
 
     /// <summary>Ends the connection and reports its unacknowledged messages. Only the sender actor may call it, if there is one.</summary>

@@ -55,6 +55,8 @@ internal sealed class PeerSocket(PeerLink link) : IDisposable
         TakeDetour(connection, now);
         if (_detour is not null || !link.SecondPath.AllowsUdp)
             return _detour is not null;
+        if (link.NeedsTcp && link.Route.State == RouteState.Udp)
+            link.NeedsTcp = false;
         if (connection.State == OutboundState.Idle)
         {
             // A connection that rests needs no file descriptor.

@@ -29,6 +29,12 @@ internal sealed class Ports(TransportCore core) : IDisposable
     /// <exception cref="BindException">A port can't be bound, and this node can't work without it.</exception>
     public void Open()
     {
+        if (core.Remoting is not null && core.Settings.Path == PathKind.Tcp)
+        {
+            // Akka's own transport has the TCP port.
+            core.Listener.Disable();
+            return;
+        }
         if (core.Protocols == PathKind.Tcp)
         {
             core.Listener.Disable();

@@ -103,7 +103,7 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
 
     public WebSocketDialer WebSockets { get; }
 
-    /// <summary>The setting <c>path</c>. Akka's remoting has its own second path, and simulated networks have none.</summary>
+    /// <summary>The setting <c>path</c> for channels. Akka's remoting has its own TCP, and simulated networks have none.</summary>
     public PathKind Protocols => Remoting is null && !Environment.Network.IsSimulated ? Settings.Path : PathKind.Udp;
 
     public RecipientRegistry Recipients { get; } = new();

@@ -75,6 +75,9 @@ internal static class NodeFile
                 var transport = akka.Transports[0].Config;
                 problems.InsertRange(0, RemoteDefaults.CheckAddress(RemoteDefaults.AddressOf(transport, AddressOf(transport)), akka.TransportNames[0]));
                 problems.InsertRange(0, ProgramFolder.CheckFastMessages(path, SettingKeys.SectionOf(file)));
+
+                // Code may add a cluster and a certificate.
+                problems.AddRange(UnusedSettings.Find(file, RemoteDefaults.IsTcp(transport), hasCluster: true, hasCertificate: true));
             }
 
             // Code may set the certificate instead.

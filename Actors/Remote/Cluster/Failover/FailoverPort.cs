@@ -43,10 +43,11 @@ internal sealed class FailoverPort(TransportCore core, ILoggingAdapter log, Akka
         return _listener is not null;
     }
 
-    /// <summary>Answers the request of a member. Null while the port can't be opened.</summary>
+    /// <summary>Answers the request of a member. Null while this port or the UDP port isn't open.</summary>
     public FailoverMessage.Offer? Offer(FailoverMessage.Request request)
     {
-        if (!TryOpen())
+        // A UDP port that is closed while this process runs must not confirm a proof.
+        if (core.Listener.IsDisabled || !TryOpen())
             return null;
         var bytes = new byte[16];
         BinaryPrimitives.WriteUInt128LittleEndian(bytes, request.Address);

@@ -134,7 +134,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
                 break;
             case HandOverAsked handOver:
                 if (!_succession.TakesHandOver(handOver.Previous.Path.Address, handOver.Manager))
-                    handOver.Previous.Peer.Send(handOver.Message, handOver.Manager, handOver.Previous);
+                    _remoting.SendToPeer(handOver.Message, handOver.Manager, handOver.Previous);
                 break;
             case Tick:
                 _tickAt = Deadline.Never;

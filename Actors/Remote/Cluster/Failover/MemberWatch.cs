@@ -67,6 +67,10 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
 
     private PeerLink? Link => AkkaAddresses.TryToPeer(member.Address, out var peer) ? Core.Peers.Find(peer) : null;
 
+    // By a test. In a real partition, the end of the idle connection wouldn't arrive.
+    private bool IsCutOff =>
+        AkkaAddresses.TryToPeer(member.Address, out var peer) && remoting.TestLinks?.Find(peer) is { Inbound.IsCut: true };
+
     private PeerSnapshot? Known => remoting.Peers.Find(member.Address)?.Snapshot;
 
     private UdpActorRef Actor => UdpActorRef.At(remoting, member.Address, RemotingInternals.Guardian, FastFailover.Name);
@@ -237,6 +241,8 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
     /// <param name="now">The current time.</param>
     private void OnConnection(IdleState state, Suspicion<UniqueAddress>? earlier, MonotonicNanos now)
     {
+        if (state is IdleState.Closed or IdleState.Stopped && IsCutOff)
+            state = IdleState.Broken;
         if (IsOpen && state == IdleState.Broken)
             remoting.Log.Debug("The idle connection to {Node} is interrupted. That proves nothing.", member.Address);
         IsOpen = state == IdleState.Opened;

@@ -1,0 +1,134 @@
+using ActorUdp.Diagnostics;
+using ActorUdp.Protocol;
+using Akka.Dispatch.SysMsg;
+using Akka.Remote.Transport;
+using Direction = Akka.Remote.Transport.ThrottleTransportAdapter.Direction;
+
+namespace ActorUdp.Remote;
+
+/// <summary>What a test does to the messages between this node and another one. Thread-safe.</summary>
+/// <param name="remoting">The remoting.</param>
+/// <param name="name">The other node.</param>
+/// <param name="hadContact">Whether the nodes were connected before the first command.</param>
+internal sealed class TestLink(UdpRemoting remoting, PeerAddress name, bool hadContact)
+{
+    // About what Akka's envelope adds to a message: two paths and a type.
+    private const int EnvelopeSize = 150;
+
+    private static readonly Rejection _gated = new(UnsentReason.NoAnswer, "a test has disconnected the node");
+    private static readonly Rejection _full = new(UnsentReason.NoAnswer, "too many messages wait for a test's throttle");
+    private static readonly Rejection _quarantined = new(UnsentReason.Quarantined, ReasonText.NodeQuarantined) { IsKnown = true };
+
+    private readonly Lock _lock = new();
+    private (ThrottleMode Mode, double Loss) _send = (Unthrottled.Instance, 0), _receive = (Unthrottled.Instance, 0);
+    private volatile bool _isAssociated = hadContact;
+    private long _gatedUntil = long.MinValue;
+
+    public LinkThrottle Outbound { get; } = new(remoting);
+
+    public LinkThrottle Inbound { get; } = new(remoting);
+
+    public void Throttle(Direction direction, ThrottleMode mode) => Change(() =>
+    {
+        _send.Mode = direction == Direction.Receive ? _send.Mode : mode;
+        _receive.Mode = direction == Direction.Send ? _receive.Mode : mode;
+    });
+
+    public void Lose(double outbound, double inbound) => Change(() => (_send.Loss, _receive.Loss) = (outbound, inbound));
+
+    /// <param name="reason">Null: the next message connects again, without a gate.</param>
+    public void Disconnect(DisassociateInfo? reason)
+    {
+        if (reason is not null)
+            Volatile.Write(ref _gatedUntil, remoting.Core.Clock.Now.Value + remoting.Patience.Gate);
+        Outbound.DropWaiting();
+        Inbound.DropWaiting();
+        foreach (var peer in remoting.Peers.At(name))
+        {
+            if (reason == DisassociateInfo.Quarantined)
+                remoting.Events.Publish(new ThisActorSystemQuarantinedEvent(remoting.DefaultAddress, peer.Address));
+            remoting.Events.Announce(peer.Address, isAssociated: false);
+        }
+        Change(() => _isAssociated = false);
+    }
+
+    public void Send(object message, IActorRef? sender, UdpActorRef to)
+    {
+        if (IsQuarantined() && Outbound.IsCut)
+            remoting.DeadLetters.Reject(message, sender, to, _quarantined);
+        else if (message is not ISystemMessage && remoting.Core.Clock.Now.Value < Volatile.Read(ref _gatedUntil))
+            remoting.DeadLetters.Reject(message, sender, to, _gated);
+        else if (!Outbound.TryAdd(() => SizeOf(message), message is ISystemMessage, Pass))
+            remoting.DeadLetters.Reject(message, sender, to, _full);
+
+        bool IsQuarantined() => remoting.Quarantines.IsBlocked(name, AkkaUid.In(to.Peer.Snapshot.Terms.Uid));
+
+        void Pass()
+        {
+            if (remoting.IsShutDown || IsQuarantined())
+            {
+                remoting.DeadLetters.Reject(message, sender, to, remoting.IsShutDown ? Rejection.ShuttingDown : _quarantined);
+                return;
+            }
+            Associate();
+            to.Peer.Send(message, sender, to);
+        }
+    }
+
+    public void Receive(object message, AkkaUid from, Action deliver)
+    {
+        if (!Inbound.TryAdd(() => SizeOf(message), message is ISystemMessage, Pass))
+            remoting.Core.Reports.OnDropped(new MessageDropped(name, MessageDropReason.NotAllowed, _full.Text), "");
+
+        void Pass()
+        {
+            if (remoting.Quarantines.IsBlocked(name, from))
+                return;
+            Associate();
+            deliver();
+        }
+    }
+
+    /// <summary>Passes on what the other node's transport has said, as soon as a message could arrive.</summary>
+    public void Hear(Action action) => Inbound.TryAdd(() => EnvelopeSize, isSystem: true, action);
+
+    private void Change(Action change)
+    {
+        lock (_lock)
+        {
+            change();
+
+            // Akka's handshake needs both directions.
+            var cutsBoth = !_isAssociated && (Cuts(_send) || Cuts(_receive));
+            Inbound.Set(cutsBoth || Cuts(_receive) ? Blackhole.Instance : _receive.Mode, _receive.Loss);
+            Outbound.Set(cutsBoth || Cuts(_send) ? Blackhole.Instance : _send.Mode, _send.Loss);
+        }
+        remoting.Core.Peers.DropRefused(name);
+
+        static bool Cuts((ThrottleMode Mode, double Loss) direction) => direction.Mode is Blackhole || direction.Loss >= 1;
+    }
+
+    private void Associate()
+    {
+        if (_isAssociated)
+            return;
+        _isAssociated = true;
+        Volatile.Write(ref _gatedUntil, long.MinValue);
+        foreach (var peer in remoting.Peers.At(name).Where(peer => peer.Snapshot.IsConnected))
+            remoting.Events.Announce(peer.Address, isAssociated: true);
+    }
+
+    /// <summary>The bytes that DotNetty would send, so that a throttle takes as long with each format.</summary>
+    private int SizeOf(object message)
+    {
+        try
+        {
+            return EnvelopeSize + remoting.System.Serialization.Serialize(message).Length;
+        }
+        catch (Exception)
+        {
+            // The encoder reports it, unless the message has another format.
+            return EnvelopeSize;
+        }
+    }
+}
