@@ -74,6 +74,9 @@ internal static class AkkaTls
         }
     }
 
+    /// <summary>Loads the certificate. Akka's own remoting has just started.</summary>
+    public static void Start(UdpRemoting remoting) => _ = remoting.Tls?.Certificate;
+
     /// <summary>The same certificate and rules for TCP.</summary>
     /// <param name="setup">The setup for UDP, with a certificate.</param>
     public static DotNettySslSetup ToAkka(TlsSetup setup)
