@@ -49,6 +49,8 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
 
     public IReadOnlyList<MemberView> Members => remoting.Cluster?.Describe() ?? [];
 
+    public UdpSettings InForce(UdpSettings settings) => UnusedSettings.Apply(remoting, settings);
+
     public Features FeaturesWith(UdpSettings settings) =>
         Features.Liveness
         | (remoting.Encoder.AcceptsFormats ? Features.Formats : Features.None)
@@ -70,7 +72,7 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
     public void OnBindFailed(BindException cause) => remoting.Log.Warning(
         "UDP port {Port} can't be opened. {Advice} This node tries again each second. Until then, {Effect}.",
         Core.Settings.Port, cause.Advice,
-        remoting.HasTcp ? "all messages use TCP" : "this node can't exchange messages");
+        remoting.AllowsTcp ? "all messages use TCP" : "this node can't exchange messages");
 
     public IRemoteNode NewNode(PeerLink link) => new AkkaNode(remoting, link);
 
