@@ -1,3 +1,4 @@
+using ActorUdp.Configuration;
 using ActorUdp.Remote;
 using Akka.Actor;
 using Akka.Hosting;
@@ -26,19 +27,23 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
             return (HealthStatus.Unhealthy, "This node doesn't use ActorUdp. Call WithActorUdp() after WithActorRefProvider().");
         if (remoting.IsShutDown || system.WhenTerminated.IsCompleted)
             return (HealthStatus.Unhealthy, "The actor system has shut down. Restart this process.");
-        if (!remoting.Core.Listener.IsOpen)
+        if (remoting.Cluster?.JoinProblem is { } cause)
+            return (HealthStatus.Unhealthy, $"This node hasn't joined the cluster: {cause}.");
+        var isTcp = remoting.Core.Settings.Path == PathKind.Tcp;
+        var usual = isTcp ? "Messages use TCP (actor-udp.path)." : "Messages use UDP.";
+        if (!remoting.Core.Listener.IsOpen && !isTcp)
         {
             var port = remoting.Core.Listener.LocalEndPoint.Port;
             var advice =
                 $"UDP port {port} isn't open. {remoting.Core.Listener.Failure?.Advice} This node tries again each second.";
-            return remoting.HasTcp
+            return remoting.AllowsTcp
                 ? (HealthStatus.Degraded, $"Messages use TCP. {advice}")
                 : (HealthStatus.Unhealthy, $"This node can't exchange messages. {advice}");
         }
         if (remoting.OtherProtocols.Problem is { } mismatch && peers.All(peer => peer.Path == RemotePath.None))
             return (HealthStatus.Unhealthy, mismatch);
         if (peers.Count == 0)
-            return (HealthStatus.Healthy, "Messages use UDP. No other node is connected yet.");
+            return (HealthStatus.Healthy, $"{usual} No other node is connected yet.");
         List<string> problems = [];
 
         // Akka still sends some messages to nodes that have just left.
@@ -49,12 +54,22 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
         // Not unhealthy: this node works, and a load balancer must not remove all nodes because one has failed.
         if (Names(peers.Where(peer => peer.State == RemotePeerState.Busy).Select(peer => peer.Address)) is { Length: > 0 } busy)
             problems.Add(ReasonText.OfBusy(busy));
-        foreach (var group in peers.Where(IsMissing).GroupBy(peer => peer.State == RemotePeerState.Ended))
+        List<RemotePeerStatus> silent = [];
+        foreach (var peer in peers)
+        {
+            var refused = AkkaAddresses.TryToPeer(peer.Address, out var name) ? remoting.Core.Peers.Refused.Find(name) : null;
+            if (refused is not null && (refused.IsInbound || IsMissing(peer)))
+                problems.Add($"A connection with {peer.Address} was refused: {refused.Text}.");
+            else if (IsMissing(peer))
+                silent.Add(peer);
+        }
+        foreach (var group in silent.GroupBy(peer => peer.State == RemotePeerState.Ended))
             problems.Add(ReasonText.OfMissing(Names(group.Select(peer => peer.Address)), haveEnded: group.Key));
-        if (Names(peers.Where(peer => peer.Path == RemotePath.Tcp).Select(peer => peer.Address)) is { Length: > 0 } overTcp)
+        var overTcp = Names(peers.Where(peer => peer.Path == RemotePath.Tcp && !isTcp).Select(peer => peer.Address));
+        if (overTcp.Length > 0)
             problems.Add(ReasonText.OfTcp(overTcp));
         return problems.Count == 0
-            ? (HealthStatus.Healthy, "Messages use UDP.")
+            ? (HealthStatus.Healthy, usual)
             : (HealthStatus.Degraded, string.Join(' ', problems));
 
         bool IsMissing(RemotePeerStatus peer) => peer.State != RemotePeerState.Busy

@@ -15,11 +15,16 @@ internal sealed class ClusterFeatures(UdpRemoting remoting) : IClusterFeatures
     private volatile KnownMembers _known = new(null, []);
     private IActorRef? _members;
 
+    // Null if this version of Akka lacks something.
+    private SeedCheck? _seeds;
+
     // Null without that setting.
     private IActorRef? _failover;
 
     /// <summary>Null if <c>lossless-hand-off</c> is off, or can't work.</summary>
     public HandOffContext? HandOff { get; private set; }
+
+    public string? JoinProblem => Members is [] ? _seeds?.Problem : null;
 
     public IReadOnlyList<MemberFacts> Members
     {
@@ -59,6 +64,8 @@ internal sealed class ClusterFeatures(UdpRemoting remoting) : IClusterFeatures
 
     public Features Prepare(UdpSettings settings)
     {
+        if (JoinInternals.Feature().CheckOrWarn(remoting.Log, "A first seed node that is refused starts a second cluster."))
+            _seeds = new SeedCheck(remoting);
         const string Consequence = "The feature is off, so messages may be lost when a shard moves.";
         if (!settings.LosslessHandOff || !HandOffInternals.Feature(remoting.System).CheckOrWarn(remoting.Log, Consequence))
             return Features.None;
@@ -78,9 +85,15 @@ internal sealed class ClusterFeatures(UdpRemoting remoting) : IClusterFeatures
         _failover = remoting.System.SystemActorOf(FastFailover.Props(remoting, _readiness), FastFailover.Name);
     }
 
+    /// <summary>Creates an actor of Akka whose mailbox a feature needs. Null: it isn't such an actor.</summary>
+    public IInternalActorRef? TryCreate(ActorSystemImpl system, Props props, IInternalActorRef supervisor, ActorPath path) =>
+        HandOff?.TryCreate(system, props, supervisor, path) ?? _seeds?.TryCreate(system, props, supervisor, path);
+
     /// <summary>This node has created an actor.</summary>
     public void OnActorCreated(IActorRef actor, Props props)
     {
+        if (FailoverInternals.IsRegion(props))
+            CoordinatorCheck.OnRegionCreated(remoting, actor, props);
         if (_failover is not null && FailoverInternals.IsHost(props))
             _failover.Tell(new FastFailover.HostStarted(actor, props), ActorRefs.NoSender);
     }

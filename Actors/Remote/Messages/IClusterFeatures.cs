@@ -12,6 +12,9 @@ internal interface IClusterFeatures
     /// <summary>All members. It is the same list until something in it changes.</summary>
     IReadOnlyList<MemberFacts> Members { get; }
 
+    /// <summary>Why connections with seed nodes are refused. Null if none is, or if this node has joined a cluster.</summary>
+    string? JoinProblem { get; }
+
     /// <summary>All members, for operators.</summary>
     IReadOnlyList<MemberView> Describe();
 

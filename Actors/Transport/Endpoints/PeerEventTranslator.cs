@@ -25,6 +25,7 @@ internal sealed class PeerEventTranslator(PeerLink link)
         {
             case ConnectionEventKind.Connected:
                 link.NodeName = happened.Text;
+                link.Core.Peers.Refused.OnConnected(Peer, isInbound: false);
                 Publish(new PeerConnected(Peer, happened.PeerUid, happened.Text));
                 link.Waits.SetUnavailable(null);
                 _lastFailure = null;
@@ -42,9 +43,7 @@ internal sealed class PeerEventTranslator(PeerLink link)
             case ConnectionEventKind.Rejected:
                 link.Core.Counters.Count(happened.Reject);
                 Publish(new PeerRejected(Peer, happened.Reject, happened.Text));
-                var rejection = happened.Text == OutboundConnection.BlockedHere
-                    ? $"this node has quarantined {Peer}"
-                    : $"{ReasonText.Of(UnavailableReason.Rejected, Peer.ToString())} ({happened.Reject}). Its answer: {SettingKind.Quote(happened.Text)}";
+                var rejection = TextOf(happened);
                 if (happened.Reject == RejectReason.TlsMismatch)
                 {
                     WarnOnce(happened.Text, "{Problem} Messages wait, and the next attempt follows soon.", rejection + ".");
@@ -74,9 +73,21 @@ internal sealed class PeerEventTranslator(PeerLink link)
         }
     }
 
+    /// <summary>Called after each turn. A repeated Reject raises no event, but shows that the peer still answers.</summary>
+    public void NoteRejection()
+    {
+        if (link.Connection.PollRejection(out var rejected) && rejected.Reject != RejectReason.ShuttingDown)
+            link.Core.Peers.Refused.OnRejected(Peer, rejected.Reject, TextOf(rejected));
+    }
+
     /// <param name="refusal">Why datagrams are refused; null: nobody listens.</param>
     public void SetRefused(Refusal? refusal) => link.Waits.SetUnavailable(
         new(Peer, refusal?.Reason ?? UnavailableReason.Refused, refusal?.Text ?? ReasonText.Of(UnavailableReason.Refused, Peer.ToString())));
+
+    private string TextOf(in ConnectionEvent rejected) => rejected.Text == OutboundConnection.BlockedHere
+        ? $"this node has quarantined {Peer}"
+        : $"{ReasonText.Of(UnavailableReason.Rejected, Peer.ToString())} ({rejected.Reject}). "
+            + $"Its answer: {SettingKind.Quote(rejected.Text)}";
 
     private void SetUnavailable(UnavailableReason reason, string detail) =>
         link.Waits.SetUnavailable(new(Peer, reason, ReasonText.Of(reason, Peer.ToString()) + detail));
@@ -89,7 +100,10 @@ internal sealed class PeerEventTranslator(PeerLink link)
 
         // The peer itself may still answer: anyone can begin a handshake in its place.
         if (link.Connection.State != OutboundState.Established)
+        {
+            link.Core.Peers.Refused.OnTlsFailed(Peer, failure.Text);
             SetUnavailable(UnavailableReason.TlsFailed, $": {failure.Text}");
+        }
     }
 
     private void WarnOnce(string problem, string format, params object[] arguments)

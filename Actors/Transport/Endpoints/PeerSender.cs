@@ -93,6 +93,7 @@ internal sealed class PeerSender : EndpointActor, ISender
         var connection = _link.Connection;
         var more = _link.Turn.Run(this, connection, now);
         Core.Peers.Route(_link);
+        _events.NoteRejection();
         _link.Waits.Check();
         if (connection.State == OutboundState.Closed)
         {

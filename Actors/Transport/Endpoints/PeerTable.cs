@@ -15,6 +15,8 @@ internal sealed class PeerTable(TransportCore core) : IReadOnlyCollection<PeerLi
 
     public int Count => _peers.Count;
 
+    public RefusedPeers Refused { get; } = new(core);
+
     /// <summary>Number of peers that messages of each host name, and that the application hasn't requested.</summary>
     public HostCounts Named { get; } = new();
 
@@ -96,6 +98,7 @@ internal sealed class PeerTable(TransportCore core) : IReadOnlyCollection<PeerLi
         lock (_dialers)
             _dialers[link.Peer] = [link, .. DialersAt(link.Peer)];
         core.Connections.Add(link);
+        Refused.OnConnected(link.Peer, isInbound: true);
         if (Find(link.Peer) is { } peer && peer.Connection.IsInDoubt(link.Connection.Peer.Uid))
         {
             peer.Introductions.TryAdd(link.Introducer);

@@ -24,6 +24,15 @@ internal sealed partial class OutboundConnection
 
     // Equal Rejects in a row raise one event.
     private ConnectionEvent _lastReject;
+    private bool _isRejectNew;
+
+    /// <summary>Returns the Reject that has arrived since the last call, also if it was a repetition without an event.</summary>
+    public bool PollRejection(out ConnectionEvent rejected)
+    {
+        var isNew = _isRejectNew && _lastReject != default;
+        (rejected, _isRejectNew) = (isNew ? _lastReject : default, false);
+        return isNew;
+    }
 
     /// <summary>Changes the state. The caller performs the action.</summary>
     /// <returns>False if the input is illegal in this state.</returns>
@@ -163,7 +172,7 @@ internal sealed partial class OutboundConnection
         var rejected = new ConnectionEvent { Kind = ConnectionEventKind.Rejected, Reject = reason, Text = text, PeerUid = uid };
         if (rejected != _lastReject)
             _events.Enqueue(rejected);
-        _lastReject = rejected;
+        (_lastReject, _isRejectNew) = (rejected, true);
         ReportLostConnection(UndeliveredReason.ConnectionForgotten);
         _gate.Suspend();
         var isTemporary = !isAuthentic

@@ -142,4 +142,5 @@ internal sealed class InboundHandshake
 /// <summary>A TLS handshake that a dialer began and that failed.</summary>
 /// <param name="Path">The path to the dialer.</param>
 /// <param name="Failure">Why it failed.</param>
-internal sealed record InboundHandshakeFailure(object Path, SecureExchangeFailure Failure);
+/// <param name="Uid">The UID that the dialer claims.</param>
+internal sealed record InboundHandshakeFailure(object Path, SecureExchangeFailure Failure, ulong Uid);

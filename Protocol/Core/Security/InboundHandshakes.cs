@@ -194,7 +194,7 @@ internal sealed class InboundHandshakes(
     {
         if (exchange.Failure is { } failure)
         {
-            _failures.Enqueue(new InboundHandshakeFailure(handshake.Path, failure));
+            _failures.Enqueue(new InboundHandshakeFailure(handshake.Path, failure, handshake.Dialer.Uid));
             End(handshake);
         }
         else if (exchange.Message is { } message)
@@ -254,7 +254,7 @@ internal sealed class InboundHandshakes(
     {
         if (!handshake.IsOver)
         {
-            _failures.Enqueue(new InboundHandshakeFailure(handshake.Path, _incomplete));
+            _failures.Enqueue(new InboundHandshakeFailure(handshake.Path, _incomplete, handshake.Dialer.Uid));
             End(handshake);
         }
         handshake.Stream.Dispose();

@@ -1,0 +1,72 @@
+using System.Collections.Concurrent;
+using ActorUdp.Configuration;
+using ActorUdp.Protocol;
+
+namespace ActorUdp.Endpoints;
+
+/// <summary>A peer has answered, but one of the two nodes has refused the connection.</summary>
+/// <param name="Text">The cause, as part of a sentence. It names the peer.</param>
+/// <param name="Reject">The reason in the peer's Reject; null if TLS has failed.</param>
+/// <param name="IsInbound">Whether the peer has dialed.</param>
+/// <param name="Until">When it no longer counts, in nanoseconds on the transport's clock.</param>
+internal sealed record RefusedConnection(string Text, RejectReason? Reject, bool IsInbound, long Until);
+
+/// <summary>
+/// The last refusal of each peer that this node dials. It counts until the next attempt must have a result. It outlives the
+/// peer's link, which ends whenever waiting messages are given up. Thread-safe.
+/// </summary>
+internal sealed class RefusedPeers(TransportCore core)
+{
+    private const int Maximum = 1_000;
+
+    private readonly ConcurrentDictionary<PeerAddress, RefusedConnection> _last = new();
+
+    private long Now => core.Clock.Now.Value;
+
+    public RefusedConnection? Find(PeerAddress peer) => _last.TryGetValue(peer, out var last) && Now < last.Until ? last : null;
+
+    public void OnRejected(PeerAddress peer, RejectReason reason, string text) => Add(peer, text, reason, isInbound: false);
+
+    public void OnTlsFailed(PeerAddress peer, string cause, bool isInbound = false) =>
+        Add(peer, $"{ReasonText.Of(UnavailableReason.TlsFailed, peer.ToString())}: {cause}", reject: null, isInbound);
+
+    /// <summary>A peer may accept this node's connection, and still fail to open its own. Then its answers never arrive.</summary>
+    public void OnDialerFailed(InboundHandshakeFailure failed)
+    {
+        if (failed.Uid == 0 || failed.Failure.Problem == SecureExchangeProblem.Incomplete)
+            return;
+
+        // The UID is only a claim. It counts if that process is connected, but has no connection in the other direction.
+        foreach (var link in core.Peers.Where(link => link.Connection.RemoteUid == failed.Uid))
+        {
+            if (link.Connection.State == OutboundState.Established
+                && !Array.Exists(core.Peers.DialersAt(link.Peer), dialer => dialer.Connection.Peer.Uid == failed.Uid))
+            {
+                OnTlsFailed(link.Peer, SettingKind.Quote(failed.Failure.Text), isInbound: true);
+            }
+        }
+    }
+
+    public void OnConnected(PeerAddress peer, bool isInbound)
+    {
+        if (_last.TryGetValue(peer, out var last) && last.IsInbound == isInbound)
+            _last.TryRemove(new(peer, last));
+    }
+
+    private void Add(PeerAddress peer, string text, RejectReason? reject, bool isInbound)
+    {
+        var now = Now;
+        if (!_last.ContainsKey(peer))
+        {
+            foreach (var stale in _last.Where(entry => entry.Value.Until <= now))
+                _last.TryRemove(stale);
+
+            // Peers that only received messages name must not take the place of the application's.
+            if (_last.Count >= (core.Peers.Find(peer)?.IsRequested == true ? Maximum : Maximum / 2))
+                return;
+        }
+        var pause = Math.Max(PeerRoute.TlsPause, MonotonicNanos.ToNanos(core.Protocol.ReconnectBackoffMaximum));
+        var attempt = MonotonicNanos.ToNanos(core.Protocol.HandshakeTimeout);
+        _last[peer] = new(text.TrimEnd('.'), reject, isInbound, now + pause + Math.Max(attempt, PeerRoute.SecondPathPatience));
+    }
+}
