@@ -74,6 +74,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
     /// <summary>The node has answered that it doesn't have ActorUdp.</summary>
     public void OnTransportMissing(Address system, MonotonicNanos now)
     {
+        remoting.Departed.Remove(link.Peer);
         if (!link.Turn.Routing.OnTransportMissing(link.Connection, now))
             return;
         _plain = system;
