@@ -43,7 +43,7 @@ public sealed class UdpClusterActorRefProvider : ClusterActorRefProvider, IRemot
         bool lookupDeploy, bool async)
     {
         var isAsync = _remoting!.Traces?.Prepare(props, path, deploy, lookupDeploy) != false && async;
-        var actor = _features!.HandOff?.TryCreate(system, props, supervisor, path)
+        var actor = _features!.TryCreate(system, props, supervisor, path)
             ?? ActorOf(system, props, supervisor, path, systemService, deploy, lookupDeploy, isAsync);
         _features.OnActorCreated(actor, props);
         return actor;
