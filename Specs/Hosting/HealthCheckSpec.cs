@@ -7,6 +7,17 @@ namespace ActorUdp.Specs.Hosting;
 public sealed class HealthCheckSpec
 {
     [Fact]
+    public async Task A_node_with_path_tcp_is_healthy()
+    {
+        await using var other = await HostedNode.StartRemoting();
+        await using var node = await HostedNode.Start(
+            akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp(options => options.Path = Configuration.PathKind.Tcp));
+        await node.Reach(other);
+
+        await AssertHealth(node, HealthStatus.Healthy, "Messages use TCP (actor-udp.path).");
+    }
+
+    [Fact]
     public async Task A_taken_UDP_port_makes_both_nodes_degraded()
     {
         using var other = UdpPort.Take(out var port);

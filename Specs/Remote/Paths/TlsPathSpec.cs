@@ -25,6 +25,20 @@ public sealed class TlsPathSpec : TwoPathsSpec
         Assert.All(UdpTransport.Get(b.System).Core.Inbound, link => Assert.True(link.Connection.Peer.IsEncrypted));
     }
 
+    [Theory]
+    [InlineData("auto")]
+    [InlineData("tcp")]
+    public async Task A_node_with_path_tcp_is_reached_with_TLS(string other)
+    {
+        using var tls = new TlsSettings();
+        RemoteNode a = Start("a", $"{tls.Text}\nactor-udp.path = {other}"), b = Start("b", $"{tls.Text}\nactor-udp.path = tcp");
+
+        await a.Reaches(b);
+
+        Assert.Equal((RemotePath.Tcp, RemotePath.Tcp), (a.PathTo(b.Address), b.PathTo(a.Address)));
+        Assert.All(UdpTransport.Get(b.System).Core.Inbound, link => Assert.True(link.Connection.Peer.IsEncrypted));
+    }
+
     [Fact]
     public async Task A_TLS_handshake_that_fails_on_the_way_over_TCP_is_reported_with_the_address_of_the_node()
     {

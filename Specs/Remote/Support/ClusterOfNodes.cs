@@ -24,9 +24,9 @@ internal sealed class ClusterOfNodes(string pause = "30 s") : IAsyncDisposable
     public IReadOnlyList<RemoteNode> Members => _members;
 
     /// <summary>Starts a node and waits until all members see it as up.</summary>
-    public async Task<RemoteNode> Add(Remoting remoting, int port = 0)
+    public async Task<RemoteNode> Add(Remoting remoting, int port = 0, string settings = "")
     {
-        var node = RemoteNode.Start("cluster", remoting, _settings, port, isClustered: true);
+        var node = RemoteNode.Start("cluster", remoting, $"{_settings}\n{settings}", port, isClustered: true);
         _members.Add(node);
         var cluster = Cluster.Get(node.System);
         var events = node.Probe();

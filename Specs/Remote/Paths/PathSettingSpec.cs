@@ -1,0 +1,118 @@
+using System.Collections.Concurrent;
+using ActorUdp.Remote;
+using Akka.Cluster;
+
+namespace ActorUdp.Specs.Remote.Paths;
+
+/// <summary><c>actor-udp.path</c> at an Akka node, and the settings that have no effect there.</summary>
+[Trait("Category", "Slow")]
+public sealed class PathSettingSpec : TwoPathsSpec
+{
+    private const string Tcp = "actor-udp.path = tcp\n", Udp = "actor-udp.path = udp\n";
+
+    private const string WithoutTcp = """
+        akka.remote.enabled-transports = ["akka.remote.actor-udp"]
+        akka.remote.actor-udp { transport-class = "ActorUdp.Remote.UdpAddressTransport, ActorUdp.Remote", port = 0 }
+        """;
+
+    private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
+
+    [Theory]
+    [InlineData(Tcp)]
+    [InlineData("")]
+    public async Task With_tcp_a_node_has_no_UDP_socket(string other)
+    {
+        var firewall = new Firewall();
+        RemoteNode a = Start("a", Tcp, firewall: firewall), b = Start("b", other);
+
+        await Task.WhenAll(NumberedMessages.BothWays(a, b).Select(messages => messages.Stop()));
+
+        Assert.Equal(0, firewall.OpenSockets);
+        await HavePath(a, b, RemotePath.Tcp);
+    }
+
+    [Theory]
+    [InlineData(Udp, "")]
+    [InlineData("", Udp)]
+    public async Task With_udp_at_either_node_messages_do_not_fall_back_to_TCP(string sender, string receiver)
+    {
+        var firewall = new Firewall { IsClosed = true };
+        RemoteNode a = Start("a", GivesUpSoon + sender, firewall: firewall), b = Start("b", receiver);
+        var probe = a.Probe();
+
+        a.Provider.ResolveActorRef($"{b.Address}/user").Tell(new Identify(0), probe);
+
+        Assert.IsType<Nobody>((await probe.ExpectMsgAsync<ActorIdentity>(_timeout)).Subject);
+        firewall.IsClosed = false;
+        await a.Reaches(b);
+        Assert.Equal(0, UdpRemoting.Of((sender == Udp ? a : b).System)!.Binding.Socket.Sent);
+    }
+
+    [Theory]
+    [InlineData(Tcp)]
+    [InlineData(Udp)]
+    public Task A_node_with_DotNetty_is_reached(string path) => Start("a", path).Reaches(Start("b", Remoting.DotNetty));
+
+    [Fact]
+    public async Task The_restart_of_a_proxy_is_no_sign_of_a_crash()
+    {
+        const string Failover = "actor-udp.fast-failover = on\nakka.cluster.downing-provider-class = \"\"\n";
+        using var proxy = new TcpProxy();
+        await using var cluster = new ClusterOfNodes(pause: "3 s");
+        var a = await cluster.Add(Remoting.Udp, settings: Failover);
+        await cluster.Add(Remoting.Udp, settings: Failover);
+        var ended = a.Subscribe(typeof(MemberEnded));
+
+        // Otherwise, the connections that it has opened itself would carry all messages.
+        const string OnlyThroughProxy = "akka.remote.use-passive-connections = off\n";
+        var observer = await cluster.Add(Remoting.Udp, settings: Failover + OnlyThroughProxy);
+        var behind = await cluster.Add(Remoting.Udp, settings: Failover + Tcp + OnlyThroughProxy + proxy.Settings);
+        await Eventually.Holds(() => View().Failover == "it lacks the setting", () => $"{View()}");
+        var link = UdpRemoting.Of(observer.System)!.Peers.Find(behind.Address)!.Snapshot.Link!;
+
+        proxy.Stop();
+        var stopped = link.Core.Clock.Now;
+        await Eventually.Holds(() => link.PortClosedAt > stopped && link.Waits.Unavailable is not null, () => $"{View()}");
+        await Eventually.Holds(() => View() is { IsUnreachable: true, State: "Silent" }, () => $"{View()}");
+        proxy.Start();
+
+        await Eventually.Holds(() => !View().IsUnreachable, () => $"{View()}");
+        Assert.Equal(MemberStatus.Up, Cluster.Get(behind.System).SelfMember.Status);
+        Assert.False(ended.HasMessages);
+
+        Endpoints.MemberView View() =>
+            UdpRemoting.Of(observer.System)!.Binding.Members.Single(member => member.Address == $"127.0.0.1:{proxy.Port}");
+    }
+
+    [Theory]
+    [InlineData("path = tcp", WithoutTcp)]
+    [InlineData("send-socket = shared", Tcp)]
+    [InlineData("fast-failover = on", "")]
+    [InlineData("fast-failover-port = 9100", "")]
+    [InlineData("control-maximum-message-size = 1 MiB", "")]
+    [InlineData("shutdown-flush-timeout = 9 s", "")]
+    [InlineData("trace-message-types = on", "")]
+    [InlineData("tls.validate-certificate-hostname = on", "")]
+    public async Task A_setting_without_effect_causes_a_warning(string setting, string others)
+    {
+        var node = Start("a", $"akka.loggers = [\"{typeof(Recorder).AssemblyQualifiedName}\"]\nactor-udp.{setting}\n{others}");
+
+        node.System.Log.Warning("started");
+
+        await Eventually.Holds(() => Recorder.Lines.Contains((node.Uid, "started")), () => "The logger gets nothing.");
+        var (_, text) = Assert.Single(
+            Recorder.Lines, line => line.Node == node.Uid && line.Text.Contains("no effect", StringComparison.Ordinal));
+        Assert.StartsWith($"actor-udp.{setting}", text, StringComparison.Ordinal);
+    }
+
+    public sealed class Recorder : ReceiveActor
+    {
+        public Recorder()
+        {
+            Receive<InitializeLogger>(_ => Sender.Tell(new LoggerInitialized()));
+            Receive<Warning>(warning => Lines.Enqueue((AddressUidExtension.Uid(Context.System), $"{warning.Message}")));
+        }
+
+        public static ConcurrentQueue<(int Node, string Text)> Lines { get; } = [];
+    }
+}
