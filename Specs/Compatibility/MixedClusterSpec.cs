@@ -20,6 +20,9 @@ public class MixedClusterSpec
         new("0.3.0", "UDP", Compresses: false, Traces: true, ReleaseIsFirst: false),
         new("0.3.0", "TCP", Compresses: true, Traces: true, ReleaseIsFirst: true),
         new("0.3.0", "TLS", Compresses: true, Traces: false, ReleaseIsFirst: true),
+        new("0.4.0", "UDP", Compresses: true, Traces: false, ReleaseIsFirst: true),
+        new("0.4.0", "TCP", Compresses: false, Traces: true, ReleaseIsFirst: false),
+        new("0.4.0", "TLS", Compresses: false, Traces: true, ReleaseIsFirst: true),
     ];
 
     [Fact]
@@ -40,6 +43,7 @@ public class MixedClusterSpec
         [
             new("0.2.0", "gateway", Compresses: true, Traces: false, ReleaseIsFirst: true),
             new("0.3.0", "gateway", Compresses: false, Traces: true, ReleaseIsFirst: false),
+            new("0.4.0", "gateway", Compresses: true, Traces: true, ReleaseIsFirst: true),
         ]);
 
     private static async Task UseEachOtherAsync(string start, string[] topics, Options[] all)

@@ -51,10 +51,12 @@ internal sealed class ClusterNode : INode
 
     private readonly IHost _host;
     private readonly Socket? _occupied;
+    private readonly RemotePath _path;
     private readonly ActorSystem _system;
 
-    private ClusterNode(IHost host, Socket? occupied)
+    private ClusterNode(IHost host, Socket? occupied, RemotePath path)
     {
+        _path = path;
         _host = host;
         _occupied = occupied;
         _system = host.Services.GetRequiredService<ActorSystem>();
@@ -86,6 +88,13 @@ internal sealed class ClusterNode : INode
         builder.Services.AddHealthChecks();
         builder.Services.AddAkka("shop", akka => akka
             .AddHocon(options.HasFastFailover ? Settings : $"{Settings}\n{Intervals}", HoconAddMode.Prepend)
+            .AddHocon(
+                $"""
+                akka.remote.dot-netty.tcp.public-port = {options.PublicPort}
+                akka.remote.use-passive-connections = {(options.IsProxied ? "off" : "on")}
+                {(options.HasPathTcp ? "actor-udp.path = tcp" : "")}
+                """,
+                HoconAddMode.Prepend)
             .WithRemoting("127.0.0.1", port)
             .WithClustering(new ClusterOptions { Roles = [options.IsClient ? "web" : CustomersExtensions.Role] })
             .WithActorUdp(udp =>
@@ -112,7 +121,7 @@ internal sealed class ClusterNode : INode
             .WithCustomers(options.IsClient));
         var host = builder.Build();
         await host.StartAsync();
-        var node = new ClusterNode(host, occupied);
+        var node = new ClusterNode(host, occupied, options.UsesTcp || options.IsProxied ? RemotePath.Tcp : RemotePath.Udp);
         await node.JoinAsync(options.Seed);
         return node;
     }
@@ -128,11 +137,18 @@ internal sealed class ClusterNode : INode
             "actors" => Orders.UseActorsAsync(address),
             _ => throw new ArgumentException($"unknown topic '{topic}'"),
         });
-        var expected = _occupied is null ? RemotePath.Udp : RemotePath.Tcp;
         var path = RemotePeerStatus.Of(_system).Single(known => known.Address == address).Path;
-        Expect.That(path == expected, $"messages used {path} instead of {expected}");
-        if (expected == RemotePath.Udp)
+        Expect.That(path == _path, $"messages used {path} instead of {_path}");
+        if (_path == RemotePath.Udp)
             await CheckHealthAsync();
+    }
+
+    /// <summary>Waits until a peer doesn't answer on any path.</summary>
+    public async Task MissAsync(string peer)
+    {
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        while (RemotePeerStatus.Of(_system).Any(known => $"{known.Address}" == peer && known.Path != RemotePath.None))
+            await Task.Delay(20, timeout.Token);
     }
 
     public async Task StopAsync()

@@ -58,6 +58,9 @@ internal static class Nodes
             case "use":
                 await _nodes[name].UseAsync(arguments[0], arguments[1]);
                 return "";
+            case "miss":
+                await Cluster(name).MissAsync(arguments[0]);
+                return "";
             case "stop":
                 _nodes.TryRemove(name, out var node);
                 await node!.StopAsync();
