@@ -1,3 +1,4 @@
+using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 using Akka.Cluster;
 
@@ -18,7 +19,7 @@ internal sealed class ClusterPeers(UdpRemoting remoting) : UntypedActor, IWithTi
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(UdpRemoting remoting) => AkkaProps.Create(() => new ClusterPeers(remoting));
+    public static Props Props(UdpRemoting remoting) => OrdinaryDispatcher.For(AkkaProps.Create(() => new ClusterPeers(remoting)));
 
     protected override void PreStart()
     {

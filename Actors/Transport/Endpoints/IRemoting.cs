@@ -47,7 +47,7 @@ internal interface IRemoting
     string Section { get; }
 
     /// <summary>The settings in force. Logs a warning for each one that has no effect on this node.</summary>
-    UdpSettings InForce(UdpSettings settings) => settings;
+    UdpSettings InForce(UdpSettings settings);
 
     /// <summary>What this node understands beyond <see cref="Features.Always"/>.</summary>
     Features FeaturesWith(UdpSettings settings);
