@@ -40,7 +40,9 @@ internal sealed class ReadAhead(InboundPeer peer, InboundLane lane, Delivery del
     public PendingMessage? Awaited => _awaited;
 
     /// <summary>Whether a message must be added, and not delivered at once: it is behind others, slow, or to be measured.</summary>
-    public bool MustAdd(InboundPart type) => _messages.Count > 0 || (_maximumHelpers > 0 && !type.IsBytes && type.Cost.IsDue());
+    /// <remarks>A simulated network measures nothing, because a run must not depend on the speed of the machine.</remarks>
+    public bool MustAdd(InboundPart type) => _messages.Count > 0
+        || (_maximumHelpers > 0 && !type.IsBytes && type.Cost.IsDue() && !peer.Remoting.Core.Environment.Network.IsSimulated);
 
     public void Add(PendingMessage message)
     {

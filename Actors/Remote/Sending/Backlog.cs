@@ -56,22 +56,20 @@ internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<Ou
     public bool HoldsSystemMessageSince(long time) => Firsts.Any(first => first.Message.IsSystem && first.Since <= time);
 
     /// <summary>
-    /// Lets messages wait before all others of a lane. The thread pool creates them, because serializers call the application.
+    /// Lets messages wait before all others of a lane. Another thread creates them, because serializers call the application.
     /// </summary>
     public void Prepare(int lane, IEnumerable<Held<OutboundRecord>> create)
     {
         Pause(lane);
         var records = new TaskCompletionSource<Held<OutboundRecord>[]>();
         _prepared.Enqueue((lane, records.Task));
-        ThreadPool.UnsafeQueueUserWorkItem(
-            _ =>
-            {
-                Held<OutboundRecord>[] created = [.. create];
-                Array.ForEach(created, held => _limits.TryReserve(held.Message, isForced: true));
-                records.SetResult(created);
-                Wake();
-            },
-            null);
+        remoting.Binding.Messages.Execute(new ActionRunnable(() =>
+        {
+            Held<OutboundRecord>[] created = [.. create];
+            Array.ForEach(created, held => _limits.TryReserve(held.Message, isForced: true));
+            records.SetResult(created);
+            Wake();
+        }));
     }
 
     /// <summary>Puts the prepared messages into their lanes.</summary>
