@@ -19,7 +19,7 @@ internal sealed class UdpActorRef : RemoteActorRef
 
     private readonly UdpRemoting _remoting;
     private readonly Introducer? _introducer;
-    private RemotePeer? _peer;
+    private WeakReference<RemotePeer>? _peer;
 
     /// <param name="remoting">The remoting.</param>
     /// <param name="localAddress">This node's address.</param>
@@ -70,7 +70,15 @@ internal sealed class UdpActorRef : RemoteActorRef
     /// <summary>Whether this is the actor that creates remotely deployed actors.</summary>
     public bool IsDaemon { get; }
 
-    public RemotePeer Peer => _peer is { IsRetired: false } peer ? peer : _peer = _remoting.Peers.Of(Path.Address, _introducer);
+    public RemotePeer Peer
+    {
+        get
+        {
+            if (RemotePeer.Of(_peer) is not { } peer)
+                _peer = (peer = _remoting.Peers.Of(Path.Address, _introducer)).Handle;
+            return peer;
+        }
+    }
 
     /// <summary>The path for messages. Actors that answer one question are used only once.</summary>
     public EnvelopePart Encoded

@@ -66,7 +66,8 @@ internal sealed class TemporaryParent(UdpRemoting remoting, ActorPath path, Enve
     public Address LocalAddress { get; } = remoting.DefaultAddress;
 
     /// <summary>Its node; null if nothing was sent to it yet.</summary>
-    public RemotePeer? Peer => field is { IsRetired: false } ? field : field = remoting.Peers.Find(path.Address);
+    public WeakReference<RemotePeer>? Peer =>
+        RemotePeer.Of(field) is null ? field = remoting.Peers.Find(path.Address)?.Handle : field;
 
     /// <returns>Null if the actor has stopped.</returns>
     public IInternalActorRef? Find(string name)
