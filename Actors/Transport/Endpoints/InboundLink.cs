@@ -11,7 +11,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     private InboundEvent? _happened;
 
     public InboundLink(TransportCore core, InboundConnection connection)
-        : base(core, (connection.ValidatedPath as ArrivalPath)?.Gateway ?? NameOf(connection.Peer, connection.LocalConnectionId))
+        : base(core, NameOf(connection))
     {
         var path = (ArrivalPath)connection.ValidatedPath!;
         Connection = connection;
@@ -20,6 +20,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
         Host = HostCounts.HostOf(path.Source);
         Introducer = new Introducer(Host, Peer, core);
         Path = path;
+        IsWebSocket = path.Socket is StreamSocket { IsWebSocket: true };
         // An encrypted Welcome is a part of the handshake.
         _welcomeRequest = connection.Peer.IsEncrypted ? null : path;
         Decoder = NewDecoder();
@@ -33,6 +34,12 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
 
     /// <summary>The thumbprint of the peer's certificate; empty if it has sent none; null without TLS.</summary>
     public string? Certificate { get; init; }
+
+    /// <summary>
+    /// Whether the connection began on a WebSocket. Such a peer is no node of Akka's remoting, and only reaches the recipients
+    /// that the application has registered.
+    /// </summary>
+    public bool IsWebSocket { get; }
 
     /// <summary>When the connection was accepted, in nanoseconds on the transport's clock.</summary>
     public long AcceptedAt { get; }
@@ -110,4 +117,12 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
         PeerAddress.TryParseReceived(hello.AdvertisedAddress, out var advertised) && advertised.CanBeDialed
             ? advertised
             : PeerAddress.Unadvertised(connectionId);
+
+    // A client of a gateway can't claim the address of a node.
+    private static PeerAddress NameOf(InboundConnection connection) => connection.ValidatedPath switch
+    {
+        ArrivalPath { Gateway: { } gateway } => gateway,
+        ArrivalPath { Socket: StreamSocket { IsWebSocket: true } } => PeerAddress.Unadvertised(connection.LocalConnectionId),
+        _ => NameOf(connection.Peer, connection.LocalConnectionId),
+    };
 }

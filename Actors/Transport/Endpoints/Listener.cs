@@ -140,7 +140,10 @@ internal sealed class Listener(TransportCore core) : UntypedActor
         while (endpoint.Handshakes.PollRejected(out var handshake))
             core.Reports.OnRejected((ArrivalPath)handshake.Path, handshake.Rejection!.Value, endpoint.Handshake.Tls);
         while (endpoint.Handshakes.PollFailure(out var failure))
+        {
+            core.Peers.Refused.OnDialerFailed(failure);
             core.Reports.OnFailedHandshake((ArrivalPath)failure.Path, failure.Failure);
+        }
         int length;
         while ((length = endpoint.PollTransmit(_buffer, now, out var path)) > 0)
         {
@@ -178,7 +181,7 @@ internal sealed class Listener(TransportCore core) : UntypedActor
     {
         var recently = core.Clock.Now.Value - (long)(_sharedAddressDelay / 2).TotalNanoseconds;
         var section = core.Remoting?.Section ?? SettingKeys.Section;
-        var advertised = core.Inbound.Where(link => link.Connection.Peer.AdvertisedAddress.Length > 0);
+        var advertised = core.Inbound.Where(link => link.Connection.Peer.AdvertisedAddress.Length > 0 && !link.IsWebSocket);
         foreach (var links in advertised.GroupBy(link => link.Connection.Peer.AdvertisedAddress))
         {
             // A node that has restarted leaves a connection on which nothing arrives any more. Soon after the restart, that

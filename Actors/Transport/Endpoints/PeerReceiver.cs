@@ -95,7 +95,10 @@ internal sealed class PeerReceiver(InboundLink link) : EndpointActor(link, Endpo
         {
             if (Core.Remoting is { } remoting && (message.Head.Length > 0 || message.Payload.Span is [>= IRemoting.FirstByte, ..]))
             {
-                remoting.OnMessage(_link, message);
+                if (_link.IsWebSocket)
+                    Core.Reports.OnDropped(new(_link.Peer, MessageDropReason.UnknownRecipient, "a WebSocket can't reach actors by path"));
+                else
+                    remoting.OnMessage(_link, message);
                 StreamThreads.OnMessages();
             }
             else
@@ -168,7 +171,7 @@ internal sealed class PeerReceiver(InboundLink link) : EndpointActor(link, Endpo
                     // The connection remains for a while, to confirm a repeated CLOSE.
                     DeliverAll(connection);
                     Core.Remoting?.OnEnded(_link);
-                    if (happened.Close == CloseReason.Shutdown)
+                    if (happened.Close == CloseReason.Shutdown && !_link.IsWebSocket)
                         Core.Remoting?.OnFarewell(_link.Peer);
                     Core.Publish(new PeerLeft(_link.Peer, happened.Close));
                     break;

@@ -16,6 +16,9 @@ internal sealed class InboundHeading(byte[] bytes, ChannelKind replyKind, Recipi
     private Recipient? _recipient;
     private PeerChannel? _replyTo;
 
+    /// <summary>How the names begin that Akka's remoting registers for itself.</summary>
+    private static ReadOnlySpan<byte> OfRemoting => "/system/actor-udp"u8;
+
     /// <summary>The connection that the heading came on.</summary>
     public InboundLink Link => link;
 
@@ -37,7 +40,7 @@ internal sealed class InboundHeading(byte[] bytes, ChannelKind replyKind, Recipi
             if (_recipient is not { IsRevoked: false })
             {
                 Envelope.Split(bytes, out var name, out _);
-                _recipient = recipients.Find(name);
+                _recipient = link.IsWebSocket && name.StartsWith(OfRemoting) ? null : recipients.Find(name);
             }
             return _recipient;
         }
