@@ -1,7 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net;
-using System.Net.Sockets;
-using System.Security.Authentication;
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 using ActorUdp.Sockets;
@@ -18,13 +15,15 @@ internal sealed class AkkaSecondPath(
 {
     private const string Supervisor = "actor-udp";
 
-    private static readonly TimeSpan _checkTimeout = TimeSpan.FromSeconds(5);
-
     // The systems for which the answer to the open question was that there is no supervisor.
     private readonly HashSet<Address> _empty = [];
 
     // Names the open question. Other nodes can't guess it, because anyone may send an answer.
     private string? _question;
+    private MonotonicNanos _askedAt;
+
+    // Since when an answer over TCP is missing, although the port hasn't refused the connection. Null: none is expected.
+    private long? _expectedSince;
 
     public override RouteFacts Facts => Node is not { Peers: [_, ..] } node ? default : new()
     {
@@ -32,12 +31,17 @@ internal sealed class AkkaSecondPath(
 
         // Akka would log that it can't connect. Messages are given up before this time is over.
         PausedUntil = remoting.Departed.LeftAt(Link.Peer) + (2 * remoting.Patience.Gate),
-        IsRefused = Link.Waits.Unavailable?.IsRefusal == true,
+        IsRefused = Link.Waits.Unavailable?.IsRefusal == true && !MayAnswer,
         IsUnknown = Link.Connection.RemoteUid == 0,
         IsRemoved = node.IsRemovedMember,
     };
 
     private AkkaNode Node => AkkaNode.Of(Link);
+
+    /// <summary>Whether the node gets Akka's whole <c>connection-timeout</c>, although its UDP port may be closed.</summary>
+    private bool MayAnswer => _expectedSince is { } since
+        && Core.Clock.Now.Value - since < remoting.Patience.Answer
+        && !(remoting.Departed.LeftAt(Link.Peer) > since);
 
     /// <summary>An answer has arrived at this node's supervisor: whether an actor exists. Any thread.</summary>
     public void PostAnswer(string question, ActorPath actor, bool exists) =>
@@ -49,8 +53,8 @@ internal sealed class AkkaSecondPath(
     /// </summary>
     public override void Try()
     {
-        var isSettling = Link.Route.State == RouteState.Settling;
-        Run(() => RunsAsync(isSettling), OnChecked);
+        var (isSettling, began) = (Link.Route.State == RouteState.Settling, Core.Clock.Now);
+        Run(() => CheckAsync(isSettling), (result, now) => OnChecked(result, began, now));
     }
 
     public override void OnRemoved() => Forget();
@@ -58,11 +62,26 @@ internal sealed class AkkaSecondPath(
     protected override void OnProbed(bool responds) =>
         Array.ForEach(Node.Peers, peer => peer.Report.OnProbed(responds, HasSmallMtu));
 
-    private void OnChecked((bool Runs, string? TlsProblem) result, MonotonicNanos now)
+    private void OnAccepted(MonotonicNanos now)
     {
+        if (_question is null || _expectedSince is null)
+            _expectedSince = now.Value;
+        Problem = new(UnavailableReason.Refused, $"{Link.Peer} has accepted a connection over TCP, but hasn't answered");
+    }
+
+    private void OnChecked(PortCheck result, MonotonicNanos began, MonotonicNanos now)
+    {
+        if (result.IsClosed)
+        {
+            Node.OnTcpFailed(began, now);
+            Problem = null;
+        }
+        if (!result.Runs)
+            _expectedSince = result.IsLate ? _expectedSince ?? began.Value : null;
         if (result.TlsProblem is { } problem)
         {
             Link.Route.OnTlsFailed(now);
+            Core.Peers.Refused.OnTlsFailed(Link.Peer, problem);
             Array.ForEach(Node.Peers, peer => peer.Report.OnTlsFailedOverTcp(problem));
         }
 
@@ -75,45 +94,21 @@ internal sealed class AkkaSecondPath(
             Ask();
     }
 
-    private async Task<(bool Runs, string? TlsProblem)> RunsAsync(bool isSettling)
+    private async Task<PortCheck> CheckAsync(bool isSettling)
     {
-        using var timeout = new CancellationTokenSource();
-        try
-        {
-            // A node that responds over UDP has ActorUdp. One that doesn't may have a wrong certificate, and Akka ends a node whose
-            // TLS handshake over TCP fails. So a connection without a handshake isn't tried with TLS either.
-            var tls = remoting.Tls?.DialsTls == true ? remoting.Tls : null;
-            if (tls is not null && !AllowsUdp)
-                return (true, null);
-            if (tls is not null && !isSettling && await RespondsOverUdpAsync(addresses: 1).ConfigureAwait(false))
-                return default;
-
-            // .NET would look up the name on a thread of the pool, which a silent name server blocks.
-            timeout.CancelAfter(_checkTimeout);
-            var addresses = IPAddress.TryParse(Link.Peer.Host, out var literal)
-                ? [literal]
-                : await SystemNetwork.Instance.Resolve(Link.Peer.Host).WaitAsync(timeout.Token).ConfigureAwait(false);
-            if (tls is not null)
-            {
-                var refusal = await tls.CheckOverTcpAsync(Link.Peer, timeout.Token).ConfigureAwait(false);
-                return (refusal is null, refusal?.Text);
-            }
-            using var tcp = new TcpClient();
-            await tcp.ConnectAsync(addresses, Link.Peer.Port, timeout.Token).ConfigureAwait(false);
-            return (true, null);
-        }
-        catch (Exception e)
-            when (e is AuthenticationException or SocketException or IOException or OperationCanceledException or ArgumentException)
-        {
-            // Otherwise it is down, or has just stopped.
-            return (false, (e as AuthenticationException)?.Message);
-        }
+        // A node that responds over UDP has ActorUdp. One that doesn't may have a wrong certificate, and Akka ends a node whose TLS
+        // handshake over TCP fails. So a connection without a handshake isn't tried with TLS either.
+        var asksUdp = remoting.Tls?.DialsTls == true && AllowsUdp && !isSettling;
+        return asksUdp && await RespondsOverUdpAsync(addresses: 1).ConfigureAwait(false)
+            ? default
+            : await PortCheck.RunAsync(remoting, Link.Peer, () => Link.Post(OnAccepted)).ConfigureAwait(false);
     }
 
     private void Ask()
     {
         Forget();
         questions[_question = $"{Core.NewId()}"] = this;
+        _askedAt = Core.Clock.Now;
 
         // While Akka doesn't connect to a node, its dead letters answer that no actor exists there. The system guardian exists at
         // each node, so the answer about it shows who answers.
@@ -133,6 +128,7 @@ internal sealed class AkkaSecondPath(
         if (actor.Name == Supervisor && exists)
         {
             Forget();
+            Problem = null;
 
             // The path without UID remains valid when the node restarts.
             if (Link.OnSecondPathFound(now))
@@ -146,6 +142,10 @@ internal sealed class AkkaSecondPath(
         {
             Forget();
             Node.OnTransportMissing(actor.Address, now);
+        }
+        else if (!exists)
+        {
+            Node.OnGated(_askedAt);
         }
     }
 

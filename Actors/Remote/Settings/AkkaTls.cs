@@ -46,7 +46,15 @@ internal static class AkkaTls
 
         // UDP may have a certificate of its own.
         if (akka is not null || (isShared && settings is { TlsCertificatePath: "", TlsUseThumbprintOverFile: false }))
+        {
             options = options with { Shared = Share(akka, settings, config, section, log, time) };
+            options.Shared.IsMutual = defaults.TlsRequireMutualAuthentication;
+        }
+        if (own is not null && defaults.TlsEnabled)
+        {
+            foreach (var ignored in FindIgnored(setup, options, settings, config, section))
+                log.Warning("{Problem}", ignored);
+        }
         var context = TlsContext.Create(settings, options, log, time);
         if (own is not null)
             own.Context = context;
@@ -74,22 +82,29 @@ internal static class AkkaTls
         }
     }
 
-    /// <summary>Loads the certificate. Akka's own remoting has just started.</summary>
-    public static void Start(UdpRemoting remoting) => _ = remoting.Tls?.Certificate;
+    /// <summary>Loads the certificate, and passes its chain to Akka's TCP transport, which has just started.</summary>
+    public static void Start(UdpRemoting remoting)
+    {
+        if (remoting.Tls is { } tls && (tls.Shared?.HasCertificate ?? UsesOptions(remoting.System.Settings.Setup)))
+        {
+            new TcpChains(tls, tls.Shared?.IsMutual ?? true).Attach(remoting);
+            _ = tls.Certificate;
+        }
+    }
 
     /// <summary>The same certificate and rules for TCP.</summary>
     /// <param name="setup">The setup for UDP, with a certificate.</param>
     public static DotNettySslSetup ToAkka(TlsSetup setup)
     {
         TlsContext Context() => setup.Context ?? throw new InvalidOperationException("The actor system must use the provider that WithActorUdp sets.");
-        return DotNettySslSetup.FromSource(
+        var akka = DotNettySslSetup.FromSource(
             TlsCertificateSource.FromCallback(() => Context().Certificate),
             suppressValidation: false,
             requireMutualAuthentication: true,
             validateCertificateHostname: true,
             (certificate, received, peer, errors, log) =>
             {
-                // Akka has built the chain with the authorities of the operating system.
+                // Until Start, Akka builds the chain with the authorities of the operating system.
                 var rules = Context().Rules;
                 using var chain = new X509Chain { ChainPolicy = rules.ChainPolicy() };
                 chain.ChainPolicy.ExtraStore.AddRange(received?.ChainPolicy.ExtraStore ?? []);
@@ -100,6 +115,38 @@ internal static class AkkaTls
                     log?.Warning("The TLS handshake over TCP failed: {Cause}", failure.Text);
                 return failure is null;
             });
+        setup.ForTcp = akka;
+        return akka;
+    }
+
+    /// <summary>Whether Akka's TCP transport has the result of <see cref="ToAkka"/>.</summary>
+    private static bool UsesOptions(ActorSystemSetup setup) =>
+        setup.Get<TlsSetup>() is { HasValue: true, Value.ForTcp: { } own }
+        && setup.Get<DotNettySslSetup>() is { HasValue: true } akka
+        && akka.Value == own;
+
+    /// <summary>Like <see cref="IgnoredTls.Find"/>, for what concerns Akka's TCP transport.</summary>
+    private static IEnumerable<string> FindIgnored(
+        ActorSystemSetup setup, TlsOptions options, UdpSettings settings, Config config, string section)
+    {
+        const string NotOnTcp = "has no effect on Akka's TCP transport";
+        if (UsesOptions(setup))
+        {
+            string[] keys = ["path", "thumbprint", "common-name"];
+            if (keys.Any(key => config.GetString($"{section}.ssl.certificate.{key}", "") is [_, ..] value && value != options.Folder))
+                yield return $"{section}.ssl.certificate has no effect, because TlsOptions provides the certificate.";
+            if (!settings.TlsRequireMutualAuthentication)
+                yield return $"require-mutual-authentication = off {NotOnTcp}, which always requires a certificate with TlsOptions.";
+            yield break;
+        }
+        var ignored = options.Shared is null ? nameof(TlsOptions)
+            : options.Validator is not null ? "TlsOptions.Validator"
+            : options.PeerNames.Count > 0 ? "TlsOptions.PeerNames"
+            : settings.TlsPeerNames.Count > 0 ? SettingKeys.Of(nameof(UdpSettings.TlsPeerNames)).FullName
+            : null;
+        var origin = setup.Get<DotNettySslSetup>().HasValue ? nameof(DotNettySslSetup) : $"{section}.ssl";
+        if (ignored is not null)
+            yield return $"{ignored} {NotOnTcp}, which follows {origin}. For both, provide the certificate only in WithActorUdp.";
     }
 
     private static UdpSettings AddRules(UdpSettings defaults, DotNettySslSetup? akka, Config config, string section) => defaults with

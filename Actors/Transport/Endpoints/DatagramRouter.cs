@@ -20,6 +20,9 @@ internal sealed class DatagramRouter(TransportCore core, IDatagramSocket socket,
     private readonly List<EndpointLink> _touched = [];
     private BatchLimits _limits;
 
+    /// <summary>Completed when the network says that nobody listens at the other end of a connected socket.</summary>
+    public TaskCompletionSource? Refused { get; init; }
+
     public void OnDatagram(ReadOnlySpan<byte> datagram, SocketAddress source, ReceiveBuffer? memory)
     {
         core.Counters.Received(datagram.Length);
@@ -54,7 +57,10 @@ internal sealed class DatagramRouter(TransportCore core, IDatagramSocket socket,
     public void OnNetworkError(SocketError error)
     {
         core.Counters.NetworkError();
-        if (owner is not null && error is SocketError.ConnectionRefused or SocketError.ConnectionReset)
+        if (error is not (SocketError.ConnectionRefused or SocketError.ConnectionReset))
+            return;
+        Refused?.TrySetResult();
+        if (owner is not null)
         {
             owner.PortClosedAt = core.Clock.Now;
             owner.OnRefused();

@@ -28,7 +28,7 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
     /// <summary>The address that the peer has connected from, if it answers only at another one.</summary>
     public IPAddress? FalseSource { get; private set; }
 
-    /// <summary>Why the last attempt has failed, if there is no other path; null after a successful one.</summary>
+    /// <summary>Why the last attempt has failed, if that says more than a refusal over UDP; null after a successful one.</summary>
     public Refusal? Problem { get; protected set; }
 
     public abstract RouteFacts Facts { get; }
@@ -108,7 +108,7 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
         HostNames.Resolve(Core.Environment.Network, Core.Listener.NameFamily, link.Peer, current, avoidsCurrent, claimed);
 
     /// <summary>Whether the peer responds to a socket, whose datagrams a <see cref="DatagramRouter"/> receives.</summary>
-    protected async Task<bool> RespondsAsync(IDatagramSocket socket, SocketAddress to)
+    protected async Task<bool> RespondsAsync(IDatagramSocket socket, SocketAddress to, Task? refused = null)
     {
         var dial = Core.Handshakes.NewConnection(link.Peer);
         dial.Open(Core.Clock.Now);
@@ -119,7 +119,10 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
         if (socket is not StreamSocket)
             HasSmallMtu = error == SocketError.MessageSize;
         if (error == SocketError.Success)
-            await answer.Task.WaitAsync(_probeTimeout, Core.Environment.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        {
+            Task ended = Task.WhenAny(answer.Task, refused ?? answer.Task);
+            await ended.WaitAsync(_probeTimeout, Core.Environment.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
         Core.Handshakes.Probes.TryRemove(dial.LocalConnectionId, out _);
         return answer.Task.IsCompleted;
     }
@@ -132,8 +135,9 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
         try
         {
             using var socket = Core.Environment.Network.Connect(endPoint, Core.Buffers, Core.MaximumDatagram);
-            socket.Start(new DatagramRouter(Core, socket, owner: null, static _ => { }));
-            return await RespondsAsync(socket, endPoint.Serialize()).ConfigureAwait(false);
+            var refused = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            socket.Start(new DatagramRouter(Core, socket, owner: null, static _ => { }) { Refused = refused });
+            return await RespondsAsync(socket, endPoint.Serialize(), refused.Task).ConfigureAwait(false);
         }
         catch (SocketException)
         {

@@ -28,9 +28,14 @@ internal sealed class NodeCertificate : IEquatable<NodeCertificate>
     /// <summary>The certificate and its intermediate ones, to be sent to peers.</summary>
     public SslStreamCertificateContext Context { get; }
 
-    /// <summary>Subject and beginning of the thumbprint, to find a certificate by.</summary>
+    /// <summary>The subject, or else the host names, and the beginning of the thumbprint, to find a certificate by.</summary>
     public static string Describe(X509Certificate2 certificate) =>
-        $"{certificate.Subject} (thumbprint {certificate.Thumbprint[..8]}…)";
+        $"{(certificate.Subject is [_, ..] subject ? subject : PeerRules.NamesOf(certificate))} "
+        + $"(thumbprint {certificate.Thumbprint[..8]}…)";
+
+    /// <summary>The same certificate, with more certificates that may belong to its chain.</summary>
+    public NodeCertificate With(X509Certificate2Collection others) =>
+        new(Certificate, [.. Context.IntermediateCertificates, .. others], _origin);
 
     /// <summary>
     /// A secret that is the same after a restart with the same certificate: derived from the private key. Random if the operating

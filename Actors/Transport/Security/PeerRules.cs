@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using ActorUdp.Configuration;
 
@@ -26,6 +27,9 @@ internal sealed class PeerRules(UdpSettings settings, TlsOptions options, Func<T
     /// <summary>Whether code of the application decides about certificates.</summary>
     public bool CallsApplication => options.Validator is not null || options.Shared?.Validator is not null;
 
+    /// <summary>This node's intermediate certificates, for peers that don't send theirs. They aren't trusted by themselves.</summary>
+    public X509Certificate2[] Intermediates { get; set; } = [];
+
     /// <summary>How the chain of a peer's certificate is built. Nothing is downloaded for it.</summary>
     public X509ChainPolicy ChainPolicy()
     {
@@ -38,7 +42,16 @@ internal sealed class PeerRules(UdpSettings settings, TlsOptions options, Func<T
             TrustMode = trusted.Count > 0 ? X509ChainTrustMode.CustomRootTrust : X509ChainTrustMode.System,
         };
         policy.CustomTrustStore.AddRange(trusted);
+        policy.ExtraStore.AddRange(Intermediates);
         return policy;
+    }
+
+    /// <summary>Why these rules refuse the chain of this node's own certificate; null if they don't, or code decides.</summary>
+    public string? ProblemOfOwn(X509Chain chain)
+    {
+        // The dates of the certificate itself are reported when it is loaded.
+        var isOutOfDate = NodeCertificate.ProblemOfDates(chain.ChainElements[0].Certificate, time.GetUtcNow()) is not null;
+        return settings.TlsSuppressValidation || CallsApplication || isOutOfDate ? null : CheckChain(chain)?.Item2;
     }
 
     /// <summary>Checks the certificate of a peer.</summary>
@@ -126,13 +139,7 @@ internal sealed class PeerRules(UdpSettings settings, TlsOptions options, Func<T
         if (status == X509ChainStatusFlags.NoError)
             return null;
         if ((status & NotTrusted) != 0)
-        {
-            return (
-                SecureExchangeProblem.Untrusted,
-                $"it was issued by {chain.ChainElements[^1].Certificate.Issuer}, but this node trusts only {authorities()}. "
-                    + $"Add the certificate of its authority to {(settings.TlsTrustedCa.Length > 0 ? settings.TlsTrustedCa : $"the file that {KeyOf(nameof(UdpSettings.TlsTrustedCa))} names")} here.",
-                "no trusted authority has issued the certificate");
-        }
+            return (SecureExchangeProblem.Untrusted, WhyUntrusted(chain, status), "no trusted authority has issued the certificate");
         if ((status & X509ChainStatusFlags.NotTimeValid) != 0)
         {
             var now = time.GetUtcNow();
@@ -152,6 +159,23 @@ internal sealed class PeerRules(UdpSettings settings, TlsOptions options, Func<T
             $"{string.Join(" ", chain.ChainStatus.Select(item => $"{item.Status}: {item.StatusInformation.Trim()}"))}. "
                 + "It needs the purposes client and server authentication, or none. Issue another one.",
             "the certificate doesn't allow this use");
+    }
+
+    private string WhyUntrusted(X509Chain chain, X509ChainStatusFlags status)
+    {
+        var file = settings.TlsTrustedCa is [_, ..] path ? path : $"the file that {KeyOf(nameof(UdpSettings.TlsTrustedCa))} names";
+        var issuer = chain.ChainElements[^1].Certificate.Issuer;
+        var listed = chain.ChainElements.Select(element => element.Certificate).LastOrDefault(authorities().Certificates.Contains);
+        if (listed is not null && listed.Subject != listed.Issuer && !status.HasFlag(X509ChainStatusFlags.NotSignatureValid))
+        {
+            return $"its chain leads to {NodeCertificate.Describe(listed)}, which this node lists, but which isn't a root authority. "
+                + $"Add the certificate of {issuer} to {file} here.";
+        }
+        var advice = status.HasFlag(X509ChainStatusFlags.PartialChain)
+            ? " If that is an intermediate authority, add its certificate to the file of the refused one instead."
+            : "";
+        return $"it was issued by {issuer}, but this node trusts only {authorities()}. "
+            + $"Add the certificate of its authority to {file} here.{advice}";
     }
 
     private (SecureExchangeProblem, string, string)? CheckNames(X509Certificate2 certificate, SslPolicyErrors errors, string dialedHost)
@@ -178,13 +202,22 @@ internal sealed class PeerRules(UdpSettings settings, TlsOptions options, Func<T
         CommonNames(certificate).Contains(name, StringComparer.OrdinalIgnoreCase)
         || (Uri.CheckHostName(name) != UriHostNameType.Unknown && certificate.MatchesHostname(name, allowCommonName: false));
 
-    private static string NamesOf(X509Certificate2 certificate)
+    /// <summary>The common names, host names and IP addresses of a certificate.</summary>
+    public static string NamesOf(X509Certificate2 certificate)
     {
-        var names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().FirstOrDefault();
-        return string.Join(", ", CommonNames(certificate)
-            .Concat(names?.EnumerateDnsNames() ?? [])
-            .Concat(names?.EnumerateIPAddresses().Select(address => address.ToString()) ?? [])
-            .Distinct(StringComparer.OrdinalIgnoreCase));
+        try
+        {
+            var names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().FirstOrDefault();
+            return string.Join(", ", CommonNames(certificate)
+                .Concat(names?.EnumerateDnsNames() ?? [])
+                .Concat(names?.EnumerateIPAddresses().Select(address => address.ToString()) ?? [])
+                .Distinct(StringComparer.OrdinalIgnoreCase)
+                .DefaultIfEmpty("no host name")).ReplaceLineEndings(" ");
+        }
+        catch (CryptographicException)
+        {
+            return "unreadable names";
+        }
     }
 
     private static string KeyOf(string property) => SettingKeys.Of(property).FullName;

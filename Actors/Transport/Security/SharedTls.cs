@@ -18,6 +18,9 @@ internal sealed class SharedTls(Func<Loaded<NodeCertificate>> load, TlsValidator
     /// </summary>
     public bool HasCertificate { get; init; } = true;
 
+    /// <summary>Whether that transport shows the certificate when it dials.</summary>
+    public bool IsMutual { get; set; }
+
     /// <summary>What the validator gets as the address of a dialed peer. Set before the first handshake.</summary>
     public Func<PeerAddress, string> NameOf { get; set; } = peer => peer.HostAndPort;
 

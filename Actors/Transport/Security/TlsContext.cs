@@ -1,5 +1,4 @@
 using System.Net.Security;
-using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using ActorUdp.Configuration;
@@ -15,18 +14,20 @@ internal sealed class TlsContext : IDisposable
 {
     private readonly UdpSettings _settings;
     private readonly Lazy<Reloaded<NodeCertificate>> _certificate;
-    private readonly Reloaded<TrustedAuthorities> _authorities;
+    private readonly Lazy<Reloaded<TrustedAuthorities>> _authorities;
     private readonly ITimer _refresh;
 
     private TlsContext(UdpSettings settings, TlsOptions options, CertificateSource source, ILoggingAdapter log, TimeProvider time)
     {
         _settings = settings;
         Shared = options.Shared;
-        _certificate = new(() => new(Shared?.Load ?? source.Load, log));
+        _authorities = new(() => new(() => new(TrustedAuthorities.Load(settings, options)), log));
+        Rules = new PeerRules(settings, options, () => _authorities.Value.Current, time);
+        var (load, chain) = (Shared?.Load ?? source.Load, new OwnChain(Rules, () => _authorities.Value.Current, log));
+        _certificate = new(() => new(Shared is { HasCertificate: false } ? load : () => chain.Complete(load()), log));
         if (Shared is null)
             _ = Current;
-        _authorities = new(() => new(TrustedAuthorities.Load(settings, options)), log);
-        Rules = new PeerRules(settings, options, () => _authorities.Current, time);
+        _ = _authorities.Value;
 
         // The application may wait while it checks a peer. Other nodes in this process don't wait for it.
         Gate = Rules.CallsApplication ? new(TimeProvider.System, Environment.ProcessorCount) : HandshakeGate.Shared;
@@ -54,6 +55,9 @@ internal sealed class TlsContext : IDisposable
     /// <summary>This node's certificate.</summary>
     internal X509Certificate2 Certificate => Current.Certificate;
 
+    /// <summary>This node's certificate and its intermediate ones.</summary>
+    internal SslStreamCertificateContext Chain => Current.Context;
+
     /// <summary>What this node shares with Akka's TCP transport; null if nothing.</summary>
     internal SharedTls? Shared { get; }
 
@@ -77,6 +81,8 @@ internal sealed class TlsContext : IDisposable
     public static TlsContext? Create(UdpSettings settings, TlsOptions? options, ILoggingAdapter log, TimeProvider time)
     {
         options ??= new TlsOptions();
+        foreach (var ignored in IgnoredTls.Find(settings, options))
+            log.Warning("{Problem}", ignored);
         settings = options.Apply(settings);
         var source = new CertificateSource(settings, options, time);
         if (options.Shared is not null || source.IsConfigured)
@@ -97,17 +103,16 @@ internal sealed class TlsContext : IDisposable
     /// <param name="wake">Called on any thread when there are bytes to take, a message, or a failure.</param>
     public ISecureExchange Accept(string peer, Action wake) => new TlsExchange(this, null, peer, wake);
 
-    /// <summary>Connects to the TCP port of a peer, and checks its certificate with the same rules as over UDP.</summary>
+    /// <summary>Makes a handshake at the TCP port of a peer, and checks its certificate with the rules of UDP.</summary>
+    /// <param name="tls">The connection.</param>
     /// <param name="peer">The address.</param>
     /// <param name="cancellationToken">Cancels the attempt.</param>
     /// <returns>Why the certificate is refused; null if it is accepted.</returns>
-    /// <exception cref="Exception">Nobody listens, or the handshake can't be completed.</exception>
-    public async Task<SecureExchangeFailure?> CheckOverTcpAsync(PeerAddress peer, CancellationToken cancellationToken)
+    /// <exception cref="Exception">The handshake can't be completed.</exception>
+    public async Task<SecureExchangeFailure?> CheckOverTcpAsync(
+        SslStream tls, PeerAddress peer, CancellationToken cancellationToken)
     {
         SecureExchangeFailure? refusal = null;
-        using var tcp = new TcpClient();
-        await tcp.ConnectAsync(peer.Host, peer.Port, cancellationToken).ConfigureAwait(false);
-        using var tls = new SslStream(tcp.GetStream());
         var options = ClientOptions(peer, (_, certificate, chain, errors) =>
         {
             refusal = Rules.Check(certificate as X509Certificate2, chain, errors, peer.HostAndPort, peer);
@@ -121,9 +126,9 @@ internal sealed class TlsContext : IDisposable
     /// <summary>Reads the certificates again.</summary>
     public void Refresh()
     {
+        _authorities.Value.Refresh();
         if (_certificate.IsValueCreated)
             _certificate.Value.Refresh();
-        _authorities.Refresh();
     }
 
     /// <summary>Stops reading the certificates.</summary>

@@ -60,7 +60,7 @@ public sealed record TlsOptions
     /// Uses the files of a folder: the certificate <c>tls.crt</c> of this node with its private key <c>tls.key</c>, and the
     /// authorities <c>ca.crt</c> that may issue certificates of peers. Kubernetes mounts secrets like this. The files are read
     /// again every <c>actor-udp.tls.refresh-interval</c>, so that certificates and authorities can be replaced without a
-    /// restart.
+    /// restart. If <c>actor-udp.tls.trusted-ca</c> is set, that file replaces <c>ca.crt</c>.
     /// </summary>
     /// <param name="path">The folder.</param>
     public static TlsOptions FromFolder(string path)
@@ -76,7 +76,7 @@ public sealed record TlsOptions
     {
         TlsCertificatePath = Folder,
         TlsUseThumbprintOverFile = false,
-        TlsTrustedCa = Path.Combine(Folder, AuthoritiesFile),
+        TlsTrustedCa = settings.TlsTrustedCa.Length > 0 ? settings.TlsTrustedCa : Path.Combine(Folder, AuthoritiesFile),
     };
 }
 
@@ -92,4 +92,7 @@ public sealed class TlsSetup(TlsOptions options) : Setup
 
     /// <summary>The certificates in use, for Akka's TCP transport. Set before that starts.</summary>
     internal TlsContext? Context { get; set; }
+
+    /// <summary>The setup that applies these options to Akka's TCP transport; null if there is none.</summary>
+    internal Setup? ForTcp { get; set; }
 }

@@ -1,0 +1,68 @@
+using System.Collections;
+using System.Net.Security;
+using System.Reflection;
+using Akka.Remote.Transport;
+using DotNetty.Handlers.Tls;
+using DotNetty.Transport.Channels;
+
+namespace ActorUdp.Remote;
+
+/// <summary>What TLS over Akka's TCP transport uses of the internals of Akka and DotNetty.</summary>
+internal static class TlsInternals
+{
+    private const string DotNetty = "Akka.Remote.Transport.DotNetty.DotNettyTransport";
+    private const string Mapping = "_transportMapping";
+    private const string Protocol = "ProtocolTransport";
+    private const string Wrapped = "WrappedTransport";
+    private const string Server = "ServerChannel";
+    private const string Clients = "_clientEventLoopGroup";
+    private const string Stream = "sslStream";
+
+    private static Type DotNettyType => AkkaEntry.FindType(DotNetty, AkkaEntry.Remote)!;
+
+    public static AkkaFeature Feature() => new(
+        "Sending the chain of a certificate over TCP",
+        AkkaEntry.Member("Akka.Remote.Remoting", Mapping, AkkaEntry.Remote),
+        AkkaEntry.Member("Akka.Remote.Transport.ProtocolTransportAddressPair", Protocol, AkkaEntry.Remote),
+        AkkaEntry.Field(typeof(AbstractTransportAdapter), Wrapped, typeof(Transport)),
+        AkkaEntry.That($"the field {DotNetty}.{Server}", () => Field(DotNettyType, Server).FieldType == typeof(IChannel)),
+        AkkaEntry.That($"the field {DotNetty}.{Clients}", () => Field(DotNettyType, Clients).FieldType == typeof(IEventLoopGroup)),
+        AkkaEntry.Field(typeof(TlsHandler), Stream, typeof(SslStream)),
+
+        // TcpChainSpec checks it.
+        AkkaEntry.Later("a TlsHandler that begins handshakes with the virtual methods of SslStream"));
+
+    /// <summary>The frame of Akka's protocol that ends a connection: its length, and the command DISASSOCIATE.</summary>
+    /// <param name="transport">The settings of Akka's transport.</param>
+    public static byte[] Disassociate(Config transport) =>
+        transport.GetString("byte-order", "").Equals("big-endian", StringComparison.OrdinalIgnoreCase)
+            ? [0, 0, 0, 4, 0x12, 2, 8, 2]
+            : [4, 0, 0, 0, 0x12, 2, 8, 2];
+
+    /// <summary>The transport with the node's address; null if it isn't DotNetty's.</summary>
+    public static Transport? FindDotNetty(RemoteTransport akka)
+    {
+        var mapping = (IDictionary)Field(akka.GetType(), Mapping).GetValue(akka)!;
+        if (((IEnumerable?)mapping[akka.DefaultAddress.Protocol])?.Cast<object>().ToArray() is not [var pair])
+            return null;
+        var transport = pair.GetType().GetProperty(Protocol, AkkaEntry.Any)!.GetValue(pair);
+        while (transport is AbstractTransportAdapter)
+            transport = Field(typeof(AbstractTransportAdapter), Wrapped).GetValue(transport);
+        return DotNettyType.IsInstanceOfType(transport) ? (Transport)transport : null;
+    }
+
+    public static IChannel ListenerOf(Transport transport) => (IChannel)Field(DotNettyType, Server).GetValue(transport)!;
+
+    /// <summary>Replaces the event loops at which a transport registers the connections that it opens.</summary>
+    public static void WrapClientLoops(Transport transport, Func<IEventLoopGroup, IEventLoopGroup> wrap)
+    {
+        var field = Field(DotNettyType, Clients);
+        field.SetValue(transport, wrap((IEventLoopGroup)field.GetValue(transport)!));
+    }
+
+    public static SslStream StreamOf(TlsHandler handler) => (SslStream)Field(typeof(TlsHandler), Stream).GetValue(handler)!;
+
+    public static void SetStream(TlsHandler handler, SslStream stream) => Field(typeof(TlsHandler), Stream).SetValue(handler, stream);
+
+    private static FieldInfo Field(Type owner, string name) => owner.GetField(name, AkkaEntry.Any)!;
+}
