@@ -87,7 +87,7 @@ internal sealed class AkkaSecondPath(
 
         // If the last question is still open, the port may belong to another program or system.
         if (!result.Runs || _question is not null)
-            Link.Turn.Routing.OnMissing(Link.Connection, isRefused: false, now);
+            Link.Turn.Routing.OnMissing(Link.Connection, isRefused: result.IsClosed && !AllowsUdp, now);
 
         // While messages use Akka's remoting, an answer wouldn't follow all of them.
         if (result.Runs && Link.Route.State != RouteState.Plain)
