@@ -51,7 +51,7 @@ internal sealed class EnvelopePart
     public AssignedNumber? NumberIn(NumberTable table)
     {
         var known = _number;
-        if (known is not null && ReferenceEquals(known.Table, table))
+        if (known is not null && known.TableKey == table.Key)
             return known;
         if (!_isUsed)
         {

@@ -17,7 +17,7 @@ internal sealed class NumberTable
     private readonly AssignedNumber _none;
     private int _last;
 
-    public NumberTable(int channel = 0) => (_none, Slot) = (new AssignedNumber(this, 0), channel % Slots);
+    public NumberTable(int channel = 0) => (_none, Slot) = (new AssignedNumber(Key, 0), channel % Slots);
 
     /// <summary>Identifies the table in this process. Keys are so far apart that a number can be added to one.</summary>
     public long Key { get; } = Interlocked.Add(ref _lastKey, Envelope.MaximumNumber + 1);
@@ -39,7 +39,7 @@ internal sealed class NumberTable
         {
             if (!_byBytes.TryGetValue(part, out known) && _last < Envelope.MaximumNumber)
             {
-                known = new AssignedNumber(this, _last + 1);
+                known = new AssignedNumber(Key, _last + 1);
                 _byBytes[part] = known;
                 Volatile.Write(ref _last, _last + 1);
             }
@@ -66,13 +66,13 @@ internal sealed class NumberTable
 }
 
 /// <summary>An entry of a <see cref="NumberTable"/>.</summary>
-/// <param name="table">The table that assigned the number.</param>
+/// <param name="tableKey">The key of its table. Actor references keep entries, and must not keep the table alive.</param>
 /// <param name="number">The number from 1, or 0 for none.</param>
-internal sealed class AssignedNumber(NumberTable table, int number)
+internal sealed class AssignedNumber(long tableKey, int number)
 {
     private volatile bool _isAnnounced;
 
-    public NumberTable Table => table;
+    public long TableKey => tableKey;
 
     public int Number => number;
 
