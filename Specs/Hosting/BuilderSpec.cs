@@ -130,28 +130,45 @@ public sealed class BuilderSpec
     public async Task Nodes_find_each_other_with_Akka_Discovery_and_Akka_Management()
     {
         var ports = FreePorts(2);
-        Task<HostedNode> Start(int port) => HostedNode.Start(akka => akka
-            .WithRemoting("127.0.0.1", 0)
-            .WithClustering()
-            .WithClusterBootstrap(
-                options =>
-                {
-                    options.ContactPointDiscovery.ServiceName = "shop";
-                    options.ContactPointDiscovery.StableMargin = TimeSpan.FromSeconds(1);
-                    options.ContactPoint.FilterOnFallbackPort = false;
-                },
-                autoStart: false)
-            .WithConfigDiscovery(options => options.Services =
-                [new Service { Name = "shop", Endpoints = [.. ports.Select(each => $"127.0.0.1:{each}")] }])
-            .WithActorUdp()
-            .AddStartup((system, _) => StartBootstrap(system, port)));
 
-        await using HostedNode first = await Start(ports[0]), second = await Start(ports[1]);
+        await using HostedNode first = await Discover(ports[0], ports), second = await Discover(ports[1], ports);
 
         await first.HasMembers(2);
         await second.HasMembers(2);
         await AssertUdp(first, second);
     }
+
+    [Fact]
+    public async Task A_node_that_the_discovered_cluster_refuses_starts_no_other_one_and_says_why()
+    {
+        // The lowest address may start a cluster.
+        int[] ports = [.. FreePorts(2).Order()];
+        await using var running = await Discover(ports[1], ports);
+        Akka.Cluster.Cluster.Get(running.System).Join(running.Address);
+        await running.HasMembers(1);
+
+        await using var refused = await Discover(ports[0], ports, clusterId: "other");
+
+        await Eventually.Holds(() => refused.Health().Result.Status == HealthStatus.Unhealthy, () => "The node is ready.");
+        Assert.Contains("ClusterMismatch", (await refused.Health()).Entries["actor-udp"].Description, StringComparison.Ordinal);
+        Assert.Empty(Akka.Cluster.Cluster.Get(refused.System).State.Members);
+    }
+
+    private static Task<HostedNode> Discover(int port, int[] ports, string clusterId = "default") => HostedNode.Start(akka => akka
+        .WithRemoting("127.0.0.1", 0)
+        .WithClustering()
+        .WithClusterBootstrap(
+            options =>
+            {
+                options.ContactPointDiscovery.ServiceName = "shop";
+                options.ContactPointDiscovery.StableMargin = TimeSpan.FromSeconds(1);
+                options.ContactPoint.FilterOnFallbackPort = false;
+            },
+            autoStart: false)
+        .WithConfigDiscovery(options => options.Services =
+            [new Service { Name = "shop", Endpoints = [.. ports.Select(each => $"127.0.0.1:{each}")] }])
+        .WithActorUdp(settings => settings with { ClusterId = clusterId })
+        .AddStartup((system, _) => StartBootstrap(system, port)));
 
     private static Task<HostedNode> Start(string order) => HostedNode.Start(akka =>
     {
