@@ -12,7 +12,7 @@ public static class ActorUdpGatewayEndpointRouteBuilderExtensions
     /// <summary>
     /// Accepts messages and streams over WebSockets, for programs that can only use HTTP. They connect to the address of the
     /// application and this path, such as <c>wss://shop.example/cluster</c>. Every program that can connect can send to all
-    /// recipients of this node, so restrict the access, for example with
+    /// recipients that the application has registered, but to no other actors. So restrict the access, for example with
     /// <c>app.MapActorUdpGateway("/cluster").RequireAuthorization()</c>.
     /// </summary>
     /// <remarks>

@@ -5,6 +5,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
 using Akka.Hosting;
+using Akka.Remote.Transport.DotNetty;
 
 namespace ActorUdp.Hosting;
 
@@ -77,12 +78,23 @@ public static class ActorUdpHostingExtensions
             builder.AddHocon($"{RemotingInternals.EnableSsl} = on\nactor-udp.tls.enabled = on", HoconAddMode.Prepend)
                 .AddSetup(setup);
             if (tls.HasCertificate)
-                builder.AddSetup(AkkaTls.ToAkka(setup));
+                AddForTcp(builder, AkkaTls.ToAkka(setup));
         }
         if (options.Settings is { } change)
             builder.AddHocon(change(settings.Settings).ToConfig(settings.Settings), HoconAddMode.Prepend);
         return WithProvider(builder);
     }
+
+    // Of several such setups, only one applies. AkkaTls warns if that is another one.
+    private static void AddForTcp(AkkaConfigurationBuilder builder, DotNettySslSetup own) =>
+        builder.AddSetup(own).AddStartup((system, _) =>
+        {
+            if (builder.Setups.OfType<DotNettySslSetup>().Count() > 1 && system.Settings.Setup.Get<DotNettySslSetup>().Value == own)
+            {
+                TransportLog.Of(system).Warning(
+                    "DotNettySslSetup, or Ssl in WithRemoting, has no effect, because TlsOptions provides the certificate.");
+            }
+        });
 
     private static AkkaConfigurationBuilder WithProvider(AkkaConfigurationBuilder builder)
     {

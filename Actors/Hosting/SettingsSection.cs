@@ -63,11 +63,9 @@ internal sealed partial class SettingsSection
     {
         if (!Settings.TlsEnabled)
             return null;
-
-        // TCP can't use other files, because Akka's transport only trusts the authorities of the operating system.
-        if (File.Exists(Path.Combine(Settings.TlsCertificatePath, TlsOptions.CertificateFile)) && !Settings.TlsUseThumbprintOverFile && Settings.TlsTrustedCa.Length == 0)
+        if (File.Exists(Path.Combine(Settings.TlsCertificatePath, TlsOptions.CertificateFile)) && !Settings.TlsUseThumbprintOverFile)
             return TlsOptions.FromFolder(Settings.TlsCertificatePath);
-        const string Message = "must be a folder with tls.crt, tls.key and ca.crt, without tls.trusted-ca. For other certificates, call WithActorUdp(options => options.Tls = …).";
+        const string Message = "must be a folder with tls.crt, tls.key and ca.crt. For other certificates, call WithActorUdp(options => options.Tls = …).";
         var key = SettingKeys.Of(nameof(UdpSettings.TlsCertificatePath));
         throw new ConfigurationException($"{Translate(new(ProblemSeverity.Error, key.FullName, key.TextIn(Settings), Message, ProblemKind.Relation))}");
     }

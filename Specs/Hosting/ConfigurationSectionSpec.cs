@@ -131,21 +131,23 @@ public sealed class ConfigurationSectionSpec
         await log!.Contain(warning);
     }
 
-    [Fact]
-    public async Task TLS_applies_to_UDP_and_TCP()
+    [Theory]
+    [InlineData(null)]
+    [InlineData("bundle")]
+    public async Task TLS_applies_to_UDP_and_TCP(string? trustedCa)
     {
         using var folder = new TempFolder();
         using var authority = new CertificateAuthority("shop");
         using var certificate = authority.Issue("node", ["127.0.0.1"]);
         File.WriteAllText(folder["tls.crt"], CertificateAuthority.ExportPem(certificate));
         File.WriteAllText(folder["tls.key"], CertificateAuthority.ExportKeyPem(certificate));
-        File.WriteAllText(folder["ca.crt"], CertificateAuthority.ExportPem(authority.Certificate));
+        File.WriteAllText(folder[trustedCa ?? "ca.crt"], CertificateAuthority.ExportPem(authority.Certificate));
         IConfiguration configuration = new ConfigurationBuilder().AddInMemoryCollection(new Dictionary<string, string?>
         {
             ["ActorUdp:Tls:Enabled"] = "True",
             ["ActorUdp:Tls:Certificate:Path"] = folder.Path,
             ["ActorUdp:Tls:PeerNames:0"] = "node",
-        }).Build();
+        }).AddInMemoryCollection(trustedCa is null ? [] : [new("ActorUdp:Tls:TrustedCa", folder[trustedCa])]).Build();
         Task<HostedNode> Start() => HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp(configuration.GetSection("ActorUdp")));
 
         await using HostedNode a = await Start(), b = await Start();

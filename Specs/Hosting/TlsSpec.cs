@@ -45,6 +45,21 @@ public sealed class TlsSpec : IDisposable
     }
 
     [Fact]
+    public async Task A_setup_that_the_options_replace_is_logged()
+    {
+        Warnings? log = null;
+
+        await using var node = await HostedNode.Start(akka => akka
+            .WithRemoting("127.0.0.1", 0)
+            .AddHocon(Warnings.Settings, HoconAddMode.Prepend)
+            .AddStartup((system, _) => log = new Warnings(system))
+            .AddSetup(new DotNettySslSetup(_certificate, suppressValidation: false))
+            .WithActorUdp(options => options.Tls = new TlsOptions { Certificate = () => _certificate }));
+
+        await log!.Contain("DotNettySslSetup", "has no effect");
+    }
+
+    [Fact]
     public async Task The_options_of_WithRemoting_apply_to_UDP()
     {
         using var folder = new TempFolder();

@@ -84,7 +84,7 @@ internal sealed class AkkaCertificate
         }
     }
 
-    /// <summary>Certificates in the same files that may belong to its chain. Akka doesn't send them over TCP.</summary>
+    /// <summary>Certificates in the same files that may belong to its chain.</summary>
     public X509Certificate2Collection FindOthers() =>
         _key == "path" && CertificateFiles.Read(Get("path"), Get("password")) is { } files ? files.Others : [];
 

@@ -118,7 +118,7 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
     /// Akka's TCP transport doesn't send them, so that each node needs those of the others in the store of its operating system.
     /// </summary>
     [Fact]
-    public async Task Only_UDP_sends_the_certificates_of_intermediate_authorities()
+    public async Task Only_ActorUdp_sends_the_certificates_of_intermediate_authorities()
     {
         Assert.Equal("refused", await Try(Remoting.DotNetty, SettingsOf("trusting"), SettingsOf("file chained")));
         Assert.Equal("answered", await Try(Remoting.Udp, SettingsOf("trusting"), SettingsOf("file chained")));
