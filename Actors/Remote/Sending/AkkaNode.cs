@@ -18,6 +18,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
 
     // The system that has answered that it doesn't have ActorUdp.
     private Address? _plain;
+    private MonotonicNanos _tcpFailedAt = new(PeerSnapshot.Never);
 
     /// <summary>Any thread.</summary>
     public RemotePeer[] Peers => _peers;
@@ -102,9 +103,11 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
     /// <summary>A connection over TCP that began at some time has failed.</summary>
     public void OnTcpFailed(MonotonicNanos began, MonotonicNanos now)
     {
-        OnGated(began);
-        if (link.Route.IsOverdue(now))
-            OnVacant(began);
+        OnGated(_tcpFailedAt = began);
+
+        // A node may have only UDP, so that path must fail, too.
+        if (!link.Route.IsOverdue(now) && link.Connection.State == OutboundState.BackingOff)
+            link.Connection.Verify(now);
     }
 
     /// <summary>At some time, Akka's own remoting would have dropped a message to the node.</summary>
@@ -131,6 +134,8 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
         var more = false;
         if (!remoting.HasTcp && link.Connection.State == OutboundState.BackingOff && link.Waits.Unavailable is { IsRefusal: true })
             OnVacant(now);
+        else if (link.Route.IsOverdue(now))
+            OnVacant(_tcpFailedAt);
         foreach (var peer in _peers)
         {
             var backlog = peer.Backlog;
