@@ -30,6 +30,14 @@ internal sealed class RefusedPeers(TransportCore core)
     public void OnTlsFailed(PeerAddress peer, string cause, bool isInbound = false) =>
         Add(peer, $"{ReasonText.Of(UnavailableReason.TlsFailed, peer.ToString())}: {cause}", reject: null, isInbound);
 
+    /// <summary>Over TCP, a node that refuses a certificate only closes the connection, after the handshake.</summary>
+    public void OnClosedAfterTls(PeerAddress peer) => Add(
+        peer,
+        $"{peer.HostAndPort} completes the TLS handshake over TCP, but Akka.Remote can't connect to it. "
+            + "Its log says whether it refuses this node's certificate",
+        reject: null,
+        isInbound: false);
+
     /// <summary>A peer may accept this node's connection, and still fail to open its own. Then its answers never arrive.</summary>
     public void OnDialerFailed(InboundHandshakeFailure failed)
     {
