@@ -98,7 +98,9 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
             link.Drop(UndeliveredReason.Closed);
         try
         {
-            await core.Supervisor.Ask<Done>(new ShutDown(_closeTime), 4 * _closeTime).ConfigureAwait(false);
+            // Ask counts real time, and virtual time may be slower.
+            var timeout = (core.Environment.Network.IsSimulated ? 60 : 4) * _closeTime;
+            await core.Supervisor.Ask<Done>(new ShutDown(_closeTime), timeout).ConfigureAwait(false);
         }
         catch (AskTimeoutException)
         {
