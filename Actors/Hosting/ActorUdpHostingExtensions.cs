@@ -89,7 +89,8 @@ public static class ActorUdpHostingExtensions
     private static void AddForTcp(AkkaConfigurationBuilder builder, DotNettySslSetup own) =>
         builder.AddSetup(own).AddStartup((system, _) =>
         {
-            if (builder.Setups.OfType<DotNettySslSetup>().Count() > 1 && system.Settings.Setup.Get<DotNettySslSetup>().Value == own)
+            var hasOthers = builder.Setups.OfType<DotNettySslSetup>().Count() > 1;
+            if (hasOthers && system.Settings.Setup.Get<DotNettySslSetup>().Value == own)
             {
                 TransportLog.Of(system).Warning(
                     "DotNettySslSetup, or Ssl in WithRemoting, has no effect, because TlsOptions provides the certificate.");

@@ -26,7 +26,8 @@ internal static class TlsInternals
         AkkaEntry.Member("Akka.Remote.Transport.ProtocolTransportAddressPair", Protocol, AkkaEntry.Remote),
         AkkaEntry.Field(typeof(AbstractTransportAdapter), Wrapped, typeof(Transport)),
         AkkaEntry.That($"the field {DotNetty}.{Server}", () => Field(DotNettyType, Server).FieldType == typeof(IChannel)),
-        AkkaEntry.That($"the field {DotNetty}.{Clients}", () => Field(DotNettyType, Clients).FieldType == typeof(IEventLoopGroup)),
+        AkkaEntry.That($"the field {DotNetty}.{Clients}", () =>
+            Field(DotNettyType, Clients).FieldType == typeof(IEventLoopGroup)),
         AkkaEntry.Field(typeof(TlsHandler), Stream, typeof(SslStream)),
 
         // TcpChainSpec checks it.
@@ -62,7 +63,8 @@ internal static class TlsInternals
 
     public static SslStream StreamOf(TlsHandler handler) => (SslStream)Field(typeof(TlsHandler), Stream).GetValue(handler)!;
 
-    public static void SetStream(TlsHandler handler, SslStream stream) => Field(typeof(TlsHandler), Stream).SetValue(handler, stream);
+    public static void SetStream(TlsHandler handler, SslStream stream) =>
+        Field(typeof(TlsHandler), Stream).SetValue(handler, stream);
 
     private static FieldInfo Field(Type owner, string name) => owner.GetField(name, AkkaEntry.Any)!;
 }

@@ -96,8 +96,8 @@ internal sealed class AkkaSecondPath(
 
     private async Task<PortCheck> CheckAsync(bool isSettling)
     {
-        // A node that responds over UDP has ActorUdp. One that doesn't may have a wrong certificate, and Akka ends a node whose TLS
-        // handshake over TCP fails. So a connection without a handshake isn't tried with TLS either.
+        // A node that responds over UDP has ActorUdp. One that doesn't may have a wrong certificate, and Akka ends a node whose
+        // TLS handshake over TCP fails. So a connection without a handshake isn't tried with TLS either.
         var asksUdp = remoting.Tls?.DialsTls == true && AllowsUdp && !isSettling;
         return asksUdp && await RespondsOverUdpAsync(addresses: 1).ConfigureAwait(false)
             ? default

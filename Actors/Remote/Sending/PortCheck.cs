@@ -12,7 +12,8 @@ namespace ActorUdp.Remote;
 /// <param name="IsClosed">Whether the network has said that there is no such port or host.</param>
 /// <param name="IsLate">Whether the port has neither accepted nor refused the connection in time.</param>
 /// <param name="TlsProblem">Why the TLS handshake has failed.</param>
-internal readonly record struct PortCheck(bool Runs = false, bool IsClosed = false, bool IsLate = false, string? TlsProblem = null)
+internal readonly record struct PortCheck(
+    bool Runs = false, bool IsClosed = false, bool IsLate = false, string? TlsProblem = null)
 {
     // A new attempt finds a host that returns sooner than TCP's own retransmissions do.
     private static readonly TimeSpan _connectTimeout = TimeSpan.FromSeconds(5);

@@ -133,10 +133,10 @@ internal static class AkkaTls
         if (UsesOptions(setup))
         {
             string[] keys = ["path", "thumbprint", "common-name"];
-            if (keys.Any(key => config.GetString($"{section}.ssl.certificate.{key}", "") is [_, ..] value && value != options.Folder))
+            if (keys.Any(key => config.GetString($"{section}.ssl.certificate.{key}", "") is [_, ..] set && set != options.Folder))
                 yield return $"{section}.ssl.certificate has no effect, because TlsOptions provides the certificate.";
             if (!settings.TlsRequireMutualAuthentication)
-                yield return $"require-mutual-authentication = off {NotOnTcp}, which always requires a certificate with TlsOptions.";
+                yield return $"require-mutual-authentication = off {NotOnTcp}, where TlsOptions requires a certificate.";
             yield break;
         }
         var ignored = options.Shared is null ? nameof(TlsOptions)

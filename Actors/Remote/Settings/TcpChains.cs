@@ -80,7 +80,8 @@ internal sealed class TcpChains(TlsContext tls, bool isMutual) : ChannelHandlerA
     }
 
     /// <summary>Replaces the stream of a handler until the handshake begins, and passes the chains to that stream.</summary>
-    private sealed class HandshakeStart(TlsHandler handler, SslStreamCertificateContext own, X509ChainPolicy policy, bool isMutual)
+    private sealed class HandshakeStart(
+        TlsHandler handler, SslStreamCertificateContext own, X509ChainPolicy policy, bool isMutual)
         : SslStream(new MemoryStream())
     {
         private readonly SslStream _stream = TlsInternals.StreamOf(handler);

@@ -96,7 +96,7 @@ internal sealed class PeerReceiver(InboundLink link) : EndpointActor(link, Endpo
             if (Core.Remoting is { } remoting && (message.Head.Length > 0 || message.Payload.Span is [>= IRemoting.FirstByte, ..]))
             {
                 if (_link.IsWebSocket)
-                    Core.Reports.OnDropped(new(_link.Peer, MessageDropReason.UnknownRecipient, "a WebSocket can't reach actors by path"));
+                    Core.Reports.OnDropped(new(_link.Peer, MessageDropReason.UnknownRecipient, "an actor, over a WebSocket"));
                 else
                     remoting.OnMessage(_link, message);
                 StreamThreads.OnMessages();

@@ -28,7 +28,7 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
     /// <summary>The address that the peer has connected from, if it answers only at another one.</summary>
     public IPAddress? FalseSource { get; private set; }
 
-    /// <summary>Why the last attempt has failed, if that says more than a refusal over UDP; null after a successful one.</summary>
+    /// <summary>Why the last attempt has failed, if a refusal over UDP says less; null after a successful one.</summary>
     public Refusal? Problem { get; protected set; }
 
     public abstract RouteFacts Facts { get; }

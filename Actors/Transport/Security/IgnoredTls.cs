@@ -29,8 +29,10 @@ internal static class IgnoredTls
         [
             (settings.TlsValidateCertificateHostname, Key(nameof(UdpSettings.TlsValidateCertificateHostname)), ownValidator),
             (settings.TlsSuppressValidation, suppress, ownValidator),
-            (settings.TlsCertificatePath is [_, ..] path && path != folder, Key(nameof(UdpSettings.TlsCertificatePath)), certificate),
-            (settings.TlsCertificatePassword.Length > 0 && folder is null, Key(nameof(UdpSettings.TlsCertificatePassword)), certificate),
+            (settings.TlsCertificatePath is [_, ..] path && path != folder,
+                Key(nameof(UdpSettings.TlsCertificatePath)), certificate),
+            (settings.TlsCertificatePassword.Length > 0 && folder is null,
+                Key(nameof(UdpSettings.TlsCertificatePassword)), certificate),
             (settings.TlsThumbprint.Length > 0, Key(nameof(UdpSettings.TlsThumbprint)), certificate),
             (settings.TlsPeerNames.Count > 0, Key(nameof(UdpSettings.TlsPeerNames)), validator),
             (options.PeerNames.Count > 0, "TlsOptions.PeerNames", validator),
@@ -39,7 +41,8 @@ internal static class IgnoredTls
             (options.TrustedAuthorities.Count > 0, "TlsOptions.TrustedAuthorities", suppressed),
             (hasRules && hasNone && !settings.TlsEnabled, nameof(TlsOptions), "TLS is off"),
         ];
-        return all.Where(one => one.IsSet && one.Reason is not null).Select(one => $"{one.Name} has no effect, because {one.Reason}.");
+        return all.Where(one => one.IsSet && one.Reason is not null)
+            .Select(one => $"{one.Name} has no effect, because {one.Reason}.");
     }
 
     private static string Key(string property) => SettingKeys.Of(property).FullName;

@@ -54,7 +54,8 @@ internal sealed class OwnChain(PeerRules rules, Func<TrustedAuthorities> authori
             chain.ChainPolicy.ExtraStore.AddRange(Download(own.Certificate, chain.ChainPolicy.ExtraStore));
         _isPartial = IsPartial(chain, own.Certificate);
         var problem = rules.ProblemOfOwn(chain) is { } rule
-            ? $"Nodes that trust the same authorities refuse this node's certificate, {NodeCertificate.Describe(own.Certificate)}: {rule}"
+            ? "Nodes that trust the same authorities refuse this node's certificate, "
+                + $"{NodeCertificate.Describe(own.Certificate)}: {rule}"
             : null;
         return (own.With(IssuersIn(chain)), problem);
     }

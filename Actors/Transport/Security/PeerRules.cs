@@ -27,7 +27,7 @@ internal sealed class PeerRules(UdpSettings settings, TlsOptions options, Func<T
     /// <summary>Whether code of the application decides about certificates.</summary>
     public bool CallsApplication => options.Validator is not null || options.Shared?.Validator is not null;
 
-    /// <summary>This node's intermediate certificates, for peers that don't send theirs. They aren't trusted by themselves.</summary>
+    /// <summary>This node's intermediate certificates, for peers that don't send theirs. They add no trust.</summary>
     public X509Certificate2[] Intermediates { get; set; } = [];
 
     /// <summary>How the chain of a peer's certificate is built. Nothing is downloaded for it.</summary>
@@ -139,7 +139,10 @@ internal sealed class PeerRules(UdpSettings settings, TlsOptions options, Func<T
         if (status == X509ChainStatusFlags.NoError)
             return null;
         if ((status & NotTrusted) != 0)
-            return (SecureExchangeProblem.Untrusted, WhyUntrusted(chain, status), "no trusted authority has issued the certificate");
+        {
+            const string ForPeer = "no trusted authority has issued the certificate";
+            return (SecureExchangeProblem.Untrusted, WhyUntrusted(chain, status), ForPeer);
+        }
         if ((status & X509ChainStatusFlags.NotTimeValid) != 0)
         {
             var now = time.GetUtcNow();
@@ -163,12 +166,13 @@ internal sealed class PeerRules(UdpSettings settings, TlsOptions options, Func<T
 
     private string WhyUntrusted(X509Chain chain, X509ChainStatusFlags status)
     {
-        var file = settings.TlsTrustedCa is [_, ..] path ? path : $"the file that {KeyOf(nameof(UdpSettings.TlsTrustedCa))} names";
+        var file = settings.TlsTrustedCa is [_, ..] set ? set : $"the file that {KeyOf(nameof(UdpSettings.TlsTrustedCa))} names";
         var issuer = chain.ChainElements[^1].Certificate.Issuer;
-        var listed = chain.ChainElements.Select(element => element.Certificate).LastOrDefault(authorities().Certificates.Contains);
+        var listed = chain.ChainElements.Select(element => element.Certificate)
+            .LastOrDefault(authorities().Certificates.Contains);
         if (listed is not null && listed.Subject != listed.Issuer && !status.HasFlag(X509ChainStatusFlags.NotSignatureValid))
         {
-            return $"its chain leads to {NodeCertificate.Describe(listed)}, which this node lists, but which isn't a root authority. "
+            return $"its chain leads to {NodeCertificate.Describe(listed)}, which is listed but isn't a root authority. "
                 + $"Add the certificate of {issuer} to {file} here.";
         }
         var advice = status.HasFlag(X509ChainStatusFlags.PartialChain)

@@ -57,7 +57,8 @@ public sealed class GatewayClientSpec : NodesSpec
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         socket.Connect(listener.LocalEndpoint);
         var (near, far) = (Open(socket, isServer: false), Open(listener.AcceptSocket(), isServer: true));
-        var path = new StreamSocket(far, socket.LocalEndPoint!.Serialize(), core.Buffers.Pool, TimeProvider.System, _timeout, _timeout);
+        var path = new StreamSocket(
+            far, socket.LocalEndPoint!.Serialize(), core.Buffers.Pool, TimeProvider.System, _timeout, _timeout);
         Assert.True(core.Ports.TryReserve(0));
         _ = core.Ports.ReceiveAsync(path, 0);
 

@@ -22,7 +22,8 @@ public sealed class IgnoredTlsSpec : TlsNodesSpec
 
     [Theory]
     [InlineData("folder", "actor-udp.tls.certificate.path = other", "certificate.path has no effect")]
-    [InlineData("folder", "actor-udp.tls.certificate { use-thumbprint-over-file = on, thumbprint = ab }", "thumbprint has no effect")]
+    [InlineData(
+        "folder", "actor-udp.tls.certificate { use-thumbprint-over-file = on, thumbprint = ab }", "thumbprint has no effect")]
     [InlineData("folder", "actor-udp.tls.suppress-validation = on", "ca.crt has no effect")]
     [InlineData("folder", "actor-udp.tls.require-mutual-authentication = off", "authentication = off has no effect")]
     [InlineData("folder", "akka.remote.dot-netty.tcp.ssl.certificate.path = other", "ssl.certificate has no effect")]

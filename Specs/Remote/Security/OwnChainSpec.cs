@@ -116,7 +116,7 @@ public sealed class OwnChainSpec : TlsNodesSpec
         names.AddDnsName("shop.example");
         request.CertificateExtensions.Add(names.Build(critical: true));
         if (web is not null)
-            request.CertificateExtensions.Add(new X509AuthorityInformationAccessExtension(null, [$"http://{web.LocalEndpoint}/ca"]));
+            request.CertificateExtensions.Add(new X509AuthorityInformationAccessExtension(null, [$"http://{web.LocalEndpoint}"]));
         var now = DateTimeOffset.UtcNow;
         using var certificate = request.Create(issuer.Certificate, now.AddMinutes(-1), now.AddDays(1), [1]);
         return certificate.CopyWithPrivateKey(key);

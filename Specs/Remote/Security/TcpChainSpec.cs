@@ -47,7 +47,8 @@ public sealed class TcpChainSpec : TlsNodesSpec
 
         other.ActorSelection($"{node.Provider.DefaultAddress}/user").Tell(new Identify(0));
 
-        await log.FishForMessageAsync(line => $"{line}".Contains("Rejected incoming connection", StringComparison.Ordinal), Patience);
+        await log.FishForMessageAsync(
+            line => $"{line}".Contains("Rejected incoming connection", StringComparison.Ordinal), Patience);
     }
 
     private ActorSystem Start(string way, CertificateAuthority issuer)

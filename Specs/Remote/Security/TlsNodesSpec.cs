@@ -64,7 +64,8 @@ public abstract class TlsNodesSpec : IAsyncLifetime
     {
         var config = Configuration(Remoting.Udp, $"actor-udp.tls.refresh-interval = 1 h\n{settings}")
             .WithFallback(ConfigurationFactory.FromResource<RemoteSettings>("Akka.Remote.Configuration.Remote.conf"));
-        var tls = AkkaTls.Create(ActorSystemSetup.Create(setups), config, "akka.remote.dot-netty.tcp", _log, TimeProvider.System)!;
+        var tls = AkkaTls.Create(
+            ActorSystemSetup.Create(setups), config, "akka.remote.dot-netty.tcp", _log, TimeProvider.System)!;
         Assert.NotNull(tls.Certificate);
         return tls;
     }
@@ -88,6 +89,7 @@ public abstract class TlsNodesSpec : IAsyncLifetime
 
         public override bool IsErrorEnabled => true;
 
-        protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) => Lines.Enqueue($"{message}");
+        protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) =>
+            Lines.Enqueue($"{message}");
     }
 }
