@@ -146,6 +146,8 @@ internal sealed class AkkaSecondPath(
         else if (!exists)
         {
             Node.OnGated(_askedAt);
+            if (remoting.Tls?.DialsTls == true)
+                Core.Peers.Refused.OnClosedAfterTls(Link.Peer);
         }
     }
 
