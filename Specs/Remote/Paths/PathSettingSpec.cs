@@ -54,6 +54,31 @@ public sealed class PathSettingSpec : TwoPathsSpec
     public Task A_node_with_DotNetty_is_reached(string path) => Start("a", path).Reaches(Start("b", Remoting.DotNetty));
 
     [Fact]
+    public async Task With_tcp_messages_do_not_wait_long_for_a_closed_port()
+    {
+        using var ports = new ClosedPorts();
+        var node = Start("a", Tcp + "akka.remote { retry-gate-closed-for = 1 s, dot-netty.tcp.connection-timeout = 5 m }");
+        var probe = node.Probe();
+
+        node.Provider.ResolveActorRef($"akka.tcp://b@127.0.0.1:{ports.Next()}/user").Tell(new Identify(0), probe);
+
+        Assert.IsType<Nobody>((await probe.ExpectMsgAsync<ActorIdentity>(_timeout)).Subject);
+    }
+
+    [Fact]
+    public async Task A_node_offers_no_idle_connection_while_its_UDP_port_is_taken()
+    {
+        using var other = UdpPort.Take(out var number);
+        var node = Start("a", port: number);
+        using var port = new FailoverPort(UdpTransport.Get(node.System).Core, node.System.Log, node.Uid);
+        var request = new FailoverMessage.Request(node.Uid, 1, 0);
+
+        Assert.Null(port.Offer(request));
+        other.Dispose();
+        await Eventually.Holds(() => port.Offer(request) is not null, () => "There is no offer.");
+    }
+
+    [Fact]
     public async Task The_restart_of_a_proxy_is_no_sign_of_a_crash()
     {
         const string Failover = "actor-udp.fast-failover = on\nakka.cluster.downing-provider-class = \"\"\n";

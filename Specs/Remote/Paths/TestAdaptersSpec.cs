@@ -139,6 +139,18 @@ public sealed class TestAdaptersSpec : NodesSpec
         await events.FishForMessageAsync(happened => happened is AssociatedEvent, _timeout);
     }
 
+    [Fact]
+    public async Task A_disconnection_without_a_reason_has_no_gate()
+    {
+        await Connect(Remoting.Udp, Remoting.Udp);
+        var events = _a.Subscribe(typeof(DisassociatedEvent));
+
+        await Command(new ForceDisassociate(_b.Address));
+
+        await events.ExpectMsgAsync<DisassociatedEvent>(_timeout);
+        await Exchange();
+    }
+
     private void Create(Remoting a, Remoting b, string settings)
     {
         (_a, _b) = (Start("a", a, Adapters + settings), Start("b", b, Adapters + settings));
