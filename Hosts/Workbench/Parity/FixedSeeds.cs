@@ -25,5 +25,14 @@ internal static class FixedSeeds
 
         // A client is killed and restarts at the same address. Its first question must be answered.
         155854,
+
+        // A caller restarts with open questions.
+        272,
+
+        // A long job on the channel-executor.
+        508,
+
+        // Actors block all threads of the default dispatcher while they ask.
+        944,
     ];
 }

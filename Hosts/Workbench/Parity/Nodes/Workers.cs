@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using ActorUdp.Workbench.Parity.Scenarios;
-using Akka.Dispatch;
 
 namespace ActorUdp.Workbench.Parity.Nodes;
 
