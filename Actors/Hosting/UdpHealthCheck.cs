@@ -59,7 +59,9 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
         {
             var refused = AkkaAddresses.TryToPeer(peer.Address, out var name) ? remoting.Core.Peers.Refused.Find(name) : null;
             if (refused is not null && (refused.IsInbound || IsMissing(peer)))
-                problems.Add($"A connection with {peer.Address} was refused: {refused.Text}.");
+                problems.Add($"A connection with {peer.Address} has failed: {refused.Text}.");
+            else if (IsMissing(peer) && remoting.Peers.Find(peer.Address)?.Snapshot.Link?.Waits.OnSecondPath is { } open)
+                problems.Add($"{open.Text}. Check that the node is running, its log, and that both nodes use TLS or neither.");
             else if (IsMissing(peer))
                 silent.Add(peer);
         }

@@ -5,10 +5,11 @@ using Akka.Remote.Transport.DotNetty;
 
 namespace ActorUdp.Specs.Hosting;
 
-/// <summary>A seed node answers, but the connection is refused. In real time, because Akka's deadline for seed nodes is.</summary>
+/// <summary>A seed node answers, but the connection is refused. In real time, like Akka's deadline for seed nodes.</summary>
 [Trait("Category", "Slow")]
 public sealed class RefusedSeedSpec : IDisposable
 {
+    private const string OnlyTcp = "actor-udp.path = tcp";
     private const string Waits = "This node doesn't start a new cluster";
 
     private readonly TempFolder _folder = new();
@@ -69,6 +70,27 @@ public sealed class RefusedSeedSpec : IDisposable
     }
 
     [Fact]
+    public async Task A_seed_node_that_refuses_a_certificate_over_TCP_counts_too()
+    {
+        await using var seed = await Found(Start(OnlyTcp, Write("seed", _old, _old)));
+        await using var first = await Start(OnlyTcp, Write("first", _new, _old));
+
+        // Akka ends the node if the connection closes before it has seen the end of the handshake.
+        var isHeldBack = IsHeldBack(first, seed, "whether it refuses this node's certificate");
+        await await Task.WhenAny(isHeldBack, first.System.WhenTerminated);
+    }
+
+    [Fact]
+    public async Task The_health_check_does_not_blame_the_network_if_a_TCP_port_accepts_connections()
+    {
+        await using HostedNode other = await Start(OnlyTcp, Write("other", _old, _old)), node = await Start();
+
+        Cluster.Get(node.System).JoinSeedNodes([other.Address.WithProtocol("akka.tcp")]);
+
+        await HasHealth(node, HealthStatus.Degraded, "has accepted a connection over TCP");
+    }
+
+    [Fact]
     public async Task The_first_seed_node_starts_a_cluster_once_the_other_one_has_stopped()
     {
         await using var first = await Start("actor-udp.cluster-id = other");
@@ -117,9 +139,10 @@ public sealed class RefusedSeedSpec : IDisposable
 
     private static async Task HasHealth(HostedNode node, HealthStatus status, string cause)
     {
-        await Eventually.Holds(() => Health(node).Status == status, () => Health(node).Description!);
-        Assert.Contains(cause, Health(node).Description, StringComparison.Ordinal);
-        Assert.DoesNotContain("the network", Health(node).Description, StringComparison.Ordinal);
+        HealthReportEntry health = default;
+        await Eventually.Holds(() => (health = Health(node)).Status == status, () => health.Description!);
+        Assert.Contains(cause, health.Description, StringComparison.Ordinal);
+        Assert.DoesNotContain("the network", health.Description, StringComparison.Ordinal);
     }
 
     /// <summary>Lets the first seed node join, and waits until Akka would have started a new cluster.</summary>

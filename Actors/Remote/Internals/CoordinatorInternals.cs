@@ -1,6 +1,6 @@
 namespace ActorUdp.Remote;
 
-/// <summary>Finds out where a shard coordinator keeps its state. By name, because the application may lack the packages.</summary>
+/// <summary>Finds where a shard coordinator keeps its state. By name, because the application may lack the packages.</summary>
 internal static class CoordinatorInternals
 {
     private const string Settings = "Akka.Cluster.Sharding.ClusterShardingSettings";

@@ -11,9 +11,13 @@ internal sealed class PeerWaits(PeerLink link)
     private TaskCompletionSource<bool>? _drained;
     private List<SpaceWaiter>? _spaceWaiters;
     private volatile PeerUnavailableException? _unavailable;
+    private volatile Refusal? _onSecondPath;
 
     /// <summary>Why the peer is unavailable, or null.</summary>
     public PeerUnavailableException? Unavailable => _unavailable;
+
+    /// <summary>The <see cref="SecondPath.Problem"/> after the last turn, while no path is found.</summary>
+    public Refusal? OnSecondPath => _onSecondPath;
 
     /// <summary>Whether a task waits until the peer is connected.</summary>
     public bool IsAwaited => Volatile.Read(ref _connected) is not null;
@@ -85,6 +89,7 @@ internal sealed class PeerWaits(PeerLink link)
     public void Check()
     {
         var connection = link.Connection;
+        _onSecondPath = link.Route.IsUndecided ? link.SecondPath.Problem : null;
 
         // A connection that rests dials again for the next one who waits.
         if (connection.State == OutboundState.Idle)

@@ -31,14 +31,16 @@ internal sealed class RefusedPeers(TransportCore core)
         Add(peer, $"{ReasonText.Of(UnavailableReason.TlsFailed, peer.ToString())}: {cause}", reject: null, isInbound);
 
     /// <summary>Over TCP, a node that refuses a certificate only closes the connection, after the handshake.</summary>
+    /// <remarks>Akka's next attempt may only fail at its <c>connection-timeout</c>.</remarks>
     public void OnClosedAfterTls(PeerAddress peer) => Add(
         peer,
         $"{peer.HostAndPort} completes the TLS handshake over TCP, but Akka.Remote can't connect to it. "
             + "Its log says whether it refuses this node's certificate",
         reject: null,
-        isInbound: false);
+        isInbound: false,
+        longer: core.Remoting!.Patience.Answer + core.Remoting.Patience.Gate);
 
-    /// <summary>A peer may accept this node's connection, and still fail to open its own. Then its answers never arrive.</summary>
+    /// <summary>A peer may accept this node's connection, but fail to open its own. Then its answers never arrive.</summary>
     public void OnDialerFailed(InboundHandshakeFailure failed)
     {
         if (failed.Uid == 0 || failed.Failure.Problem == SecureExchangeProblem.Incomplete)
@@ -61,7 +63,7 @@ internal sealed class RefusedPeers(TransportCore core)
             _last.TryRemove(new(peer, last));
     }
 
-    private void Add(PeerAddress peer, string text, RejectReason? reject, bool isInbound)
+    private void Add(PeerAddress peer, string text, RejectReason? reject, bool isInbound, long longer = 0)
     {
         var now = Now;
         if (!_last.ContainsKey(peer))
@@ -73,7 +75,7 @@ internal sealed class RefusedPeers(TransportCore core)
             if (_last.Count >= (core.Peers.Find(peer)?.IsRequested == true ? Maximum : Maximum / 2))
                 return;
         }
-        var pause = Math.Max(PeerRoute.TlsPause, MonotonicNanos.ToNanos(core.Protocol.ReconnectBackoffMaximum));
+        var pause = longer + Math.Max(PeerRoute.TlsPause, MonotonicNanos.ToNanos(core.Protocol.ReconnectBackoffMaximum));
         var attempt = MonotonicNanos.ToNanos(core.Protocol.HandshakeTimeout);
         _last[peer] = new(text.TrimEnd('.'), reject, isInbound, now + pause + Math.Max(attempt, PeerRoute.SecondPathPatience));
     }

@@ -18,6 +18,7 @@ internal sealed class FirstSeedQueue(UdpRemoting remoting, SeedCheck seeds, IAct
     private readonly UnboundedMessageQueue _queue = new();
     private long _tickAt = remoting.Core.Clock.Now.Value;
     private long? _warnAt;
+    private bool _hasWaitedForTcp;
 
     // How much longer ticks are withheld. It outlasts a refusal, so that a seed node that accepts this one has time to answer.
     private long _remaining;
@@ -50,6 +51,10 @@ internal sealed class FirstSeedQueue(UdpRemoting remoting, SeedCheck seeds, IAct
         (_remaining, _tickAt) = (_remaining - Math.Min(now - _tickAt, TwoTicks), now);
         if (seeds.IsUndecided)
             _remaining = Math.Max(_remaining, TwoTicks);
+
+        // Akka may need its connection-timeout to fail. Only once, because a proxy also accepts connections for a stopped node.
+        if (!_hasWaitedForTcp && now + TwoTicks >= _warnAt && seeds.IsUndecidedOverTcp)
+            (_remaining, _hasWaitedForTcp) = (Math.Max(_remaining, remoting.Patience.Answer + remoting.Patience.Gate), true);
         foreach (var refused in seeds.Refusals)
             _remaining = Math.Max(_remaining, refused.Until - now);
         if (_remaining <= 0)
