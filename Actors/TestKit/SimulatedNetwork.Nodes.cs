@@ -94,6 +94,13 @@ public sealed partial class SimulatedNetwork
         ArgumentNullException.ThrowIfNull(config);
         ThrowIfBadName(name);
         ThrowIfRunning(name);
+        SimulatedNode? node = null;
+        _time.Alone(() => node = Start(name, config));
+        return node!;
+    }
+
+    private SimulatedNode Start(string name, Config config)
+    {
         var remoting = RemotingConfig.Of(config, name);
         var whole = remoting?.Apply(config, _time) ?? config.WithFallback(ConfigFor(name));
 
@@ -159,7 +166,10 @@ public sealed partial class SimulatedNetwork
     /// <param name="name">The node's name.</param>
     /// <remarks>To simulate a machine that fails, call <see cref="Isolate"/> first. Peers then receive no error.</remarks>
     /// <exception cref="InvalidOperationException">It is not running.</exception>
-    public async Task Crash(string name)
+    public Task Crash(string name) => Crash(name, () => { });
+
+    /// <summary>Crashes a node, and runs an action before its actors stop.</summary>
+    internal async Task Crash(string name, Action crashed)
     {
         var node = Running(name);
         if (Time == SimulatedTime.Virtual)
@@ -167,15 +177,18 @@ public sealed partial class SimulatedNetwork
             // Wait until all actors have handled their messages.
             await Advance(TimeSpan.Zero).ConfigureAwait(false);
         }
-        node.HasCrashed = true;
-        node.Network.Sever();
-        Abandon(node);
 
         // A shutdown that has begun may wait for virtual time. The rest of it can't be seen, because the node is cut off.
         var isEnding = Time == SimulatedTime.Virtual && CoordinatedShutdown.Get(node.System).ShutdownReason is not null;
-        if (isEnding)
+        _time.Alone(() =>
+        {
+            node.HasCrashed = true;
+            node.Network.Sever();
+            Abandon(node);
             ((ExtendedActorSystem)node.System).Abort();
-        await (isEnding ? Advance(TimeSpan.Zero) : Kill(node.System)).ConfigureAwait(false);
+            crashed();
+        });
+        await (isEnding ? Advance(TimeSpan.Zero) : node.System.WhenTerminated.WaitAsync(_patience)).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -303,7 +316,9 @@ public sealed partial class SimulatedNetwork
 
     private async Task End(IEnumerable<SimulatedNode> nodes)
     {
-        var ended = Task.WhenAll(nodes.Where(n => !n.System.WhenTerminated.IsCompleted).Select(n => n.System.Terminate()));
+        var ended = Task.CompletedTask;
+        _time.Alone(() =>
+            ended = Task.WhenAll(nodes.Where(n => !n.System.WhenTerminated.IsCompleted).Select(n => n.System.Terminate())));
         await _time.Until(ended, Time == SimulatedTime.Virtual ? _longestShutdown : _patience).ConfigureAwait(false);
     }
 

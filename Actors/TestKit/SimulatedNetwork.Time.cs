@@ -66,7 +66,10 @@ public sealed partial class SimulatedNetwork
     /// messages while the spec still sends others, and datagrams could contain different messages in each run. Needs virtual
     /// time.
     /// </summary>
-    /// <param name="action">The action. It runs on the caller's thread, and must not wait for an actor.</param>
+    /// <param name="action">
+    /// The action. It runs on the caller's thread. If it blocks to wait for a task, as <c>ClusterSharding.Start</c> does, actors
+    /// run until that task is complete. No time passes.
+    /// </param>
     /// <returns>A task that completes when all actors have handled their messages.</returns>
     /// <exception cref="InvalidOperationException">The network uses real time, or another call is advancing the time.</exception>
     public Task AtOnce(Action action)
@@ -76,11 +79,14 @@ public sealed partial class SimulatedNetwork
         return _time.AtOnce(action);
     }
 
+    /// <summary>Like <see cref="AtOnce"/>, but blocks until the actors have handled their messages.</summary>
+    internal void Alone(Action action) => _time.Alone(action);
+
     /// <summary>Stops all actors of a node until <see cref="Resume"/>, like SIGSTOP. Needs virtual time.</summary>
     internal void Pause(string name) => ((VirtualTime)_time).Turns.Pause(this[name].System);
 
     /// <summary>Like <see cref="Pause"/>, but the transport continues, as if the thread pool were blocked.</summary>
     internal void Block(string name) => ((VirtualTime)_time).Turns.Pause(this[name].System, except: UdpTransport.Dispatcher);
 
-    internal void Resume(string name) => ((VirtualTime)_time).Turns.Resume(this[name].System);
+    internal void Resume(string name) => Alone(() => ((VirtualTime)_time).Turns.Resume(this[name].System));
 }

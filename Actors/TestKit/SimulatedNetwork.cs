@@ -36,7 +36,7 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
         _patience = patience ?? TimeSpan.FromSeconds(30);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(_patience, TimeSpan.Zero, nameof(patience));
         Time = time;
-        _time = time == SimulatedTime.Virtual ? new VirtualTime(_patience) : new RealTime();
+        _time = time == SimulatedTime.Virtual ? new VirtualTime(_patience, seed) : new RealTime();
         _beginning = _time.Now;
         _fabric = new Fabric(seed, () => _time.Now, _time.Arriving);
         _time.Fabric = _fabric;

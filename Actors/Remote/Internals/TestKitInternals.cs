@@ -1,3 +1,5 @@
+using System.Reflection;
+
 namespace ActorUdp.Remote;
 
 /// <summary>
@@ -6,6 +8,10 @@ namespace ActorUdp.Remote;
 /// </summary>
 internal static class TestKitInternals
 {
+    /// <summary>Akka's random number generator of each thread. Null: this Akka has none.</summary>
+    public static ThreadLocal<Random>? Randoms { get; } = typeof(Akka.Util.ThreadLocalRandom)
+        .GetField("_rng", BindingFlags.Static | BindingFlags.NonPublic)?.GetValue(null) as ThreadLocal<Random>;
+
     /// <summary>The sections in which the TestKit replaces an executor or a class that would use real time.</summary>
     public static AkkaFeature Feature(ActorSystem system)
     {
@@ -15,6 +21,7 @@ internal static class TestKitInternals
         var hasRemoting = hasCluster || provider.Contains("UdpRemoteActorRefProvider", StringComparison.Ordinal);
         return new(
             "The virtual time of SimulatedNetwork",
+            AkkaEntry.That("the field Akka.Util.ThreadLocalRandom._rng", () => Randoms is not null),
             Section("akka.actor.internal-dispatcher", "type"),
             Section("akka.actor.default-blocking-io-dispatcher", "type"),
             Section("akka.remote.default-remote-dispatcher", "fork-join-executor", hasRemoting),

@@ -41,5 +41,8 @@ internal abstract class NetworkTime : IDisposable
 
     public abstract Task AtOnce(Action action);
 
+    /// <summary>Runs an action. In virtual time, no actor runs at the same time: see <see cref="Turns.Alone"/>.</summary>
+    public virtual void Alone(Action action) => action();
+
     public abstract void Dispose();
 }

@@ -1,25 +1,30 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace ActorUdp.TestKit.Time;
 
 /// <summary>
 /// Runs the actors of all systems of a network in virtual time, one at a time, in the order in which they received work. The
 /// result therefore doesn't depend on the speed of threads, and the end of all work is known exactly. Actors run in
 /// <see cref="RunAll"/> during a <see cref="Pump"/>, and otherwise on a thread of the thread pool. If an actor blocks, another
-/// thread runs the others, so that it can't wait for them forever. Thread-safe.
+/// thread runs the others, so that it can't wait for them forever. The continuations of Akka's tasks are turns, too, and come
+/// before actors. Thread-safe.
 /// </summary>
 internal sealed class Turns : IDisposable
 {
     private static readonly TimeSpan _watchInterval = TimeSpan.FromMilliseconds(10);
 
-    // If an actor blocks for this time, others run at the same time, and their order becomes random. Outside of a pump, the order
-    // is random anyway, and actors of a starting cluster do block.
+    // If an actor blocks for this time, others run at the same time, and their order becomes random. While the test's own code
+    // runs beside the actors, the order is random anyway.
     private static readonly TimeSpan _blocked = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan _blockedOutsideOfPump = _watchInterval;
 
+    [ThreadStatic]
+    private static Turns? _entered;
+
     private readonly object _lock = new();
-    private readonly Queue<IRunnable> _waiting = new();
-    private readonly Dictionary<ActorSystem, (List<(IRunnable Run, string Dispatcher)> Held, string? Except)> _paused = [];
+    private readonly Queue<Turn> _waiting = new();
+    private readonly Queue<Action> _continuations = new();
+    private readonly List<LocalWork> _locals = [];
+    private readonly Dictionary<ActorSystem, (List<(Turn Run, string Dispatcher)> Held, string? Except)> _paused = [];
+    private readonly AkkaRandom _random;
     private readonly Timer _watch;
     private readonly TimeSpan _patience;
     private TaskCompletionSource _stuck = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -31,14 +36,25 @@ internal sealed class Turns : IDisposable
     private long _taken;
     private long _takenWhenWatched;
     private TimeSpan _stalled;
+    private TimeSpan _blockedFor;
+
+    // Whether a thread is in Alone, whether its action has begun and not ended, and what that waits for.
+    private bool _hasCaller;
+    private bool _isHeld;
+    private Func<bool>? _awaited;
 
     /// <param name="patience">The maximum real time of one turn. <see cref="WhenStuck"/> completes afterwards.</param>
-    public Turns(TimeSpan patience)
+    /// <param name="random">Akka's random numbers outside of actors.</param>
+    public Turns(TimeSpan patience, AkkaRandom random)
     {
-        _patience = patience;
+        (_patience, _random) = (patience, random);
         using (ExecutionContext.SuppressFlow())
             _watch = new Timer(_ => Watch(), null, _watchInterval, _watchInterval);
     }
+
+    private bool HasWork => _waiting.Count + _continuations.Count > 0;
+
+    private bool MayRun => HasWork && (!_isHeld || _awaited is not null);
 
     /// <summary>Completes if an actor handles one message for longer than the patience, counted from this call.</summary>
     public Task WhenStuck()
@@ -73,7 +89,7 @@ internal sealed class Turns : IDisposable
         }
     }
 
-    public void Execute(IRunnable run, ActorSystem system, string dispatcher)
+    public void Execute(Turn run, ActorSystem system, string dispatcher)
     {
         lock (_lock)
         {
@@ -83,31 +99,37 @@ internal sealed class Turns : IDisposable
                 return;
             }
             _waiting.Enqueue(run);
-            if (_running > 0 || _pumped)
-            {
-                Monitor.PulseAll(_lock);
-                return;
-            }
-            StartWorker();
+            Wake();
         }
     }
 
-    /// <summary>Until the result is disposed, the caller has to run the actors with <see cref="RunAll"/>.</summary>
-    public Pumping Pump()
+    /// <summary>Runs the continuation of a task as a turn.</summary>
+    public void Continue(Action continuation)
+    {
+        lock (_lock)
+        {
+            Collect();
+            _continuations.Enqueue(continuation);
+            Wake();
+        }
+    }
+
+    /// <summary>Runs an action, which has to run the actors with <see cref="RunAll"/>.</summary>
+    public void Pump(Action action)
     {
         lock (_lock)
             _pumped = true;
-        return new Pumping(this);
+        Enter(action, end: () => _pumped = false);
     }
 
     /// <summary>Runs actors on this thread until no work is left and no other thread runs an actor.</summary>
     public void RunAll()
     {
-        while (WaitForTurn(out var run))
+        while (WaitForTurn() is { } turn)
         {
             try
             {
-                run.Run();
+                turn.Run();
             }
             finally
             {
@@ -116,27 +138,116 @@ internal sealed class Turns : IDisposable
         }
     }
 
-    public void Dispose() => _watch.Dispose();
-
-    private bool WaitForTurn([NotNullWhen(true)] out IRunnable? run)
+    /// <summary>
+    /// Runs an action on this thread. Actors finish their work before and after it. In between, they only run while the action
+    /// waits for a task, as the start of an actor system does.
+    /// </summary>
+    public void Alone(Action action)
     {
+        if (_entered == this)
+        {
+            action();
+            return;
+        }
         lock (_lock)
         {
-            while (_running > 0)
+            while (_hasCaller)
                 Monitor.Wait(_lock);
-            if (!_waiting.TryDequeue(out run))
-                return false;
-            _running++;
-            BeginTurn();
-            return true;
+            _hasCaller = true;
+            AwaitRest();
+            _isHeld = true;
+        }
+        try
+        {
+            Enter(() => InContext(action, yields: true), end: () => _isHeld = false);
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                AwaitRest();
+                _hasCaller = false;
+                Monitor.PulseAll(_lock);
+            }
         }
     }
 
-    // The lock is held.
-    private void BeginTurn()
+    /// <summary>Lets actors run within <see cref="Alone"/>, up to the turn that makes a condition true.</summary>
+    public void Yield(Func<bool> until)
     {
-        _taken++;
-        _threads.Add(Thread.CurrentThread);
+        lock (_lock)
+        {
+            _awaited = until;
+            Collect();
+            Wake();
+            while (_awaited is not null)
+            {
+                Monitor.Wait(_lock, _watchInterval);
+                if (_running == 0 || _blockedFor >= _blocked)
+                    CheckAwaited();
+            }
+        }
+    }
+
+    public void Dispose() => _watch.Dispose();
+
+    /// <summary>Runs an action with seeded random numbers, and collects the tasks that it continues.</summary>
+    private void Enter(Action action, Action end)
+    {
+        using var random = _random.Use();
+        using var local = new LocalWork();
+        (var outer, _entered) = (_entered, this);
+        lock (_lock)
+            _locals.Add(local);
+        try
+        {
+            action();
+        }
+        finally
+        {
+            _entered = outer;
+            lock (_lock)
+            {
+                Collect();
+                _locals.Remove(local);
+                end();
+                Wake();
+            }
+        }
+    }
+
+    private void InContext(Action action, bool yields)
+    {
+        using (new TurnContext(this, yields))
+            action();
+    }
+
+    private Turn? WaitForTurn()
+    {
+        lock (_lock)
+        {
+            while (_running > 0 || (_isHeld && !MayRun))
+                Monitor.Wait(_lock);
+            var turn = BeginTurn();
+            _running += turn is null ? 0 : 1;
+            return turn;
+        }
+    }
+
+    private Turn? BeginTurn()
+    {
+        lock (_lock)
+        {
+            Collect();
+            if (!MayRun)
+                return null;
+            _taken++;
+            _blockedFor = TimeSpan.Zero;
+            _threads.Add(Thread.CurrentThread);
+            return _continuations.TryDequeue(out var continuation)
+                ? new Turn(new ActionRunnable(() => InContext(continuation, yields: false)), _random)
+                : _waiting.Dequeue();
+        }
     }
 
     private void EndTurn(bool isLast)
@@ -144,6 +255,7 @@ internal sealed class Turns : IDisposable
         lock (_lock)
         {
             _threads.Remove(Thread.CurrentThread);
+            CheckAwaited();
             if (isLast)
             {
                 _running--;
@@ -153,72 +265,107 @@ internal sealed class Turns : IDisposable
     }
 
     // The lock is held.
-    private void StartWorker()
+    private void CheckAwaited()
     {
-        _running++;
-        ThreadPool.UnsafeQueueUserWorkItem(_ => Work(), null);
+        if (_awaited?.Invoke() == true)
+            _awaited = null;
     }
 
-    private void Work()
+    // The lock is held. An actor that blocks may wait for the caller.
+    private void AwaitRest()
     {
-        while (true)
+        var end = Environment.TickCount64 + _patience.TotalMilliseconds;
+        while ((_running > 0 || HasWork) && _blockedFor < 10 * _blocked && Environment.TickCount64 < end)
+            Monitor.Wait(_lock, _watchInterval);
+    }
+
+    // The lock is held.
+    private void Collect()
+    {
+        foreach (var local in _locals)
         {
-            IRunnable? run;
-            lock (_lock)
-            {
-                if (!_waiting.TryDequeue(out run))
-                {
-                    _running--;
-                    Monitor.PulseAll(_lock);
-                    return;
-                }
-                BeginTurn();
-            }
-            run.Run();
-            EndTurn(isLast: false);
+            while (local.Take() is { } work)
+                Route(work);
+        }
+
+        void Route(object work)
+        {
+            if (LocalWork.IsOfLibrary(work))
+                _continuations.Enqueue(() => LocalWork.Run(work));
+            else
+                ThreadPool.UnsafeQueueUserWorkItem(LocalWork.Run, work, preferLocal: false);
         }
     }
 
+    // The lock is held.
+    private void Wake()
+    {
+        if (_running == 0 && !_pumped && MayRun)
+            StartWorker(isAwaited: _hasCaller);
+        else if (_running == 0)
+            Monitor.PulseAll(_lock);
+    }
+
+    // The lock is held.
+    private void StartWorker(bool isAwaited)
+    {
+        _running++;
+
+        // The thread pool adds threads only slowly while its own are blocked.
+        if (isAwaited)
+            new Thread(Work) { IsBackground = true }.UnsafeStart();
+        else
+            ThreadPool.UnsafeQueueUserWorkItem(_ => Work(), null);
+    }
+
+    private void Work() => Enter(
+        () =>
+        {
+            while (BeginTurn() is { } turn)
+            {
+                turn.Run();
+                EndTurn(isLast: false);
+            }
+        },
+        end: () => _running--);
+
     private void Watch()
     {
+        // A thread that only waits for the lock must not look blocked.
+        Thread[] threads;
+        lock (_lock)
+            threads = [.. _threads];
+        var isBlocked = threads.All(thread => thread.ThreadState.HasFlag(ThreadState.WaitSleepJoin));
         lock (_lock)
         {
+            // A thread may wait for a task that it has started.
+            Collect();
+            Wake();
             if (_running == 0 || _taken != _takenWhenWatched)
             {
                 _takenWhenWatched = _taken;
-                _stalled = TimeSpan.Zero;
+                _stalled = _blockedFor = TimeSpan.Zero;
                 return;
             }
             _stalled += _watchInterval;
-            var isDue = _stalled.Ticks % (_pumped ? _blocked : _blockedOutsideOfPump).Ticks == 0;
 
             // Only if all threads are blocked. On a busy machine, a turn can take long without blocking, and another thread would
             // change the order.
-            if (isDue && _waiting.Count > 0 && _threads.Count == _running
-                && _threads.TrueForAll(t => t.ThreadState.HasFlag(ThreadState.WaitSleepJoin)))
-            {
-                // The thread pool adds threads only slowly while its own are blocked.
-                _running++;
-                new Thread(Work) { IsBackground = true }.UnsafeStart();
-            }
+            _blockedFor = isBlocked && threads.Length == _running ? _blockedFor + _watchInterval : TimeSpan.Zero;
+            if (_blockedFor >= (_pumped || _hasCaller ? _blocked : _blockedOutsideOfPump) && MayRun)
+                StartWorker(isAwaited: true);
             if (_stalled >= _patience)
                 _stuck.TrySetResult();
         }
     }
+}
 
-    private void EndPump()
+/// <summary>Work of an actor system, with the random numbers of that system.</summary>
+internal readonly record struct Turn(IRunnable Work, AkkaRandom Random)
+{
+    public void Run()
     {
-        lock (_lock)
-        {
-            _pumped = false;
-            if (_waiting.Count > 0 && _running == 0)
-                StartWorker();
-        }
-    }
-
-    /// <summary>Ends a pump when disposed.</summary>
-    public readonly struct Pumping(Turns turns) : IDisposable
-    {
-        public void Dispose() => turns.EndPump();
+        using (Random.Use())
+            Work.Run();
     }
 }

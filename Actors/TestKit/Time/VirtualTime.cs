@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using ActorUdp.Protocol;
+using ActorUdp.TestKit.Network;
 using Akka.Remote;
 
 namespace ActorUdp.TestKit.Time;
@@ -27,15 +28,18 @@ internal sealed class VirtualTime : NetworkTime
 
     private readonly string _id = Interlocked.Increment(ref _made).ToString(CultureInfo.InvariantCulture);
     private readonly TimeSpan _patience;
+    private readonly int _seed;
+    private readonly ConcurrentDictionary<string, int> _randoms = new();
     private volatile Task _work = Task.CompletedTask;
     private int _busy;
     private int _steps;
 
     /// <param name="patience">The maximum real time that an actor may take for one message.</param>
-    public VirtualTime(TimeSpan patience)
+    /// <param name="seed">Determines Akka's random numbers.</param>
+    public VirtualTime(TimeSpan patience, int seed)
     {
-        _patience = patience;
-        Turns = new Turns(patience);
+        (_patience, _seed) = (patience, seed);
+        Turns = new Turns(patience, CreateRandom("network"));
         _known[_id] = this;
     }
 
@@ -70,8 +74,8 @@ internal sealed class VirtualTime : NetworkTime
         }
         """);
 
-    // Akka measures retry-unsuccessful-join-after and the limit of down-all-when-unstable in real time. A node that reaches no other
-    // one can't leave its cluster, so this has a limit.
+    // Akka measures retry-unsuccessful-join-after and the limit of down-all-when-unstable in real time. With 0 ms, it repeats a
+    // join at its next tick on any machine. A node that reaches no other one can't leave its cluster, so this has a limit.
     public override Config RemotingConfig => ConfigurationFactory.ParseString($$"""
         akka {
           remote {
@@ -82,7 +86,7 @@ internal sealed class VirtualTime : NetworkTime
           cluster {
             failure-detector { {{Key}} = "{{_id}}", implementation-class = "{{NameOf<VirtualFailureDetector>()}}" }
             downing-provider-class = "{{NameOf<VirtualDowningProvider>()}}"
-            retry-unsuccessful-join-after = 5 ms
+            retry-unsuccessful-join-after = 0 ms
             split-brain-resolver.down-all-when-unstable = off
           }
           coordinated-shutdown.phases {
@@ -152,18 +156,15 @@ internal sealed class VirtualTime : NetworkTime
 
     public override Task AtOnce(Action action)
     {
-        Task.Run(Turns.RunAll).GetAwaiter().GetResult();
-        var pumping = Turns.Pump();
-        try
-        {
-            action();
-        }
-        finally
-        {
-            pumping.Dispose();
-        }
+        Turns.Alone(action);
         return Advance(TimeSpan.Zero);
     }
+
+    public override void Alone(Action action) => Turns.Alone(action);
+
+    /// <summary>Returns numbers that only depend on the seed, the name, and how often the name was used.</summary>
+    public AkkaRandom CreateRandom(string name) =>
+        new(Clock, Chance.Of(_seed, $"akka/{name}#{_randoms.AddOrUpdate(name, 1, (_, count) => count + 1)}"));
 
     public override void Dispose()
     {
@@ -182,8 +183,7 @@ internal sealed class VirtualTime : NetworkTime
         {
             try
             {
-                using (Turns.Pump())
-                    action();
+                Turns.Pump(action);
             }
             finally
             {
@@ -238,13 +238,16 @@ internal sealed class TurnsExecutorConfigurator(Config config, IDispatcherPrereq
 {
     /// <inheritdoc/>
     public override ExecutorService Produce(string id) =>
-        new TurnsExecutor(id, VirtualTime.Of(Prerequisites.Settings.Config).Turns, Prerequisites.Settings.System);
+        new TurnsExecutor(id, VirtualTime.Of(Prerequisites.Settings.Config), Prerequisites.Settings.System);
 }
 
 /// <summary>Passes the work of actors to <see cref="Turns"/>.</summary>
-internal sealed class TurnsExecutor(string id, Turns turns, ActorSystem system) : ExecutorService(id)
+internal sealed class TurnsExecutor(string id, VirtualTime time, ActorSystem system) : ExecutorService(id)
 {
-    public override void Execute(IRunnable run) => turns.Execute(run, system, Id);
+    private readonly AkkaRandom _random =
+        time.CreateRandom($"{system.Settings.Config.GetString("akka.remote.actor-udp.hostname", "")}/{system.Name}/{id}");
+
+    public override void Execute(IRunnable run) => time.Turns.Execute(new Turn(run, _random), system, Id);
 
     public override void Shutdown()
     {

@@ -183,7 +183,7 @@ internal sealed class RandomFaults
                 _shop.Leave(victim);
                 break;
             case Fault.Down when survivor is not null:
-                _shop[survivor].Down(_shop[victim].SelfAddress);
+                await Network.AtOnce(() => _shop[survivor].Down(_shop[victim].SelfAddress));
                 break;
             case Fault.Forge:
                 // False proofs on any number of connections, at a moment without a partition. The victim is still heard.

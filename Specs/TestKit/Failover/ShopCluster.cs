@@ -20,9 +20,6 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
 
     private static readonly TimeSpan _limit = TimeSpan.FromMinutes(3);
 
-    // Akka's shutdown continues on the thread pool. Small steps keep virtual time from running away meanwhile.
-    private static readonly TimeSpan _step = TimeSpan.FromMilliseconds(50);
-
     private readonly Lock _lock = new();
     private readonly Dictionary<(string Node, string Id), TimeSpan> _answered = [];
     private readonly ConcurrentDictionary<string, Action> _askers = [];
@@ -62,41 +59,36 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
     {
         foreach (var name in order[..count].Select(letter => $"{letter}"))
         {
-            Create(name, own?.Invoke(name), order[..1]);
+            Network.Alone(() => Create(name, own?.Invoke(name), order[..1]));
             await Network.Until(() => IsUp(name), _limit);
         }
         await Network.Advance(TimeSpan.FromSeconds(5));
         foreach (var node in Running)
-            Ask(node);
+            Network.Alone(() => Ask(node));
         await AllAnswer();
     }
 
     /// <summary>Starts another node, which joins through a seed. It doesn't wait for that.</summary>
-    public void Join(string name, string own = "", string seed = "a") => Ask(Create(name, own, seed));
+    public void Join(string name, string own = "", string seed = "a") => Network.Alone(() => Ask(Create(name, own, seed)));
 
     /// <summary>Begins the orderly shutdown of a node, as SIGTERM does.</summary>
     public void Leave(string name) =>
-        _ = CoordinatedShutdown.Get(Network[name].System).Run(CoordinatedShutdown.ClrExitReason.Instance);
+        Network.Alone(() => CoordinatedShutdown.Get(Network[name].System).Run(CoordinatedShutdown.ClrExitReason.Instance));
 
-    /// <summary>Advances the time in small steps, and checks a condition after each event.</summary>
+    /// <summary>Advances the time, and checks a condition after each event.</summary>
     /// <returns>Whether the condition has become true.</returns>
     public async Task<bool> Pass(TimeSpan time, Func<bool>? until = null)
     {
-        for (var end = Network.Elapsed + time; Network.Elapsed < end;)
+        var end = Network.Elapsed + time;
+        try
         {
-            var next = TimeSpan.FromTicks(Math.Min((Network.Elapsed + _step).Ticks, end.Ticks));
-            try
-            {
-                await (until is null ? Network.Advance(next - Network.Elapsed) : Network.Until(until, next - Network.Elapsed));
-                if (until is not null)
-                    return true;
-            }
-            catch (TimeoutException) when (until is not null && Network.Elapsed >= next)
-            {
-                // Only the step has ended.
-            }
+            await (until is null ? Network.Advance(time) : Network.Until(until, time));
+            return until is not null;
         }
-        return false;
+        catch (TimeoutException) when (until is not null && Network.Elapsed >= end)
+        {
+            return false;
+        }
     }
 
     /// <summary>The status of a node for another one; null: it isn't a member.</summary>
@@ -108,25 +100,20 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
     {
         await Crash(name);
         var node = await Network.Restart(name);
-        Populate(node, [.. Running.Where(other => other != node).Select(other => this[other.Name].SelfAddress)]);
-        Ask(node);
+        Network.Alone(() =>
+        {
+            Populate(node, [.. Running.Where(other => other != node).Select(other => this[other.Name].SelfAddress)]);
+            Ask(node);
+        });
     }
 
     public async Task Crash(string name)
     {
         Resume(name);
-        try
-        {
-            // The process only ends when its actors have stopped.
-            var (node, crash) = (Network[name], Network.Crash(name));
-            SpinWait.SpinUntil(() => !node.IsRunning || crash.IsCompleted);
-            LongJob.Of(node).End();
-            await crash;
-        }
-        catch (InvalidOperationException) when (!Network[name].IsRunning)
-        {
-            // A node that was downed ends by itself, on other threads.
-        }
+
+        // The process only ends when its actors have stopped.
+        if (Network[name].IsRunning)
+            await Network.Crash(name, LongJob.Of(Network[name]).End);
     }
 
     public void Pause(string name)

@@ -1,0 +1,54 @@
+using System.Diagnostics;
+
+namespace ActorUdp.TestKit.Time;
+
+/// <summary>
+/// The synchronization context of a turn that isn't an actor's, until it is disposed. With a context, .NET doesn't run code that
+/// awaits a task within the turn that completes the task. It also tells the context when the thread blocks.
+/// </summary>
+internal sealed class TurnContext : SynchronizationContext, IDisposable
+{
+    private readonly SynchronizationContext? _previous = Current;
+    private readonly Turns _turns;
+
+    /// <param name="turns">Runs the continuations.</param>
+    /// <param name="yields">Whether actors run while the thread waits for a task.</param>
+    public TurnContext(Turns turns, bool yields)
+    {
+        _turns = turns;
+        if (yields)
+            SetWaitNotificationRequired();
+        SetSynchronizationContext(this);
+    }
+
+    public override void Post(SendOrPostCallback d, object? state)
+    {
+        if (LocalWork.IsOfLibrary((state as Delegate)?.Target ?? state))
+            _turns.Continue(() => d(state));
+        else if (_previous is not null)
+            _previous.Post(d, state);
+        else
+            base.Post(d, state);
+    }
+
+    public override int Wait(IntPtr[] waitHandles, bool waitAll, int millisecondsTimeout)
+    {
+        SetSynchronizationContext(null);
+        try
+        {
+            // Whether a thread must wait for a lock depends on other threads, so that must not change the order.
+            if (!new StackTrace().GetFrames().Take(6).Any(frame => frame.GetMethod()?.DeclaringType == typeof(ManualResetEventSlim)))
+                return WaitHelper(waitHandles, waitAll, millisecondsTimeout);
+            var (result, began) = (WaitHandle.WaitTimeout, Environment.TickCount64);
+            _turns.Yield(() => (result = WaitHelper(waitHandles, waitAll, 0)) != WaitHandle.WaitTimeout
+                || (millisecondsTimeout >= 0 && Environment.TickCount64 - began >= millisecondsTimeout));
+            return result;
+        }
+        finally
+        {
+            SetSynchronizationContext(this);
+        }
+    }
+
+    public void Dispose() => SetSynchronizationContext(_previous);
+}
