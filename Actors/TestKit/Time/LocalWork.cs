@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 
 namespace ActorUdp.TestKit.Time;
 
@@ -54,13 +55,15 @@ internal sealed class LocalWork : IDisposable
         // It completes WhenAll, WhenAny or Unwrap.
         if (type?.Name == "CompletionActionInvoker")
             return true;
-        if (work is not Task || !_isSupported)
+        if (work is not Task task || !_isSupported)
             return false;
 
-        // The second type argument is the state machine of an async method.
-        var code = type!.Name.StartsWith("Continuation", StringComparison.Ordinal)
-            ? (_action!.GetValue(work) as Delegate)?.Method.DeclaringType
-            : type.GenericTypeArguments.ElementAtOrDefault(1);
+        // Task.Run sets this option. Libraries use it for work that blocks.
+        if (task.CreationOptions.HasFlag(TaskCreationOptions.DenyChildAttach))
+            return false;
+        var code = type!.GenericTypeArguments is [_, var method] && method.IsAssignableTo(typeof(IAsyncStateMachine))
+            ? method
+            : (_action!.GetValue(work) as Delegate)?.Method.DeclaringType;
         return code?.Assembly.GetName().Name is "ActorUdp" or "ActorUdp.Remote" or "Akka" or "Akka.Remote" or "Akka.Cluster"
             or "Akka.Cluster.Sharding" or "Akka.Cluster.Tools" or "Akka.DistributedData" or "Akka.Persistence";
     }

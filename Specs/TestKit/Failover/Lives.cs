@@ -28,12 +28,14 @@ internal sealed class Lives(SimulatedNetwork network)
     public void OnStarted(string id, SimulatedNode node) => Change(() =>
     {
         _duplicates.AddRange(_living.Where(actor => actor.Id == id && actor.Node.IsRunning && node.IsRunning)
-            .Select(actor => new Duplicate(id, actor.Node, node, network.Elapsed)));
+            .Select(actor => new Duplicate(id, actor.Node, node, network.Elapsed, IsHeld(actor.Node))));
         _living.Add((id, node));
         return true;
     });
 
     public void OnStopped(string id, SimulatedNode node) => Change(() => _living.Remove((id, node)));
+
+    private bool IsHeld(SimulatedNode node) => _paused.Contains(node) || LongJob.Of(node).IsRunning;
 
     private T Change<T>(Func<T> change)
     {
@@ -51,7 +53,8 @@ internal sealed class Lives(SimulatedNetwork network)
 }
 
 /// <summary>An actor has started on a node while it still existed on an earlier one.</summary>
-internal sealed record Duplicate(string Id, SimulatedNode Earlier, SimulatedNode Later, TimeSpan At)
+/// <remarks><c>WasHeld</c>: a pause or a long job kept the earlier one from stopping at that moment.</remarks>
+internal sealed record Duplicate(string Id, SimulatedNode Earlier, SimulatedNode Later, TimeSpan At, bool WasHeld)
 {
     public override string ToString() => $"{Id} on {Earlier.Name} and {Later.Name} at {At.TotalSeconds:0.0} s";
 }

@@ -24,6 +24,16 @@ internal sealed class LongJob(SimulatedNode node)
     /// <summary>Zero: the actors stop at once.</summary>
     public TimeSpan Duration { get; set; }
 
+    /// <summary>Whether the actors are in their long handlers now.</summary>
+    public bool IsRunning
+    {
+        get
+        {
+            lock (_lock)
+                return _hasBegun && _held is not null;
+        }
+    }
+
     public static LongJob Of(SimulatedNode node) => _jobs.GetValue(node.System, _ => new LongJob(node));
 
     public void End()

@@ -5,7 +5,7 @@ namespace ActorUdp.Specs.TestKit.Failover;
 
 /// <summary>
 /// One run of a cluster under the faults of a seed: a story about one node, and then further faults. The seed determines the
-/// faults, whatever the cluster does. It doesn't determine Akka's gossip.
+/// faults, whatever the cluster does. The variant changes only the losses and Akka's gossip.
 /// </summary>
 internal sealed class RandomFaults
 {
@@ -23,10 +23,12 @@ internal sealed class RandomFaults
     private readonly Action<string> _log;
     private readonly List<string> _names;
     private readonly HashSet<UniqueAddress> _killed = [];
+    private readonly List<(string Name, TimeSpan At)> _cuts = [];
+    private readonly List<TimeSpan> _heals = [];
     private readonly TimeSpan _margin;
     private readonly bool _hasBlockedPools;
 
-    private RandomFaults(int seed, string settings, Action<string> log)
+    private RandomFaults(int seed, int variant, string settings, Action<string> log)
     {
         (_random, _log, _hasBlockedPools) = (new Random(seed), log, seed >= FirstWithBlockedPools);
         var hasOtherTimes = _random.Next(3) == 0;
@@ -36,17 +38,17 @@ internal sealed class RandomFaults
             : "");
         _margin = TimeSpan.FromSeconds(hasOtherTimes ? 10 : 20);
         _names = [.. "abcdef"[.._random.Next(3, 7)].Select(letter => $"{letter}")];
-        _shop = new ShopCluster(seed, AkkasTimes.Settings + own + settings);
-        log($"{_names.Count} nodes\n{own}{settings}".Trim());
+        _shop = new ShopCluster(seed + (variant * 1_000_000), AkkasTimes.Settings + own + settings);
+        log($"{_names.Count} nodes, variant {variant}\n{own}{settings}".Trim());
     }
 
     private enum Fault { Crash, Restart, Pause, Partition, CutOff, Leave, Down, Forge, ForgeAndCutOff, Heal }
 
     private SimulatedNetwork Network => _shop.Network;
 
-    public static async Task<Outcome> Run(int seed, string settings, Action<string> log)
+    public static async Task<Outcome> Run(int seed, int variant, string settings, Action<string> log)
     {
-        var run = new RandomFaults(seed, settings, log);
+        var run = new RandomFaults(seed, variant, settings, log);
         await using (run._shop)
             return await run.Run();
     }
@@ -139,6 +141,7 @@ internal sealed class RandomFaults
         if (_random.Next(3) == 0 && other != third)
         {
             _log($"{Network.Elapsed.TotalSeconds:0.0} s: no link between {other} and {third}");
+            OnCut(other, third);
             Network.Between(other, third).Blackhole();
         }
         else
@@ -159,6 +162,8 @@ internal sealed class RandomFaults
         _log($"{Network.Elapsed.TotalSeconds:0.0} s: {fault} {victim} ({string.Concat(others[..count])})");
         if (fault is Fault.Crash or Fault.Restart && runs)
             _killed.Add(_shop[victim].SelfUniqueAddress);
+        if (fault is Fault.Partition or Fault.CutOff or Fault.ForgeAndCutOff)
+            OnCut(fault == Fault.Partition ? [.. _names] : [victim]);
         switch (fault)
         {
             case Fault.Crash when runs:
@@ -212,14 +217,14 @@ internal sealed class RandomFaults
         var history = _shop.History.ToArray();
         var proofs = history.Where(happened => happened.Event is MemberEnded).ToArray();
         var duplicates = _shop.Lives.Duplicates;
-
-        // Akka would detect that crash, wait for stable-after, remove the member, and wait for the margin.
-        var akkasWait = TimeSpan.FromSeconds(8) + (2 * _margin);
         Duplicate[] early = [.. duplicates.Where(twice => !HasHadMargin(twice))];
-        var unproven =
-            early.FirstOrDefault(twice => proofs.Any(proof => proof.At <= twice.At && twice.At < proof.At + akkasWait));
-        var beforeProof = duplicates.FirstOrDefault(twice => proofs.All(proof => proof.At > twice.At));
-        var outcome = new Outcome(unproven, beforeProof, early.Length > 0, _shop.Lives.Overlap, answers);
+        var outcome = new Outcome(
+            duplicates.FirstOrDefault(twice => !twice.WasHeld && !WasCut(twice)),
+            early.FirstOrDefault(),
+            duplicates.FirstOrDefault(twice => proofs.All(proof => proof.At > twice.At)),
+            _shop.Lives.Overlap,
+            _shop.Running.Any(node => _shop[node.Name].SelfMember.Status == MemberStatus.Up),
+            answers);
         _log($"killed {_killed.Count}, proven {_shop.Events<MemberEnded>().DistinctBy(ended => ended.Member).Count()}, "
             + $"first twice: {_shop.FirstTwice ?? "never"}, {outcome}");
         return outcome;
@@ -229,11 +234,18 @@ internal sealed class RandomFaults
             && removed.Member.UniqueAddress.Equals(Cluster.Get(twice.Earlier.System).SelfUniqueAddress));
     }
 
+    private void OnCut(params string[] names) => _cuts.AddRange(names.Select(name => (name, Network.Elapsed)));
+
+    // After the links have healed, a node may need stable-after to learn that it was removed.
+    private bool WasCut(Duplicate twice) => _cuts.Any(cut => (cut.Name == twice.Earlier.Name || cut.Name == twice.Later.Name)
+        && cut.At <= twice.At && !_heals.Any(healed => cut.At < healed && healed + _margin < twice.At));
+
     private Task<bool> Reaches(string name, string observer, MemberStatus? status) =>
         _shop.Pass(TimeSpan.FromSeconds(35), () => _shop.StatusOf(name, observer) == status || !Network[observer].IsRunning);
 
     private void Heal()
     {
+        _heals.Add(Network.Elapsed);
         Network.HealAll();
         foreach (var node in _shop.Running)
             _shop.Resume(node.Name);
@@ -248,11 +260,11 @@ internal sealed class RandomFaults
 }
 
 /// <summary>What a run has shown.</summary>
-/// <param name="Unproven">
-/// A duplicate whose earlier host hadn't had its margin, in the time for which Akka would have waited for a proven crash.
-/// </param>
+/// <param name="Unexplained">A duplicate although no pause, long job or cut link kept the earlier actor from stopping.</param>
+/// <param name="Early">A duplicate whose earlier host hadn't had its margin.</param>
 /// <param name="BeforeProof">A duplicate that began before any crash was proven.</param>
-/// <param name="HasEarlyStart">Whether the earlier host of any duplicate hadn't had its margin.</param>
 /// <param name="Overlap">See <see cref="Lives.Overlap"/>.</param>
+/// <param name="Survives">Whether a cluster was left at the end.</param>
 /// <param name="Answers">Whether a cluster was left at the end, and all its actors answered.</param>
-internal sealed record Outcome(Duplicate? Unproven, Duplicate? BeforeProof, bool HasEarlyStart, TimeSpan Overlap, bool Answers);
+internal sealed record Outcome(
+    Duplicate? Unexplained, Duplicate? Early, Duplicate? BeforeProof, TimeSpan Overlap, bool Survives, bool Answers);
