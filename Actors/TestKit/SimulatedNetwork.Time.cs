@@ -68,7 +68,7 @@ public sealed partial class SimulatedNetwork
     /// </summary>
     /// <param name="action">
     /// The action. It runs on the caller's thread. If it blocks to wait for a task, as <c>ClusterSharding.Start</c> does, actors
-    /// run until that task is complete. No time passes.
+    /// run until that task is complete. They also run if it blocks otherwise for 2 s. No virtual time passes.
     /// </param>
     /// <returns>A task that completes when all actors have handled their messages.</returns>
     /// <exception cref="InvalidOperationException">The network uses real time, or another call is advancing the time.</exception>

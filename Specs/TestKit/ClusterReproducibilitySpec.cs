@@ -13,6 +13,7 @@ public sealed class ClusterReproducibilitySpec
     private static readonly TimeSpan _limit = TimeSpan.FromMinutes(3);
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("actor-udp.fast-failover = off")]
     [InlineData("actor-udp.fast-failover = on")]
     public async Task The_same_seed_gives_the_same_events_at_the_same_times_and_another_seed_does_not(string settings)
@@ -23,6 +24,31 @@ public sealed class ClusterReproducibilitySpec
         Assert.NotEqual(first, await Run(seed: 8, settings));
         Assert.Equal(3, first.Count(line => line.EndsWith("singleton started", StringComparison.Ordinal)));
     }
+
+    [Fact]
+    public void The_startup_hook_gives_the_same_hash_codes_in_every_process() =>
+        Assert.Equal((-1922859089, -359326054), ("a".GetHashCode(StringComparison.Ordinal), HashCode.Combine(1)));
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_action_may_wait_for_an_actor(bool withTask)
+    {
+        await using var network = new SimulatedNetwork(seed: 1, SimulatedTime.Virtual);
+        var system = network.CreateNode("a").System;
+        var started = new TaskCompletionSource();
+        Action<string> note = _ => started.TrySetResult();
+
+        await network.AtOnce(() =>
+        {
+            system.ActorOf(Props.Create(() => new Witness("awaited", note)));
+            Assert.False(started.Task.IsCompleted);
+            Assert.True(Wait(started.Task, withTask));
+        });
+    }
+
+    private static bool Wait(Task task, bool withTask) =>
+        withTask ? task.Wait(_limit) : ((IAsyncResult)task).AsyncWaitHandle.WaitOne(_limit);
 
     // Five nodes on a bad network. The oldest one leaves, and the next one crashes and restarts.
     private static async Task<string[]> Run(int seed, string settings)
@@ -62,11 +88,12 @@ public sealed class ClusterReproducibilitySpec
     {
         var region = ClusterSharding.Get(system).Start(
             "orders", PropsOf, ClusterShardingSettings.Create(system), HashCodeMessageExtractor.Create(10, id => id as string));
-        system.ActorOf(ClusterSingletonManager.Props(PropsOf("singleton"), ClusterSingletonManagerSettings.Create(system)), "one");
+        system.ActorOf(
+            ClusterSingletonManager.Props(PropsOf("singleton"), ClusterSingletonManagerSettings.Create(system)), "one");
         var proxy = system.ActorOf(ClusterSingletonProxy.Props("/user/one", ClusterSingletonProxySettings.Create(system)));
         var client = system.ActorOf(PropsOf("client"));
-        Cluster.Get(system).Subscribe(
-            client, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
+        Type[] changes = [typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent)];
+        Cluster.Get(system).Subscribe(client, ClusterEvent.InitialStateAsEvents, changes);
         var second = TimeSpan.FromSeconds(1);
         for (var id = 0; id < 10; id++)
             system.Scheduler.ScheduleTellRepeatedly(second, second, id == 0 ? proxy : region, $"{id}", client);

@@ -46,7 +46,7 @@ internal sealed class LocalWork : IDisposable
     private delegate object? Steal(ref bool missed);
 
     /// <summary>
-    /// Whether work continues a task of Akka or ActorUdp. Other work may block, or may be the test itself, which advances the time.
+    /// Whether work continues a task of Akka or ActorUdp. Other work may block, or may be the test itself.
     /// </summary>
     public static bool IsOfLibrary(object? work)
     {

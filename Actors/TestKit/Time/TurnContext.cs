@@ -37,7 +37,8 @@ internal sealed class TurnContext : SynchronizationContext, IDisposable
         try
         {
             // Whether a thread must wait for a lock depends on other threads, so that must not change the order.
-            if (!new StackTrace().GetFrames().Take(6).Any(frame => frame.GetMethod()?.DeclaringType == typeof(ManualResetEventSlim)))
+            var callers = new StackTrace().GetFrames().Take(6).Select(frame => frame.GetMethod()?.DeclaringType);
+            if (!callers.Contains(typeof(ManualResetEventSlim)))
                 return WaitHelper(waitHandles, waitAll, millisecondsTimeout);
             var (result, began) = (WaitHandle.WaitTimeout, Environment.TickCount64);
             _turns.Yield(() => (result = WaitHelper(waitHandles, waitAll, 0)) != WaitHandle.WaitTimeout

@@ -16,6 +16,9 @@ internal sealed class Turns : IDisposable
     private static readonly TimeSpan _blocked = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan _blockedOutsideOfPump = _watchInterval;
 
+    // An action of Alone may wait for an actor without a task. After this time, the actors run beside it.
+    private static readonly TimeSpan _blockedCaller = TimeSpan.FromSeconds(2);
+
     [ThreadStatic]
     private static Turns? _entered;
 
@@ -38,10 +41,11 @@ internal sealed class Turns : IDisposable
     private TimeSpan _stalled;
     private TimeSpan _blockedFor;
 
-    // Whether a thread is in Alone, whether its action has begun and not ended, and what that waits for.
-    private bool _hasCaller;
+    // The thread in Alone, whether its action holds the actors back, and what that waits for.
+    private volatile Thread? _caller;
     private bool _isHeld;
     private Func<bool>? _awaited;
+    private TimeSpan _callerBlockedFor;
 
     /// <param name="patience">The maximum real time of one turn. <see cref="WhenStuck"/> completes afterwards.</param>
     /// <param name="random">Akka's random numbers outside of actors.</param>
@@ -151,9 +155,9 @@ internal sealed class Turns : IDisposable
         }
         lock (_lock)
         {
-            while (_hasCaller)
+            while (_caller is not null)
                 Monitor.Wait(_lock);
-            _hasCaller = true;
+            _caller = Thread.CurrentThread;
             AwaitRest();
             _isHeld = true;
         }
@@ -166,7 +170,7 @@ internal sealed class Turns : IDisposable
             lock (_lock)
             {
                 AwaitRest();
-                _hasCaller = false;
+                _caller = null;
                 Monitor.PulseAll(_lock);
             }
         }
@@ -190,6 +194,8 @@ internal sealed class Turns : IDisposable
     }
 
     public void Dispose() => _watch.Dispose();
+
+    private static bool IsBlocked(Thread? thread) => thread?.ThreadState.HasFlag(ThreadState.WaitSleepJoin) == true;
 
     /// <summary>Runs an action with seeded random numbers, and collects the tasks that it continues.</summary>
     private void Enter(Action action, Action end)
@@ -301,7 +307,7 @@ internal sealed class Turns : IDisposable
     private void Wake()
     {
         if (_running == 0 && !_pumped && MayRun)
-            StartWorker(isAwaited: _hasCaller);
+            StartWorker(isAwaited: _caller is not null);
         else if (_running == 0)
             Monitor.PulseAll(_lock);
     }
@@ -335,9 +341,12 @@ internal sealed class Turns : IDisposable
         Thread[] threads;
         lock (_lock)
             threads = [.. _threads];
-        var isBlocked = threads.All(thread => thread.ThreadState.HasFlag(ThreadState.WaitSleepJoin));
+        var (isBlocked, isCallerBlocked) = (threads.All(IsBlocked), IsBlocked(_caller));
         lock (_lock)
         {
+            _callerBlockedFor = isCallerBlocked && HasWork && !MayRun ? _callerBlockedFor + _watchInterval : TimeSpan.Zero;
+            _isHeld &= _callerBlockedFor < _blockedCaller;
+
             // A thread may wait for a task that it has started.
             Collect();
             Wake();
@@ -352,7 +361,7 @@ internal sealed class Turns : IDisposable
             // Only if all threads are blocked. On a busy machine, a turn can take long without blocking, and another thread would
             // change the order.
             _blockedFor = isBlocked && threads.Length == _running ? _blockedFor + _watchInterval : TimeSpan.Zero;
-            if (_blockedFor >= (_pumped || _hasCaller ? _blocked : _blockedOutsideOfPump) && MayRun)
+            if (_blockedFor >= (_pumped || _caller is not null ? _blocked : _blockedOutsideOfPump) && MayRun)
                 StartWorker(isAwaited: true);
             if (_stalled >= _patience)
                 _stuck.TrySetResult();
