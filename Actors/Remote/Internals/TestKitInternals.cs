@@ -12,6 +12,10 @@ internal static class TestKitInternals
     public static ThreadLocal<Random>? Randoms { get; } = typeof(Akka.Util.ThreadLocalRandom)
         .GetField("_rng", BindingFlags.Static | BindingFlags.NonPublic)?.GetValue(null) as ThreadLocal<Random>;
 
+    /// <summary>Whether the continuations of an assembly's tasks can run in turn with the actors.</summary>
+    public static bool HasShortTasks(string? assembly) => assembly is AkkaEntry.Core or AkkaEntry.Remote or AkkaEntry.Cluster
+        or AkkaEntry.Sharding or AkkaEntry.Tools or AkkaEntry.Persistence or "Akka.DistributedData";
+
     /// <summary>The sections in which the TestKit replaces an executor or a class that would use real time.</summary>
     public static AkkaFeature Feature(ActorSystem system)
     {

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using ActorUdp.Remote;
 
 namespace ActorUdp.TestKit.Time;
 
@@ -64,8 +65,8 @@ internal sealed class LocalWork : IDisposable
         var code = type!.GenericTypeArguments is [_, var method] && method.IsAssignableTo(typeof(IAsyncStateMachine))
             ? method
             : (_action!.GetValue(work) as Delegate)?.Method.DeclaringType;
-        return code?.Assembly.GetName().Name is "ActorUdp" or "ActorUdp.Remote" or "Akka" or "Akka.Remote" or "Akka.Cluster"
-            or "Akka.Cluster.Sharding" or "Akka.Cluster.Tools" or "Akka.DistributedData" or "Akka.Persistence";
+        var assembly = code?.Assembly.GetName().Name;
+        return assembly is "ActorUdp" or "ActorUdp.Remote" || TestKitInternals.HasShortTasks(assembly);
     }
 
     /// <summary>Runs work on this thread.</summary>

@@ -10,6 +10,7 @@ public sealed partial class OneDoorSpec
     [
         ("NodeStatus.cs", "Path = \"Akka.Remote\""),
         ("RelayActivity.cs", "typeof(Activity).GetField"),
+        ("StartupHook.cs", "UnsafeAccessor"),
         ("UdpSettingKey.cs", "property.DeclaringType!.GetField"),
     ];
 
