@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 /// <summary>
 /// Gives strings the same hash codes in every process, because Akka's sharding acts in the order of hash tables. .NET calls it
-/// before <c>Main</c> if the test project names this assembly in <c>STARTUP_HOOKS</c>, and requires this name without a namespace.
+/// before <c>Main</c> if the test project names this assembly in <c>STARTUP_HOOKS</c>. It must have no namespace.
 /// </summary>
 /// <remarks>Never call it later: existing hash tables would lose their entries.</remarks>
 internal static class StartupHook
