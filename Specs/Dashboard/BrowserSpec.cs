@@ -1,4 +1,7 @@
+using System.Collections.Concurrent;
 using ActorUdp.TestKit;
+using Microsoft.Extensions.Time.Testing;
+using PuppeteerSharp;
 
 namespace ActorUdp.Specs.Dashboard;
 
@@ -8,32 +11,34 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
 {
     private const string HostileName = "<img src=x onerror=alert(1)>";
 
+    private readonly ConcurrentQueue<string> _problems = [];
+
     [BrowserFact]
     public async Task Shows_three_peers_and_their_traffic()
     {
         await using var node = await WebNode.Start();
         UdpTransport[] others = [node.StartOther("stock"), node.StartOther("billing"), node.StartOther(HostileName)];
         await Task.WhenAll(others.Select(other => node.Udp.ConnectAsync(other.LocalAddress)));
-        await using var browser = await Browser.Open(chromium, node.Page);
+        await using var page = await chromium.Open(node.Page, _problems);
 
-        await browser.Until("document.querySelector('#summary').textContent === '3 peers connected'");
+        await Until(page, "document.querySelector('#summary').textContent === '3 peers connected'");
         Assert.Equal(
             others.Select(other => other.LocalAddress.HostAndPort + other.NodeName).Order(),
-            (await Texts(browser, "#peers tbody th")).Order());
+            (await Texts(page, "#peers tbody th")).Order());
 
         // The charts of one peer show its traffic. Their scale is 1 KiB/s without any.
-        await browser.Evaluate("document.querySelector('tbody button').click()");
-        var peer = Assert.Single(await Texts(browser, "#subject"));
+        await page.EvaluateExpressionAsync("document.querySelector('tbody button').click()");
+        var peer = Assert.Single(await Texts(page, "#subject"));
         Assert.Equal(SendResult.Accepted, node.Udp.Open(peer, ChannelKind.Ordinary, "nobody").TrySend(new byte[100_000]));
-        await browser.Until("/Throughput\\d{2,} KiB/.test(document.querySelector('figcaption').textContent)");
-        await browser.Until("document.querySelector('path.line').getAttribute('d').split('L').length > 3");
-        Assert.Empty(browser.Problems);
+        await Until(page, "/Throughput\\d{2,} KiB/.test(document.querySelector('figcaption').textContent)");
+        await Until(page, "document.querySelector('path.line').getAttribute('d').split('L').length > 3");
+        Assert.Empty(_problems);
     }
 
     [BrowserFact]
     public async Task The_charts_show_what_happened_before_the_page_was_opened()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider(DateTimeOffset.MinValue);
         await using var node = await WebNode.Start(time: time);
         UdpTransport[] others = [node.StartOther("stock"), node.StartOther("billing")];
         for (var i = 0; i < 60; i++)
@@ -43,21 +48,20 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
                 other.RegisterEcho();
                 await node.Udp.Ask(other.LocalAddress, "echo", new string('x', i * 1000));
             }
-            time.Pass(TimeSpan.FromSeconds(5));
+            time.Advance(TimeSpan.FromSeconds(5));
         }
-        await using var browser = await Browser.Open(chromium, node.Page);
+        await using var page = await chromium.Open(node.Page, _problems);
 
         // No time passes while the page is open.
-        await browser.Until("document.querySelector('#summary').textContent === '2 peers connected'");
-        Assert.Equal(["last 5 min"], await Texts(browser, "#moment"));
+        await Until(page, "document.querySelector('#summary').textContent === '2 peers connected'");
+        Assert.Equal(["last 5 min"], await Texts(page, "#moment"));
         Assert.All(await Lines(), points => Assert.InRange(points, 55, 60));
-        await browser.Evaluate("document.querySelector('tbody button').click()");
+        await page.EvaluateExpressionAsync("document.querySelector('tbody button').click()");
         Assert.All((await Lines()).Where(points => points > 1), points => Assert.InRange(points, 55, 60));
-        Assert.Empty(browser.Problems);
+        Assert.Empty(_problems);
 
-        async Task<IEnumerable<int>> Lines() =>
-            (await browser.Evaluate("[...document.querySelectorAll('path.line')].map(line => line.getAttribute('d').split('L').length)"))!
-                .AsArray().Select(points => (int)points!);
+        Task<int[]> Lines() => page.EvaluateExpressionAsync<int[]>(
+            "[...document.querySelectorAll('path.line')].map(line => line.getAttribute('d').split('L').length)");
     }
 
     [BrowserFact]
@@ -69,14 +73,16 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
         // One node is reachable at many addresses of this machine. Each is a peer with a connection of its own.
         var port = node.StartOther("stock", host: "0.0.0.0").LocalAddress.Port;
         await Task.WhenAll(Enumerable.Range(1, Count).Select(number => node.Udp.ConnectAsync($"127.0.1.{number}:{port}")));
-        await using var browser = await Browser.Open(chromium, node.Page, width: 500);
+        await using var page = await chromium.Open(node.Page, _problems, width: 500);
 
-        await browser.Until($"document.querySelector('#summary').textContent === '{Count} peers connected'");
+        await Until(page, $"document.querySelector('#summary').textContent === '{Count} peers connected'");
         Assert.Equal(Enumerable.Range(1, Count).Select(number => $"127.0.1.{number}:{port}"),
-            await Texts(browser, "#peers tbody th button"));
-        Assert.Equal(500, (int?)await browser.Evaluate("innerWidth"));
-        Assert.True((bool?)await browser.Evaluate("document.documentElement.scrollWidth <= innerWidth"), "The page is wider than the window.");
-        Assert.Empty(browser.Problems);
+            await Texts(page, "#peers tbody th button"));
+        Assert.Equal(500, await page.EvaluateExpressionAsync<int>("innerWidth"));
+        Assert.True(
+            await page.EvaluateExpressionAsync<bool>("document.documentElement.scrollWidth <= innerWidth"),
+            "The page is wider than the window.");
+        Assert.Empty(_problems);
     }
 
     [BrowserFact]
@@ -99,11 +105,11 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
         await network.Advance(TimeSpan.FromSeconds(10));
         var node = await WebNode.Start(system: network["a"].System);
         await using var server = node.Server;
-        await using var browser = await Browser.Open(chromium, node.Page);
-        await browser.Until("document.querySelectorAll('#members tbody tr').length === 5");
+        await using var page = await chromium.Open(node.Page, _problems);
+        await Until(page, "document.querySelectorAll('#members tbody tr').length === 5");
         Assert.Equal(
             ["a:9000this node", "Responsive", "Up", $"{HostileName}, orders", "1.2.3", "ready"],
-            await Texts(browser, "#members tbody tr:first-child > *"));
+            await Texts(page, "#members tbody tr:first-child > *"));
 
         network.Block("c");
         network.Isolate("e");
@@ -113,11 +119,13 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
         // Akka's failure detector has no fixed time.
         await network.Until(() => Akka.Cluster.Cluster.Get(network["a"].System).State.Unreachable.Count > 0, TimeSpan.FromMinutes(1));
 
-        await browser.Until("document.querySelector('#summary').textContent === '5 members: 1 busy, 1 silent'");
-        Assert.Equal(["Responsive", "Responsive", "Busy", "Responsive", "Silent"], await Texts(browser, "#members .state"));
-        Assert.Equal(["Up, unreachable"], await Texts(browser, "#members .high"));
-        Assert.Equal("waits for c:9000", (await Texts(browser, "#members .failover")).Last());
-        Assert.Empty(browser.Problems);
+        // An earlier snapshot may have the same summary.
+        await Until(page, "document.querySelector('#members .high') !== null");
+        await Until(page, "document.querySelector('#summary').textContent === '5 members: 1 busy, 1 silent'");
+        Assert.Equal(["Responsive", "Responsive", "Busy", "Responsive", "Silent"], await Texts(page, "#members .state"));
+        Assert.Equal(["Up, unreachable"], await Texts(page, "#members .high"));
+        Assert.Equal("waits for c:9000", (await Texts(page, "#members .failover")).Last());
+        Assert.Empty(_problems);
     }
 
     // In virtual time, a node that is blocked or cut off would wait long for its orderly shutdown.
@@ -131,9 +139,14 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
         }
     }
 
-    private static async Task<IEnumerable<string>> Texts(Browser browser, string selector)
+    private static Task<string[]> Texts(IPage page, string selector) => page.EvaluateExpressionAsync<string[]>(
+        $"[...document.querySelectorAll('{selector}')].map(element => element.textContent)");
+
+    /// <summary>Waits until a JavaScript expression is true.</summary>
+    private async Task Until(IPage page, string condition)
     {
-        var texts = await browser.Evaluate($"[...document.querySelectorAll('{selector}')].map(element => element.textContent)");
-        return texts!.AsArray().Select(text => (string)text!);
+        var failure = await Record.ExceptionAsync(
+            () => page.WaitForFunctionAsync($"() => {{ try {{ return {condition}; }} catch {{ return false; }} }}"));
+        Assert.True(failure is null, $"Never true: {condition}\n{failure?.Message}\n{string.Join('\n', _problems)}");
     }
 }

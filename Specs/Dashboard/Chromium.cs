@@ -1,15 +1,14 @@
-using System.Diagnostics;
+using System.Collections.Concurrent;
+using PuppeteerSharp;
 
 namespace ActorUdp.Specs.Dashboard;
 
 /// <summary>Headless Chromium, which the specs of a class share. It starts when the first one needs it.</summary>
 public sealed class Chromium : IAsyncLifetime
 {
-    private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(90);
+    private const int TimeoutMs = 90_000;
 
-    private readonly DirectoryInfo _profile = Directory.CreateTempSubdirectory("dashboard-");
-    private Process? _process;
-    private Task<Uri>? _address;
+    private IBrowser? _browser;
 
     /// <summary>The program; null if it isn't installed.</summary>
     public static string? Program { get; } = (Environment.GetEnvironmentVariable("PATH") ?? "")
@@ -17,50 +16,29 @@ public sealed class Chromium : IAsyncLifetime
         .SelectMany(folder => new[] { "chromium", "google-chrome", "chrome.exe" }.Select(name => Path.Combine(folder, name)))
         .FirstOrDefault(File.Exists);
 
-    /// <summary>The address of its DevTools protocol.</summary>
-    public Task<Uri> Address => _address ??= Start();
+    /// <summary>Opens a page.</summary>
+    /// <param name="address">Its address.</param>
+    /// <param name="problems">Gets errors and warnings in the console, exceptions, and dialogs.</param>
+    /// <param name="width">The width of the window in CSS pixels.</param>
+    public async Task<IPage> Open(string address, ConcurrentQueue<string> problems, int width = 1280)
+    {
+        _browser ??= await Puppeteer.LaunchAsync(
+            new LaunchOptions { ExecutablePath = Program, Args = ["--no-sandbox", "--disable-gpu"], Timeout = TimeoutMs });
+        var page = await _browser.NewPageAsync();
+        page.DefaultTimeout = TimeoutMs;
+        page.PageError += (_, error) => problems.Enqueue(error.Message);
+        page.Dialog += (_, opened) => problems.Enqueue($"dialog: {opened.Dialog.Message}");
+        page.Console += (_, logged) =>
+        {
+            if (logged.Message.Type is ConsoleType.Error or ConsoleType.Warning or ConsoleType.Assert)
+                problems.Enqueue(logged.Message.Text);
+        };
+        await page.SetViewportAsync(new ViewPortOptions { Width = width, Height = 800 });
+        await page.GoToAsync(address);
+        return page;
+    }
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync()
-    {
-        if (_process is not null)
-        {
-            _process.Kill(entireProcessTree: true);
-            await _process.WaitForExitAsync();
-            _process.Dispose();
-        }
-        try
-        {
-            _profile.Delete(recursive: true);
-        }
-        catch (IOException)
-        {
-            // A helper process of the browser may still write its last file.
-        }
-    }
-
-    private async Task<Uri> Start()
-    {
-        const string Announcement = "DevTools listening on ";
-        var start = new ProcessStartInfo(Program!, [
-            "--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--no-first-run", "--disable-background-networking",
-            "--remote-debugging-port=0", $"--user-data-dir={_profile.FullName}", "about:blank",
-        ])
-        {
-            RedirectStandardError = true,
-        };
-        _process = Process.Start(start)!;
-        using var late = new CancellationTokenSource(_timeout);
-        string? line;
-        do
-        {
-            line = await _process.StandardError.ReadLineAsync(late.Token) ?? throw new InvalidOperationException($"{Program} has ended.");
-        }
-        while (!line.StartsWith(Announcement, StringComparison.Ordinal));
-
-        // The browser blocks if further lines are not read.
-        _ = _process.StandardError.ReadToEndAsync();
-        return new Uri(line[Announcement.Length..]);
-    }
+    public Task DisposeAsync() => _browser?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 }

@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 
 namespace ActorUdp.Specs.Dashboard;
 
@@ -68,12 +69,12 @@ public sealed class StatusSpec
     [Fact]
     public async Task A_new_page_gets_the_last_five_minutes()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider(DateTimeOffset.MinValue);
         await using var node = await WebNode.Start(time: time);
         var other = node.StartOther("stock");
         await node.Udp.ConnectAsync(other.LocalAddress);
         for (var i = 0; i < 100; i++)
-            time.Pass(TimeSpan.FromSeconds(5));
+            time.Advance(TimeSpan.FromSeconds(5));
 
         using var page = await node.OpenStatus();
 
