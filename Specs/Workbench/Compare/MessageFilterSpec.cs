@@ -16,7 +16,10 @@ public sealed class MessageFilterSpec
     [InlineData(false)]
     public void A_node_reads_only_the_messages_of_the_comparison(bool isUdp)
     {
-        using var system = CompareSystem.Create(new(isUdp ? Subject.AkkaUdp : Subject.Akka, "127.0.0.1", 0, IsListener: true));
+        using var system = CompareSystem.Create(new(isUdp ? Subject.AkkaUdp : Subject.Akka, "127.0.0.1", 0, IsListener: true))
+            .System;
+        Assert.True(system.Settings.Config.GetBoolean("akka.remote.untrusted-mode"));
+        Assert.Equal("127.0.0.1", system.Settings.Config.GetString("akka.remote.dot-netty.tcp.hostname"));
         var serialization = system.Serialization;
 
         Assert.IsType<Order>(Copy(Order.Create(OrderNumber.Of(0))));

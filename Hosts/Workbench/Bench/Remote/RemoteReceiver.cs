@@ -24,7 +24,7 @@ internal sealed class RemoteReceiver : IReceivingEnd
 
     public static async Task<RemoteReceiver> StartAsync(BenchOptions options)
     {
-        var node = new RemoteSystem(options);
+        var node = new RemoteSystem(options, new NodePlace());
         var end = new RemoteReceiver(node);
         if (options.Kind == BenchKind.Region)
         {

@@ -12,32 +12,25 @@ using Int64Value = Google.Protobuf.WellKnownTypes.Int64Value;
 
 namespace ActorUdp.Workbench.Bench.Remote;
 
-/// <summary>The node that sends: one way, questions, and the clients of a ping-pong.</summary>
-internal sealed class RemoteSender : ISendingEnd
+/// <summary>Sends to the actors of another node: one way, questions, and a ping-pong. Disposing ends its node.</summary>
+/// <param name="node">The node that sends.</param>
+/// <param name="address">The address of the other node.</param>
+/// <param name="options">The messages.</param>
+/// <param name="lookups">How often it looks for an actor, and how long each time.</param>
+internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptions options, (int Count, int Seconds) lookups)
+    : ISendingEnd
 {
-    private const int AkkaAttempts = 6;
-
-    private static readonly TimeSpan _resolveLimit = TimeSpan.FromSeconds(60);
-
-    private readonly RemoteSystem _node;
-    private readonly string _address;
-    private readonly BenchOptions _options;
     private readonly List<IActorRef> _clients = [];
     private IActorRef[] _recipients = [];
     private IActorRef _timing = ActorRefs.Nobody;
     private IActorRef _teller = ActorRefs.Nobody;
 
-    private RemoteSender(string address, BenchOptions options)
-    {
-        _node = new RemoteSystem(options);
-        _address = address;
-        _options = options;
-    }
-
+    /// <summary>Starts a node on loopback, and connects it to a <see cref="RemoteReceiver"/>.</summary>
     public static async Task<RemoteSender> ConnectAsync(string address, BenchOptions options)
     {
-        var end = new RemoteSender(address, options);
-        var system = end._node.System;
+        var node = new RemoteSystem(options, new NodePlace());
+        var end = new RemoteSender(node, address, options, options.Main is Subject.Akka or Subject.AkkaTcp ? (6, 10) : (1, 60));
+        var system = node.System;
         var isRegion = options.Kind == BenchKind.Region;
         var format = options.GetFormat();
         try
@@ -65,20 +58,37 @@ internal sealed class RemoteSender : ISendingEnd
         }
     }
 
+    /// <summary>Finds the <see cref="CountingActor"/> to which <see cref="SendAsync"/> sends.</summary>
+    /// <param name="name">Its name.</param>
+    /// <param name="create">Creates the messages. Null: all are the same byte array, with the content of the options.</param>
+    public async Task<IActorRef> ChooseCounterAsync(string name, Func<long, object>? create = null)
+    {
+        var counter = await FindAsync(name);
+        var bytes = ArrivalTally.CreateMessage(options);
+        _teller = node.System.ActorOf(Props.Create<TellingActor>(new[] { counter }, create ?? (_ => bytes), 1, options));
+        return counter;
+    }
+
+    /// <summary>Ends the messages of <see cref="SendAsync"/> for good, without a last one.</summary>
+    public void Stop() => node.System.Stop(_teller);
+
     public Task<long> SendAsync(TimeSpan time, CancellationToken cancellationToken) => TellingActor.RunAsync(_teller, time, cancellationToken);
 
     /// <summary>Sends a new message whenever one is due.</summary>
     public Task PaceAsync(JsonObject timetable)
     {
-        var create = _options.GetFormat().Create;
+        var create = options.GetFormat().Create;
         return Timetable.SendAsync(timetable, () => _timing.Tell(create(OrderNumber.Of(0)), _teller));
     }
 
-    public async Task<PingResult> PingAsync(CancellationToken cancellationToken)
+    public async Task<PingResult> PingAsync(CancellationToken cancellationToken) =>
+        await PingAsync(await FindAsync(PingResponder.Recipient), options, cancellationToken);
+
+    /// <summary>Measures round trips to an actor that returns byte arrays.</summary>
+    public static async Task<PingResult> PingAsync(IActorRef echo, BenchOptions options, CancellationToken cancellationToken)
     {
-        var echo = await FindAsync(PingResponder.Recipient).ConfigureAwait(false);
         PingDriver driver = null!;
-        driver = new PingDriver(_options, ping => _ = AskAsync(ping));
+        driver = new PingDriver(options, ping => _ = AskAsync(ping));
         return await driver.RunAsync(cancellationToken).ConfigureAwait(false);
 
         async Task AskAsync(byte[] ping)
@@ -99,13 +109,13 @@ internal sealed class RemoteSender : ISendingEnd
                 clients, underWay, time, recipient => _recipients[recipient].Ask<Int64Value>(ProtobufMessages.Request, ProtobufMessages.Timeout),
                 _recipients.Length).ConfigureAwait(false);
         }
-        object[] messages = [_options.Format is null ? "hi" : _options.GetFormat().Create(OrderNumber.Of(0))];
+        object[] messages = [options.Format is null ? "hi" : options.GetFormat().Create(OrderNumber.Of(0))];
         while (_clients.Count < clients)
         {
             var echo = await FindAsync(RemoteReceiver.EchoOf(_clients.Count)).ConfigureAwait(false);
-            _clients.Add(_options.Asks ? echo : _node.System.ActorOf(Props.Create(() => new PingPongClient(echo, messages))));
+            _clients.Add(options.Asks ? echo : node.System.ActorOf(Props.Create(() => new PingPongClient(echo, messages))));
         }
-        if (_options.Asks)
+        if (options.Asks)
             return await Questions.AskAsync(clients, underWay, time, client => _clients[client].Ask<object>(messages[0], cancellationToken)).ConfigureAwait(false);
         var started = Stopwatch.GetTimestamp();
         var until = started + (long)(time.TotalSeconds * Stopwatch.Frequency);
@@ -116,26 +126,26 @@ internal sealed class RemoteSender : ISendingEnd
         return (answered.Sum(), Stopwatch.GetElapsedTime(started));
     }
 
-    public Task WhenOnPathAsync(CancellationToken cancellationToken) => _node.WhenOnPathAsync(cancellationToken);
+    public Task WhenOnPathAsync(CancellationToken cancellationToken) => node.WhenOnPathAsync(cancellationToken);
 
-    public string? CheckPath() => _node.CheckPath();
+    public string? CheckPath() => node.CheckPath();
 
-    public ValueTask DisposeAsync() => _node.DisposeAsync();
+    public ValueTask DisposeAsync() => node.DisposeAsync();
 
-    private async Task<IActorRef> FindAsync(string name)
+    /// <exception cref="ActorNotFoundException">The other node doesn't answer.</exception>
+    public async Task<IActorRef> FindAsync(string name)
     {
-        var actor = _node.System.ActorSelection($"{_address}/user/{name}");
-        for (var attempt = 1; _options.Main is Subject.Akka or Subject.AkkaTcp; attempt++)
+        var actor = node.System.ActorSelection($"{address}/user/{name}");
+        for (var attempt = 1; ; attempt++)
         {
             try
             {
-                return await actor.ResolveOne(_resolveLimit / AkkaAttempts).ConfigureAwait(false);
+                return await actor.ResolveOne(TimeSpan.FromSeconds(lookups.Seconds)).ConfigureAwait(false);
             }
-            catch (ActorNotFoundException) when (attempt < AkkaAttempts)
+            catch (ActorNotFoundException) when (attempt < lookups.Count)
             {
                 // Akka's TCP transport loses messages if a connection can't be opened at once.
             }
         }
-        return await actor.ResolveOne(_resolveLimit).ConfigureAwait(false);
     }
 }

@@ -4,15 +4,26 @@ using System.Net.Sockets;
 using ActorUdp.Cli.Certificates;
 using ActorUdp.Configuration;
 using ActorUdp.Remote;
+using ActorUdp.Workbench.Bench.Subjects;
+using ActorUdp.Workbench.Bench.Subjects.Actors;
 using Akka.Actor.Setup;
 using Akka.Remote.Transport.DotNetty;
+using Akka.Serialization;
 
 namespace ActorUdp.Workbench.Bench.Remote;
+
+/// <summary>Where a <see cref="RemoteSystem"/> runs: on loopback, in a namespace of the lab, or on one of two machines.</summary>
+/// <param name="Host">The IP address that it listens at.</param>
+/// <param name="Port">Its port; 0: any.</param>
+/// <param name="Name">The name of the actor system.</param>
+/// <param name="Hocon">Settings for this place, with each transport. They override all others.</param>
+/// <param name="Serializers">Replace those of Akka.</param>
+internal sealed record NodePlace(
+    string Host = "127.0.0.1", int Port = 0, string Name = "bench", string Hocon = "", SerializationSetup? Serializers = null);
 
 /// <summary>An actor system whose remote messages take the path that is measured.</summary>
 internal sealed class RemoteSystem : IAsyncDisposable
 {
-    private const string Name = "bench";
     private const int FrameMargin = 64 * 1024;
     private const int DefaultFrame = 128_000;
 
@@ -24,7 +35,7 @@ internal sealed class RemoteSystem : IAsyncDisposable
     private readonly ActivityListener? _spans;
     private long _datagramsOverTcp;
 
-    public RemoteSystem(BenchOptions options, string host = "127.0.0.1")
+    public RemoteSystem(BenchOptions options, NodePlace place)
     {
         _path = options.Main switch { Subject.AkkaUdp => RemotePath.Udp, Subject.AkkaTcp => RemotePath.Tcp, _ => null };
         if (_path == RemotePath.Tcp)
@@ -32,7 +43,7 @@ internal sealed class RemoteSystem : IAsyncDisposable
             // A node without the UDP port uses TCP.
             _occupied = OccupyUdp();
         }
-        var port = (_occupied?.LocalEndPoint as IPEndPoint)?.Port ?? 0;
+        var port = (_occupied?.LocalEndPoint as IPEndPoint)?.Port ?? place.Port;
         var frame = _path is null ? Math.Max(DefaultFrame, options.Size + FrameMargin) : DefaultFrame;
         var isClustered = options.Kind == BenchKind.Region;
         var provider = isClustered ? "cluster" : "remote";
@@ -63,7 +74,7 @@ internal sealed class RemoteSystem : IAsyncDisposable
               coordinated-shutdown.run-by-clr-shutdown-hook = off
               actor.provider = "{{provider}}"
               remote.dot-netty.tcp {
-                hostname = "{{host}}"
+                hostname = "{{place.Host}}"
                 port = {{port}}
                 enable-ssl = {{(certificate is null ? "off" : "on")}}
                 maximum-frame-size = {{frame}}b
@@ -73,18 +84,27 @@ internal sealed class RemoteSystem : IAsyncDisposable
               # A saturated machine delays heartbeats.
               cluster.failure-detector.acceptable-heartbeat-pause = 60 s
             }
+            {{place.Hocon}}
             """);
         if (_path is not null && options.ConfigFile is { } file)
             config = config.WithFallback(ConfigurationFile.Load(file));
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
         if (certificate is not null)
             setup = setup.And(new DotNettySslSetup(certificate, false, true, CertificateValidation.PinnedCertificate(certificate.Thumbprint)));
-        System = ActorSystem.Create(Name, setup);
+        System = ActorSystem.Create(place.Name, place.Serializers is null ? setup : setup.And(place.Serializers));
     }
 
     public ActorSystem System { get; }
 
     public string Address => ((ExtendedActorSystem)System).Provider.DefaultAddress.ToString();
+
+    /// <summary>Creates an actor that receives the messages of a <see cref="RemoteSender"/>, and returns its count.</summary>
+    public ArrivalTally AddCounter(string name, BenchOptions options)
+    {
+        var arrivals = new ArrivalTally();
+        System.ActorOf(Props.Create<CountingActor>(arrivals, options.Grant), name);
+        return arrivals;
+    }
 
     /// <summary>
     /// Completes when all peers are reached by the path that is measured, or after a limit. If a busy node answers late over UDP,
@@ -103,11 +123,20 @@ internal sealed class RemoteSystem : IAsyncDisposable
     {
         if (_path is null)
             return null;
-        var before = _datagramsOverTcp;
-        _datagramsOverTcp = UdpRemoting.Of(System)!.Binding.Socket.Sent;
+        var overTcp = NewDatagramsOverTcp();
         return FindStray() is { } stray ? $"messages to {stray.Address} took {stray.Path}, not {_path}"
-            : _path == RemotePath.Udp && _datagramsOverTcp != before ? $"{_datagramsOverTcp - before} datagrams took TCP"
+            : _path == RemotePath.Udp && overTcp != 0 ? $"{overTcp} datagrams took TCP"
             : null;
+    }
+
+    /// <summary>Returns whether the node has sent anything over TCP since the last call.</summary>
+    public bool HasUsedTcp() =>
+        _path is null || NewDatagramsOverTcp() != 0 || RemotePeerStatus.Of(System).Any(peer => peer.Path == RemotePath.AkkaRemote);
+
+    private long NewDatagramsOverTcp()
+    {
+        (var before, _datagramsOverTcp) = (_datagramsOverTcp, UdpRemoting.Of(System)!.Binding.Socket.Sent);
+        return _datagramsOverTcp - before;
     }
 
     private RemotePeerStatus? FindStray() =>

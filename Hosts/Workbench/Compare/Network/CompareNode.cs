@@ -1,9 +1,17 @@
+using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using ActorUdp.Cli.Console;
+using ActorUdp.Cli.Pings;
 using ActorUdp.Cli.Processes;
-using ActorUdp.Remote;
+using ActorUdp.Workbench.Bench;
+using ActorUdp.Workbench.Bench.Figures;
+using ActorUdp.Workbench.Bench.Records;
+using ActorUdp.Workbench.Bench.Remote;
 using ActorUdp.Workbench.Bench.Subjects;
+using ActorUdp.Workbench.Bench.Subjects.Actors;
+using static ActorUdp.Workbench.Compare.Network.CompareSystem;
 
 namespace ActorUdp.Workbench.Compare.Network;
 
@@ -15,41 +23,87 @@ internal sealed class CompareNode
     /// <summary>The hidden verb that runs it.</summary>
     public const string VerbName = "compare-node";
 
+    private static readonly TimeSpan _arrivalLimit = TimeSpan.FromSeconds(60);
+
     private readonly ProcessCommands _commands = new();
-    private ActorSystem? _system;
+    private RemoteSystem? _node;
     private ArrivalTally[] _arrivals = [];
-    private NetworkSender? _sender;
-    private long _datagramsOverTcp;
+    private (RemoteSender Sender, IActorRef Recipient) _records;
+    private (RemoteSender Sender, IActorRef Recipient) _large;
+    private IActorRef _echo = ActorRefs.Nobody;
 
     public Task RunAsync() => _commands
-        .On("start", command => Value(Start(Argument<NodeOptions>(command))))
-        .On("connect", async command =>
-            Value((_sender = await NetworkSender.TryConnectAsync(_system!, Argument<string>(command))) is not null))
-        .On("measure", async command => Value(await _sender!.MeasureAsync(Argument<PartRequest>(command), _commands.Ended)))
-        .On("status", command => Value(new NodeStatus(HasUsedTcp(), _arrivals.Sum(arrivals => arrivals.Messages))))
-        .On("runtime", command => Value(WebSettings.Describe()))
+        .On("start", command => BenchNode.Value(Start(Argument<NodeOptions>(command))))
+        .On("connect", async command => BenchNode.Value(await TryConnectAsync(Argument<string>(command))))
+        .On("measure", async command => BenchNode.Value(await MeasureAsync(Argument<PartRequest>(command), _commands.Ended)))
+        .On("status", command => BenchNode.Value(new NodeStatus(_node!.HasUsedTcp(), _arrivals.Sum(tally => tally.Messages))))
+        .On("runtime", command => BenchNode.Value(WebSettings.Describe()))
         .RunAsync();
 
     private static T Argument<T>(JsonObject command) => command["value"].Deserialize<T>()!;
 
-    private static JsonObject Value<T>(T value) => new() { ["value"] = JsonSerializer.SerializeToNode(value) };
-
     private int Start(NodeOptions options)
     {
-        _system = CompareSystem.Create(options);
+        _node = Create(options);
         if (options.IsListener)
-            _arrivals = NetworkSender.CreateRecipients(_system);
-        return ((ExtendedActorSystem)_system).Provider.DefaultAddress.Port!.Value;
+        {
+            _arrivals = [_node.AddCounter(RecordRecipient, Records), _node.AddCounter(CountingActor.Recipient, Large)];
+            _node.System.ActorOf(Props.Create<EchoActor>(), PingResponder.Recipient);
+        }
+        return ((ExtendedActorSystem)_node.System).Provider.DefaultAddress.Port!.Value;
     }
 
-    private bool HasUsedTcp()
+    private async Task<bool> TryConnectAsync(string hostAndPort)
     {
-        if (UdpRemoting.Of(_system!) is not { } remoting)
+        RemoteSender records = SenderOf(Records), large = SenderOf(Large);
+        try
+        {
+            _records = (records, await records.ChooseCounterAsync(RecordRecipient, MessageFormat.Default.Create));
+            _large = (large, await large.ChooseCounterAsync(CountingActor.Recipient));
+            _echo = await large.FindAsync(PingResponder.Recipient);
             return true;
-        var before = _datagramsOverTcp;
-        _datagramsOverTcp = remoting.Binding.Socket.Sent;
-        return _datagramsOverTcp != before || RemotePeerStatus.Of(_system!).Any(peer => peer.Path == RemotePath.AkkaRemote);
+        }
+        catch (ActorNotFoundException)
+        {
+            return false;
+        }
+
+        RemoteSender SenderOf(BenchOptions options) =>
+            new(_node!, $"akka.tcp://{Name}@{hostAndPort}", options, lookups: (Count: 3, Seconds: 10));
     }
+
+    // Only uses the clock of this machine.
+    private async Task<PartFigures> MeasureAsync(PartRequest request, CancellationToken cancelled)
+    {
+        var questions = CompareSystem.Questions with { Time = request.Time };
+        if (request.Part == NetworkPart.Ask)
+            return new PartFigures(0, 0, await AskAsync(questions with { Interval = TimeSpan.Zero }, cancelled));
+        var sending = SendAsync(request.Part == NetworkPart.Records ? _records : _large, request.Time, cancelled);
+        var latency = request.Part == NetworkPart.AskBesideLarge ? await AskAsync(questions, cancelled) : null;
+        return await sending with { Latency = latency };
+    }
+
+    private static async Task<PartFigures> SendAsync(
+        (RemoteSender Sender, IActorRef Recipient) to, TimeSpan time, CancellationToken cancelled)
+    {
+        var started = Stopwatch.GetTimestamp();
+        try
+        {
+            var sent = await to.Sender.SendAsync(time, cancelled).WaitAsync(time + _arrivalLimit, cancelled);
+
+            // Messages to one actor arrive in order, so it has counted all of them when it answers.
+            await to.Recipient.Ask<ActorIdentity>(new Identify(""), cancelled).WaitAsync(_arrivalLimit, cancelled);
+            return new PartFigures(sent, sent / Stopwatch.GetElapsedTime(started).TotalSeconds, null);
+        }
+        catch (TimeoutException)
+        {
+            throw new CommandException(
+                $"messages didn't arrive within {_arrivalLimit.TotalSeconds} s; the network has failed, or is too slow");
+        }
+    }
+
+    private async Task<LatencyFigures> AskAsync(BenchOptions options, CancellationToken cancelled) =>
+        (await RemoteSender.PingAsync(_echo, options, cancelled)).Uncorrected;
 }
 
 /// <summary>The state of a <see cref="CompareNode"/>. The listener sends it as a line, such as <c>udp 1500</c>.</summary>

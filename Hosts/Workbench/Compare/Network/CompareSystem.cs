@@ -1,6 +1,8 @@
-using ActorUdp.Remote;
+using ActorUdp.Cli.Pings;
 using ActorUdp.Workbench.Bench;
-using Akka.Actor.Setup;
+using ActorUdp.Workbench.Bench.Records;
+using ActorUdp.Workbench.Bench.Remote;
+using ActorUdp.Workbench.Bench.Subjects.Actors;
 
 namespace ActorUdp.Workbench.Compare.Network;
 
@@ -10,37 +12,37 @@ namespace ActorUdp.Workbench.Compare.Network;
 /// <param name="IsListener">Whether it receives the measured messages.</param>
 internal sealed record NodeOptions(Subject Transport, string Host, int Port, bool IsListener);
 
-/// <summary>Creates the actor system of a <see cref="CompareNode"/>. It doesn't trust other nodes.</summary>
+/// <summary>The actor system and the messages of a <see cref="CompareNode"/>. It doesn't trust other nodes.</summary>
 internal static class CompareSystem
 {
     public const string Name = "compare";
+    public const string RecordRecipient = "records";
 
-    public static ActorSystem Create(NodeOptions options)
+    public static readonly BenchOptions Records =
+        new() { Kind = BenchKind.Throughput, Main = Subject.AkkaUdp, Size = MessageFormat.RecordSize };
+
+    /// <summary>They fit DotNetty's default frame. Compression can't shorten them.</summary>
+    public static readonly BenchOptions Large = Records with { Size = 100_000, Content = MessageContent.Random };
+
+    /// <summary>The interval only applies beside large messages.</summary>
+    public static readonly BenchOptions Questions =
+        new() { Kind = BenchKind.Latency, WarmUp = TimeSpan.Zero, Interval = TimeSpan.FromMilliseconds(10) };
+
+    public static RemoteSystem Create(NodeOptions options)
     {
-        var isUdp = options.Transport == Subject.AkkaUdp;
-
         // Only the shared socket has the given address. For other sockets, the system would choose one.
-        var config = ConfigurationFactory.ParseString($$"""
-            {{(isUdp && options.IsListener ? "actor-udp.send-socket = shared" : "")}}
-            akka {
-              loglevel = OFF
-              stdout-loglevel = OFF
-              log-dead-letters = off
-              log-serializer-override-on-start = off
-              coordinated-shutdown.run-by-clr-shutdown-hook = off
-              actor.provider = "{{(isUdp ? $"{typeof(UdpRemoteActorRefProvider).FullName}, ActorUdp.Remote" : "remote")}}"
-              remote {
-                untrusted-mode = on
-                trusted-selection-paths = [{{string.Join(", ", NetworkSender.Recipients.Select(name => $"\"/user/{name}\""))}}]
-                dot-netty.tcp {
-                  hostname = "{{options.Host}}"
-                  port = {{options.Port}}
-                  dns-use-ipv6 = {{(options.Host.Contains(':', StringComparison.Ordinal) ? "on" : "off")}}
-                  enforce-ip-family = on
-                }
-              }
+        var own = Records with { Main = options.Transport, Settings = options.IsListener ? "actor-udp.send-socket = shared" : "" };
+        var hocon = $$"""
+            akka.loglevel = OFF
+            akka.log-serializer-override-on-start = off
+            akka.remote {
+              untrusted-mode = on
+              trusted-selection-paths = [
+                "/user/{{RecordRecipient}}", "/user/{{CountingActor.Recipient}}", "/user/{{PingResponder.Recipient}}"]
+              dot-netty.tcp.dns-use-ipv6 = {{(options.Host.Contains(':', StringComparison.Ordinal) ? "on" : "off")}}
+              dot-netty.tcp.enforce-ip-family = on
             }
-            """);
-        return ActorSystem.Create(Name, ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config), MessageFilter.Setup));
+            """;
+        return new RemoteSystem(own, new NodePlace(options.Host, options.Port, Name, hocon, MessageFilter.Setup));
     }
 }

@@ -14,7 +14,7 @@ namespace ActorUdp.Workbench.Compare.Network;
 internal sealed record NetworkPage(
     IPAddress From, IPAddress To, string Settings, NetworkPlan Plan, IReadOnlyList<NetworkRun> Runs)
 {
-    private static readonly string _largeSize = $"{NetworkSender.Large.Size / 1_000} KB";
+    private static readonly string _largeSize = $"{CompareSystem.Large.Size / 1_000} KB";
 
     public string ToMarkdown() => $"""
         # ActorUdp compared with DotNetty between two machines
@@ -36,14 +36,14 @@ internal sealed record NetworkPage(
         - The processes have the settings of a new web project: {Settings}.
         - Both transports have their default settings, without TLS and logging, and with `untrusted-mode = on`. The listener has
           `actor-udp.send-socket = shared`.
-        - A record has {NetworkSender.Records.Size} bytes in Akka's default JSON format.
+        - A record has {CompareSystem.Records.Size} bytes in Akka's default JSON format.
           ActorUdp has a faster serializer for it. Large messages are arrays of random bytes, so they show the transports alone.
-        - One way, the receiver allows {NetworkSender.Records.MaximumUncounted:#,0} records
-          or {NetworkSender.Large.MaximumUncounted} large messages to be under way.
+        - One way, the receiver allows {CompareSystem.Records.MaximumUncounted:#,0} records
+          or {CompareSystem.Large.MaximumUncounted} large messages to be under way.
           A run ends when it has confirmed the last one. All times come from the clock of the measuring machine.
-        - `Ask` sends {NetworkSender.Questions.PingSize} bytes, and gets them back.
+        - `Ask` sends {CompareSystem.Questions.PingSize} bytes, and gets them back.
           Alone, each request follows the previous answer.
-          Beside large messages, a request is due every {NetworkSender.Questions.Interval.TotalMilliseconds} ms.
+          Beside large messages, a request is due every {CompareSystem.Questions.Interval.TotalMilliseconds} ms.
           Its time counts from then. This includes the sender's timer, which is coarse on Windows.
 
         """;
@@ -55,7 +55,7 @@ internal sealed record NetworkPage(
     private static string Digits(double value) =>
         value.ToString(value < 1 ? "0.00#" : value < 100 ? "0.0" : "#,0", provider: null);
 
-    private static double Megabytes(PartFigures figures) => figures.PerSecond * NetworkSender.Large.Size / 1e6;
+    private static double Megabytes(PartFigures figures) => figures.PerSecond * CompareSystem.Large.Size / 1e6;
 
     private string DescribePath()
     {

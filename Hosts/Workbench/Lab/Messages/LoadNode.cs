@@ -26,14 +26,11 @@ internal sealed class LoadNode : IAsyncDisposable
 {
     private const int Echoes = 8;
 
-    private static readonly TimeSpan _resolveLimit = TimeSpan.FromSeconds(60);
-
     private readonly CancellationTokenSource _stopped = new();
-    private readonly ArrivalTally[] _arrivals =
-        [.. Enumerable.Range(0, AkkaScenario.MaximumSenders).Select(_ => new ArrivalTally())];
+    private readonly ArrivalTally[] _arrivals;
     private readonly BenchOptions _options;
     private readonly RemoteSystem _node;
-    private IActorRef _teller = ActorRefs.Nobody;
+    private RemoteSender? _sender;
     private IActorRef _echo = ActorRefs.Nobody;
     private PingSeries? _asks;
 
@@ -42,14 +39,14 @@ internal sealed class LoadNode : IAsyncDisposable
         _options = options;
         try
         {
-            _node = new RemoteSystem(options, isReceiver ? LabPlan.ServerAddress : LabPlan.ClientAddress);
+            _node = new RemoteSystem(options, new NodePlace(isReceiver ? LabPlan.ServerAddress : LabPlan.ClientAddress));
         }
         catch (ConfigurationException e)
         {
             throw new CommandException(e.Message, ExitCode.Failure, e);
         }
-        for (var sender = 0; isReceiver && sender < _arrivals.Length; sender++)
-            _node.System.ActorOf(Props.Create<CountingActor>(_arrivals[sender], options.Grant), CounterOf(sender));
+        _arrivals = [.. Enumerable.Range(0, AkkaScenario.MaximumSenders)
+            .Select(sender => isReceiver ? _node.AddCounter(CounterOf(sender), options) : new ArrivalTally())];
         for (var echo = 0; isReceiver && echo < Echoes; echo++)
             _node.System.ActorOf(Props.Create<OrderEcho>(_arrivals[0]), RemoteReceiver.EchoOf(echo));
     }
@@ -65,7 +62,7 @@ internal sealed class LoadNode : IAsyncDisposable
                 return BenchNode.Value(node._node.Address);
             })
             .On("akka-connect", command => node.ConnectAsync((string)command["address"]!, (int)command["sender"]!))
-            .On("akka-tell", command => { _ = TellingActor.RunAsync(node._teller, TimeSpan.FromDays(365), default); })
+            .On("akka-tell", command => { _ = node._sender!.SendAsync(TimeSpan.FromDays(365), default); })
             .On("akka-ask", command => node.StartAsking())
             .On("akka-look", command => BenchNode.Value(node.Look()))
             .On("akka-stop", command => node.StopAsync())
@@ -83,17 +80,13 @@ internal sealed class LoadNode : IAsyncDisposable
 
     private async Task ConnectAsync(string address, int sender)
     {
-        var counter = await FindAsync(CounterOf(sender));
-        var large = ArrivalTally.CreateMessage(_options);
-        Func<long, object> create = _ => large;
-        _teller = _node.System.ActorOf(Props.Create<TellingActor>(new[] { counter }, create, 1, _options));
+        _sender = new RemoteSender(_node, address, _options, lookups: (Count: 1, Seconds: 60));
+        await _sender.ChooseCounterAsync(CounterOf(sender));
 
         // On the lane of the large messages, a question would wait for all of them, whatever the path does.
         string[] echoes = [.. Enumerable.Range(0, Echoes).Select(RemoteReceiver.EchoOf)];
-        _echo = await FindAsync(echoes.FirstOrDefault(echo => LaneOf(echo) != LaneOf(CounterOf(sender)), echoes[0]));
+        _echo = await _sender.FindAsync(echoes.FirstOrDefault(echo => LaneOf(echo) != LaneOf(CounterOf(sender)), echoes[0]));
         await _node.WhenOnPathAsync(_stopped.Token);
-
-        Task<IActorRef> FindAsync(string name) => _node.System.ActorSelection($"{address}/user/{name}").ResolveOne(_resolveLimit);
 
         int? LaneOf(string name) => UdpRemoting.Of(_node.System) is { } udp ? UdpActorRef.ChannelOf(udp, $"/user/{name}") : null;
     }
@@ -121,7 +114,7 @@ internal sealed class LoadNode : IAsyncDisposable
 
     private Task StopAsync()
     {
-        _node.System.Stop(_teller);
+        _sender!.Stop();
         return _stopped.CancelAsync();
     }
 }
