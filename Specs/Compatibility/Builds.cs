@@ -1,5 +1,6 @@
-using System.Diagnostics;
 using System.IO.Compression;
+using CliWrap;
+using CliWrap.Buffered;
 
 namespace ActorUdp.Specs.Compatibility;
 
@@ -50,19 +51,13 @@ internal static class Builds
     /// <summary>Runs a command to its end.</summary>
     public static async Task<(int ExitCode, string Output)> TryRunAsync(string file, params IEnumerable<string> arguments)
     {
-        var start = new ProcessStartInfo(file, arguments)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            WorkingDirectory = Readme.Repository,
-        };
-        // Build servers would outlive the specs.
-        start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
-        using var process = Process.Start(start)!;
-        var errors = process.StandardError.ReadToEndAsync();
-        var output = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        return (process.ExitCode, output + await errors);
+        (var exitCode, var output, var errors) = await new Command(file)
+            .WithArguments(arguments)
+            .WithWorkingDirectory(Readme.Repository)
+            .WithEnvironmentVariables(all => all.Set("MSBUILDDISABLENODEREUSE", "1")) // build servers would outlive the specs
+            .WithValidation(CommandResultValidation.None)
+            .ExecuteBufferedAsync();
+        return (exitCode, output + errors);
     }
 
     /// <summary>The arguments of <c>dotnet</c> that compile the program with the packages of a build.</summary>

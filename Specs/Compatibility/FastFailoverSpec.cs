@@ -48,7 +48,7 @@ public class FastFailoverSpec
 
                 step = "after the crash";
                 var crash = Stopwatch.GetTimestamp();
-                await process.KillAsync();
+                await process.Kill();
                 var hosts = await Task.WhenAll(old.DoAsync("reach entity", order), current.DoAsync("reach entity", order));
                 var time = Stopwatch.GetElapsedTime(crash);
                 Assert.True(time < _limit, $"An entity of {crashing} continued {time.TotalSeconds:0.0} s after its crash.");

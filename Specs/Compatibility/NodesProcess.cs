@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Text.Json;
+using ActorUdp.Harness;
 
 namespace ActorUdp.Specs.Compatibility;
 
@@ -8,34 +8,16 @@ namespace ActorUdp.Specs.Compatibility;
 /// A process that runs any number of nodes of one version (Program/Nodes.cs). It ends when its stdin does, and so with the process of
 /// the specs.
 /// </summary>
-internal sealed class NodesProcess : IAsyncDisposable
+internal sealed class NodesProcess(Build build) : ChildProcess(Dotnet(Path.Combine(build.Program, Build.ProgramName), "nodes"))
 {
-    private const int ErrorsKept = 30;
+    private const int ErrorsShown = 30;
 
     private static readonly ConcurrentDictionary<string, Lazy<NodesProcess>> _shared = [];
 
-    private readonly Process _process;
-    private readonly ConcurrentDictionary<string, TaskCompletionSource<string>> _answers = [];
-    private readonly ConcurrentQueue<string> _errors = [];
     private int _commands;
 
-    public NodesProcess(Build build)
-    {
-        Version = build.Version;
-        var start = new ProcessStartInfo("dotnet", [Path.Combine(build.Program, Build.ProgramName), "nodes"])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        start.Environment["DOTNET_EnableDiagnostics"] = "0";
-        _process = Process.Start(start)!;
-        _ = ReadErrorsAsync();
-        _ = ReadAnswersAsync();
-    }
-
     /// <summary>The version of its nodes.</summary>
-    public string Version { get; }
+    public string Version { get; } = build.Version;
 
     /// <summary>Returns the process that all specs share. To start one costs more than most of what they do with it.</summary>
     public static NodesProcess Of(Build build) => _shared.GetOrAdd(build.Program, _ => new(() => new NodesProcess(build))).Value;
@@ -49,53 +31,13 @@ internal sealed class NodesProcess : IAsyncDisposable
     public async Task<string> DoAsync(string command, string node, params string[] arguments)
     {
         var id = $"{Interlocked.Increment(ref _commands)}";
-        var answer = _answers[id] = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        var line = JsonSerializer.Serialize<string[]>([id, command, node, .. arguments]);
-        lock (_process)
-        {
-            _process.StandardInput.WriteLine(line);
-            _process.StandardInput.Flush();
-        }
-        return await answer.Task;
-    }
-
-    /// <summary>Ends the process with SIGKILL.</summary>
-    public Task KillAsync()
-    {
-        _process.Kill();
-        return _process.WaitForExitAsync();
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        await KillAsync();
-        _process.Dispose();
-    }
-
-    private async Task ReadAnswersAsync()
-    {
-        while (await _process.StandardOutput.ReadLineAsync() is { } line)
-        {
-            if (JsonSerializer.Deserialize<string[]>(line) is [{ } id, { } result, { } text] && _answers.TryRemove(id, out var answer))
-            {
-                if (result == "ok")
-                    answer.SetResult(text);
-                else
-                    answer.SetException(new NodeException(text));
-            }
-        }
-        foreach (var answer in _answers.Values)
-            answer.TrySetException(new NodeException($"the process of {Version} has ended: {string.Join('\n', _errors)}"));
-    }
-
-    private async Task ReadErrorsAsync()
-    {
-        while (await _process.StandardError.ReadLineAsync() is { } line)
-        {
-            _errors.Enqueue(line);
-            if (_errors.Count > ErrorsKept)
-                _errors.TryDequeue(out _);
-        }
+        var lines = StandardOutput.Lines(StandardOutput.Bytes.Length);
+        WriteLine(JsonSerializer.Serialize<string[]>([id, command, node, .. arguments]));
+        var line = await lines.FirstOrDefaultAsync(line => line.StartsWith($"[\"{id}\",", StringComparison.Ordinal))
+            ?? throw new NodeException(
+                $"the process of {Version} has ended: {string.Join('\n', Errors.Split('\n').TakeLast(ErrorsShown))}");
+        var answer = JsonSerializer.Deserialize<string[]>(line)!;
+        return answer[1] == "ok" ? answer[2] : throw new NodeException(answer[2]);
     }
 }
 

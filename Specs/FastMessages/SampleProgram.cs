@@ -4,7 +4,7 @@ using ActorUdp.Specs.FastMessages.Samples;
 
 namespace ActorUdp.Specs.FastMessages;
 
-/// <summary>The program of <see cref="SampleProcess"/>. It ends with its standard input.</summary>
+/// <summary>The program that <see cref="SamplesSpec"/> starts. It ends with its standard input.</summary>
 internal static class SampleProgram
 {
     public const string Listening = "listening on ";

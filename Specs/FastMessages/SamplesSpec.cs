@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
+using ActorUdp.Harness;
 using ActorUdp.Specs.FastMessages.Samples;
 using Akka.Event;
 
@@ -33,30 +34,39 @@ public sealed class SamplesSpec
     {
         const int Rounds = 20;
         const string Here = "America/New_York", There = "Asia/Tokyo";
-        await using var sender = SampleProcess.Start(Here);
+        await using var sender = Start(Here);
         List<Arrival> arrivals = [];
         var port = "0";
         for (var first = 0; first < Rounds; first += Rounds / 2)
         {
-            await using var receiver = SampleProcess.Start(There, port);
-            var address = await receiver.ReadAsync(SampleProgram.Listening);
+            await using var receiver = Start(There, port);
+            var address = await ReadAsync(receiver, SampleProgram.Listening);
             port = address.Split(':')[^1];
-            sender.Write($"{address} {first} {first + (Rounds / 2) - 1}");
-            var reports = ReadAsync(receiver, Rounds / 2);
-            await sender.ReadAsync(SampleProgram.Done);
-            arrivals.AddRange(await reports);
+            sender.WriteLine($"{address} {first} {first + (Rounds / 2) - 1}");
+            await ReadAsync(sender, SampleProgram.Done, skipped: first / (Rounds / 2));
+            for (var read = 0; read < Rounds / 2; read++)
+                arrivals.AddRange(JsonSerializer.Deserialize<Arrival[]>(await ReadAsync(receiver, SampleProgram.Report, read))!);
         }
 
-        Check(arrivals, Rounds, await sender.EndAsync());
+        sender.CloseInput();
+        await sender.End();
+        Check(arrivals, Rounds, sender.StandardOutput.ToString());
     }
 
-    private static async Task<List<Arrival>> ReadAsync(SampleProcess receiver, int reports)
+    private static ChildProcess Start(string timeZone, params string[] arguments)
     {
-        List<Arrival> arrivals = [];
-        while (reports-- > 0)
-            arrivals.AddRange(JsonSerializer.Deserialize<Arrival[]>(await receiver.ReadAsync(SampleProgram.Report))!);
-        return arrivals;
+        var start = ChildProcess.Dotnet(typeof(SampleProgram).Assembly.Location, arguments);
+        start.Environment["TZ"] = timeZone;
+
+        // The process compiles code for each of several hundred types, and runs it only a few times.
+        start.Environment["DOTNET_JITMinOpts"] = "1";
+        return new ChildProcess(start);
     }
+
+    /// <summary>Waits for a line that starts with a text, and returns the rest of it.</summary>
+    private static Task<string> ReadAsync(ChildProcess process, string start, int skipped = 0) => process.First(
+        process.StandardOutput.Lines()
+            .Where(line => line.StartsWith(start, StringComparison.Ordinal)).Skip(skipped).Select(line => line[start.Length..]));
 
     private static void Check(IEnumerable<Arrival> arrivals, int rounds, string log)
     {

@@ -1,33 +1,23 @@
 using System.Diagnostics;
-using System.Globalization;
+using ActorUdp.Harness;
 using k8s.Models;
 
 namespace ActorUdp.Specs.Samples;
 
 /// <summary>A process with the environment variables that Kubernetes gives a container.</summary>
-internal sealed class Pod
+internal sealed class Pod(string name, PodNetwork network, string networkNamespace, ProcessStartInfo start) : ChildProcess(start)
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromMinutes(5);
 
     // Akka says this for some messages to actors that are moving.
     private const string Dropped = "during hand off to avoid re-ordering";
 
-    private readonly PodNetwork _network;
-    private readonly string _namespace;
-    private readonly Process _process;
+    private Task _logRead = Task.CompletedTask;
 
-    private Pod(string name, PodNetwork network, string networkNamespace, Process process)
-    {
-        Name = name;
-        _network = network;
-        _namespace = networkNamespace;
-        _process = process;
-    }
-
-    public string Name { get; }
+    public string Name => name;
 
     /// <summary>Where it answers requests of <see cref="PodNetwork.NewClient"/>.</summary>
-    public Uri Address => new($"http://{_namespace}");
+    public Uri Address => new($"http://{networkNamespace}");
 
     /// <summary>The variables of a container, after Kubernetes has replaced the names of others in them.</summary>
     public static Dictionary<string, string> Environment(V1Container container, string pod)
@@ -55,7 +45,6 @@ internal sealed class Pod
                 "mount --bind \"$0\" /etc/hosts && hostname \"$1\" && exec dotnet \"$2\"", network.Hosts, name, program,
             ])
         {
-            RedirectStandardOutput = true,
             WorkingDirectory = AppContext.BaseDirectory,
         };
         foreach ((var key, var value) in variables)
@@ -64,21 +53,9 @@ internal sealed class Pod
         // Otherwise, ASP.NET Core logs four messages for each request.
         start.Environment["Logging__LogLevel__Microsoft"] = "Warning";
         start.Environment["ASPNETCORE_URLS"] = $"http://unix:{network.SocketOf(networkNamespace)}";
-        var pod = new Pod(name, network, networkNamespace, Process.Start(start)!);
-        network.Processes.Add(pod._process);
-
-        // The first line of a message has its level, and the others are indented.
-        var level = "";
-        pod._process.OutputDataReceived += (_, line) =>
-        {
-            if (line.Data is not { } text || !text.StartsWith(' '))
-                level = line.Data ?? "";
-            else if (level.Split(':')[0] is "warn" or "fail" or "crit" && !text.Contains(Dropped, StringComparison.Ordinal))
-                network.Warnings.Enqueue($"{name}: {text.Trim()}");
-            else if (text.Contains("forming a new cluster", StringComparison.Ordinal))
-                network.Founders.Enqueue(name);
-        };
-        pod._process.BeginOutputReadLine();
+        var pod = new Pod(name, network, networkNamespace, start);
+        network.Processes.Add(pod);
+        pod._logRead = Task.Run(pod.ReadLogAsync);
         await network.SetAddressAsync(variables["Akka__Remote__PublicHostName"], address);
         await pod.IsReadyAsync(container.ReadinessProbe.HttpGet.Path);
         return pod;
@@ -87,14 +64,31 @@ internal sealed class Pod
     /// <summary>Stops the program as Kubernetes does, and waits until it has ended.</summary>
     public async Task StopAsync()
     {
-        using var kill = Process.Start("kill", ["-TERM", _process.Id.ToString(CultureInfo.InvariantCulture)]);
-        await _process.WaitForExitAsync().WaitAsync(_timeout);
-        _network.Remove(_namespace);
+        await Stop(_timeout);
+        await _logRead;
+
+        // Nobody answers at its address any more.
+        NetworkNamespaces.Delete(networkNamespace).Run();
+    }
+
+    private async Task ReadLogAsync()
+    {
+        // The first line of a message has its level, and the others are indented.
+        var level = "";
+        await foreach (var text in StandardOutput.Lines())
+        {
+            if (!text.StartsWith(' '))
+                level = text;
+            else if (level.Split(':')[0] is "warn" or "fail" or "crit" && !text.Contains(Dropped, StringComparison.Ordinal))
+                network.Warnings.Enqueue($"{name}: {text.Trim()}");
+            else if (text.Contains("forming a new cluster", StringComparison.Ordinal))
+                network.Founders.Enqueue(name);
+        }
     }
 
     private async Task IsReadyAsync(string path)
     {
-        using var client = _network.NewClient();
+        using var client = network.NewClient();
         using var timeout = new CancellationTokenSource(_timeout);
         while (true)
         {
@@ -103,7 +97,7 @@ internal sealed class Pod
                 if ((await client.GetAsync(new Uri(Address, path), timeout.Token)).IsSuccessStatusCode)
                     return;
             }
-            catch (HttpRequestException) when (!_process.HasExited)
+            catch (HttpRequestException) when (!HasEnded)
             {
                 // It doesn't listen yet.
             }

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using static ActorUdp.Harness.NetworkNamespaces;
 
 namespace ActorUdp.Specs.Samples;
 
@@ -9,7 +9,7 @@ namespace ActorUdp.Specs.Samples;
 /// Network namespaces that imitate pods: each start has an address of its own, and a name that all of them resolve with the same file. This process
 /// reaches them only through unix sockets.
 /// </summary>
-internal sealed class PodNetwork : IDisposable
+internal sealed class PodNetwork : IAsyncDisposable
 {
     // Longer than Akka's first seed node waits for others by default.
     private static readonly TimeSpan _timeToLive = TimeSpan.FromSeconds(10);
@@ -18,24 +18,23 @@ internal sealed class PodNetwork : IDisposable
     private const int Mtu = 1_450;
 
     private readonly TempFolder _folder = new();
-    private readonly string _bridge = $"pods-{Environment.ProcessId}";
-    private readonly HashSet<string> _namespaces = [];
+    private readonly string _bridge = NameOf(Environment.ProcessId, "pods");
     private readonly Dictionary<string, IPAddress> _addresses = [];
     private byte _last;
 
     public PodNetwork()
     {
         File.WriteAllText(Hosts, "127.0.0.1 localhost\n");
-        AddNamespace(_bridge);
-        Ip($"-n {_bridge} link add bridge type bridge");
-        Ip($"-n {_bridge} link set bridge up");
+        Create(_bridge).ForEach(tool => tool.Run());
+        Ip($"-n {_bridge} link add bridge type bridge").Run();
+        Ip($"-n {_bridge} link set bridge up").Run();
     }
 
     /// <summary>Takes the place of /etc/hosts.</summary>
     public string Hosts => _folder["hosts"];
 
     /// <summary>The processes of all pods, including those that have ended.</summary>
-    public ConcurrentBag<Process> Processes { get; } = [];
+    public ConcurrentBag<Pod> Processes { get; } = [];
 
     /// <summary>What the pods have logged as warnings or errors.</summary>
     public ConcurrentQueue<string> Warnings { get; } = [];
@@ -46,21 +45,14 @@ internal sealed class PodNetwork : IDisposable
     /// <summary>Adds a namespace for a pod, with an address that no pod has had.</summary>
     public (string Namespace, IPAddress Address) Add()
     {
-        var name = $"{_bridge}-{++_last}";
+        var name = $"{_bridge}{++_last}";
         var address = new IPAddress([198, 18, 77, _last]);
-        AddNamespace(name);
-        Ip($"-n {_bridge} link add pod{_last} mtu {Mtu} type veth peer name eth0 mtu {Mtu} netns {name}");
-        Ip($"-n {_bridge} link set pod{_last} master bridge up");
-        Ip($"-n {name} link set eth0 up");
-        Ip($"-n {name} address add {address}/24 dev eth0");
+        Create(name).ForEach(tool => tool.Run());
+        Ip($"-n {_bridge} link add pod{_last} mtu {Mtu} type veth peer name eth0 mtu {Mtu} netns {name}").Run();
+        Ip($"-n {_bridge} link set pod{_last} master bridge up").Run();
+        Ip($"-n {name} link set eth0 up").Run();
+        Ip($"-n {name} address add {address}/24 dev eth0").Run();
         return (name, address);
-    }
-
-    /// <summary>Removes the namespace of a pod that has ended. Nobody answers at its address any more.</summary>
-    public void Remove(string name)
-    {
-        _namespaces.Remove(name);
-        Ip($"netns delete {name}");
     }
 
     /// <summary>The file of the socket on which a pod gets requests.</summary>
@@ -97,29 +89,11 @@ internal sealed class PodNetwork : IDisposable
     }
 
     /// <summary>Ends all pods.</summary>
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
         foreach (var process in Processes)
-        {
-            process.Kill();
-            process.Dispose();
-        }
-        foreach (var name in _namespaces)
-            Ip($"netns delete {name}");
+            await process.DisposeAsync();
+        OwnedBy(owner => owner == Environment.ProcessId).ForEach(name => Delete(name).Run());
         _folder.Dispose();
-    }
-
-    private void AddNamespace(string name)
-    {
-        Ip($"netns add {name}");
-        _namespaces.Add(name);
-        Ip($"-n {name} link set lo up");
-    }
-
-    private static void Ip(string arguments)
-    {
-        using var ip = Process.Start("ip", arguments);
-        ip.WaitForExit();
-        Assert.Equal(0, ip.ExitCode);
     }
 }

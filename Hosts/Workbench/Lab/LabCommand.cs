@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Text.Json.Nodes;
 using ActorUdp.Cli.Console;
+using ActorUdp.Harness;
 using ActorUdp.Workbench.Bench;
 using ActorUdp.Workbench.Lab.Acceptance;
 using ActorUdp.Workbench.Lab.Messages;
@@ -105,8 +106,15 @@ internal static class LabCommand
     {
         if (LabRequirements.Missing() is { Count: > 0 } missing)
             return Skip(missing, session.IsJson);
-        LabNetwork.RemoveLeftovers();
-        return await measure(session.IsJson ? _ => { } : Output.Note) ? ExitCode.Success : ExitCode.Failure;
+        NetworkNamespaces.RemoveLeftovers();
+        try
+        {
+            return await measure(session.IsJson ? _ => { } : Output.Note) ? ExitCode.Success : ExitCode.Failure;
+        }
+        catch (ToolException e)
+        {
+            throw new CommandException(e.Message, ExitCode.Failure, e);
+        }
     }
 
     /// <summary>Refuses options before the name of a subcommand, because they would have no effect.</summary>

@@ -1,3 +1,4 @@
+using ActorUdp.Harness;
 using ActorUdp.Specs.MultiProcess.Support;
 using ActorUdp.Workbench.Lab.Topology;
 
@@ -24,12 +25,12 @@ public sealed class BlockedPathSpec
         string[] blocked = ["meta l4proto udp", "meta l4proto tcp", $"meta l4proto udp ip daddr {LabPlan.ServerAddress}", $"meta l4proto udp ip saddr {LabPlan.ServerAddress}"];
         for (var i = 0; i < blocked.Length; i++)
         {
-            new LabTool(
+            new ToolCall(
                 "nft", $"add table inet blocked; add chain inet blocked forward {{ type filter hook forward priority 0; }}; add rule inet blocked forward {blocked[i]} drop")
                 .In(plan.LeftRouter).Run();
             await sender.Send([receiver.HostAndPort], Count, Size, (ushort)(i + 1), ChannelKind.Bulk).End();
             await sender.Flush();
-            new LabTool("nft", "delete", "table", "inet", "blocked").In(plan.LeftRouter).Run();
+            new ToolCall("nft", "delete", "table", "inet", "blocked").In(plan.LeftRouter).Run();
         }
         for (var i = 0; i < blocked.Length; i++)
             receiver.Ledger.Of(1, (ushort)(i + 1), ChannelKind.Bulk).AssertIs(1, Count);

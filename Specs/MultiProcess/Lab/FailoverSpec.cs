@@ -1,3 +1,4 @@
+using ActorUdp.Harness;
 using ActorUdp.Workbench.Bench.Failover;
 using ActorUdp.Workbench.Lab.Topology;
 
@@ -27,12 +28,12 @@ public sealed class FailoverSpec
         await Task.WhenAll(witnesses.Select(witness => witness.SeesAsync("Log", $"watches {c.Address}")));
 
         int[] marks = [.. witnesses.Select(witness => witness.Process.Mark)];
-        new LabTool("nft", "add table inet wall; add chain inet wall input { type filter hook input priority 0; }; "
+        new ToolCall("nft", "add table inet wall; add chain inet wall input { type filter hook input priority 0; }; "
             + "add rule inet wall input meta l4proto tcp reject with tcp reset; add rule inet wall input meta l4proto udp reject")
                 .In(plan.HostB).Run();
         await Task.WhenAll(
             witnesses.Zip(marks, (witness, mark) => witness.SeesAsync("Log", $"connection to {c.Address} is interrupted", mark)));
-        new LabTool("nft", "delete", "table", "inet", "wall").In(plan.HostB).Run();
+        new ToolCall("nft", "delete", "table", "inet", "wall").In(plan.HostB).Run();
         await Task.WhenAll(witnesses.Zip(marks, (witness, mark) => witness.SeesAsync("Log", $"watches {c.Address}", mark)));
         Assert.All(witnesses, witness => Assert.Empty(witness.Process.Events(e => e.Is("MemberEnded") || e.Is("MemberDowned"))));
 

@@ -1,6 +1,5 @@
-using System.Diagnostics;
-using System.Globalization;
 using System.Text.Json;
+using ActorUdp.Harness;
 using ActorUdp.Specs.MultiProcess.Support;
 using ActorUdp.Workbench.Lab.Topology;
 
@@ -122,12 +121,5 @@ public sealed class LabSpec
         Assert.Empty(Namespaces(id).Concat(Namespaces(next.Id)));
     }
 
-    private static string[] Namespaces(int lab)
-    {
-        using var list = Process.Start(new ProcessStartInfo("ip", ["netns", "list"]) { RedirectStandardOutput = true })!;
-        var output = list.StandardOutput.ReadToEnd();
-        list.WaitForExit();
-        var prefix = string.Create(CultureInfo.InvariantCulture, $"{LabPlan.Prefix}{lab}-");
-        return [.. output.Split('\n').Where(l => l.StartsWith(prefix, StringComparison.Ordinal))];
-    }
+    private static string[] Namespaces(int lab) => [.. NetworkNamespaces.OwnedBy(owner => owner == lab)];
 }

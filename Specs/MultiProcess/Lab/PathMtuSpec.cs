@@ -1,4 +1,5 @@
 using System.Globalization;
+using ActorUdp.Harness;
 using ActorUdp.Specs.MultiProcess.Support;
 using ActorUdp.Workbench.Lab.Topology;
 
@@ -86,7 +87,7 @@ public sealed class PathMtuSpec
         /// <summary>Drops longer packets between the routers, and also the ICMP messages that would report this.</summary>
         public void Swallow(int above)
         {
-            new LabTool(
+            new ToolCall(
                 "nft",
                 "add table inet hole; add chain inet hole output { type filter hook output priority 0; }; "
                 + "add rule inet hole output ip protocol icmp counter drop").In(Plan.LeftRouter).Run();
@@ -123,9 +124,9 @@ public sealed class PathMtuSpec
         /// <summary>Checks that the router reported packets that were too long, and that this did not reach the sender.</summary>
         public void AssertNobodyWasTold()
         {
-            (_, var rules, _) = new LabTool("nft", "list", "table", "inet", "hole").In(Plan.LeftRouter).TryRun();
+            (_, var rules, _) = new ToolCall("nft", "list", "table", "inet", "hole").In(Plan.LeftRouter).TryRun();
             Assert.Matches("counter packets [1-9]", rules);
-            (_, var route, _) = new LabTool("ip", "route", "get", LabPlan.ServerAddress).In(Plan.HostA).TryRun();
+            (_, var route, _) = new ToolCall("ip", "route", "get", LabPlan.ServerAddress).In(Plan.HostA).TryRun();
             Assert.DoesNotContain("mtu", route, StringComparison.Ordinal);
         }
 
@@ -135,7 +136,7 @@ public sealed class PathMtuSpec
             await network.DisposeAsync();
         }
 
-        private static LabTool SetMtu(string host, string device, int mtu) =>
+        private static ToolCall SetMtu(string host, string device, int mtu) =>
             new("ip", "-n", host, "link", "set", "dev", device, "mtu", mtu.ToString(CultureInfo.InvariantCulture));
     }
 }

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using ActorUdp.Harness;
 
 namespace ActorUdp.Specs.MultiProcess.Support;
 
@@ -12,8 +12,7 @@ internal sealed class Tmpfs : IDisposable
     public Tmpfs(string path, long bytes)
     {
         Path = Directory.CreateDirectory(path).FullName;
-        if (Run("mount", "-t", "tmpfs", "-o", $"size={bytes}", "actorudp-spec", Path) is { } fault)
-            throw new IOException(fault);
+        new ToolCall("mount", "-t", "tmpfs", "-o", $"size={bytes}", "actorudp-spec", Path).Run();
     }
 
     /// <summary>The reason why this machine doesn't support it. Null: it does.</summary>
@@ -38,11 +37,7 @@ internal sealed class Tmpfs : IDisposable
     }
 
     // A lazy unmount, because a killed process may still use it for a moment.
-    public void Dispose()
-    {
-        if (Run("umount", "--lazy", Path) is { } fault)
-            throw new IOException(fault);
-    }
+    public void Dispose() => new ToolCall("umount", "--lazy", Path).Run();
 
     private bool TryAllocate(string name, long bytes)
     {
@@ -76,13 +71,5 @@ internal sealed class Tmpfs : IDisposable
         {
             return $"a small file system cannot be mounted (root may): {e.Message.Trim()}";
         }
-    }
-
-    private static string? Run(string program, params string[] arguments)
-    {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardError = true })!;
-        var errors = process.StandardError.ReadToEnd();
-        process.WaitForExit();
-        return process.ExitCode == 0 ? null : $"{program}: {errors}";
     }
 }

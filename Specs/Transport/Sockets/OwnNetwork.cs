@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 using System.Runtime.InteropServices;
+using ActorUdp.Harness;
 
 namespace ActorUdp.Specs.Transport.Sockets;
 
@@ -27,8 +27,9 @@ internal static partial class OwnNetwork
             try
             {
                 Assert.Equal(0, unshare(NewNetwork));
-                Run("ip", "link set lo up", "");
-                Run("nft", "-f -", $"table inet spec {{\nchain input {{\ntype filter hook input priority 0\n{rules}\n}}\n}}\n");
+                NetworkNamespaces.Ip("link set lo up").Run();
+                var chain = $"chain input {{\ntype filter hook input priority 0\n{rules}\n}}";
+                new ToolCall("nft", $"table inet spec {{\n{chain}\n}}").Run();
                 result = open();
             }
             catch (Exception e)
@@ -40,17 +41,6 @@ internal static partial class OwnNetwork
         thread.Join();
         failure?.Throw();
         return result;
-    }
-
-    private static void Run(string tool, string arguments, string input)
-    {
-        using var process = Process.Start(
-            new ProcessStartInfo(tool, arguments) { RedirectStandardInput = true, RedirectStandardError = true })!;
-        process.StandardInput.Write(input);
-        process.StandardInput.Close();
-        var errors = process.StandardError.ReadToEnd();
-        process.WaitForExit();
-        Assert.True(process.ExitCode == 0, errors);
     }
 
     [LibraryImport("libc")]

@@ -1,3 +1,4 @@
+using ActorUdp.Harness;
 using ActorUdp.Workbench.Lab;
 using ActorUdp.Workbench.Lab.Topology;
 
@@ -16,7 +17,7 @@ public class LabPlanSpec
     {
         var plan = new LabPlan(_path with { RttMs = rtt }, ProcessId);
 
-        IEnumerable<LabTool> all = [.. plan.Build(), .. plan.Join(), plan.Cut(), plan.Heal(), .. plan.Remove()];
+        IEnumerable<ToolCall> all = [.. plan.Build(), .. plan.Join(), plan.Cut(), plan.Heal(), .. plan.Remove()];
 
         Assert.All(all, tool => Assert.True(
             Inside(tool).StartsWith("aulab-4711-", StringComparison.Ordinal), $"`{tool}` is not bound to a namespace of the lab"));
@@ -36,8 +37,8 @@ public class LabPlanSpec
     [Fact]
     public void A_namespace_tells_whose_it_is()
     {
-        Assert.All(new LabPlan(_path, ProcessId).Namespaces, name => Assert.Equal(ProcessId, LabPlan.OwnerOf(name)));
-        Assert.All((string[])["", "default", "aulab-", "aulab-x-a", "aulab-12", "other-4711-a"], name => Assert.Null(LabPlan.OwnerOf(name)));
+        Assert.All(new LabPlan(_path, ProcessId).Namespaces, name => Assert.Equal(ProcessId, NetworkNamespaces.OwnerOf(name)));
+        Assert.All((string[])["", "default", "aulab-", "aulab-x-a", "aulab-12", "other-4711-a"], name => Assert.Null(NetworkNamespaces.OwnerOf(name)));
     }
 
     [Fact]
@@ -62,7 +63,7 @@ public class LabPlanSpec
 
     // Finds the namespaces in the arguments: `ip netns add|del NS`, `ip netns exec NS …`, `ip|tc -n NS …`, `ip link add … netns
     // NS … netns NS`.
-    private static string Inside(LabTool tool) => tool.Arguments switch
+    private static string Inside(ToolCall tool) => tool.Arguments switch
     {
         ["netns", "add" or "del" or "exec", string name, ..] => name,
         ["-n", string name, ..] => name,

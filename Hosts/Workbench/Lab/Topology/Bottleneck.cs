@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using ActorUdp.Harness;
 
 namespace ActorUdp.Workbench.Lab.Topology;
 
@@ -21,7 +22,7 @@ internal sealed record PacketCounts(long Offered, long OfferedBytes, long Droppe
 internal sealed class Bottleneck(LabPlan plan)
 {
     /// <summary>Adds the counters and the policer to a network. A path with a policer must have no other rate limit.</summary>
-    public IEnumerable<LabTool> Build(Policer? policer)
+    public IEnumerable<ToolCall> Build(Policer? policer)
     {
         const string Rule = $"add rule inet gate forward oifname {LabPlan.Wan}";
         yield return Nft("add table inet gate; add counter inet gate offered; add counter inet gate policed; "
@@ -38,19 +39,19 @@ internal sealed class Bottleneck(LabPlan plan)
             : $"{rate} bytes/second burst {tokens - rate} bytes";
         yield return policer.CountsPackets || tokens >= rate
             ? Nft($"{Rule} limit rate over {limit} counter name policed drop")
-            : new LabTool("tc", $"-n {plan.LeftRouter} qdisc add dev {LabPlan.Wan} root {shaper}".Split(' '));
+            : new ToolCall("tc", $"-n {plan.LeftRouter} qdisc add dev {LabPlan.Wan} root {shaper}".Split(' '));
     }
 
     /// <summary>Reads the counters. This starts processes, so it shouldn't happen while latency is measured.</summary>
     public PacketCounts Count()
     {
-        var counters = JsonNode.Parse(new LabTool("nft", "-j", "list", "counters").In(plan.LeftRouter).Read())!["nftables"]!
+        var counters = JsonNode.Parse(new ToolCall("nft", "-j", "list", "counters").In(plan.LeftRouter).Run())!["nftables"]!
             .AsArray().Select(item => item!["counter"]).OfType<JsonNode>().ToDictionary(counter => (string)counter["name"]!);
         var queue = Show("tc", "qdisc");
 
         // The device drops packets if the forwarder is too slow.
         var device = Show("ip", "link")["stats64"]!["tx"]!;
-        string[][] udp = [.. new LabTool("cat", "/proc/net/snmp").In(plan.HostB).Read().Split('\n')
+        string[][] udp = [.. new ToolCall("cat", "/proc/net/snmp").In(plan.HostB).Run().Split('\n')
             .Select(line => line.Split(' ')).Where(line => line[0] == "Udp:")];
         return new PacketCounts(
             (long)counters["offered"]["packets"]!, (long)counters["offered"]["bytes"]!,
@@ -58,8 +59,8 @@ internal sealed class Bottleneck(LabPlan plan)
             long.Parse(udp[1][Array.IndexOf(udp[0], "RcvbufErrors")], CultureInfo.InvariantCulture));
     }
 
-    private LabTool Nft(string commands) => new LabTool("nft", commands).In(plan.LeftRouter);
+    private ToolCall Nft(string commands) => new ToolCall("nft", commands).In(plan.LeftRouter);
 
     private JsonNode Show(string program, string kind) =>
-        JsonNode.Parse(new LabTool(program, "-n", plan.LeftRouter, "-s", "-j", kind, "show", "dev", LabPlan.Wan).Read())![0]!;
+        JsonNode.Parse(new ToolCall(program, "-n", plan.LeftRouter, "-s", "-j", kind, "show", "dev", LabPlan.Wan).Run())![0]!;
 }

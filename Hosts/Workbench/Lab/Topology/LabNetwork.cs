@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
-using ActorUdp.Cli.Console;
 using ActorUdp.Cli.Processes;
+using ActorUdp.Harness;
 using ActorUdp.Workbench.Lab.Forwarding;
 
 namespace ActorUdp.Workbench.Lab.Topology;
@@ -16,17 +16,7 @@ internal sealed class LabNetwork(LabPlan plan) : IAsyncDisposable
 
     public LabPlan Plan => plan;
 
-    /// <summary>Removes the networks of labs and specs that were killed.</summary>
-    public static void RemoveLeftovers()
-    {
-        foreach (var name in new LabTool("ip", "netns", "list").TryRun().Output.Split('\n').Select(line => line.Split(' ')[0]))
-        {
-            if (LabPlan.OwnerOf(name) is { } owner && !IsOurs(owner))
-                _ = LabPlan.Delete(name).TryRun();
-        }
-    }
-
-    /// <exception cref="CommandException">A step failed. The parts that were built are removed again.</exception>
+    /// <exception cref="ToolException">A step failed. The parts that were built are removed again.</exception>
     public static async Task<LabNetwork> BuildAsync(LabPlan plan, CancellationToken cancellationToken)
     {
         var network = new LabNetwork(plan);
@@ -79,18 +69,5 @@ internal sealed class LabNetwork(LabPlan plan) : IAsyncDisposable
         start.Environment["DOTNET_TieredCompilation"] = "0";
         _forwarder = NodeProcess.Start("the forwarder", start);
         return _forwarder.WaitAsync(0, e => e.Is("Ready"), _startLimit, "is ready", cancellationToken);
-    }
-
-    // Another program may have the process ID now.
-    private static bool IsOurs(int processId)
-    {
-        try
-        {
-            return File.ReadAllText($"/proc/{processId}/cmdline").Contains(nameof(ActorUdp), StringComparison.OrdinalIgnoreCase);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
     }
 }

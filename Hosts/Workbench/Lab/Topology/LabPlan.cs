@@ -1,3 +1,6 @@
+using ActorUdp.Harness;
+using static ActorUdp.Harness.NetworkNamespaces;
+
 namespace ActorUdp.Workbench.Lab.Topology;
 
 /// <summary>
@@ -16,9 +19,6 @@ namespace ActorUdp.Workbench.Lab.Topology;
 /// <param name="processId">The process of the lab. If it is killed, the next lab finds its namespaces by this ID.</param>
 internal sealed class LabPlan(LabPath path, int processId)
 {
-    /// <summary>The prefix of all namespaces.</summary>
-    public const string Prefix = "aulab-";
-
     /// <summary>The device between the routers, in each of them.</summary>
     public const string Wan = "wan";
 
@@ -41,30 +41,23 @@ internal sealed class LabPlan(LabPath path, int processId)
 
     public LabPath Path => path;
 
-    public string HostA => $"{Prefix}{processId}-a";
+    public string HostA => NameOf(processId, "a");
 
-    public string HostB => $"{Prefix}{processId}-b";
+    public string HostB => NameOf(processId, "b");
 
-    public string HostC => $"{Prefix}{processId}-c";
+    public string HostC => NameOf(processId, "c");
 
-    public string LeftRouter => $"{Prefix}{processId}-left";
+    public string LeftRouter => NameOf(processId, "left");
 
-    public string RightRouter => $"{Prefix}{processId}-right";
+    public string RightRouter => NameOf(processId, "right");
 
     public string[] Namespaces =>
         path.Hosts == 3 ? [HostA, HostB, HostC, LeftRouter, RightRouter] : [HostA, HostB, LeftRouter, RightRouter];
 
-    /// <summary>Returns the process that a namespace belongs to. Null: it belongs to no lab.</summary>
-    public static int? OwnerOf(string name) =>
-        name.Split('-') is [var first, var id, _] && $"{first}-" == Prefix && int.TryParse(id, out var owner) ? owner : null;
-
-    public static LabTool Delete(string networkNamespace) => Ip($"netns del {networkNamespace}");
-
     /// <summary>Creates namespaces and the links of the hosts. The forwarder isn't needed yet.</summary>
-    public LabTool[] Build() =>
+    public ToolCall[] Build() =>
     [
-        .. Namespaces.SelectMany(name => (LabTool[])
-            [Ip($"netns add {name}"), Ip($"-n {name} link set dev lo up"), Write(name, "net/ipv6/conf/all/disable_ipv6", "1")]),
+        .. Namespaces.SelectMany(name => Create(name).Append(Write(name, "net/ipv6/conf/all/disable_ipv6", "1"))),
         Write(LeftRouter, "net/ipv4/ip_forward", "1"),
         Write(RightRouter, "net/ipv4/ip_forward", "1"),
         .. Attach(HostA, LeftRouter, "a", 1),
@@ -73,7 +66,7 @@ internal sealed class LabPlan(LabPath path, int processId)
     ];
 
     /// <summary>Connects the routers. With a delay, the devices of the forwarder must already exist in the left router.</summary>
-    public LabTool[] Join() =>
+    public ToolCall[] Join() =>
     [
         path.IsDelayed
             ? Ip($"-n {LeftRouter} link set dev {FarWan} netns {RightRouter} name {Wan}")
@@ -83,20 +76,18 @@ internal sealed class LabPlan(LabPath path, int processId)
     ];
 
     /// <summary>Drops all packets between the routers, without telling the senders.</summary>
-    public LabTool Cut() => new LabTool("nft",
+    public ToolCall Cut() => new ToolCall("nft",
         "add table inet cut; add chain inet cut forward { type filter hook forward priority -10; policy drop; }").In(LeftRouter);
 
     /// <summary>Ends a <see cref="Cut"/>.</summary>
-    public LabTool Heal() => new LabTool("nft", "delete table inet cut").In(LeftRouter);
+    public ToolCall Heal() => new ToolCall("nft", "delete table inet cut").In(LeftRouter);
 
-    public IEnumerable<LabTool> Remove() => Namespaces.Select(Delete);
+    public IEnumerable<ToolCall> Remove() => Namespaces.Select(Delete);
 
-    private static LabTool Ip(string arguments) => new("ip", arguments.Split(' '));
+    private static ToolCall Write(string networkNamespace, string setting, string value) =>
+        new ToolCall("sh", "-c", $"! [ -e /proc/sys/{setting} ] || echo '{value}' > /proc/sys/{setting}").In(networkNamespace);
 
-    private static LabTool Write(string networkNamespace, string setting, string value) =>
-        new LabTool("sh", "-c", $"! [ -e /proc/sys/{setting} ] || echo '{value}' > /proc/sys/{setting}").In(networkNamespace);
-
-    private static LabTool[] Attach(string host, string router, string port, int net) =>
+    private static ToolCall[] Attach(string host, string router, string port, int net) =>
     [
         Ip($"link add eth0 netns {host} type veth peer name {port} netns {router}"),
 
@@ -113,17 +104,17 @@ internal sealed class LabPlan(LabPath path, int processId)
         Write(host, "net/ipv4/tcp_no_metrics_save", "1"),
     ];
 
-    private IEnumerable<LabTool> Side(string router, string own, string other)
+    private IEnumerable<ToolCall> Side(string router, string own, string other)
     {
         yield return Ip($"-n {router} addr add {own} peer {other} dev {Wan}");
         yield return Ip($"-n {router} link set dev {Wan} txqueuelen {ForwarderQueue} up");
         yield return Ip($"-n {router} route add 198.18.0.0/16 via {other} dev {Wan}");
         var shaper = $"tbf rate {path.BitsPerSecond}bit burst {path.BurstBytes}b limit {path.QueueBytes}b";
         if (path.BitsPerSecond > 0)
-            yield return new LabTool("tc", $"-n {router} qdisc add dev {Wan} root {shaper}".Split(' '));
+            yield return new ToolCall("tc", $"-n {router} qdisc add dev {Wan} root {shaper}".Split(' '));
         var chain = "add table inet lab; add chain inet lab forward { type filter hook forward priority 0; }";
         var rule = $"oifname {Wan} numgen random mod {LossParts} < {path.LossPercent / 100 * LossParts:0} counter drop";
         if (path.LossPercent > 0)
-            yield return new LabTool("nft", $"{chain}; add rule inet lab forward {rule}").In(router);
+            yield return new ToolCall("nft", $"{chain}; add rule inet lab forward {rule}").In(router);
     }
 }

@@ -1,3 +1,5 @@
+using ActorUdp.Harness;
+
 namespace ActorUdp.Workbench.Lab.Topology;
 
 /// <summary>The requirements of a lab.</summary>
@@ -21,13 +23,9 @@ internal static class LabRequirements
             ("root", Environment.IsPrivilegedProcess),
             ("CAP_NET_ADMIN", (capabilities >> NetAdmin & 1) != 0),
             ("CAP_SYS_ADMIN", (capabilities >> SysAdmin & 1) != 0),
-            .. _tools.Select(tool => (tool, IsOnPath(tool))),
+            .. _tools.Select(tool => (tool, ToolCall.Find(tool) is not null)),
             (TunDevice, File.Exists(TunDevice)),
         ];
         return [.. needs.Where(need => !need.IsThere).Select(need => need.Name)];
     }
-
-    private static bool IsOnPath(string tool) => (Environment.GetEnvironmentVariable("PATH") ?? "")
-        .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
-        .Any(folder => File.Exists(Path.Combine(folder, tool)));
 }

@@ -7,7 +7,7 @@ using HdrHistogram;
 namespace ActorUdp.Workbench.Bench.Figures;
 
 /// <summary>Percentiles of round trips in microseconds, and their number without those that a correction has added.</summary>
-internal sealed record LatencyFigures(
+public sealed record LatencyFigures(
     double P50, double P90, double P99, double P999, [property: JsonPropertyName("max")] double Maximum, long Count)
 {
     public static LatencyFigures Of(LongHistogram times, long count) => new(

@@ -10,7 +10,7 @@ namespace ActorUdp.Workbench.Bench.Subjects;
 /// <param name="grant">How many messages a grant of the recipients stands for.</param>
 /// <param name="recipients">The number of recipients, which get messages in turn.</param>
 /// <param name="betweenLooks">The number of messages after which the clock is read.</param>
-internal sealed class OneWayRun(int window, int grant, int recipients, int betweenLooks)
+public sealed class OneWayRun(int window, int grant, int recipients, int betweenLooks)
 {
     private Start? _run;
     private int _open;

@@ -1,7 +1,7 @@
 namespace ActorUdp.Workbench;
 
 /// <summary>Calculates medians.</summary>
-internal static class Median
+public static class Median
 {
     /// <exception cref="ArgumentException">There are no values.</exception>
     public static double Of(IEnumerable<double> values)

@@ -5,7 +5,7 @@ namespace ActorUdp.Workbench.Bench.Figures;
 /// <param name="Allocated">The allocated bytes on the managed heap.</param>
 /// <param name="Wire">The bytes that its sockets have sent. Null: unknown.</param>
 /// <param name="Collector">The work of the garbage collector.</param>
-internal readonly record struct ProcessUse(TimeSpan Processor, long Allocated, long? Wire, CollectorUse Collector)
+public readonly record struct ProcessUse(TimeSpan Processor, long Allocated, long? Wire, CollectorUse Collector)
 {
     /// <summary>The part of <see cref="Processor"/> that ActorUdp's own thread has used. Known only on Linux.</summary>
     public TimeSpan TransportThread { get; init; }

@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace ActorUdp.Workbench.Bench.Records;
 
 /// <summary>Clients that ask, and ask again when they have the answer.</summary>
-internal static class Questions
+public static class Questions
 {
     /// <param name="clients">The number of clients.</param>
     /// <param name="underWay">How many questions of each client wait for an answer.</param>

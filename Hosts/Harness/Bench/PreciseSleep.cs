@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace ActorUdp.Workbench.Bench.Subjects;
 
 /// <summary>Sleeps until a time, more exactly than .NET, which counts in milliseconds.</summary>
-internal static class PreciseSleep
+public static class PreciseSleep
 {
     /// <summary>Returns at this time or soon after it. On Windows, it may be a millisecond late.</summary>
     /// <param name="moment">A time on the clock of <see cref="Stopwatch"/>.</param>

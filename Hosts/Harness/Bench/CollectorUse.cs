@@ -5,7 +5,7 @@ namespace ActorUdp.Workbench.Bench.Figures;
 /// <param name="Gen1">Collections of generation 1 and 2.</param>
 /// <param name="Gen2">Collections of generation 2.</param>
 /// <param name="Pause">How long they have stopped all threads.</param>
-internal readonly record struct CollectorUse(double Gen0, double Gen1, double Gen2, TimeSpan Pause)
+public readonly record struct CollectorUse(double Gen0, double Gen1, double Gen2, TimeSpan Pause)
 {
     public double PauseMs => Pause.TotalMilliseconds;
 

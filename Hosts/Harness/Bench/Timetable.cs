@@ -12,7 +12,7 @@ namespace ActorUdp.Workbench.Bench.Rates;
 /// When the messages of a run at a fixed rate are due. Sender and receiver each have a copy. A message's time counts from when it
 /// was due, so a sender that is late can't hide a pause.
 /// </summary>
-internal sealed class Timetable
+public sealed class Timetable
 {
     private static volatile Timetable? _expected;
 
