@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Diagnostics.Metrics.Testing;
 
 namespace ActorUdp.Specs;
 
@@ -7,73 +8,57 @@ namespace ActorUdp.Specs;
 internal sealed class CollectedMetrics : IDisposable
 {
     private readonly MeterListener _listener = new();
-    private readonly List<(string Name, double Value, Dictionary<string, string> Attributes)> _measurements = [];
+    private readonly ConcurrentDictionary<Instrument, IDisposable> _collectors = [];
 
     public CollectedMetrics()
     {
-        _listener.InstrumentPublished = (instrument, listener) =>
+        _listener.InstrumentPublished = (instrument, _) =>
         {
-            if (instrument.Meter.Name == "ActorUdp")
-            {
-                Instruments.Enqueue(instrument);
-                listener.EnableMeasurementEvents(instrument);
-            }
+            if (instrument.Meter.Name != "ActorUdp")
+                return;
+            _collectors[instrument] = instrument is Instrument<long> or ObservableInstrument<long>
+                ? new MetricCollector<long>(instrument.Meter, instrument.Name)
+                : new MetricCollector<double>(instrument.Meter, instrument.Name);
         };
-        _listener.SetMeasurementEventCallback<long>((instrument, value, attributes, _) => Add(instrument, value, attributes));
-        _listener.SetMeasurementEventCallback<double>((instrument, value, attributes, _) => Add(instrument, value, attributes));
         _listener.Start();
     }
 
     /// <summary>All metrics. Any thread may create the first node of the process, and with it the metrics.</summary>
-    public ConcurrentQueue<Instrument> Instruments { get; } = [];
+    public ICollection<Instrument> Instruments => _collectors.Keys;
 
-    public void Dispose() => _listener.Dispose();
+    public void Dispose() => _collectors.Values.Prepend(_listener).ToList().ForEach(listener => listener.Dispose());
 
     /// <summary>The sum of the current values of a counter or gauge.</summary>
     /// <param name="name">The name of the metric.</param>
     /// <param name="node">The address of the node.</param>
     /// <param name="attribute">Only measurements with an attribute of this value; null: all.</param>
     public long Read(string name, PeerAddress node, string? attribute = null) => (long)Of(name, node)
-        .Where(measurement => attribute is null || measurement.Attributes.ContainsValue(attribute))
+        .Where(measurement => attribute is null || measurement.Tags.Values.Contains(attribute))
         .Sum(measurement => measurement.Value);
 
     /// <summary>What a node has recorded in a histogram.</summary>
     public List<double> Recorded(string name, PeerAddress node) => [.. Of(name, node).Select(measurement => measurement.Value)];
 
     /// <summary>The names of the attributes that a metric has at present, in addition to those that identify the node.</summary>
-    public IEnumerable<string> AttributesOf(string name)
+    public IEnumerable<string> AttributesOf(string name) =>
+        Of(name).SelectMany(measurement => measurement.Tags.Keys).Except(["actorudp.node.name", "actorudp.node.address"]);
+
+    private IEnumerable<Measured> Of(string name, PeerAddress node) =>
+        Of(name).Where(measurement => node.HostAndPort.Equals(measurement.Tags["actorudp.node.address"]));
+
+    private IEnumerable<Measured> Of(string name)
     {
-        Collect();
-        lock (_measurements)
-        {
-            return [.. _measurements
-                .Where(measurement => measurement.Name == name)
-                .SelectMany(measurement => measurement.Attributes.Keys)
-                .Where(attribute => attribute is not ("actorudp.node.name" or "actorudp.node.address"))
-                .Distinct()];
-        }
+        var collector = _collectors.Single(metric => metric.Key.Name == name).Value;
+        return collector is MetricCollector<long> counts ? Collect(counts) : Collect((MetricCollector<double>)collector);
     }
 
-    private List<(string Name, double Value, Dictionary<string, string> Attributes)> Of(string name, PeerAddress node)
+    private static IEnumerable<Measured> Collect<T>(MetricCollector<T> collector)
+        where T : struct, IConvertible
     {
-        Collect();
-        lock (_measurements)
-        {
-            return [.. _measurements.Where(
-                measurement => measurement.Name == name && measurement.Attributes["actorudp.node.address"] == node.HostAndPort)];
-        }
+        collector.RecordObservableInstruments();
+        return collector.GetMeasurementSnapshot(clear: collector.Instrument!.IsObservable)
+            .Select(measurement => new Measured(measurement.Value.ToDouble(null), measurement.Tags));
     }
 
-    private void Collect()
-    {
-        lock (_measurements)
-            _measurements.RemoveAll(measurement => Instruments.Single(instrument => instrument.Name == measurement.Name).IsObservable);
-        _listener.RecordObservableInstruments();
-    }
-
-    private void Add(Instrument instrument, double value, ReadOnlySpan<KeyValuePair<string, object?>> attributes)
-    {
-        lock (_measurements)
-            _measurements.Add((instrument.Name, value, attributes.ToArray().ToDictionary(tag => tag.Key, tag => (string)tag.Value!)));
-    }
+    private sealed record Measured(double Value, IReadOnlyDictionary<string, object?> Tags);
 }
