@@ -38,7 +38,8 @@ public class LabPlanSpec
     public void A_namespace_tells_whose_it_is()
     {
         Assert.All(new LabPlan(_path, ProcessId).Namespaces, name => Assert.Equal(ProcessId, NetworkNamespaces.OwnerOf(name)));
-        Assert.All((string[])["", "default", "aulab-", "aulab-x-a", "aulab-12", "other-4711-a"], name => Assert.Null(NetworkNamespaces.OwnerOf(name)));
+        Assert.All((string[])["", "default", "aulab-", "aulab-x-a", "aulab-12", "other-4711-a"],
+            name => Assert.Null(NetworkNamespaces.OwnerOf(name)));
     }
 
     [Fact]
