@@ -1,3 +1,4 @@
+using ActorUdp.Cli.Clusters;
 using ActorUdp.Cli.Commands;
 
 return await CommandRoot.RunAsync(
@@ -5,7 +6,7 @@ return await CommandRoot.RunAsync(
     "ActorUdp carries messages between actor systems over UDP.",
     [
         DemoCommand.Create(),
-        DemoCommand.CreateNode(),
+        MemberNode.CreateVerb<MemberNode>(),
         NodeCommand.Create(),
         SendCommand.Create(),
         PingCommand.Create(),

@@ -1,8 +1,7 @@
 using System.CommandLine;
+using ActorUdp.Cli.Clusters;
 using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench;
-using ActorUdp.Workbench.Bench.Deploy;
-using ActorUdp.Workbench.Bench.Failover;
 using ActorUdp.Workbench.Compare;
 using ActorUdp.Workbench.Compare.Network;
 using ActorUdp.Workbench.Fuzz;
@@ -55,8 +54,7 @@ internal static class WorkbenchVerbs
     [
         ProcessVerb.Create(BenchNode.VerbName, () => new BenchNode().RunAsync()),
         ProcessVerb.Create(CompareNode.VerbName, () => new CompareNode().RunAsync()),
-        ProcessVerb.Create(DeployNode.VerbName, () => new DeployNode().RunAsync()),
-        ProcessVerb.Create(FailoverNode.VerbName, () => new FailoverNode().RunAsync()),
+        MemberNode.CreateVerb<BenchNode>(),
         TunForwarder.Create(),
         ProcessVerb.Create(NumberNode.VerbName, NumberNode.RunAsync),
         ProcessVerb.Create(ParityNode.VerbName, ParityNode.RunAsync),

@@ -1,5 +1,5 @@
+using ActorUdp.Cli.Clusters;
 using ActorUdp.Workbench;
-using ActorUdp.Workbench.Bench.Failover;
 
 namespace ActorUdp.Specs.MultiProcess;
 
@@ -15,7 +15,6 @@ public sealed class BlockedPoolSpec
 
         // The longer pause is for a busy machine. Akka alone would suspect the node after 7.5 s.
         var settings = $$"""
-            {{FailoverMember.WithActorUdp}}
             akka { loglevel = WARNING, cluster.failure-detector.acceptable-heartbeat-pause = 6 s }
             actor-udp.busy-node-patience = 60 s
             """ + (certificates is null ? "" : $$"""
@@ -26,11 +25,9 @@ public sealed class BlockedPoolSpec
             akka.remote.actor-udp.transport-class = "ActorUdp.Remote.UdpAddressTransport, ActorUdp.Remote"
             akka.remote.actor-udp { hostname = 127.0.0.1, port = 0 }
             """);
-        using FailoverMember other = new(CancellationToken.None) { HasEntities = false },
-            blocked = new(CancellationToken.None) { HasEntities = false };
-        await other.StartAsync(settings, seed: null);
-        await blocked.StartAsync(settings, other);
-        await Task.WhenAll(other.SeesAsync("MemberUp", blocked.Address), blocked.SeesAsync("MemberUp", blocked.Address));
+        using var cluster = new ProcessCluster(new(Settings: settings), CancellationToken.None);
+        Member other = cluster.Add(), blocked = cluster.Add();
+        await cluster.StartAsync(other, blocked);
         await Task.WhenAll(other.DoAsync("monitors"), blocked.DoAsync("monitors"));
         var mark = other.Process.Mark;
 

@@ -19,7 +19,7 @@ public sealed class ClusterSpec : IDisposable
     public async Task Three_processes_survive_a_partition()
     {
         await _members[0].Start(seed: null);
-        await Task.WhenAll(_members[1..].Select(m => m.Start(_members[0].Address)));
+        await Task.WhenAll(_members[1..].Select(m => m.Start(_members[0])));
         await ClusterMember.AllUp(_members);
         var home = await Singleton(_members);
 
@@ -28,15 +28,15 @@ public sealed class ClusterSpec : IDisposable
         home.CutOff(majority);
         foreach (var member in majority)
             member.CutOff([home]);
-        await Task.WhenAll(majority.Select(m => m.Sees("MemberRemoved", home.Address, home.Uid)));
-        await home.Says("Terminated");
+        await Task.WhenAll(majority.Select(m => m.Node.SeesAsync("MemberRemoved", home.Node)));
+        await home.Node.SeesAsync("Terminated");
         Assert.Contains(await Singleton(majority), majority);
 
         // After the partition, the node returns at its port with a new UID.
         foreach (var member in majority)
             member.CutOff([]);
-        Assert.True(await home.Process!.EndAsync(ControlledNode.Patience), $"{home.Name} did not end by itself");
-        await home.StartAgain(majority[0].Address);
+        Assert.True(await home.Node.Process.EndAsync(ControlledNode.Patience), $"{home.Node.Name} did not end by itself");
+        await home.StartAgain(majority[0]);
         await ClusterMember.AllUp(_members);
         await Singleton(_members);
         await EndInOrder();
@@ -46,19 +46,19 @@ public sealed class ClusterSpec : IDisposable
     /// <returns>The member with the singleton.</returns>
     private async Task<ClusterMember> Singleton(ClusterMember[] members)
     {
-        var answers = await Task.WhenAll(members.Select(m => m.Process!.AskAsync("check", ControlledNode.Patience, CancellationToken.None)));
+        var answers = await Task.WhenAll(members.Select(m => m.Node.DoAsync("check")));
         var home = Assert.Single(answers.Select(answer => (string)answer["singleton"]!).Distinct());
-        return _members.Single(m => m.Name == home);
+        return _members.Single(m => m.Node.Name == home);
     }
 
     private async Task EndInOrder()
     {
-        string[] before = [.. _members.Select(m => m.Process!.Errors)];
+        string[] before = [.. _members.Select(m => m.Node.Process.Errors)];
         foreach (var member in _members)
         {
-            var hasEnded = await member.Process!.EndAsync(ControlledNode.Patience);
-            Assert.True(hasEnded, $"{member.Name} did not end by itself: {member.Process.Errors}");
+            var hasEnded = await member.Node.Process.EndAsync(ControlledNode.Patience);
+            Assert.True(hasEnded, $"{member.Node.Name} did not end by itself: {member.Node.Process.Errors}");
         }
-        Assert.Equal(before, _members.Select(m => m.Process!.Errors));
+        Assert.Equal(before, _members.Select(m => m.Node.Process.Errors));
     }
 }

@@ -25,18 +25,18 @@ public sealed class LostMemberSpec : IDisposable
         var others = _members[..2];
         var lost = _members[2];
         await _members[0].Start(seed: null);
-        await Task.WhenAll(_members[1..].Select(member => member.Start(_members[0].Address)));
+        await Task.WhenAll(_members[1..].Select(member => member.Start(_members[0])));
         await ClusterMember.AllUp(_members);
 
-        lost.Process!.Pause();
+        lost.Node.Process.Pause();
         var stopped = Task.Delay(_stop);
-        await Task.WhenAll(others.Select(member => member.Sees("MemberRemoved", lost.Address, lost.Uid)));
+        await Task.WhenAll(others.Select(member => member.Node.SeesAsync("MemberRemoved", lost.Node)));
         await stopped;
-        lost.Process.Resume();
-        await lost.Says("Terminated");
-        Assert.True(await lost.Process.EndAsync(ControlledNode.Patience), "the stopped member did not end by itself");
+        lost.Node.Process.Resume();
+        await lost.Node.SeesAsync("Terminated");
+        Assert.True(await lost.Node.Process.EndAsync(ControlledNode.Patience), "the stopped member did not end by itself");
 
-        await lost.StartAgain(_members[0].Address);
+        await lost.StartAgain(_members[0]);
         await ClusterMember.AllUp(_members);
     }
 }

@@ -1,7 +1,6 @@
-using System.Diagnostics;
+using ActorUdp.Cli.Application;
+using ActorUdp.Cli.Clusters;
 using ActorUdp.Cli.Console;
-using ActorUdp.Cli.Demo.Node;
-using ActorUdp.Cli.Processes;
 
 namespace ActorUdp.Cli.Demo;
 
@@ -20,16 +19,16 @@ internal sealed class DemoComparison(CancellationToken cancelled) : IDisposable
     /// <summary>The result of docs/comparison.md, which README quotes, too.</summary>
     public const string Headline = "13 to 21 times as many records per second as DotNetty on 2 cores";
 
+    /// <summary>Requests per second while a node is replaced.</summary>
+    public const int Rate = 2_000;
+
     private const int Rounds = 3;
 
     private static readonly TimeSpan _warmUp = TimeSpan.FromSeconds(0.3);
     private static readonly TimeSpan _roundTime = TimeSpan.FromSeconds(0.7);
     private static readonly TimeSpan _largeTime = TimeSpan.FromSeconds(1.5);
-    private static readonly TimeSpan _checkInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan _quietTime = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan _rebalanceLimit = TimeSpan.FromSeconds(60);
-
-    // Saturated nodes answer heartbeats late. That must not end the measurement.
-    private static readonly TimeSpan _heartbeatPause = TimeSpan.FromMinutes(1);
 
     private readonly Pair _actorUdp = new("ActorUdp", usesActorUdp: true, cancelled);
     private readonly Pair _dotNetty = new("DotNetty", usesActorUdp: false, cancelled);
@@ -43,8 +42,7 @@ internal sealed class DemoComparison(CancellationToken cancelled) : IDisposable
     /// <summary>The same ratio for requests with a byte array.</summary>
     public double BytesRatio { get; private set; }
 
-    public IEnumerable<DemoMember> Members =>
-        [_actorUdp.Client, _actorUdp.Server, _actorUdp.Successor, _dotNetty.Client, _dotNetty.Server, _dotNetty.Successor];
+    public IEnumerable<Member> Members => _actorUdp.Cluster.Members.Concat(_dotNetty.Cluster.Members);
 
     /// <summary>Starts the processes. They do nothing until they are measured.</summary>
     public Task StartAsync() => Task.WhenAll(_actorUdp.StartAsync(), _dotNetty.StartAsync());
@@ -52,7 +50,7 @@ internal sealed class DemoComparison(CancellationToken cancelled) : IDisposable
     /// <summary>Measures how many requests with a record are answered.</summary>
     public async Task<string> MeasureRecordsAsync()
     {
-        (RecordRatio, var result) = await MeasureAsync(DemoNode.OrderMessage);
+        (RecordRatio, var result) = await MeasureAsync(nameof(Order));
         return result;
     }
 
@@ -99,8 +97,8 @@ internal sealed class DemoComparison(CancellationToken cancelled) : IDisposable
 
     public void Dispose()
     {
-        foreach (var member in Members)
-            member.Dispose();
+        _actorUdp.Cluster.Dispose();
+        _dotNetty.Cluster.Dispose();
     }
 
     /// <param name="Answered">The number of answered requests.</param>
@@ -120,25 +118,25 @@ internal sealed class DemoComparison(CancellationToken cancelled) : IDisposable
 
     private sealed class Pair(string name, bool usesActorUdp, CancellationToken cancelled)
     {
-        public DemoMember Client { get; } = new($"{name} 1", cancelled, isFastAtOnce: true);
+        public ProcessCluster Cluster { get; } =
+            new(DemoHost.Options() with { UsesActorUdp = usesActorUdp, IsFastAtOnce = true }, cancelled, hasLedger: true);
 
-        public DemoMember Server { get; } = new($"{name} 2", cancelled, isFastAtOnce: true);
+        private Member Client => Cluster.Members[0];
 
-        public DemoMember Successor { get; } = new($"{name} 3", cancelled);
+        private Member Server => Cluster.Members[1];
 
         public async Task StartAsync()
         {
-            await Client.StartAsync(usesActorUdp, _heartbeatPause);
-            await Server.StartAsync(usesActorUdp, _heartbeatPause, Client);
-            await Client.SeesAsync("MemberUp", Server);
+            await Cluster.StartAsync(Cluster.Add($"{name} 1"), Cluster.Add($"{name} 2"));
+            await Client.DoAsync("regions", ("count", 2));
             await Client.DoAsync("check");
         }
 
         public async Task<Speed> MeasureAsync(string message, TimeSpan time)
         {
-            var before = Client.ProcessorTime + Server.ProcessorTime;
+            var before = Client.Process.ProcessorTime + Server.Process.ProcessorTime;
             var measured = await Client.DoAsync("measure", ("message", message), ("seconds", time.TotalSeconds));
-            var used = Client.ProcessorTime + Server.ProcessorTime - before;
+            var used = Client.Process.ProcessorTime + Server.Process.ProcessorTime - before;
             return new Speed((long)measured["answered"]!, TimeSpan.FromSeconds((double)measured["seconds"]!), used);
         }
 
@@ -154,17 +152,15 @@ internal sealed class DemoComparison(CancellationToken cancelled) : IDisposable
         /// <summary>The server leaves, and its successor gets entities, while the client sends requests.</summary>
         public async Task<string> ReplaceServerAsync()
         {
-            await Client.DoAsync("count");
-            await Task.WhenAll(Server.LeaveAsync(), Successor.StartAsync(usesActorUdp, _heartbeatPause, Client));
-            var started = Stopwatch.GetTimestamp();
-            while ((await Client.DoAsync("check"))["entities"]![Successor.Name] is null)
-            {
-                if (Stopwatch.GetElapsedTime(started) > _rebalanceLimit)
-                    throw new NodeProcessException($"{Successor.Name} has started, but gets no entities");
-                await Task.Delay(_checkInterval, cancelled);
-            }
-            var counted = await Client.DoAsync("lost");
-            return $"{Human.Count((long)counted["lost"]!)} of {Human.Count((long)counted["sent"]!)}";
+            var successor = Cluster.Add($"{name} 3", options => options with { IsFastAtOnce = false });
+            await Client.DoAsync("send", ("rate", Rate));
+            await Task.WhenAll(Cluster.LeaveAsync(Server), successor.StartAsync(Client));
+            await Cluster.UntilAsync(
+                async () => (await Client.DoAsync("check"))["entities"]![successor.Name] is not null,
+                _rebalanceLimit,
+                () => $"{successor.Name} has started, but gets no entities");
+            var verdict = Ledger.Judge(await Cluster.SettleAsync(_quietTime))[Traffic.Queries];
+            return $"{Human.Count(verdict.Lost.Count + verdict.Unanswered.Count)} of {Human.Count(verdict.Sent)}";
         }
     }
 }

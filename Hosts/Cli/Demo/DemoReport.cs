@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using ActorUdp.Cli.Clusters;
 using ActorUdp.Cli.Console;
 using ActorUdp.Cli.Processes;
 
@@ -11,11 +12,15 @@ internal sealed class DemoReport(TextWriter output)
 {
     private readonly JsonArray _steps = [];
     private readonly long _started = Stopwatch.GetTimestamp();
+    private readonly Stopwatch _step = new();
 
     /// <summary>The title of the current step.</summary>
     private string Current { get; set; } = "";
 
     public TimeSpan Time => Stopwatch.GetElapsedTime(_started);
+
+    /// <summary>The time since the current step began.</summary>
+    public string StepTime => Human.Duration(_step.Elapsed);
 
     /// <summary>Prints text that isn't a step.</summary>
     public void Print(string text)
@@ -31,7 +36,7 @@ internal sealed class DemoReport(TextWriter output)
     {
         Current = $"{_steps.Count + 1}. {title}";
         output.WriteLine(Current);
-        var started = Stopwatch.GetTimestamp();
+        _step.Restart();
         var result = await step();
         output.WriteLine($"   {result}");
         output.WriteLine();
@@ -39,7 +44,7 @@ internal sealed class DemoReport(TextWriter output)
         {
             ["step"] = title,
             ["result"] = result,
-            ["seconds"] = Math.Round(Stopwatch.GetElapsedTime(started).TotalSeconds, 1),
+            ["seconds"] = Math.Round(_step.Elapsed.TotalSeconds, 1),
         });
     }
 
@@ -47,7 +52,7 @@ internal sealed class DemoReport(TextWriter output)
     /// <param name="members">The nodes whose logs may explain a failure.</param>
     /// <param name="steps">Throws <see cref="NodeProcessException"/> if a step fails.</param>
     /// <exception cref="CommandException">A step failed. The message says why.</exception>
-    public async Task ExplainAsync(IEnumerable<DemoMember> members, Func<Task> steps)
+    public async Task ExplainAsync(IEnumerable<Member> members, Func<Task> steps)
     {
         try
         {
@@ -55,7 +60,7 @@ internal sealed class DemoReport(TextWriter output)
         }
         catch (NodeProcessException e)
         {
-            var processes = string.Concat(members
+            var processes = string.Concat(members.Where(member => member.IsStarted).Select(member => member.Process)
                 .Select(member => (member.HasEnded ? $"\nThe process of {member.Name} has ended." : "")
                     + (member.Errors.Length > 0 ? $"\nLast errors in the log of {member.Name}:\n{member.Errors}" : "")));
             throw new CommandException($"the demo failed in step \"{Current}\"\n{e.Message}{processes}", ExitCode.Failure, e);

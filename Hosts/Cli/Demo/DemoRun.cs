@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using ActorUdp.Cli.Clusters;
 using ActorUdp.Cli.Console;
-using ActorUdp.Cli.Demo.Node;
-using ActorUdp.Cli.Processes;
+using static ActorUdp.Cli.Clusters.ProcessCluster;
 
 namespace ActorUdp.Cli.Demo;
 
@@ -12,21 +12,17 @@ namespace ActorUdp.Cli.Demo;
 /// </summary>
 internal sealed class DemoRun : IDisposable
 {
-    private const string FastFailover = "actor-udp.fast-failover = on";
-
-    private static readonly TimeSpan _heartbeatPause = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan _largeTime = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan _checkInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan _checkLimit = TimeSpan.FromSeconds(20);
 
     // Requests beside large messages take milliseconds, or tenths of a second if other programs use the processors.
     private static readonly TimeSpan _requestLimit = TimeSpan.FromSeconds(1);
 
     private readonly DemoReport _report;
-    private readonly CancellationToken _cancelled;
-    private readonly DemoMember _a;
-    private readonly DemoMember _b;
-    private readonly DemoMember _c;
+    private readonly ProcessCluster _cluster;
+    private readonly Member _a;
+    private readonly Member _b;
+    private readonly Member _c;
     private readonly DemoComparison _comparison;
     private string _interruption = "";
 
@@ -35,14 +31,14 @@ internal sealed class DemoRun : IDisposable
     public DemoRun(DemoReport report, CancellationToken cancelled)
     {
         _report = report;
-        _cancelled = cancelled;
-        _a = new DemoMember("A", cancelled) { Settings = FastFailover };
-        _b = new DemoMember("B", cancelled) { Settings = FastFailover };
-        _c = new DemoMember("C", cancelled) { Settings = FastFailover };
+        _cluster = new ProcessCluster(DemoHost.Options(heartbeatPause: 3, "actor-udp.fast-failover = on"), cancelled);
+        _a = _cluster.Add("A");
+        _b = _cluster.Add("B");
+        _c = _cluster.Add("C", options => options with { UsesActorUdp = false });
         _comparison = new DemoComparison(cancelled);
     }
 
-    private DemoMember[] Cluster => [_a, _b, _c];
+    private Member[] Cluster => [_a, _b, _c];
 
     /// <exception cref="CommandException">A step failed. The message says why.</exception>
     public async Task RunAsync()
@@ -50,7 +46,7 @@ internal sealed class DemoRun : IDisposable
         _report.Print($"""
             ActorUdp carries the messages of Akka.NET clusters over UDP. This demo takes about a minute.
             It runs a cluster of three nodes (A, B and C), each a process on this machine. The cluster has
-            {DemoApplication.EntityCount} actors that are distributed over the nodes (sharded entities), and one that exists only
+            {DemoHost.Service.Entities} actors that are distributed over the nodes (sharded entities), and one that exists only
             once (a singleton). All nodes keep sending requests to these actors. Every step is verified.
             """);
         await _report.ExplainAsync(Cluster.Concat(_comparison.Members), async () =>
@@ -64,13 +60,13 @@ internal sealed class DemoRun : IDisposable
             await _report.StepAsync("Compare the speed with DotNetty: records to sharded entities.", async () =>
             {
                 await comparisonStarted;
-                EndCluster();
+                _cluster.Dispose();
                 return await _comparison.MeasureRecordsAsync();
             });
             await _report.StepAsync("The same with byte arrays.", _comparison.MeasureBytesAsync);
             await _report.StepAsync("Compare both while they also send messages of 10 MB.", _comparison.MeasureBesideLargeAsync);
             await _report.StepAsync(
-                $"Replace a node of each, as a deployment does, during {Human.Count(CountedRequests.Rate)} requests per second.",
+                $"Replace a node of each, as a deployment does, during {Human.Count(DemoComparison.Rate)} requests per second.",
                 _comparison.MeasureReplacementAsync);
         });
 
@@ -90,38 +86,26 @@ internal sealed class DemoRun : IDisposable
 
     public void Dispose()
     {
-        EndCluster();
+        _cluster.Dispose();
         _comparison.Dispose();
-    }
-
-    private static void Require(bool condition, string problem)
-    {
-        if (!condition)
-            throw new NodeProcessException(problem);
     }
 
     private async Task<string> StartAsync()
     {
-        var started = Stopwatch.GetTimestamp();
-        await _a.StartAsync(usesActorUdp: true, _heartbeatPause);
-        await Task.WhenAll(
-            _b.StartAsync(usesActorUdp: true, _heartbeatPause, _a),
-            _c.StartAsync(usesActorUdp: false, _heartbeatPause, _a));
-        await AllSeeAsync(Cluster);
-        await Task.WhenAll(Cluster.Select(member => member.DoAsync("request")));
+        await _cluster.StartAsync(Cluster);
+        await _cluster.AllDoAsync("request");
         var check = await HasPathAsync("AkkaRemote", "messages to C should use Akka's own transport, but use");
-        return $"After {Since(started)}, all actors answer all nodes. "
+        return $"After {_report.StepTime}, all actors answer all nodes. "
             + $"A has {check.EntitiesOn(_a)} entities and the singleton, B {check.EntitiesOn(_b)}, C {check.EntitiesOn(_c)}.";
     }
 
     private async Task<string> UpgradeAsync()
     {
-        var started = Stopwatch.GetTimestamp();
-        await _c.LeaveAsync();
-        await _c.StartAsync(usesActorUdp: true, _heartbeatPause, _a);
-        await AllSeeAsync(_c);
+        await _cluster.LeaveAsync(_c);
+        _c.Options = _c.Options with { UsesActorUdp = true };
+        await _cluster.StartAsync(_c);
         await _c.DoAsync("request");
-        var time = Since(started);
+        var time = _report.StepTime;
         var check = await CheckAsync(_a, _b);
         await HasPathAsync("Udp", "C uses ActorUdp, but messages to it use");
         var repeated = check.Repeated == 0 ? "" : $" {Human.Count(check.Repeated)} had to be repeated.";
@@ -140,7 +124,9 @@ internal sealed class DemoRun : IDisposable
         var check = await CheckAsync(_a);
         int intact = (int)sent["intact"]!, damaged = (int)sent["damaged"]!;
         Require(intact > 0 && damaged == 0, $"{damaged} of {intact + damaged} large messages were damaged");
-        Require(Cluster.All(member => member.CountUnreachable() == 0), "a node became unreachable, although all were alive");
+        Require(
+            Cluster.All(member => member.Process.Events(e => e.Is("UnreachableMember")) is []),
+            "a node became unreachable, although all were alive");
         Require(check.P99 < _requestLimit, $"beside large messages, 1 % of requests took {Human.Duration(check.P99)} or more");
         return $"{intact} messages, {(double)sent["bytesPerSecond"]! / 1e6:0} MB/s. "
             + $"Meanwhile, 99 % of A's requests took at most {Human.Duration(check.P99)}, and no node became unreachable.";
@@ -152,9 +138,9 @@ internal sealed class DemoRun : IDisposable
         Require(before.Singleton == _a.Name, $"the singleton should be on A, the oldest node, but is on {before.Singleton}");
         Require(before.EntitiesOn(_a) > 0, "A has no entities");
         var killed = Stopwatch.GetTimestamp();
-        _a.Kill();
+        _cluster.Kill(_a);
         await Task.WhenAll(_b.DoAsync("answers"), _c.DoAsync("answers"));
-        _interruption = Since(killed);
+        _interruption = Human.Duration(Stopwatch.GetElapsedTime(killed));
         var after = await CheckAsync(_b, _c);
         await Task.WhenAll(_b.SeesAsync("MemberRemoved", _a), _c.SeesAsync("MemberRemoved", _a));
         Require(after.EntitiesOn(_a) == 0 && after.Singleton != _a.Name, "A is dead, but seems to answer");
@@ -164,27 +150,17 @@ internal sealed class DemoRun : IDisposable
 
     private async Task<string> RestartAsync()
     {
-        var started = Stopwatch.GetTimestamp();
-        await _a.StartAsync(usesActorUdp: true, _heartbeatPause, _b);
-        await AllSeeAsync(_a);
-        await CheckUntilAsync(now => now.EntitiesOn(_a) > 0, () => "A is back, but gets no entities");
-        return $"After {Since(started)}, it was back in the cluster and had entities again.";
+        await _cluster.StartAsync(_a);
+        await _cluster.UntilAsync(
+            async () => (await CheckAsync(Cluster)).EntitiesOn(_a) > 0, _checkLimit, () => "A is back, but gets no entities");
+        return $"After {_report.StepTime}, it was back in the cluster and had entities again.";
     }
-
-    private void EndCluster()
-    {
-        foreach (var member in Cluster)
-            member.Dispose();
-    }
-
-    /// <summary>Waits until these members and all nodes see each other as members of the cluster.</summary>
-    private Task AllSeeAsync(params DemoMember[] members) => DemoMember.AllSeeAsync(members, Cluster);
 
     /// <summary>
     /// Waits until all entities and the singleton have answered these nodes. All answers must name the same node for the
     /// singleton.
     /// </summary>
-    private static async Task<Check> CheckAsync(params DemoMember[] members)
+    private static async Task<Check> CheckAsync(params Member[] members)
     {
         var results = await Task.WhenAll(members.Select(member => member.DoAsync("check")));
         string[] singletons = [.. results.Select(result => (string)result["singleton"]!).Distinct()];
@@ -198,14 +174,15 @@ internal sealed class DemoRun : IDisposable
     private async Task SettleAsync()
     {
         var places = "";
-        await CheckUntilAsync(
-            now =>
+        await _cluster.UntilAsync(
+            async () =>
             {
-                (var before, places) = (places, now.Places);
+                (var before, places) = (places, (await CheckAsync(Cluster)).Places);
                 return places == before;
             },
+            _checkLimit,
             () => "Akka doesn't stop moving entities",
-            1.2 * DemoApplication.RebalanceInterval);
+            1.2 * DemoHost.RebalanceInterval);
     }
 
     /// <summary>
@@ -213,23 +190,14 @@ internal sealed class DemoRun : IDisposable
     /// </summary>
     private async Task<Check> HasPathAsync(string path, string problem)
     {
+        var check = await CheckAsync(Cluster);
         var current = "";
-        return await CheckUntilAsync(now => (current = now.PathTo(_c)) == path, () => $"{problem} {current}");
-    }
-
-    private async Task<Check> CheckUntilAsync(Func<Check, bool> holds, Func<string> problem, TimeSpan? interval = null)
-    {
-        var started = Stopwatch.GetTimestamp();
-        Check check;
-        while (!holds(check = await CheckAsync(Cluster)))
-        {
-            Require(Stopwatch.GetElapsedTime(started) < _checkLimit, problem());
-            await Task.Delay(interval ?? _checkInterval, _cancelled);
-        }
+        await _cluster.UntilAsync(
+            async () => (current = (string?)(await _a.DoAsync("paths"))[_c.Address] ?? "None") == path,
+            _checkLimit,
+            () => $"{problem} {current}");
         return check;
     }
-
-    private static string Since(long started) => Human.Duration(Stopwatch.GetElapsedTime(started));
 
     /// <param name="results">The result of each node.</param>
     private sealed class Check(JsonObject[] results)
@@ -245,8 +213,6 @@ internal sealed class DemoRun : IDisposable
 
         public TimeSpan P99 => TimeSpan.FromMicroseconds(results.Max(result => (double)result["p99Microseconds"]!));
 
-        public int EntitiesOn(DemoMember member) => (int?)results[0]["entities"]![member.Name] ?? 0;
-
-        public string PathTo(DemoMember member) => (string?)results[0]["paths"]![member.Address] ?? "None";
+        public int EntitiesOn(Member member) => (int?)results[0]["entities"]![member.Name] ?? 0;
     }
 }

@@ -1,12 +1,12 @@
-using System.Diagnostics;
 using System.Security.Cryptography.X509Certificates;
 using ActorUdp.Cli.Certificates;
+using ActorUdp.Cli.Clusters;
 using ActorUdp.Cli.Console;
-using ActorUdp.Cli.Demo.Node;
 using ActorUdp.Cli.Node;
 using ActorUdp.Cli.Processes;
 using ActorUdp.Endpoints;
 using ActorUdp.TestKit;
+using static ActorUdp.Cli.Clusters.ProcessCluster;
 
 namespace ActorUdp.Cli.Demo;
 
@@ -16,20 +16,15 @@ namespace ActorUdp.Cli.Demo;
 /// </summary>
 internal sealed class TlsDemo : IDisposable
 {
-    // Saturated nodes answer heartbeats late. That must not end the demo.
-    private static readonly TimeSpan _heartbeatPause = TimeSpan.FromMinutes(1);
-
     private static readonly TimeSpan _loadTime = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan _checkInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan _checkLimit = TimeSpan.FromSeconds(30);
-    private static readonly string[] _hosts = [DemoApplication.CertificateName, "127.0.0.1"];
+    private static readonly string[] _hosts = [DemoHost.CertificateName, "127.0.0.1"];
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actorudp-demo-");
     private readonly DemoReport _report;
     private readonly CancellationToken _cancelled;
     private readonly CertificateFolder _certificates;
-    private readonly DemoMember[] _cluster;
-    private readonly DemoMember _joining;
+    private readonly ProcessCluster _cluster;
     private CertificateAuthority? _firstAuthority;
 
     /// <param name="report">Runs and prints the steps.</param>
@@ -39,8 +34,7 @@ internal sealed class TlsDemo : IDisposable
         _report = report;
         _cancelled = cancelled;
         _certificates = new CertificateFolder(PathOf("nodes"));
-        _cluster = [.. new[] { "A", "B", "C" }.Select(name => new DemoMember(name, cancelled, FolderOf(name).Path))];
-        _joining = new DemoMember("D", cancelled, FolderOf("D").Path);
+        _cluster = new ProcessCluster(DemoHost.Options(), cancelled);
     }
 
     /// <exception cref="CommandException">A step failed. The message says why.</exception>
@@ -50,7 +44,7 @@ internal sealed class TlsDemo : IDisposable
             With TLS, the nodes of a cluster prove who they are with certificates, and encrypt their messages. This demo takes about
             half a minute. Every step is verified.
             """);
-        await _report.ExplainAsync(_cluster.Append(_joining), async () =>
+        await _report.ExplainAsync(_cluster.Members, async () =>
         {
             await _report.StepAsync("Start three nodes (A, B and C). The same authority has issued their certificates.", StartAsync);
             await _report.StepAsync("Connect to A without a certificate, and with three that aren't suitable.", RefuseAsync);
@@ -68,37 +62,34 @@ internal sealed class TlsDemo : IDisposable
 
     public void Dispose()
     {
-        foreach (var member in _cluster.Append(_joining))
-            member.Dispose();
+        _cluster.Dispose();
         _firstAuthority?.Dispose();
         _folder.Delete(recursive: true);
     }
 
-    private static void Require(bool condition, string problem)
+    /// <summary>Issues certificates for new nodes, starts them, and waits until all actors answer.</summary>
+    private async Task AddAsync(params string[] names)
     {
-        if (!condition)
-            throw new NodeProcessException(problem);
+        _certificates.Issue([.. names], _hosts, replacesAuthority: false);
+        await _cluster.StartAsync([.. names.Select(name => _cluster.Add(name, usual => usual with { Tls = FolderOf(name).Path }))]);
+        await _cluster.AllDoAsync("regions", ("count", _cluster.Members.Count));
+        await _cluster.AllDoAsync("check");
     }
 
     private async Task<string> StartAsync()
     {
-        var started = Stopwatch.GetTimestamp();
-        _certificates.Issue([.. _cluster.Select(member => member.Name)], _hosts, replacesAuthority: false);
+        await AddAsync("A", "B", "C");
         _firstAuthority = _certificates.ReadAuthority();
-        await _cluster[0].StartAsync(usesActorUdp: true, _heartbeatPause);
-        await Task.WhenAll(_cluster[1..].Select(member => member.StartAsync(usesActorUdp: true, _heartbeatPause, _cluster[0])));
-        await DemoMember.AllSeeAsync(_cluster, _cluster);
-        await Task.WhenAll(_cluster.Select(member => member.DoAsync("check")));
-        foreach (var member in _cluster)
+        foreach (var member in _cluster.Members)
             Require((bool)(await member.DoAsync("certificates"))["isEncrypted"]!, $"{member.Name} has a connection without TLS");
-        return $"After {Since(started)}, they were a cluster. All connections are encrypted.";
+        return $"After {_report.StepTime}, they were a cluster. All connections are encrypted.";
     }
 
     private async Task<string> RefuseAsync()
     {
         using var another = new CertificateAuthority("another authority");
         var own = _firstAuthority!;
-        var a = _cluster[0];
+        var a = _cluster.Members[0];
         string[] reasons =
         [
             await RefuseAsync(a, "NoCertificate", null),
@@ -111,18 +102,17 @@ internal sealed class TlsDemo : IDisposable
 
     private async Task<string> RotateAsync()
     {
-        var started = Stopwatch.GetTimestamp();
         var rotated = RotateFilesAsync();
         long answered = 0;
         do
         {
             // A measurement ends when all requests are answered. If a message was lost, it would never end.
-            var results = await Task.WhenAll(_cluster.Select(member => member.DoAsync("measure", ("seconds", _loadTime.TotalSeconds))));
+            var results = await _cluster.AllDoAsync("measure", ("seconds", _loadTime.TotalSeconds));
             answered += results.Sum(result => (long)result["answered"]!);
         }
         while (!rotated.IsCompleted);
         await rotated;
-        return $"After {Since(started)}, only the new ones were in use. Meanwhile, the nodes sent {Human.Count(answered)} requests to each other, "
+        return $"After {_report.StepTime}, only the new ones were in use. Meanwhile, the nodes sent {Human.Count(answered)} requests to each other, "
             + "and got an answer to each.";
     }
 
@@ -134,33 +124,28 @@ internal sealed class TlsDemo : IDisposable
         // First, nodes trust both authorities. Then the new one issues the certificates. Then nodes trust only the new one.
         foreach (var replacesAuthority in (bool[])[true, false, false])
         {
-            _certificates.Issue([.. _cluster.Select(member => member.Name)], _hosts, replacesAuthority);
-            await Task.WhenAll(_cluster.Select(HasReadFilesAsync));
+            _certificates.Issue([.. _cluster.Members.Select(member => member.Name)], _hosts, replacesAuthority);
+            await Task.WhenAll(_cluster.Members.Select(HasReadFilesAsync));
         }
     }
 
-    private async Task HasReadFilesAsync(DemoMember member)
+    private async Task HasReadFilesAsync(Member member)
     {
-        var started = Stopwatch.GetTimestamp();
         using var certificate = FolderOf(member.Name).Read()!;
         X509Certificate2Collection authorities = [];
         authorities.ImportFromPemFile(FolderOf(member.Name).Authorities);
         var expected = string.Join(' ', authorities.Select(authority => authority.Thumbprint));
-        while (await member.DoAsync("certificates") is { } used
-            && ((string?)used["certificate"] != certificate.Thumbprint || (string?)used["authorities"] != expected))
-        {
-            Require(Stopwatch.GetElapsedTime(started) < _checkLimit, $"{member.Name} doesn't use its new certificate");
-            await Task.Delay(_checkInterval, _cancelled);
-        }
+        await _cluster.UntilAsync(
+            async () => await member.DoAsync("certificates") is var used
+                && (string?)used["certificate"] == certificate.Thumbprint && (string?)used["authorities"] == expected,
+            _checkLimit,
+            () => $"{member.Name} doesn't use its new certificate");
     }
 
     private async Task<string> JoinAsync()
     {
-        _certificates.Issue([_joining.Name], _hosts, replacesAuthority: false);
-        await _joining.StartAsync(usesActorUdp: true, _heartbeatPause, _cluster[0]);
-        await DemoMember.AllSeeAsync([_joining], _cluster);
-        await _joining.DoAsync("check");
-        var refusal = await RefuseAsync(_joining, "Untrusted", _firstAuthority!.Issue("old", _hosts));
+        await AddAsync("D");
+        var refusal = await RefuseAsync(_cluster.Members[^1], "Untrusted", _firstAuthority!.Issue("old", _hosts));
         return $"D has joined, so the others use certificates of the new authority. D refuses an old one:{refusal}";
     }
 
@@ -169,7 +154,7 @@ internal sealed class TlsDemo : IDisposable
     /// <param name="reason">The reason that the member must report.</param>
     /// <param name="certificate">The certificate. Null: no TLS.</param>
     /// <returns>The errors that both nodes report.</returns>
-    private async Task<string> RefuseAsync(DemoMember member, string reason, X509Certificate2? certificate)
+    private async Task<string> RefuseAsync(Member member, string reason, X509Certificate2? certificate)
     {
         var folder = certificate is null ? null : WriteFolder(certificate);
         var address = Address.Parse(member.Address);
@@ -182,7 +167,8 @@ internal sealed class TlsDemo : IDisposable
         }
         catch (PeerFailedException refused)
         {
-            return $"\n   {member.Name}: {await member.RefusesAsync(reason)}\n      The other node: {refused.InnerException!.Message}";
+            var said = await member.WaitAsync(e => e.Text("reason") == reason, $"has refused a connection ({reason})");
+            return $"\n   {member.Name}: {said.Text("text")}\n      The other node: {refused.InnerException!.Message}";
         }
         throw new NodeProcessException($"{member.Name} should refuse the node ({reason}), but has accepted it");
     }
@@ -190,13 +176,11 @@ internal sealed class TlsDemo : IDisposable
     private string WriteFolder(X509Certificate2 certificate)
     {
         var folder = new NodeFolder(PathOf("other"));
-        folder.WriteAuthorities(File.ReadAllText(FolderOf(_cluster[0].Name).Authorities));
+        folder.WriteAuthorities(File.ReadAllText(FolderOf(_cluster.Members[0].Name).Authorities));
         folder.Write(certificate);
         certificate.Dispose();
         return folder.Path;
     }
-
-    private static string Since(long started) => Human.Duration(Stopwatch.GetElapsedTime(started));
 
     private string PathOf(string name) => Path.Combine(_folder.FullName, name);
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using ActorUdp.Cli.Application;
 using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench;
 using ActorUdp.Workbench.Bench.Deploy;
@@ -123,10 +124,10 @@ internal static class CompareCommand
         await Task.WhenAll(idle, tcpCrash).ConfigureAwait(false);
 
         Output.Note("4 of 4: a node is replaced …");
-        List<DeployVerdict> replacements = [];
+        List<TrafficVerdict> replacements = [];
         foreach (var isUdp in (bool[])[true, false])
         {
-            var result = await DeployRun.MeasureAsync(new(Replacements: 1), isUdp, () => { }, cancelled).ConfigureAwait(false);
+            var result = await DeployRun.MeasureAsync(new(Replacements: 1, [Traffic.Orders]), isUdp, () => { }, cancelled);
             replacements.Add(result.Verdict);
         }
         return new ComparePage(

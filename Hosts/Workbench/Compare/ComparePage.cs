@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Reflection.PortableExecutable;
 using System.Runtime.InteropServices;
+using ActorUdp.Cli.Application;
 using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench;
 using ActorUdp.Workbench.Bench.Deploy;
@@ -20,7 +21,7 @@ namespace ActorUdp.Workbench.Compare;
 /// <param name="Replacements">The orderly replacement of a node with ActorUdp, and with DotNetty.</param>
 internal sealed record ComparePage(
     string Settings, RecordReport Records, RateReport Latency, IdleFigures[] Idle, TimeSpan[] Crashes,
-    DeployVerdict[] Replacements)
+    TrafficVerdict[] Replacements)
 {
     public const int IdleNodes = 3;
 

@@ -1,5 +1,6 @@
 using System.Net;
-using ActorUdp.Cli.Processes;
+using ActorUdp.Cli.Clusters;
+using ActorUdp.Cli.Demo;
 using ActorUdp.TestKit;
 
 namespace ActorUdp.Specs.MultiProcess.Support;
@@ -16,29 +17,18 @@ internal sealed class ClusterMember(string name, bool hasRelay) : IDisposable
     private readonly int _relayPort = Interlocked.Increment(ref _lastPort);
     private UdpRelay? _relay;
 
-    public string Name => name;
-
-    public NodeProcess? Process { get; private set; }
-
-    public string Address { get; private set; } = "";
-
-    public int Uid { get; private set; }
+    // On a busy machine, processes pause for longer than the demo accepts, and would down each other.
+    public Member Node => field ??= new(
+        name, DemoHost.Options(heartbeatPause: 8, Settings()) with { Port = _listen.Port, Limit = ControlledNode.Patience });
 
     /// <summary>Waits until all of them see all of them as up.</summary>
-    public static Task AllUp(ClusterMember[] members) =>
-        Task.WhenAll(members.SelectMany(member => members.Select(other => member.Sees("MemberUp", other.Address, other.Uid))));
+    public static Task AllUp(ClusterMember[] members) => Member.AllSeeAsync(members.Select(m => m.Node), members.Select(m => m.Node));
 
-    public async Task Start(string? seed)
+    public Task Start(ClusterMember? seed)
     {
         Dispose();
         _relay = hasRelay ? new UdpRelay(_listen, _relayPort) : null;
-
-        // On a busy machine, processes pause for longer than the demo accepts, and would down each other.
-        string[] arguments = ["demo-node", "--name", name, "--listen", $"{_listen}", "--actor-udp", "--heartbeat-pause", "8", "--settings", Settings()];
-        var start = NodeProcess.ProgramOf<NodeProcess>([.. arguments, .. seed is null ? (string[])[] : ["--seed", seed]]);
-        Process = await NodeProcess.StartListeningAsync(name, start, ControlledNode.Patience, CancellationToken.None);
-        Address = Process.Address;
-        Uid = (await Says("Listening")).Number("uid");
+        return Node.StartAsync(seed?.Node);
     }
 
     private string Settings()
@@ -62,12 +52,12 @@ internal sealed class ClusterMember(string name, bool hasRelay) : IDisposable
     }
 
     /// <summary>Starts the process again, at the same address.</summary>
-    public async Task StartAgain(string seed)
+    public async Task StartAgain(ClusterMember seed)
     {
-        (var address, var uid) = (Address, Uid);
+        (var address, var uid) = (Node.Address, Node.Uid);
         await Start(seed);
-        Assert.Equal(address, Address);
-        Assert.NotEqual(uid, Uid);
+        Assert.Equal(address, Node.Address);
+        Assert.NotEqual(uid, Node.Uid);
     }
 
     /// <summary>Cuts the connections that these members dial to it, and no others.</summary>
@@ -75,13 +65,7 @@ internal sealed class ClusterMember(string name, bool hasRelay) : IDisposable
 
     public void Dispose()
     {
-        Process?.Dispose();
+        Node.Dispose();
         _relay?.Dispose();
     }
-
-    public Task<ProcessEvent> Sees(string what, string address, int uid) => Process!.WaitAsync(
-        0, e => e.Is(what) && e.Text("member") == address && e.Number("memberUid") == uid, ControlledNode.Patience, $"saw {what} of {address}", CancellationToken.None);
-
-    public Task<ProcessEvent> Says(string what) =>
-        Process!.WaitAsync(0, e => e.Is(what), ControlledNode.Patience, $"said {what}", CancellationToken.None);
 }

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using ActorUdp.Cli.Application;
 using ActorUdp.Workbench.Bench;
-using ActorUdp.Workbench.Bench.Deploy;
 using ActorUdp.Workbench.Bench.Nodes;
 using ActorUdp.Workbench.Bench.Rates;
 using ActorUdp.Workbench.Bench.Records;
@@ -35,7 +35,7 @@ public class RateBenchSpec(BenchProcesses processes)
         var latency = await RateBench.RunAsync(processes.Run, tiny, rates: []);
         var idle = new IdleFigures(TimeSpan.Zero, CoreShare: 0.01, MemoryBytes: 80 << 20);
         TimeSpan[] crashes = [TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(48)];
-        DeployVerdict[] replacements = [new(2_000, [], [], [], []), new(3_000, Lost: [default], [], [], [])];
+        TrafficVerdict[] replacements = [new(2_000), new(3_000) { Lost = { new(Step.Sent, 0, "a") } }];
 
         var page = new ComparePage(WebSettings.Describe(), records, latency, [idle, idle], crashes, replacements).ToMarkdown();
 

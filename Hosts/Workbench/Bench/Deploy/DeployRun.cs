@@ -1,32 +1,49 @@
 using System.Diagnostics;
+using ActorUdp.Cli.Application;
+using ActorUdp.Cli.Clusters;
 using ActorUdp.Cli.Console;
 using ActorUdp.Cli.Processes;
-using ActorUdp.Workbench.Bench.Failover;
 
 namespace ActorUdp.Workbench.Bench.Deploy;
 
 /// <summary>What a <see cref="DeployRun"/> does.</summary>
 /// <param name="Replacements">How often a node is replaced.</param>
+/// <param name="Kinds">The kinds of traffic. The first is <see cref="Traffic.Orders"/>.</param>
 /// <param name="StateStore">Akka's <c>state-store-mode</c>.</param>
 /// <param name="Settings">HOCON for nodes with ActorUdp.</param>
 /// <param name="Postgres">The connection string of the journal's database. Null: the journal uses files.</param>
-internal sealed record DeployPlan(int Replacements, string StateStore = "ddata", string Settings = "", string? Postgres = null);
+internal sealed record DeployPlan(
+    int Replacements, Traffic[] Kinds, string StateStore = "ddata", string Settings = "", string? Postgres = null);
 
 /// <summary>The result of a <see cref="DeployRun"/>.</summary>
-/// <param name="Verdict">The faults.</param>
-/// <param name="Rate">Commands per second, as they were sent.</param>
-/// <param name="LongestWait">From sending to processing, of the commands since the first replacement began.</param>
-/// <param name="LongWaits">How many of these commands waited for longer than <see cref="Timeline.LongWait"/>.</param>
+/// <param name="Kinds">The faults of each kind of traffic.</param>
+/// <param name="Sending">For how long the nodes have sent.</param>
+/// <param name="Began">When the first replacement began.</param>
 /// <param name="Timeline">The steps, warnings, faults and long waits.</param>
-internal sealed record DeployResult(DeployVerdict Verdict, double Rate, TimeSpan LongestWait, int LongWaits, Timeline Timeline);
+internal sealed record DeployResult(SortedDictionary<Traffic, TrafficVerdict> Kinds, TimeSpan Sending, long Began, Timeline Timeline)
+{
+    /// <summary>The commands to persistent entities, which ActorUdp must not harm.</summary>
+    public TrafficVerdict Verdict => Kinds[Traffic.Orders];
+
+    public double Rate => Verdict.Sent / Sending.TotalSeconds;
+
+    public int LongWaits => Timed(Verdict).Count(entry => entry.Wait > Timeline.LongWait);
+
+    public IEnumerable<Entry> Timed(TrafficVerdict kind) => kind.Handled.Where(entry => entry.SentAt >= Began);
+
+    public double LongestWaitSeconds(TrafficVerdict kind) => Timed(kind).Select(entry => entry.Wait.TotalSeconds).DefaultIfEmpty().Max();
+}
 
 /// <summary>A cluster with one transport, whose workers are replaced while all nodes send commands.</summary>
-internal sealed class DeployRun
+internal sealed class DeployRun(ProcessCluster cluster, CancellationToken cancelled)
 {
     public const int Workers = 3;
 
     /// <summary>Commands per second, of all nodes together.</summary>
     public const int Rate = 2_000;
+
+    /// <summary>With 10 ms for each write, an entity writes for 7 % of the time.</summary>
+    public const int Entities = 300;
 
     private const int Share = Rate / (Workers + 1);
 
@@ -36,22 +53,8 @@ internal sealed class DeployRun
     // Shards are still being rebalanced after this time, so some move while the next node leaves.
     private static readonly TimeSpan _betweenReplacements = TimeSpan.FromSeconds(2);
 
-    // A command that the last probe has overtaken can still arrive.
-    private static readonly TimeSpan _afterProbe = TimeSpan.FromSeconds(1);
-
-    // The index is the number of a node. The proxy is node 0.
-    private readonly List<FailoverMember> _nodes = [];
-
-    // The oldest is first.
-    private readonly List<FailoverMember> _workers = [];
-    private readonly Dictionary<int, int> _sent = [];
     private readonly Timeline _timeline = new();
-    private readonly string _settings;
-    private readonly CancellationToken _cancelled;
-
-    private DeployRun(string settings, CancellationToken cancelled) => (_settings, _cancelled) = (settings, cancelled);
-
-    private FailoverMember Proxy => _nodes[0];
+    private readonly Member _proxy = cluster.Add(change: all => all with { Settings = $"{all.Settings}\nakka.cluster.roles = []" });
 
     /// <param name="plan">What to do.</param>
     /// <param name="isUdp">Whether the nodes use ActorUdp. Otherwise, they use DotNetty.</param>
@@ -62,9 +65,17 @@ internal sealed class DeployRun
         await using var store = plan.Postgres is null
             ? new FileStore()
             : await PostgresStore.CreateAsync(plan.Postgres, cancelled).ConfigureAwait(false);
-        var transport = isUdp ? FailoverMember.WithActorUdp + plan.Settings : "";
-        var run = new DeployRun(
-            $"{store.Settings}akka.cluster.sharding.state-store-mode = {plan.StateStore}\n{transport}", cancelled);
+
+        // With Akka's interval of 10 s, a new node would often have no shard before the next replacement.
+        var settings = $$"""
+            akka { loglevel = WARNING, cluster.roles = [worker] }
+            akka.cluster.sharding { role = worker, rebalance-interval = 2 s, state-store-mode = {{plan.StateStore}} }
+            {{store.Settings}}
+            {{(isUdp ? plan.Settings : "")}}
+            """;
+        var service = new ServicePlan(plan.Kinds, Entities, Shards: 30);
+        using var cluster = new ProcessCluster(new(isUdp, settings, service), cancelled, hasLedger: true);
+        var run = new DeployRun(cluster, cancelled);
         try
         {
             return await run.MeasureAsync(plan.Replacements, store, replaced).ConfigureAwait(false);
@@ -76,116 +87,80 @@ internal sealed class DeployRun
             throw new CommandException(
                 $"the run with {(isUdp ? "ActorUdp" : "DotNetty")} failed: {e.Message}\n{lines}", ExitCode.Failure, e);
         }
-        finally
-        {
-            run._nodes.ForEach(node => node.Dispose());
-        }
     }
 
     private async Task<DeployResult> MeasureAsync(int replacements, IJournalStore store, Action replaced)
     {
-        await FormAsync().ConfigureAwait(false);
+        // The oldest starts alone, because it creates the tables of a database.
+        await AddWorkerAsync(regions: 1);
+        await cluster.StartAsync([_proxy, .. cluster.Add(Workers - 1)]);
+        await cluster.AllDoAsync("regions", ("count", Workers));
+        await _proxy.DoAsync("check");
         var sending = Stopwatch.StartNew();
-        await Task.WhenAll(_nodes.Select(node => SendAsync(node, Share))).ConfigureAwait(false);
-        await Task.Delay(_warmUp, _cancelled).ConfigureAwait(false);
-        await Proxy.DoAsync("probe").ConfigureAwait(false);
+        await cluster.AllDoAsync("send", ("rate", Share));
+        await Task.Delay(_warmUp, cancelled);
+        await _proxy.DoAsync("check");
 
         var began = Stopwatch.GetTimestamp();
         for (var i = 0; i < replacements; i++)
         {
             // Each round replaces all workers: first one without the coordinator, and then twice the oldest.
-            await ReplaceAsync(_workers[i % Workers == 0 ? 1 : 0]).ConfigureAwait(false);
+            await ReplaceAsync(isOldest: i % Workers != 0);
             replaced();
         }
-
-        FailoverMember[] remaining = [Proxy, .. _workers];
         _timeline.Add("all nodes stop sending");
-        foreach (var node in remaining)
-            await EndSendingAsync(node, "stop").ConfigureAwait(false);
         sending.Stop();
-        await Task.WhenAll(remaining.Select(node => node.DoAsync("probe"))).ConfigureAwait(false);
-        await Task.Delay(_afterProbe, _cancelled).ConfigureAwait(false);
+        var noted = await cluster.SettleAsync(1.5 * Cart.Patience);
 
-        var rows = await store.ReadAsync(_cancelled).ConfigureAwait(false);
-        var verdict = DeployVerdict.Of(_sent, rows);
-        verdict.Conflicts.AddRange(
-            from node in _nodes
-            from refused in node.Process.Events(happened => happened.Is(DeployEntity.ConflictEvent))
-            select new Fault(refused.Number("sender"), refused.Number("number"), refused.At));
-        var timed = rows.Select(row => row.Event).Where(processed => processed.SentAt >= began).ToArray();
+        // What an order has handled is read from the journal, not from its own notes.
+        var kinds = Ledger.Judge([.. noted.Where(entry => entry.Sequence == 0), .. await store.ReadAsync(cancelled)]);
+        var result = new DeployResult(kinds, sending.Elapsed, began, _timeline);
         AddEventsOfNodes();
-        _timeline.AddFaults(verdict);
-        _timeline.AddWaits(timed);
-        return new DeployResult(
-            verdict, verdict.Sent / sending.Elapsed.TotalSeconds,
-            timed.Select(processed => processed.Wait).DefaultIfEmpty().Max(),
-            timed.Count(processed => processed.Wait > Timeline.LongWait), _timeline);
+        foreach (var (kind, verdict) in kinds)
+            _timeline.AddFaults(kind, verdict);
+        _timeline.AddWaits(result.Timed(result.Verdict));
+        return result;
     }
 
-    private async Task FormAsync()
+    // As with a readiness probe, a new node gets work when its region has registered.
+    private async Task<Member> AddWorkerAsync(int regions)
     {
-        _nodes.Add(new FailoverMember(_cancelled, verb: DeployNode.VerbName) { HasEntities = false });
-        var oldest = await StartWorkerAsync(seed: null).ConfigureAwait(false);
-        await oldest.DoAsync("regions", ("count", 1)).ConfigureAwait(false);
-        await Task.WhenAll(
-            [Proxy.StartAsync(_settings, oldest), .. Enumerable.Range(1, Workers - 1).Select(_ => StartWorkerAsync(oldest))])
-            .ConfigureAwait(false);
-        await Task.WhenAll(_nodes.Select(node => node.DoAsync("regions", ("count", Workers)))).ConfigureAwait(false);
-        await Proxy.DoAsync("probe").ConfigureAwait(false);
-    }
-
-    private async Task<FailoverMember> StartWorkerAsync(FailoverMember? seed)
-    {
-        var worker = new FailoverMember(_cancelled, verb: DeployNode.VerbName);
-        _nodes.Add(worker);
-        _workers.Add(worker);
-        await worker.StartAsync(_settings, seed).ConfigureAwait(false);
-        await worker.SeesAsync("MemberUp", worker.Address).ConfigureAwait(false);
+        var worker = cluster.Add();
+        await cluster.StartAsync(worker);
+        await worker.DoAsync("regions", ("count", regions));
         return worker;
     }
 
-    private async Task ReplaceAsync(FailoverMember old)
+    private async Task ReplaceAsync(bool isOldest)
     {
-        _timeline.BeginReplacement($"{NameOf(old)} leaves{(old == _workers[0] ? ", the oldest" : "")}");
-        _workers.Remove(old);
+        var old = cluster.Running[isOldest ? 1 : 2];
+        _timeline.BeginReplacement($"{old.Name} leaves{(isOldest ? ", the oldest" : "")}");
 
         // The proxy sends the share of the missing worker, so that the total stays the same.
-        await SendAsync(Proxy, 2 * Share).ConfigureAwait(false);
-        await EndSendingAsync(old, "leave").ConfigureAwait(false);
-        old.Dispose();
-        _timeline.Add($"{NameOf(old)} has ended, and node {_nodes.Count} starts");
-
-        // As with a readiness probe, the new node gets work when its region has registered.
-        var next = await StartWorkerAsync(Proxy).ConfigureAwait(false);
-        await next.DoAsync("regions", ("count", Workers)).ConfigureAwait(false);
-        await Task.WhenAll(SendAsync(next, Share), SendAsync(Proxy, Share)).ConfigureAwait(false);
-        _timeline.Add($"{NameOf(next)} begins to send");
-        await next.SeesAsync("FirstEntity").ConfigureAwait(false);
-        await Task.Delay(_betweenReplacements, _cancelled).ConfigureAwait(false);
+        await _proxy.DoAsync("send", ("rate", 2 * Share));
+        await cluster.LeaveAsync(old);
+        _timeline.Add($"{old.Name} has ended, and node {cluster.Members.Count} starts");
+        var next = await AddWorkerAsync(Workers);
+        await cluster.AllDoAsync("send", ("rate", Share));
+        _timeline.Add($"{next.Name} begins to send");
+        await next.SeesAsync("FirstEntity");
+        await Task.Delay(_betweenReplacements, cancelled);
     }
-
-    private async Task SendAsync(FailoverMember node, int rate) =>
-        await node.DoAsync("send", ("sender", _nodes.IndexOf(node)), ("rate", rate)).ConfigureAwait(false);
-
-    private async Task EndSendingAsync(FailoverMember node, string command) =>
-        _sent[_nodes.IndexOf(node)] = (int)(await node.DoAsync(command).ConfigureAwait(false))["sent"]!;
-
-    private string NameOf(FailoverMember node) => $"node {_nodes.IndexOf(node)}";
 
     private void AddEventsOfNodes()
     {
-        foreach (var node in _nodes)
+        foreach (var node in cluster.Members.Where(member => member.Address != ""))
         {
             foreach (var happened in node.Process.Events(happened => happened.Text("event") != ""))
             {
                 var (name, text) = (happened.Text("event"), happened.Text("text"));
-                var subject = _nodes.Find(other => other.Address == text && text != "");
+                var subject = cluster.Members.Find(other => other.Address == text && text != "");
 
                 // All nodes report the cluster's events. Those of the proxy suffice.
                 if (subject is null)
-                    _timeline.Add(happened.At, $"{NameOf(node)}: {name} {Human.Clean(text)}".TrimEnd());
-                else if (node == Proxy)
-                    _timeline.Add(happened.At, $"{NameOf(node)}: {name} {NameOf(subject)}");
+                    _timeline.Add(happened.At, $"{node.Name}: {name} {Human.Clean(text)}".TrimEnd());
+                else if (node == _proxy)
+                    _timeline.Add(happened.At, $"{node.Name}: {name} {subject.Name}");
             }
         }
     }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using ActorUdp.Cli.Application;
 using ActorUdp.Cli.Console;
 
 namespace ActorUdp.Workbench.Bench.Deploy;
@@ -45,8 +46,8 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
             defaults, "--set") { replacements, rivals, stateStore, postgres, verbose }.Does(async session =>
         {
             var plan = new DeployPlan(
-                session.Parsed.GetValue(replacements) ?? DefaultReplacements, session.Parsed.GetValue(stateStore) ?? "ddata",
-                session.Options.Settings, session.Parsed.GetValue(postgres));
+                session.Parsed.GetValue(replacements) ?? DefaultReplacements, Enum.GetValues<Traffic>(),
+                session.Parsed.GetValue(stateStore) ?? "ddata", session.Options.Settings, session.Parsed.GetValue(postgres));
             var report = new DeployVerb(plan, session.Parsed.GetValue(verbose));
             await session.MeasureAsync(
                 plan.Replacements * session.Options.Subjects.Count(), progress => report.RunAsync(session, progress),
@@ -65,7 +66,7 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
             System.Console.WriteLine($"{string.Join('\n', result.Timeline.ToLines())}\n");
         }
         System.Console.WriteLine(
-            $"{DeployRun.Workers} nodes and a proxy in processes, {DeployNode.EntityIds.Count} persistent entities. "
+            $"{DeployRun.Workers} nodes and a proxy in processes, {DeployRun.Entities} persistent entities. "
             + $"Replacements: {plan.Replacements}; journal: {Journal}; state store: {plan.StateStore}");
         (string Title, Func<DeployResult, string> Of)[] figures =
         [
@@ -76,11 +77,20 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
             ("overtaken", result => Human.Count(result.Verdict.Overtaken.Count)),
             ("sequence numbers written twice", result => Human.Count(result.Verdict.Conflicts.Count)),
             ($"waits above {Timeline.LongWait.TotalSeconds} s", result => Human.Count(result.LongWaits)),
-            ("longest wait", result => $"{result.LongestWait.TotalSeconds:0.00} s"),
+            ("longest wait", result => $"{result.LongestWaitSeconds(result.Verdict):0.00} s"),
         ];
         ResultTable.Print(
             ["", .. Results.Select(run => run.Name)],
             figures.Select(figure => (string[])[figure.Title, .. Results.Select(run => figure.Of(run.Result))]));
+        System.Console.WriteLine($"\nAll kinds of traffic. The commands above are {Traffic.Orders}; only they decide the exit code.");
+        ResultTable.Print(
+            ["", "sent", .. _actorUdp.Verdict.Harms.Select(harm => harm.Name), "longest wait"],
+            Results.SelectMany(run => run.Result.Kinds, (run, kind) => (string[])
+            [
+                $"{run.Name}: {kind.Key}", Human.Count(kind.Value.Sent),
+                .. kind.Value.Harms.Select(harm => Human.Count(harm.Entries.Count)),
+                $"{run.Result.LongestWaitSeconds(kind.Value):0.00} s",
+            ]));
     }
 
     public JsonObject ToJson() => JsonResult.Of(new
@@ -101,7 +111,14 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
         Overtaken = result.Verdict.Overtaken.Count,
         SequenceNumbersWrittenTwice = result.Verdict.Conflicts.Count,
         result.LongWaits,
-        LongestWaitSeconds = result.LongestWait.TotalSeconds,
+        LongestWaitSeconds = result.LongestWaitSeconds(result.Verdict),
+        Traffic = result.Kinds.Select(kind => new
+        {
+            Kind = $"{kind.Key}",
+            kind.Value.Sent,
+            Harm = kind.Value.Harms.ToDictionary(harm => harm.Name, harm => harm.Entries.Count),
+            LongestWaitSeconds = result.LongestWaitSeconds(kind.Value),
+        }),
         Timeline = HasTimeline(result) ? result.Timeline.ToLines() : null,
     };
 

@@ -1,3 +1,5 @@
+using ActorUdp.Cli.Application;
+
 namespace ActorUdp.Workbench.Bench.Deploy;
 
 /// <summary>A temporary folder for the <see cref="FileJournal"/>s of a run.</summary>
@@ -12,11 +14,11 @@ internal sealed class FileStore : IJournalStore
 
         """;
 
-    public Task<List<JournalRow>> ReadAsync(CancellationToken cancelled) => Task.FromResult<List<JournalRow>>(
+    public Task<List<Entry>> ReadAsync(CancellationToken cancelled) => Task.FromResult<List<Entry>>(
     [
-        .. from entity in _folder.CreateSubdirectory("journal").EnumerateDirectories($"{DeployEntity.IdPrefix}*")
+        .. from entity in _folder.CreateSubdirectory("journal").EnumerateDirectories($"{OrderEntity.Type}*")
            from line in FileJournal.Read(entity.FullName)
-           select new JournalRow(entity.Name, line.SequenceNumber, Processed.Parse(line.Payload)),
+           select OrderEntity.EntryOf(entity.Name, line.SequenceNumber, line.Payload),
     ]);
 
     public ValueTask DisposeAsync()

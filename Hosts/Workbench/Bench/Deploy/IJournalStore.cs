@@ -1,3 +1,5 @@
+using ActorUdp.Cli.Application;
+
 namespace ActorUdp.Workbench.Bench.Deploy;
 
 /// <summary>The place where the nodes of one run persist their events. Disposing deletes the events.</summary>
@@ -7,5 +9,5 @@ internal interface IJournalStore : IAsyncDisposable
     string Settings { get; }
 
     /// <summary>Returns the events of all entities, in any order.</summary>
-    Task<List<JournalRow>> ReadAsync(CancellationToken cancelled);
+    Task<List<Entry>> ReadAsync(CancellationToken cancelled);
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ActorUdp.Cli.Application;
 using ActorUdp.Cli.Console;
 using Npgsql;
 
@@ -36,20 +37,16 @@ internal sealed class PostgresStore : IJournalStore
         }
     }
 
-    /// <summary>Returns whether a write failed because the table already has an event with the same sequence number.</summary>
-    public static bool IsConflict(Exception cause) =>
-        cause.GetBaseException() is PostgresException { SqlState: PostgresErrorCodes.UniqueViolation };
-
-    public async Task<List<JournalRow>> ReadAsync(CancellationToken cancelled)
+    public async Task<List<Entry>> ReadAsync(CancellationToken cancelled)
     {
         await using var source = NpgsqlDataSource.Create(_connectionString);
         await using var query = source.CreateCommand(
             $"SELECT persistence_id, sequence_number, message FROM {_schema}.journal "
-            + $"WHERE persistence_id LIKE '{DeployEntity.IdPrefix}%'");
+            + $"WHERE persistence_id LIKE '{OrderEntity.Type}%'");
         await using var reader = await query.ExecuteReaderAsync(cancelled).ConfigureAwait(false);
-        List<JournalRow> rows = [];
+        List<Entry> rows = [];
         while (await reader.ReadAsync(cancelled).ConfigureAwait(false))
-            rows.Add(new JournalRow(reader.GetString(0), reader.GetInt64(1), Processed.Parse((byte[])reader[2])));
+            rows.Add(OrderEntity.EntryOf(reader.GetString(0), reader.GetInt64(1), (byte[])reader[2]));
         return rows;
     }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using ActorUdp.Cli.Application;
 using ActorUdp.Cli.Console;
 
 namespace ActorUdp.Workbench.Bench.Deploy;
@@ -29,31 +30,26 @@ internal sealed partial class Timeline
     }
 
     /// <summary>Adds a line for each fault.</summary>
-    public void AddFaults(DeployVerdict verdict)
+    public void AddFaults(Traffic kind, TrafficVerdict verdict)
     {
-        (string Name, List<Fault> Faults)[] kinds =
-        [
-            ("LOST", verdict.Lost), ("REPEATED", verdict.Repeated), ("OVERTAKEN", verdict.Overtaken),
-            ("SEQUENCE NUMBER WRITTEN TWICE", verdict.Conflicts),
-        ];
-        foreach (var (name, faults) in kinds)
-            faults.ForEach(fault => Add(fault.At, $"node {fault.Sender}: {name}: command {fault.Number}"));
+        foreach (var (harm, entries) in verdict.Harms)
+            entries.ForEach(at => Add(at.At, $"{at.Node}: {harm.ToUpperInvariant()}: {kind} {at.Request?.Number} at {at.Actor}"));
     }
 
     /// <summary>Adds the beginning and the end of each period in which commands had a long wait.</summary>
-    public void AddWaits(IEnumerable<Processed> events)
+    public void AddWaits(IEnumerable<Entry> events)
     {
-        var waits = events.Where(processed => processed.Wait > LongWait).OrderBy(processed => processed.SentAt).ToArray();
+        var waits = events.Where(processed => processed.Wait > LongWait).OrderBy(entry => entry.SentAt).ToArray();
         for (var next = 0; next < waits.Length;)
         {
-            var (first, end) = (next, waits[next].ProcessedAt);
+            var (first, end) = (next, waits[next].At);
             for (; next < waits.Length && waits[next].SentAt <= end; next++)
-                end = Math.Max(end, waits[next].ProcessedAt);
+                end = Math.Max(end, waits[next].At);
             var period = waits[first..next];
-            var longest = period.MaxBy(processed => processed.Wait);
-            var senders = string.Join(", ", period.Select(processed => processed.Sender).Distinct().Order());
-            Add(period[0].SentAt, $"LONG WAITS BEGIN: {Human.Count(period.Length)} commands from nodes {senders}");
-            Add(longest.ProcessedAt, $"THE LONGEST WAIT ENDS: {longest.Wait.TotalSeconds:0.00} s, from node {longest.Sender}");
+            var longest = period.MaxBy(processed => processed.Wait)!;
+            var senders = string.Join(", ", period.Select(processed => processed.Request!.Node).Distinct().Order());
+            Add(period[0].SentAt, $"LONG WAITS BEGIN: {Human.Count(period.Length)} commands from {senders}");
+            Add(longest.At, $"THE LONGEST WAIT ENDS: {longest.Wait.TotalSeconds:0.00} s, from {longest.Request!.Node}");
             Add(end, "LONG WAITS END");
         }
     }

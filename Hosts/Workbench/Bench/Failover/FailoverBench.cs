@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using ActorUdp.Cli.Application;
+using ActorUdp.Cli.Clusters;
 using ActorUdp.Cli.Console;
 
 namespace ActorUdp.Workbench.Bench.Failover;
@@ -10,6 +12,7 @@ namespace ActorUdp.Workbench.Bench.Failover;
 internal sealed class FailoverBench(BenchOptions options, CancellationToken cancelled) : IBenchReport
 {
     private const int Nodes = 4;
+    private const int Entities = 200;
 
     // Code is compiled meanwhile.
     private static readonly TimeSpan _warmUp = TimeSpan.FromSeconds(3);
@@ -61,7 +64,7 @@ internal sealed class FailoverBench(BenchOptions options, CancellationToken canc
     public void Print()
     {
         System.Console.WriteLine(
-            $"{Nodes} nodes in processes, {FailoverNode.Entities} entities that are asked every 100 ms. "
+            $"{Nodes} nodes in processes, {Entities} entities that are asked every 100 ms. "
             + $"Time until each answers again; medians of {options.Runs}");
         ResultTable.Print(
             ["kill -9 of", "ActorUdp", "longest", "DotNetty", "longest"],
@@ -84,64 +87,42 @@ internal sealed class FailoverBench(BenchOptions options, CancellationToken canc
         ["seconds"] = new JsonArray([.. times.Select(time => (JsonNode)time)]),
     };
 
-    private static async Task<TimeSpan> AnswersAsync(FailoverMember client, long since)
-    {
-        await client.DoAsync("answers").ConfigureAwait(false);
-        return Stopwatch.GetElapsedTime(since);
-    }
-
     private double[] TimesOf(Crash crash, bool isUdp) =>
         [.. _results.Where(result => result.Crash == crash && result.IsUdp == isUdp).Select(result => result.Time.TotalSeconds)];
 
     private async Task<TimeSpan> MeasureAsync(Crash crash, bool isUdp, TaskCompletionSource killed)
     {
-        var settings = isUdp ? $"{FailoverMember.WithActorUdp}actor-udp.fast-failover = on\n{options.Settings}" : "";
-        List<FailoverMember> members = [.. Enumerable.Range(0, Nodes).Select(_ => new FailoverMember(cancelled))];
-        try
-        {
-            var (oldest, client, victim) = (members[0], members[^1], members[crash.Victim]);
-            await oldest.StartAsync(settings, seed: null).ConfigureAwait(false);
-            await oldest.SeesAsync("MemberUp").ConfigureAwait(false);
+        var settings = isUdp ? $"actor-udp.fast-failover = on\n{options.Settings}" : "";
+        var service = new ServicePlan([Traffic.Queries], Entities, Shards: 30, HasSingleton: crash.IsDuringHandOver);
+        using var cluster = new ProcessCluster(new(isUdp, settings, service) { SingletonHangs = true }, cancelled);
+        var members = cluster.Add(Nodes);
+        var (client, victim) = (members[^1], members[crash.Victim]);
 
-            // The second one takes over from a node that leaves.
-            var next = crash.Leaver is null ? 1 : 2;
-            foreach (var second in members[1..next])
-            {
-                await second.StartAsync(settings, oldest).ConfigureAwait(false);
-                await second.SeesAsync("MemberUp", second.Address).ConfigureAwait(false);
-            }
-            await Task.WhenAll(members[next..].Select(member => member.StartAsync(settings, oldest))).ConfigureAwait(false);
-            await client.DoAsync("regions", ("count", Nodes)).ConfigureAwait(false);
-            if (crash.IsDuringHandOver)
-                await Task.WhenAll(members.Select(member => member.DoAsync("singleton"))).ConfigureAwait(false);
-            await client.DoAsync("answers").ConfigureAwait(false);
-            await Task.Delay(_warmUp, cancelled).ConfigureAwait(false);
-            await client.DoAsync("answers").ConfigureAwait(false);
-            if ((int)(await victim.DoAsync("entities").ConfigureAwait(false))["count"]! == 0)
-                throw new CommandException("the node that was to be killed has no entities");
-            if (crash.Leaver is { } leaver)
-            {
-                await members[leaver].DoAsync("leave").ConfigureAwait(false);
-                await (crash.IsDuringHandOver ? victim.SeesAsync("HandOver") : Task.Delay(_afterLeave, cancelled))
-                    .ConfigureAwait(false);
-            }
-
-            var started = Stopwatch.GetTimestamp();
-            victim.Process.Kill();
-            killed.SetResult();
-            var answered = AnswersAsync(client, started);
-            if (crash.Restarts)
-            {
-                members.Add(new FailoverMember(cancelled));
-                await members[^1].StartAsync(settings, oldest, port: Address.Parse(victim.Address).Port!.Value)
-                    .ConfigureAwait(false);
-            }
-            return await answered.ConfigureAwait(false);
-        }
-        finally
+        // The second one takes over from a node that leaves.
+        var next = crash.Leaver is null ? 1 : 2;
+        await cluster.StartAsync(members[..next]);
+        await cluster.StartAsync(members[next..]);
+        await client.DoAsync("regions", ("count", Nodes));
+        await client.DoAsync("request");
+        await client.DoAsync("check");
+        await Task.Delay(_warmUp, cancelled);
+        if ((await client.DoAsync("check"))["entities"]![victim.Name] is null)
+            throw new CommandException("the node that was to be killed has no entities");
+        if (crash.Leaver is { } leaver)
         {
-            members.ForEach(member => member.Dispose());
+            members[leaver].Process.Do("leave");
+            await (crash.IsDuringHandOver ? victim.SeesAsync("HandOver") : Task.Delay(_afterLeave, cancelled));
         }
+
+        var clock = Stopwatch.StartNew();
+        cluster.Kill(victim);
+        killed.SetResult();
+        var answered = client.DoAsync("answers");
+        var restarted = crash.Restarts ? victim.StartAsync(members[0]) : Task.CompletedTask;
+        await answered;
+        clock.Stop();
+        await restarted;
+        return clock.Elapsed;
     }
 
     private sealed record Crash(string Name, string Title, int Victim, bool Restarts = false, int? Leaver = null)

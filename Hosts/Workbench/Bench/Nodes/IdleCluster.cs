@@ -1,77 +1,48 @@
 using System.Diagnostics;
-using ActorUdp.Workbench.Bench.Failover;
+using ActorUdp.Cli.Clusters;
 
 namespace ActorUdp.Workbench.Bench.Nodes;
 
-/// <summary>Processes with Akka.Cluster's default settings and without actors of an application. Disposing kills them.</summary>
-internal sealed class IdleCluster(bool isUdp, CancellationToken cancelled) : IDisposable
+/// <summary>Processes with Akka.Cluster's default settings and without actors of an application.</summary>
+internal static class IdleCluster
 {
     // Until all members have seen the last change, gossip is faster.
     private static readonly TimeSpan _settling = TimeSpan.FromSeconds(5);
 
-    private readonly List<FailoverMember> _members = [];
-
-    /// <summary>Forms a new cluster, and measures it while it is idle.</summary>
-    public static async Task<IdleFigures> MeasureAsync(int nodes, bool isUdp, TimeSpan idle, CancellationToken cancelled)
-    {
-        using var cluster = new IdleCluster(isUdp, cancelled);
-        return await cluster.FormAsync(nodes, idle).ConfigureAwait(false);
-    }
-
     /// <summary>Starts the seed node, then all others at once, and measures them while they are idle.</summary>
-    public async Task<IdleFigures> FormAsync(int nodes, TimeSpan idle)
+    public static async Task<IdleFigures> MeasureAsync(
+        int nodes, bool isUdp, TimeSpan idle, CancellationToken cancelled, bool losesOne = false)
     {
-        var started = Stopwatch.GetTimestamp();
-        await StartAsync(seed: null).ConfigureAwait(false);
-        await _members[0].SeesAsync("MemberUp").ConfigureAwait(false);
-        await Task.WhenAll(Enumerable.Range(1, nodes - 1).Select(_ => StartAsync(_members[0]))).ConfigureAwait(false);
-        foreach (var member in _members)
-            await AllSeeAsync("MemberUp", member).ConfigureAwait(false);
-        var forming = Stopwatch.GetElapsedTime(started);
+        using var cluster = new ProcessCluster(new(isUdp), cancelled);
+        var clock = Stopwatch.StartNew();
+        await cluster.StartAsync(cluster.Add(nodes));
+        var forming = clock.Elapsed;
 
-        await Task.Delay(_settling, cancelled).ConfigureAwait(false);
-        var shares = await Task.WhenAll(_members.Select(member => CoreShareAsync(member, idle))).ConfigureAwait(false);
-        return new(forming, Median.Of(shares), (long)Median.Of(_members.Select(member => (double)member.Process.ResidentBytes)));
+        await Task.Delay(_settling, cancelled);
+        var before = await cluster.AllDoAsync("processor");
+        await Task.Delay(idle, cancelled);
+        var used = before.Zip(await cluster.AllDoAsync("processor"), (a, b) => (double)b["seconds"]! - (double)a["seconds"]!);
+        var memory = Median.Of(cluster.Members.Select(member => (double)member.Process.ResidentBytes));
+        var figures = new IdleFigures(forming, Median.Of(used) / idle.TotalSeconds, (long)memory);
+        if (!losesOne)
+            return figures;
+
+        var victim = cluster.Members[^1];
+        var marks = cluster.Members.ToDictionary(member => member, member => member.Process.Mark);
+        clock.Restart();
+        cluster.Kill(victim);
+        await Task.WhenAll(cluster.Running.Select(member => member.SeesAsync("UnreachableMember", victim, marks[member])));
+        var noticed = clock.Elapsed;
+        await Task.WhenAll(cluster.Running.Select(member => member.SeesAsync("MemberRemoved", victim)));
+        return figures with { Noticed = noticed, Removed = clock.Elapsed };
     }
-
-    /// <summary>Kills the last node.</summary>
-    /// <returns>The times until all others have marked it as unreachable, and until all have removed it.</returns>
-    public async Task<(TimeSpan Noticed, TimeSpan Removed)> LoseOneAsync()
-    {
-        using var victim = _members[^1];
-        _members.Remove(victim);
-        var marks = _members.ToDictionary(member => member, member => member.Process.Mark);
-        var killed = Stopwatch.GetTimestamp();
-        victim.Process.Kill();
-        await Task.WhenAll(_members.Select(member => member.SeesAsync("UnreachableMember", victim.Address, marks[member])))
-            .ConfigureAwait(false);
-        var noticed = Stopwatch.GetElapsedTime(killed);
-        await AllSeeAsync("MemberRemoved", victim).ConfigureAwait(false);
-        return (noticed, Stopwatch.GetElapsedTime(killed));
-    }
-
-    public void Dispose() => _members.ForEach(member => member.Dispose());
-
-    private async Task<double> CoreShareAsync(FailoverMember member, TimeSpan idle)
-    {
-        var before = await member.DoAsync("processor").ConfigureAwait(false);
-        await Task.Delay(idle, cancelled).ConfigureAwait(false);
-        var after = await member.DoAsync("processor").ConfigureAwait(false);
-        return ((double)after["seconds"]! - (double)before["seconds"]!) / idle.TotalSeconds;
-    }
-
-    private Task StartAsync(FailoverMember? seed)
-    {
-        _members.Add(new FailoverMember(cancelled) { HasEntities = false });
-        return _members[^1].StartAsync(isUdp ? FailoverMember.WithActorUdp : "", seed);
-    }
-
-    private Task AllSeeAsync(string happened, FailoverMember subject) =>
-        Task.WhenAll(_members.Select(member => member.SeesAsync(happened, subject.Address)));
 }
 
 /// <summary>What a cluster needs. Processor time and memory are those of one idle node: the median of all.</summary>
 /// <param name="Forming">The time from the start of the first process until all nodes see all as up.</param>
 /// <param name="CoreShare">Processor time per time; 1 is a whole core.</param>
 /// <param name="MemoryBytes">The resident memory of the process at the end.</param>
-internal sealed record IdleFigures(TimeSpan Forming, double CoreShare, long MemoryBytes);
+/// <param name="Noticed">The time until all others have marked a killed node as unreachable.</param>
+/// <param name="Removed">The time until all have removed it.</param>
+internal sealed record IdleFigures(
+    TimeSpan Forming, double CoreShare, long MemoryBytes, TimeSpan Noticed = default, TimeSpan Removed = default);

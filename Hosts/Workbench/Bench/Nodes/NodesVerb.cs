@@ -11,8 +11,8 @@ internal sealed class NodesVerb : IBenchReport
         ("formingSeconds", "forms in", "0.0 s", run => run.Idle.Forming.TotalSeconds),
         ("coreShare", "of a core", "0.00 %", run => run.Idle.CoreShare),
         ("memoryMebibytes", "memory", "0.0 MiB", run => run.Idle.MemoryBytes / (double)(1 << 20)),
-        ("noticedSeconds", "loss noticed", "0.0 s", run => run.Loss.Noticed.TotalSeconds),
-        ("removedSeconds", "removed", "0.0 s", run => run.Loss.Removed.TotalSeconds),
+        ("noticedSeconds", "loss noticed", "0.0 s", run => run.Idle.Noticed.TotalSeconds),
+        ("removedSeconds", "removed", "0.0 s", run => run.Idle.Removed.TotalSeconds),
     ];
 
     private readonly List<Run> _runs = [];
@@ -66,14 +66,13 @@ internal sealed class NodesVerb : IBenchReport
             for (var i = 0; i < 2 * session.Options.Runs; i++)
             {
                 var isUdp = i % 2 == 0;
-                using var cluster = new IdleCluster(isUdp, session.Cancelled);
-                var idle = await cluster.FormAsync(nodes, session.Options.Time).ConfigureAwait(false);
-                report._runs.Add(new(nodes, isUdp, idle, await cluster.LoseOneAsync().ConfigureAwait(false)));
+                var idle = await IdleCluster.MeasureAsync(nodes, isUdp, session.Options.Time, session.Cancelled, losesOne: true);
+                report._runs.Add(new(nodes, isUdp, idle));
                 progress.Report(report._runs.Count);
             }
         }
         return report;
     }
 
-    private sealed record Run(int Nodes, bool IsUdp, IdleFigures Idle, (TimeSpan Noticed, TimeSpan Removed) Loss);
+    private sealed record Run(int Nodes, bool IsUdp, IdleFigures Idle);
 }

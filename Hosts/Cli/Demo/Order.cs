@@ -1,4 +1,4 @@
-namespace ActorUdp.Cli.Demo.Node;
+namespace ActorUdp.Cli.Demo;
 
 /// <summary>A typical message of an application. Akka's default serializer writes it without any configuration.</summary>
 internal sealed record Order(long Number, string Customer, string City, string Note, double Total, DateTime Placed, List<OrderLine> Lines)

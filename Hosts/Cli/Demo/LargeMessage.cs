@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using System.Text.Json.Nodes;
 
-namespace ActorUdp.Cli.Demo.Node;
+namespace ActorUdp.Cli.Demo;
 
 /// <summary>Messages of 10 MB between two actors.</summary>
 internal static class LargeMessage
@@ -20,14 +21,14 @@ internal static class LargeMessage
         MemoryMarshal.AsBytes<int>(Enumerable.Range(0, Size / sizeof(int)).ToArray()).ToArray());
 
     /// <summary>Sends large messages to a node for the given time, and waits until all are answered.</summary>
-    /// <returns>The number of intact messages, the number of damaged ones, and the time.</returns>
-    public static async Task<(int Intact, int Damaged, TimeSpan Time)> SendAsync(ActorSystem system, string node, TimeSpan time)
+    public static async Task<JsonObject> SendAsync(ActorSystem system, string node, TimeSpan time)
     {
         var recipient = await system.ActorSelection($"{node}/user/{Recipient}").ResolveOne(_limit);
         int intact = 0, damaged = 0;
         var started = Stopwatch.GetTimestamp();
         await Task.WhenAll(Enumerable.Range(0, InFlight).Select(_ => SendAsync()));
-        return (intact, damaged, Stopwatch.GetElapsedTime(started));
+        var rate = intact / Stopwatch.GetElapsedTime(started).TotalSeconds * Size;
+        return new JsonObject { ["intact"] = intact, ["damaged"] = damaged, ["bytesPerSecond"] = rate };
 
         async Task SendAsync()
         {
