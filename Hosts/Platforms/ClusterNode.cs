@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using System.Text.Json.Nodes;
+using ActorUdp.Cli.Processes;
 using ActorUdp.Remote;
 using Akka.Actor;
 using Akka.Cluster;
@@ -7,14 +9,11 @@ using Akka.Cluster.Sharding;
 
 namespace ActorUdp.Platforms;
 
-/// <summary>
-/// A node with sharded entities. It answers each line of its input with one that begins with <see cref="Mark"/>.
-/// </summary>
+/// <summary>The process of a node with sharded entities.</summary>
 internal static class ClusterNode
 {
-    public const string Mark = "> ";
+    public const int Entities = 30;
 
-    private const int Entities = 30;
     private const int LargeMessage = 10 << 20;
 
     private static readonly TimeSpan _limit = TimeSpan.FromMinutes(2);
@@ -43,35 +42,30 @@ internal static class ClusterNode
             "orders", Props.Create<Echo>(), ClusterShardingSettings.Create(system),
             HashCodeMessageExtractor.Create(Entities, message => message as string));
         cluster.Join(seed == "none" ? cluster.SelfAddress : Address.Parse(seed));
-        Console.WriteLine($"{Mark}{cluster.SelfAddress}");
-        while (Console.ReadLine() is { } line)
-        {
-            var answer = line.Split(' ') switch
-            {
-                ["system"] => RuntimeInformation.RuntimeIdentifier,
-                ["entities"] => await AskEntitiesAsync(cluster, region),
-                ["large", var node] => await SendLargeAsync(system, node),
-                ["udp", var node] => await UntilAsync(system, node, peer => peer.Path == RemotePath.Udp),
-                ["ended", var node] => await UntilAsync(system, node, peer => peer.State == RemotePeerState.Ended),
-                _ => throw new ArgumentException($"unknown command: {line}"),
-            };
-            Console.WriteLine($"{Mark}{answer}");
-        }
+        ProcessCommands.Tell(new JsonObject { ["event"] = "Listening", ["address"] = $"{cluster.SelfAddress}" });
+        await new ProcessCommands()
+            .On("system", _ => new JsonObject { ["text"] = RuntimeInformation.RuntimeIdentifier })
+            .On("entities", _ => AskEntitiesAsync(cluster, region))
+            .On("large", command => SendLargeAsync(system, (string)command["node"]!))
+            .On("udp", command => UntilAsync(system, (string)command["node"]!, peer => peer.Path == RemotePath.Udp))
+            .On("ended", command => UntilAsync(system, (string)command["node"]!, peer => peer.State == RemotePeerState.Ended))
+            .RunAsync();
 
         // Like a crash. Under an emulator, the parent may only know the process of the emulator.
         Process.GetCurrentProcess().Kill();
         return 0;
     }
 
-    private static async Task<string> AskEntitiesAsync(Cluster cluster, IActorRef region)
+    private static async Task AskEntitiesAsync(Cluster cluster, IActorRef region)
     {
         await UntilAsync(() => cluster.State.Members.Count(member => member.Status == MemberStatus.Up) == 3, () => "3 members");
         string[] ids = [.. Enumerable.Range(0, Entities).Select(number => $"{number}")];
         var answers = await Task.WhenAll(ids.Select(id => region.Ask<string>(id, _limit)));
-        return answers.SequenceEqual(ids) ? $"{Entities} entities answer" : throw new InvalidDataException("wrong answers");
+        if (!answers.SequenceEqual(ids))
+            throw new InvalidDataException("wrong answers");
     }
 
-    private static async Task<string> SendLargeAsync(ActorSystem system, string node)
+    private static async Task<JsonObject> SendLargeAsync(ActorSystem system, string node)
     {
         var echo = await system.ActorSelection($"{node}/user/echo").ResolveOne(_limit);
         var sent = new byte[LargeMessage];
@@ -79,14 +73,13 @@ internal static class ClusterNode
         var clock = Stopwatch.StartNew();
         var received = await echo.Ask<byte[]>(sent, _limit);
         return received.AsSpan().SequenceEqual(sent)
-            ? $"10 MiB there and back in {clock.Elapsed.TotalSeconds:0.0} s"
+            ? new JsonObject { ["text"] = $"10 MiB there and back in {clock.Elapsed.TotalSeconds:0.0} s" }
             : throw new InvalidDataException("the message has changed");
     }
 
-    private static async Task<string> UntilAsync(ActorSystem system, string node, Func<RemotePeerStatus, bool> holds)
+    private static async Task UntilAsync(ActorSystem system, string node, Func<RemotePeerStatus, bool> holds)
     {
         await UntilAsync(() => Find() is { } peer && holds(peer), () => $"another state than {Find()}");
-        return $"{Find()}";
 
         RemotePeerStatus? Find() => RemotePeerStatus.Of(system).FirstOrDefault(peer => $"{peer.Address}" == node);
     }

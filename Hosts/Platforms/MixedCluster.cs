@@ -1,101 +1,54 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
+using ActorUdp.Cli.Processes;
 
 namespace ActorUdp.Platforms;
 
 /// <summary>Runs two nodes of another system in one cluster with a node of this one.</summary>
 internal static class MixedCluster
 {
+    private static readonly TimeSpan _limit = TimeSpan.FromMinutes(3);
+
     /// <param name="platform">The runtime identifier of the other system.</param>
     /// <param name="command">Starts this program there.</param>
     public static async Task<int> RunAsync(string platform, string[] command)
     {
-        ConcurrentQueue<string> log = [];
+        NodeProcess[] nodes = [];
         try
         {
-            using var own = new Node([Environment.ProcessPath!], "none", log);
-            var seed = await own.StartedAsync();
-            using Node first = new(command, seed, log), second = new(command, seed, log);
-            await Task.WhenAll(first.StartedAsync(), second.StartedAsync());
-            Node[] nodes = [own, first, second];
-            if (await first.AskAsync("system") is var system && system != platform)
-                throw new InvalidOperationException($"The node runs on {system}.");
-            var answers = await Task.WhenAll(nodes.Select(node => node.AskAsync("entities")));
-            Report($"{answers[0]} at each of 3 nodes");
+            using var own = await StartAsync("the Linux node", [Environment.ProcessPath!], "none");
+            var two = await Task.WhenAll(StartAsync("first", command, own.Address), StartAsync("second", command, own.Address));
+            using NodeProcess first = two[0], second = two[1];
+            nodes = [own, first, second];
+            if (await AskAsync(first, "system") is var system && system != platform)
+                throw new NodeProcessException($"The node runs on {system}.");
+            await Task.WhenAll(nodes.Select(node => AskAsync(node, "entities")));
+            Report($"{ClusterNode.Entities} entities answer at each of 3 nodes");
             await AllUseUdpAsync(nodes);
-            Report($"{await first.AskAsync($"large {second.Address}")} between its nodes");
-            Report($"{await own.AskAsync($"large {first.Address}")} from the Linux node");
+            Report($"{await AskAsync(first, "large", second)} between its nodes");
+            Report($"{await AskAsync(own, "large", first)} from the Linux node");
 
             // Its closed port causes ICMP errors, which each system reports in its own way.
-            second.End();
-            await Task.WhenAll(own.AskAsync($"ended {second.Address}"), first.AskAsync($"ended {second.Address}"));
-            await first.AskAsync($"large {own.Address}");
+            await Task.WhenAll(second.EndAsync(), AskAsync(own, "ended", second), AskAsync(first, "ended", second));
+            await AskAsync(first, "large", own);
             await AllUseUdpAsync([own, first]);
             Report("all messages use UDP, also after a crash");
             return 0;
         }
-        catch (Exception e) when (e is InvalidOperationException or TimeoutException or IOException)
+        catch (NodeProcessException e)
         {
-            Report($"the cluster has failed: {e.Message}\n{string.Join('\n', log)}");
+            Report($"the cluster has failed: {e.Message}{string.Concat(nodes.Select(node => $"\n{node.Name}: {node.Errors}"))}");
             return 1;
         }
 
         void Report(string line) => Console.WriteLine($"{platform}: {line}");
     }
 
-    private static async Task AllUseUdpAsync(Node[] nodes)
-    {
-        foreach (var node in nodes)
-        {
-            foreach (var other in nodes.Where(other => other != node))
-                await node.AskAsync($"udp {other.Address}");
-        }
-    }
+    private static Task AllUseUdpAsync(NodeProcess[] nodes) =>
+        Task.WhenAll(from node in nodes from other in nodes where other != node select AskAsync(node, "udp", other));
 
-    private sealed class Node : IDisposable
-    {
-        private static readonly TimeSpan _limit = TimeSpan.FromMinutes(3);
+    private static Task<NodeProcess> StartAsync(string name, string[] command, string seed) => NodeProcess.StartListeningAsync(
+        name, new ProcessStartInfo(command[0], [.. command[1..], "node", seed]), _limit, CancellationToken.None);
 
-        private readonly Process _process;
-        private readonly ConcurrentQueue<string> _log;
-
-        public Node(string[] command, string seed, ConcurrentQueue<string> log)
-        {
-            _log = log;
-            _process = Process.Start(new ProcessStartInfo(command[0], [.. command[1..], "node", seed])
-            {
-                RedirectStandardInput = true,
-                RedirectStandardOutput = true,
-            })!;
-        }
-
-        public string Address { get; private set; } = "";
-
-        public async Task<string> StartedAsync() => Address = await ReadAsync("its address");
-
-        public async Task<string> AskAsync(string command)
-        {
-            await _process.StandardInput.WriteLineAsync(command);
-            return await ReadAsync($"an answer to '{command}'");
-        }
-
-        public void End() => _process.StandardInput.Close();
-
-        public void Dispose()
-        {
-            _process.Kill(entireProcessTree: true);
-            _process.Dispose();
-        }
-
-        private async Task<string> ReadAsync(string what)
-        {
-            while (await _process.StandardOutput.ReadLineAsync().WaitAsync(_limit) is { } line)
-            {
-                if (line.StartsWith(ClusterNode.Mark, StringComparison.Ordinal))
-                    return line[ClusterNode.Mark.Length..];
-                _log.Enqueue($"{Address} {line}");
-            }
-            throw new InvalidOperationException($"The node {Address} has ended without {what}.");
-        }
-    }
+    private static async Task<string?> AskAsync(NodeProcess node, string command, NodeProcess? about = null) =>
+        (string?)(await node.AskAsync(command, _limit, CancellationToken.None, ("node", about?.Address ?? "")))["text"];
 }

@@ -87,7 +87,7 @@ internal sealed class OrderService(ActorSystem system, string node, ServicePlan 
         return _routes[TypeOf(id)];
     }
 
-    /// <summary>Sends a request from the current actor. Equal values of <paramref name="choice"/> give equal recipients.</summary>
+    /// <summary>Sends a request from the current actor. <paramref name="choice"/> selects the recipient.</summary>
     public void Send(Traffic kind, string from, int choice)
     {
         var request = new Request(kind, node, Interlocked.Increment(ref _sent), from, RecipientOf(kind, choice), Now);

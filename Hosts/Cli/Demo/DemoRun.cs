@@ -38,7 +38,7 @@ internal sealed class DemoRun : IDisposable
         _comparison = new DemoComparison(cancelled);
     }
 
-    private Member[] Cluster => [_a, _b, _c];
+    private Member[] Cluster => [.. _cluster.Members];
 
     /// <exception cref="CommandException">A step failed. The message says why.</exception>
     public async Task RunAsync()

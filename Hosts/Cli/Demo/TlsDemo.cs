@@ -71,7 +71,7 @@ internal sealed class TlsDemo : IDisposable
     private async Task AddAsync(params string[] names)
     {
         _certificates.Issue([.. names], _hosts, replacesAuthority: false);
-        await _cluster.StartAsync([.. names.Select(name => _cluster.Add(name, usual => usual with { Tls = FolderOf(name).Path }))]);
+        await _cluster.StartAsync([.. names.Select(name => _cluster.Add(name, all => all with { Tls = FolderOf(name).Path }))]);
         await _cluster.AllDoAsync("regions", ("count", _cluster.Members.Count));
         await _cluster.AllDoAsync("check");
     }
@@ -112,8 +112,8 @@ internal sealed class TlsDemo : IDisposable
         }
         while (!rotated.IsCompleted);
         await rotated;
-        return $"After {_report.StepTime}, only the new ones were in use. Meanwhile, the nodes sent {Human.Count(answered)} requests to each other, "
-            + "and got an answer to each.";
+        return $"After {_report.StepTime}, only the new ones were in use. Meanwhile, the nodes sent "
+            + $"{Human.Count(answered)} requests to each other, and got an answer to each.";
     }
 
     /// <summary>

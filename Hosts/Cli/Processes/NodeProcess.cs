@@ -271,8 +271,8 @@ internal sealed class NodeProcess : IDisposable
     {
         while (await _process.StandardOutput.ReadLineAsync().ConfigureAwait(false) is { } line)
         {
-            // Akka.Hosting prints to stdout why it can't start.
-            if (!line.StartsWith('{'))
+            // Akka.Hosting prints to stdout why it can't start, and some programs log there.
+            if (!line.StartsWith("{\"", StringComparison.Ordinal))
             {
                 Change(() => AddError(line));
                 continue;

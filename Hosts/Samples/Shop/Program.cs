@@ -8,5 +8,5 @@ if (args is not ["node", ..])
 
 var builder = Host.CreateApplicationBuilder(args[1..]);
 builder.AddShopNode();
-await NodeProcess.RunAsync(builder.Build());
+await TourNode.RunAsync(builder.Build());
 return 0;

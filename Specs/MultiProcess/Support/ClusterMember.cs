@@ -22,7 +22,7 @@ internal sealed class ClusterMember(string name, bool hasRelay) : IDisposable
         name, DemoHost.Options(heartbeatPause: 8, Settings()) with { Port = _listen.Port, Limit = ControlledNode.Patience });
 
     /// <summary>Waits until all of them see all of them as up.</summary>
-    public static Task AllUp(ClusterMember[] members) => Member.AllSeeAsync(members.Select(m => m.Node), members.Select(m => m.Node));
+    public static Task AllUp(ClusterMember[] all) => Member.AllSeeAsync(all.Select(m => m.Node), all.Select(m => m.Node));
 
     public Task Start(ClusterMember? seed)
     {

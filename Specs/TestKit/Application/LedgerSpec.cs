@@ -3,7 +3,7 @@ using ActorUdp.Cli.Application;
 
 namespace ActorUdp.Specs.TestKit.Application;
 
-/// <summary>The ledger finds each kind of harm, and no other. Each entry of a case follows the previous one after 0.6 s.</summary>
+/// <summary>The ledger finds each kind of harm, and no other. The entries of a case are 0.6 s apart.</summary>
 public sealed class LedgerSpec
 {
     private static readonly Request _first = new(Traffic.Orders, "a", 1, "sender", "x", 0);

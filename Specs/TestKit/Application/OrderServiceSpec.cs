@@ -23,7 +23,8 @@ public sealed class OrderServiceSpec(ITestOutputHelper output)
         Assert.Equal(Enum.GetValues<Traffic>(), stable.Keys);
 
         // With any transport, a PoisonPill overtakes the requests that a persistent actor has stashed.
-        Assert.All(stable.Where(kind => kind.Key != Traffic.Passivation), kind => Assert.Empty(SimulatedService.HarmOf(kind.Value)));
+        stable[Traffic.Passivation].Lost.Clear();
+        Assert.All(stable.Values, verdict => Assert.Empty(SimulatedService.HarmOf(verdict)));
         Assert.True(left[Traffic.Orders].IsFlawless, SimulatedService.HarmOf(left[Traffic.Orders]));
         Assert.All(left.Values, verdict => Assert.Empty(verdict.Twice.Concat(verdict.Repeated).Concat(verdict.Wrong)));
     }

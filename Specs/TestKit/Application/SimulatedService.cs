@@ -26,8 +26,8 @@ internal sealed class SimulatedService(int seed, string settings = "") : IAsyncD
     private long Now => (long)(Network.Elapsed.TotalSeconds * Stopwatch.Frequency);
 
     /// <summary>For example "2 lost, 1 wrong". Empty if there is no harm.</summary>
-    public static string HarmOf(TrafficVerdict verdict) =>
-        string.Join(", ", verdict.Harms.Where(harm => harm.Entries.Count > 0).Select(harm => $"{harm.Entries.Count} {harm.Name}"));
+    public static string HarmOf(TrafficVerdict verdict) => string.Join(
+        ", ", verdict.Harms.Where(harm => harm.Entries.Count > 0).Select(harm => $"{harm.Entries.Count} {harm.Name}"));
 
     /// <summary>Starts a node, and waits until it is up.</summary>
     /// <param name="name">Its name.</param>

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using ActorUdp.Remote;
+using System.Text.Json.Nodes;
+using ActorUdp.Cli.Processes;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
@@ -44,6 +45,7 @@ public sealed class ShopCluster : IAsyncDisposable
 
     private readonly string _folder = Directory.CreateTempSubdirectory("shop-").FullName;
     private readonly SortedDictionary<string, NodeProcess> _nodes = [];
+    private readonly Dictionary<string, Address> _addresses = [];
     private readonly CancellationTokenSource _closing = new();
     private readonly HashSet<string> _doubledShards = [];
     private (string Shard, Address Node)[] _places = [];
@@ -78,6 +80,8 @@ public sealed class ShopCluster : IAsyncDisposable
         catch (Exception e)
         {
             Console.Error.WriteLine($"The step failed: {e.Message}");
+            foreach (var node in shop._nodes.Values.Where(node => node.Errors != ""))
+                Console.Error.WriteLine($"{node.Name}: {node.Errors}");
             return 1;
         }
 
@@ -107,11 +111,16 @@ public sealed class ShopCluster : IAsyncDisposable
         _closing.Token.ThrowIfCancellationRequested();
         foreach (var name in names)
         {
-            var before = _nodes.GetValueOrDefault(name);
-            _nodes[name] = new NodeProcess(name, SettingsOf("customers", before?.Address.Port ?? 0, actorUdp));
-            before?.Dispose();
+            _nodes.GetValueOrDefault(name)?.Dispose();
+            var settings = SettingsOf("customers", _addresses.GetValueOrDefault(name)?.Port ?? 0, actorUdp);
+            var program = new ProcessStartInfo("dotnet", [typeof(TourNode).Assembly.Location, "node", .. settings]);
+            _nodes[name] = NodeProcess.Start(name, program, e => e.Text("span") != "" && TraceTour.Add(name, e.Text("span")));
         }
-        await Task.WhenAll(names.Select(name => _nodes[name].WaitUntilUpAsync()));
+        foreach (var name in names)
+        {
+            var up = await _nodes[name].WaitAsync(0, said => said.Is("Up"), _limit, "is up", _closing.Token);
+            _addresses[name] = Address.Parse(up.Text("at"));
+        }
 
         if (_visitors is null)
         {
@@ -138,7 +147,11 @@ public sealed class ShopCluster : IAsyncDisposable
 
     /// <summary>Makes a node leave the cluster.</summary>
     /// <param name="name">The name of the node.</param>
-    public Task StopAsync(string name) => _nodes[name].StopAsync();
+    public async Task StopAsync(string name)
+    {
+        if (!await _nodes[name].EndAsync(_limit) && !_nodes[name].HasEnded)
+            throw new TimeoutException($"Node {name} doesn't end.");
+    }
 
     /// <summary>Kills the process of a node.</summary>
     /// <param name="name">The name of the node.</param>
@@ -167,7 +180,7 @@ public sealed class ShopCluster : IAsyncDisposable
         await UntilAsync($"shards on {string.Join(", ", names)}", async () =>
         {
             var all = await GetStatsAsync();
-            shards = [.. names.Select(name => all.Regions.TryGetValue(_nodes[name].Address, out var region)
+            shards = [.. names.Select(name => all.Regions.TryGetValue(_addresses[name], out var region)
                 ? [.. region.Stats.Keys.OrderBy(int.Parse)]
                 : Array.Empty<string>())];
             int[] counts = [.. shards.Select(node => node.Length)];
@@ -184,14 +197,13 @@ public sealed class ShopCluster : IAsyncDisposable
         var pairs = Enumerable.Empty<string>().ToLookup(_ => true);
         await UntilAsync($"messages over UDP between {string.Join(", ", upgraded)}", async () =>
         {
-            List<(string Name, Address Address, Dictionary<Address, RemotePath> Paths)> nodes =
-                [(Web, Cluster.Get(System).SelfAddress, NodeProcess.PathsOf(System))];
+            List<(string Name, Address Address, JsonObject Paths)> nodes =
+                [(Web, Cluster.Get(System).SelfAddress, TourNode.PathsOf(System))];
             foreach (var node in _nodes.Values)
-                nodes.Add((node.Name, node.Address, await node.GetPathsAsync()));
+                nodes.Add((node.Name, _addresses[node.Name], await node.AskAsync("paths", _limit, _closing.Token)));
             var all = nodes.SelectMany((a, i) => nodes.Skip(i + 1).Select(b => (A: a, B: b)));
             pairs = all.ToLookup(
-                pair => pair.A.Paths.GetValueOrDefault(pair.B.Address) == RemotePath.Udp
-                    && pair.B.Paths.GetValueOrDefault(pair.A.Address) == RemotePath.Udp,
+                pair => (bool?)pair.A.Paths[$"{pair.B.Address}"] == true && (bool?)pair.B.Paths[$"{pair.A.Address}"] == true,
                 pair => $"{pair.A.Name}-{pair.B.Name}");
             return pairs[true].Count() == upgraded.Length * (upgraded.Length - 1) / 2;
         });

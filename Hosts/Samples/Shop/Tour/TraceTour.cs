@@ -7,9 +7,6 @@ namespace ActorUdp.Samples.Shop.Tour;
 /// <summary>Shows the trace of one order. It collects and prints spans itself, where a real program uses OpenTelemetry.</summary>
 public static class TraceTour
 {
-    /// <summary>Marks the lines of a node's output that contain a span.</summary>
-    public const string Prefix = "span: ";
-
     private static readonly ActivitySource _source = new("Shop");
     private static readonly Channel<Span> _spans = Channel.CreateUnbounded<Span>();
 
@@ -47,7 +44,7 @@ public static class TraceTour
         {
             ShouldListenTo = source => source.Name is "ActorUdp" or "Shop",
             Sample = (ref _) => ActivitySamplingResult.AllDataAndRecorded,
-            ActivityStopped = span => ended(Prefix + JsonSerializer.Serialize(new Span(
+            ActivityStopped = span => ended(JsonSerializer.Serialize(new Span(
                 $"{span.TraceId}", $"{span.SpanId}", $"{span.ParentSpanId}", span.StartTimeUtc, span.Duration,
                 $"{span.DisplayName}  {span.GetTagItem("akka.message.type")}  {span.GetTagItem("messaging.destination.name")}"))),
         };
@@ -55,11 +52,11 @@ public static class TraceTour
         return listener;
     }
 
-    /// <summary>A span has ended.</summary>
+    /// <summary>Keeps a span that has ended, and returns true.</summary>
     /// <param name="node">The name of its node.</param>
     /// <param name="line">The line from <see cref="Listen"/>.</param>
-    public static void Add(string node, string line) =>
-        _spans.Writer.TryWrite(JsonSerializer.Deserialize<Span>(line[Prefix.Length..])! with { Node = node });
+    public static bool Add(string node, string line) =>
+        _spans.Writer.TryWrite(JsonSerializer.Deserialize<Span>(line)! with { Node = node });
 
     /// <summary>Places an order in a new trace, and returns its spans. The first one is the request.</summary>
     private static async Task<Span[]> TraceAsync(ShopCluster shop, int number)

@@ -20,7 +20,7 @@ internal sealed record DeployPlan(
 /// <param name="Sending">For how long the nodes have sent.</param>
 /// <param name="Began">When the first replacement began.</param>
 /// <param name="Timeline">The steps, warnings, faults and long waits.</param>
-internal sealed record DeployResult(SortedDictionary<Traffic, TrafficVerdict> Kinds, TimeSpan Sending, long Began, Timeline Timeline)
+internal sealed record DeployResult(IDictionary<Traffic, TrafficVerdict> Kinds, TimeSpan Sending, long Began, Timeline Timeline)
 {
     /// <summary>The commands to persistent entities, which ActorUdp must not harm.</summary>
     public TrafficVerdict Verdict => Kinds[Traffic.Orders];
@@ -31,7 +31,7 @@ internal sealed record DeployResult(SortedDictionary<Traffic, TrafficVerdict> Ki
 
     public IEnumerable<Entry> Timed(TrafficVerdict kind) => kind.Handled.Where(entry => entry.SentAt >= Began);
 
-    public double LongestWaitSeconds(TrafficVerdict kind) => Timed(kind).Select(entry => entry.Wait.TotalSeconds).DefaultIfEmpty().Max();
+    public double LongestWaitSeconds(TrafficVerdict kind) => Timed(kind).MaxBy(entry => entry.Wait)?.Wait.TotalSeconds ?? 0;
 }
 
 /// <summary>A cluster with one transport, whose workers are replaced while all nodes send commands.</summary>
@@ -54,7 +54,8 @@ internal sealed class DeployRun(ProcessCluster cluster, CancellationToken cancel
     private static readonly TimeSpan _betweenReplacements = TimeSpan.FromSeconds(2);
 
     private readonly Timeline _timeline = new();
-    private readonly Member _proxy = cluster.Add(change: all => all with { Settings = $"{all.Settings}\nakka.cluster.roles = []" });
+    private readonly Member _proxy =
+        cluster.Add(change: all => all with { Settings = all.Settings + "\nakka.cluster.roles = []" });
 
     /// <param name="plan">What to do.</param>
     /// <param name="isUdp">Whether the nodes use ActorUdp. Otherwise, they use DotNetty.</param>

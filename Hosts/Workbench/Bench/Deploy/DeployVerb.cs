@@ -68,21 +68,9 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
         System.Console.WriteLine(
             $"{DeployRun.Workers} nodes and a proxy in processes, {DeployRun.Entities} persistent entities. "
             + $"Replacements: {plan.Replacements}; journal: {Journal}; state store: {plan.StateStore}");
-        (string Title, Func<DeployResult, string> Of)[] figures =
-        [
-            ("commands", result => Human.Count(result.Verdict.Sent)),
-            ("per second", result => Human.Count((long)result.Rate)),
-            ("lost", result => Human.Count(result.Verdict.Lost.Count)),
-            ("repeated", result => Human.Count(result.Verdict.Repeated.Count)),
-            ("overtaken", result => Human.Count(result.Verdict.Overtaken.Count)),
-            ("sequence numbers written twice", result => Human.Count(result.Verdict.Conflicts.Count)),
-            ($"waits above {Timeline.LongWait.TotalSeconds} s", result => Human.Count(result.LongWaits)),
-            ("longest wait", result => $"{result.LongestWaitSeconds(result.Verdict):0.00} s"),
-        ];
-        ResultTable.Print(
-            ["", .. Results.Select(run => run.Name)],
-            figures.Select(figure => (string[])[figure.Title, .. Results.Select(run => figure.Of(run.Result))]));
-        System.Console.WriteLine($"\nAll kinds of traffic. The commands above are {Traffic.Orders}; only they decide the exit code.");
+        foreach (var (name, result) in Results)
+            Output.Line($"{name}: {result.Rate:#,0} orders a second, {result.LongWaits} waits above {Timeline.LongWait:%s} s");
+        System.Console.WriteLine($"Only the row \"ActorUdp: {Traffic.Orders}\" decides the exit code.");
         ResultTable.Print(
             ["", "sent", .. _actorUdp.Verdict.Harms.Select(harm => harm.Name), "longest wait"],
             Results.SelectMany(run => run.Result.Kinds, (run, kind) => (string[])
