@@ -43,7 +43,8 @@ internal sealed class Probes(OrderService service, CancellationToken cancelled)
     /// <returns>The nodes of the actors, and figures of all questions to other nodes since the last call.</returns>
     public async Task<JsonObject> CheckAsync()
     {
-        var nodes = await Task.WhenAll(_recipients.Select(id => AskAsync(id, _repeatAfter)));
+        // Questions to many entities are repeated later, so that they don't add to an overload.
+        var nodes = await Task.WhenAll(_recipients.Select(id => AskAsync(id, (1 + _recipients.Length / 50) * _repeatAfter)));
         lock (_gate)
         {
             _places = nodes[..service.Plan.Entities];
