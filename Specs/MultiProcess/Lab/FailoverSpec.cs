@@ -1,5 +1,6 @@
+using ActorUdp.Cli.Application;
+using ActorUdp.Cli.Clusters;
 using ActorUdp.Harness;
-using ActorUdp.Workbench.Bench.Failover;
 using ActorUdp.Workbench.Lab.Topology;
 
 namespace ActorUdp.Specs.MultiProcess.Lab;
@@ -8,8 +9,10 @@ namespace ActorUdp.Specs.MultiProcess.Lab;
 [Collection(nameof(LabNetwork))]
 public sealed class FailoverSpec
 {
+    private const string First = "198.18.1.2";
+
     // Akka itself must not give up a node, however busy the machine is. Debug lines say when a connection is open.
-    private static readonly string _settings = FailoverMember.WithActorUdp + """
+    private const string Settings = """
         actor-udp.fast-failover = on
         akka { loglevel = DEBUG, cluster.failure-detector.acceptable-heartbeat-pause = 10 m }
         """;
@@ -19,12 +22,13 @@ public sealed class FailoverSpec
     {
         await using var network = await LabNetwork.BuildAsync(new LabPlan(new(), Environment.ProcessId), CancellationToken.None);
         var plan = network.Plan;
-        using FailoverMember a = new(default, plan.HostA), b = new(default, plan.HostA), c = new(default, plan.HostB);
-        FailoverMember[] witnesses = [a, b];
-        await a.StartAsync(_settings, seed: null, "198.18.1.2");
-        await Task.WhenAll(b.StartAsync(_settings, a, "198.18.1.2"), c.StartAsync(_settings, a, LabPlan.ServerAddress));
+        using Member a = On(plan.HostA, First), b = On(plan.HostA, First), c = On(plan.HostB, LabPlan.ServerAddress);
+        Member[] witnesses = [a, b];
+        await a.StartAsync();
+        await Task.WhenAll(b.StartAsync(a), c.StartAsync(a));
         await a.DoAsync("regions", ("count", 3));
-        await a.DoAsync("answers");
+        await a.DoAsync("request");
+        await a.DoAsync("check");
         await Task.WhenAll(witnesses.Select(witness => witness.SeesAsync("Log", $"watches {c.Address}")));
 
         int[] marks = [.. witnesses.Select(witness => witness.Process.Mark)];
@@ -41,5 +45,11 @@ public sealed class FailoverSpec
 
         await Task.WhenAll(witnesses.Select(witness => witness.SeesAsync("MemberEnded", c.Address)));
         await a.DoAsync("answers");
+    }
+
+    private static Member On(string host, string address)
+    {
+        var options = new MemberOptions(Settings: Settings, Service: new([Traffic.Queries], Entities: 200, Shards: 30));
+        return new(address, options with { Host = address }) { Program = LabNetwork.ProgramOn(host, MemberNode.VerbName) };
     }
 }
