@@ -9,7 +9,7 @@ using Akka.Cluster;
 namespace ActorUdp.Cli.Clusters;
 
 /// <summary>Reports to the parent process: the cluster's events, the log, refusals, dead requests and the shutdown.</summary>
-internal sealed class MemberEvents : UntypedActor
+internal static class MemberEvents
 {
     private static readonly string[] _phases =
     [
@@ -23,7 +23,7 @@ internal sealed class MemberEvents : UntypedActor
 
     public static void Start(ActorSystem system)
     {
-        var events = system.ActorOf(Props.Create<MemberEvents>());
+        var events = system.ActorOf(Props.Create<Port>(new Action<object>(message => Report(system, message))));
         Type[] types = [typeof(LogEvent), typeof(MemberEnded), typeof(TlsFailed), typeof(PeerRejected), typeof(AllDeadLetters)];
         foreach (var type in types)
             system.EventStream.Subscribe(events, type);
@@ -43,7 +43,7 @@ internal sealed class MemberEvents : UntypedActor
     public static void Tell(string name, string text = "", int uid = 0) =>
         ProcessCommands.Tell(new JsonObject { ["event"] = name, ["text"] = text, ["uid"] = uid });
 
-    protected override void OnReceive(object message)
+    private static void Report(ActorSystem system, object message)
     {
         var name = message.GetType().Name;
         if (((message as ClusterEvent.IMemberEvent)?.Member ?? (message as ClusterEvent.UnreachableMember)?.Member) is { } member)
@@ -52,7 +52,7 @@ internal sealed class MemberEvents : UntypedActor
             Tell(name, $"{ended.Member.Address}");
         else if (message is TlsFailed or PeerRejected)
             ProcessCommands.Tell(EventLog.ToJson(message)!);
-        else if (message is LogEvent entry && entry.LogLevel() >= Context.System.EventStream.LogLevel)
+        else if (message is LogEvent entry && entry.LogLevel() >= system.EventStream.LogLevel)
             Tell("Log", entry.Cause is null ? $"{entry.Message}" : $"{entry.Message}: {entry.Cause.Message}");
         else if (message is AllDeadLetters dead && WrappedMessage.Unwrap(dead.Message) is Request)
             Tell("DeadCommand", $"{name} at {dead.Recipient.Path.ToStringWithoutAddress()} {(dead as Dropped)?.Reason}");
