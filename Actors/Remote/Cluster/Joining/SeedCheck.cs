@@ -1,5 +1,4 @@
 using ActorUdp.Endpoints;
-using ActorUdp.Protocol;
 using Akka.Dispatch.MessageQueues;
 
 namespace ActorUdp.Remote;
