@@ -54,9 +54,10 @@ for /f "usebackq delims=" %%l in ("%root%actorudp") do (
 )
 exit /b 0
 
-rem Options are those of dotnet test. Everything after the verb is passed on as it is, because single arguments end at an equals sign.
+rem Options are --all and those of dotnet test. Everything after the verb is passed on as it is, because single arguments end at an equals sign.
 :test
 set arguments=%*
+set arguments=%arguments: --all= -p:AllSpecs=true%
 set "results=%artifacts%\test-results"
 if exist "%results%" rmdir /s /q "%results%"
 echo building all specs; this takes a minute or two ... 1>&2
@@ -65,7 +66,7 @@ set DOTNET_TieredPGO=0
 set DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 set DOTNET_TC_CallCountThreshold=3E8
 set DOTNET_EnableWriteXorExecute=0
-echo running them; each project prints a line when it ends, the slowest after several minutes ... 1>&2
+echo running them; each project prints a line when it ends ... 1>&2
 dotnet test "%root%ActorUdp.sln" -c Release -nologo -v quiet --no-build "-p:SpecResults=%results%" --blame-hang-timeout 5m --blame-hang-dump-type none %arguments:*test=%
 set status=%errorlevel%
 rem A run that was aborted, or failed without a failed spec, counts as a failure.

@@ -1,4 +1,4 @@
-# README's two commands on each system.
+# README's two commands on each system, and all checks on Debian.
 name: README
 on:
   push:
@@ -27,3 +27,20 @@ jobs:
           global-json-file: global.json
       - run: ${{ matrix.command }} demo
       - run: ${{ matrix.command }} test
+  all-checks:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    # The emulators are Debian's packages, and the lab creates network namespaces.
+    container:
+      image: debian:12
+      options: --privileged --init
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libicu72 procps
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - run: git config --global --add safe.directory '*'
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - run: .ci/run

@@ -9,12 +9,9 @@ public sealed class NothingLeftBehindSpec
 {
     private static readonly TimeSpan _long = TimeSpan.FromSeconds(20);
 
-    [Fact]
+    [LinuxFact]
     public async Task Virtual_time_needs_no_threads_and_real_time_ends_its_own()
     {
-        if (!OperatingSystem.IsLinux())
-            return; // Other systems don't show the names of threads.
-
         await using (var network = new SimulatedNetwork(time: SimulatedTime.Virtual))
         {
             await Connect(network);
@@ -34,14 +31,11 @@ public sealed class NothingLeftBehindSpec
             await Task.Delay(1, late.Token);
     }
 
-    [Theory]
+    [LinuxTheory]
     [InlineData(SimulatedTime.Real)]
     [InlineData(SimulatedTime.Virtual)]
     public async Task A_cluster_opens_no_socket(SimulatedTime time)
     {
-        if (!OperatingSystem.IsLinux())
-            return; // Other systems don't list the sockets of a process.
-
         var before = Sockets();
         await using var network = new SimulatedNetwork(time: time);
         const string settings = """
@@ -82,5 +76,15 @@ public sealed class NothingLeftBehindSpec
         {
             return ""; // It has just ended.
         }
+    }
+
+    private sealed class LinuxFactAttribute : FactAttribute
+    {
+        public LinuxFactAttribute() => Skip = OperatingSystem.IsLinux() ? null : "only Linux shows the names of threads";
+    }
+
+    private sealed class LinuxTheoryAttribute : TheoryAttribute
+    {
+        public LinuxTheoryAttribute() => Skip = OperatingSystem.IsLinux() ? null : "only Linux lists the sockets of a process";
     }
 }

@@ -37,7 +37,7 @@ public class LineFrameSpec
 
     [Fact]
     public void Any_bytes_are_decoded_or_refused() => Check.One(
-        Config.QuickThrowOnFailure,
+        Config.QuickThrowOnFailure.WithReplay(SpecSeed.Value, SpecSeed.Gamma),
         Prop.ForAll(ArbMap.Default.ArbFor<byte[]>(), bytes =>
             LineFrame.TryDecode(bytes, out var frame) == (bytes.Length >= LineFrame.HeaderLength && Enum.IsDefined((LineFrameKind)bytes[0]))
             && (frame == default || frame.Bytes.Length == bytes.Length - LineFrame.HeaderLength)));

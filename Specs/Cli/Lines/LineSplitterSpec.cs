@@ -20,7 +20,7 @@ public class LineSplitterSpec
 
     [Fact]
     public void Lines_do_not_depend_on_the_size_of_reads() => Check.One(
-        Config.QuickThrowOnFailure.WithMaxTest(300),
+        Config.QuickThrowOnFailure.WithReplay(SpecSeed.Value, SpecSeed.Gamma).WithMaxTest(300),
         Prop.ForAll(
             Gen.Elements((byte)'\n', (byte)'a', (byte)0, (byte)0xFF).ArrayOf().ToArbitrary(),
             Gen.Choose(1, 9).ToArbitrary(),

@@ -11,7 +11,7 @@ public class ByteLogSpec
     [Fact]
     public void Random_operations_match_a_list_of_bytes()
     {
-        Check.One(Config.QuickThrowOnFailure, Prop.ForAll<int>(MatchesModel));
+        Check.One(Config.QuickThrowOnFailure.WithReplay(SpecSeed.Value, SpecSeed.Gamma), Prop.ForAll<int>(MatchesModel));
     }
 
     [Fact]

@@ -16,7 +16,7 @@ public class GatheringSpec
 
     [Fact]
     public void Datagrams_with_references_and_with_copies_are_identical() =>
-        Check.One(Config.QuickThrowOnFailure, Prop.ForAll<int>(AreIdentical));
+        Check.One(Config.QuickThrowOnFailure.WithReplay(SpecSeed.Value, SpecSeed.Gamma), Prop.ForAll<int>(AreIdentical));
 
     [Fact]
     public void A_large_message_is_referenced_in_the_memory_of_its_sender()

@@ -9,7 +9,9 @@ public class RangeSetSpec
     [Fact]
     public void Random_operations_match_a_sorted_set()
     {
-        Check.One(Config.QuickThrowOnFailure, Prop.ForAll<(byte Operation, byte Start, byte Length)[]>(MatchesModel));
+        Check.One(
+            Config.QuickThrowOnFailure.WithReplay(SpecSeed.Value, SpecSeed.Gamma),
+            Prop.ForAll<(byte Operation, byte Start, byte Length)[]>(MatchesModel));
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public class StreamReassemblySpec
     [Fact]
     public void Messages_are_returned_once_and_in_order_for_any_order_of_arrival()
     {
-        Check.One(Config.QuickThrowOnFailure, Prop.ForAll<int>(ReassemblesAll));
+        Check.One(Config.QuickThrowOnFailure.WithReplay(SpecSeed.Value, SpecSeed.Gamma), Prop.ForAll<int>(ReassemblesAll));
     }
 
     [Fact]

@@ -36,7 +36,7 @@ public class Crc32CSpec
     public void Long_inputs_match_the_definition()
     {
         Check.One(
-            Config.QuickThrowOnFailure.WithMaxTest(300),
+            Config.QuickThrowOnFailure.WithReplay(SpecSeed.Value, SpecSeed.Gamma).WithMaxTest(300),
             Prop.ForAll<int>(seed =>
             {
                 var random = new Random(seed);

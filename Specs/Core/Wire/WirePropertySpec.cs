@@ -159,7 +159,8 @@ public class WirePropertySpec
         });
 
     private static void Check<T>(Gen<T> values, Func<T, bool> holds, int tests = 500) =>
-        Prop.ForAll(values.ToArbitrary(), holds).Check(Config.QuickThrowOnFailure.WithMaxTest(tests));
+        Prop.ForAll(values.ToArbitrary(), holds)
+            .Check(Config.QuickThrowOnFailure.WithReplay(SpecSeed.Value, SpecSeed.Gamma).WithMaxTest(tests));
 
     private static byte[] Utf8(string text)
     {

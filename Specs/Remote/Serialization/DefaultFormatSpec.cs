@@ -13,7 +13,7 @@ namespace ActorUdp.Specs.Remote.Json;
 public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassFixture<DefaultFormatSpec.Shared>
 {
     private static readonly int _objects = Setting("ACTORUDP_JSON_OBJECTS") ?? 1_000;
-    private static readonly int _seed = Setting("ACTORUDP_JSON_SEED") ?? Random.Shared.Next(int.MaxValue / 2);
+    private static readonly int _seed = Setting("ACTORUDP_JSON_SEED") ?? (int)SpecSeed.Value;
 
     public static TheoryData<string> Settings =>
     [

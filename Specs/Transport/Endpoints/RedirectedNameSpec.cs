@@ -29,7 +29,12 @@ public sealed class RedirectedNameSpec
         attacker.Run(() => attacker.DataReceived > 20);
 
         // From now on, the attacker is silent and its name leads to the victim, which has never sent anything.
-        _names.Names = _ => Task.FromResult<IPAddress[]>([IPAddress.Parse("127.0.0.3")]);
+        var lookedUp = new TaskCompletionSource();
+        _names.Names = _ =>
+        {
+            lookedUp.TrySetResult();
+            return Task.FromResult<IPAddress[]>([IPAddress.Parse("127.0.0.3")]);
+        };
         await Task.Run(() => victim.Poll(TimeSpan.FromSeconds(10), SelectMode.SelectRead));
         long received = 0;
         var buffer = new byte[ushort.MaxValue];
@@ -40,6 +45,7 @@ public sealed class RedirectedNameSpec
                 received += victim.Receive(buffer);
             await Task.Delay(10);
         }
+        Assert.True(lookedUp.Task.IsCompleted, "The node hasn't looked the name up again.");
         Assert.InRange(received, 0, 3 * (attacker.BytesSent + dialer.BytesSent));
     }
 

@@ -82,7 +82,8 @@ public sealed class EnvelopeSpec
     }
 
     private static void Check<T>(Gen<T> values, Func<T, bool> holds) =>
-        Prop.ForAll(values.ToArbitrary(), holds).Check(FsCheck.Config.QuickThrowOnFailure.WithMaxTest(1_000));
+        Prop.ForAll(values.ToArbitrary(), holds)
+            .Check(FsCheck.Config.QuickThrowOnFailure.WithReplay(SpecSeed.Value, SpecSeed.Gamma).WithMaxTest(1_000));
 
     private static bool ComesBack(int number, byte[] heading, byte[] payload)
     {
