@@ -42,6 +42,11 @@ public sealed class UdpRemoteActorRefProvider : RemoteActorRefProvider, IRemoteA
 
     ActorPath IActorRefProvider.TempPath() => _remoting!.Callers.NextPath();
 
+    IActorRef IActorRefProvider.ResolveActorRef(string path) => UdpActorRef.Dated(ResolveActorRef(path));
+
+    IInternalActorRef IRemoteActorRefProvider.ResolveActorRefWithLocalAddress(string path, Address localAddress) =>
+        (IInternalActorRef)UdpActorRef.Dated(ResolveActorRefWithLocalAddress(path, localAddress));
+
     IActorRef IActorRefProvider.RootGuardianAt(Address address) => RootGuardianAt(_remoting!.OtherProtocols.Check(address));
 
     void IRemoteActorRefProvider.Quarantine(Address address, int? uid) => _remoting!.Quarantine(address, uid);

@@ -56,7 +56,7 @@ internal sealed class UdpActorRef : RemoteActorRef
     }
 
     /// <summary>The process of a caller whose name a later process may use, too; null for all other actors.</summary>
-    public Asker? Asker { get; }
+    public Asker? Asker { get; private set; }
 
     /// <summary>The channel for all messages to this actor.</summary>
     public int Channel { get; }
@@ -90,6 +90,19 @@ internal sealed class UdpActorRef : RemoteActorRef
     /// <summary>The actor with a known path at a node, for example its system guardian.</summary>
     public static UdpActorRef At(UdpRemoting remoting, Address address, params string[] path) =>
         new(remoting, remoting.LocalAddressForRemote(address), new RootActorPath(address) / path);
+
+    /// <summary>
+    /// Notes that a caller's process has asked before now. Returns a copy, because Akka's cache gives the same reference to later
+    /// processes. Other references don't change.
+    /// </summary>
+    public static IActorRef Dated(IActorRef actor)
+    {
+        if (actor is not UdpActorRef { Asker: not null } caller)
+            return actor;
+        var copy = (UdpActorRef)caller.MemberwiseClone();
+        copy.Asker = new(0, caller._remoting.Core.Clock.Now.Value);
+        return copy;
+    }
 
     /// <summary>The path that a selection means.</summary>
     /// <param name="selection">The selection.</param>

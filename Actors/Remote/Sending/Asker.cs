@@ -10,7 +10,7 @@ namespace ActorUdp.Remote;
 /// <param name="StartedBy">A time at which it had started, in nanoseconds on the transport's clock.</param>
 internal sealed record Asker(ulong Uid, long StartedBy)
 {
-    /// <summary>For references that Akka creates. Its caches give the same one to the callers of several processes.</summary>
+    /// <summary>For selections and cached references, which stand for the callers of several processes.</summary>
     public static readonly Asker Unknown = new(0, long.MaxValue);
 
     /// <returns>Null if the message isn't an answer, or if the caller's name protects it (see <see cref="Callers"/>).</returns>
@@ -49,7 +49,8 @@ internal sealed class Lifetime(ulong uid, long startedAfter, long answeredAt)
 }
 
 /// <summary>
-/// The last times at which no process ran at a peer's address. Whoever has asked before has ended. Owned by the sender's turn.
+/// The last times at which no process ran at a peer's address. Whoever has asked before has ended. Only the sender's turn sets
+/// them.
 /// </summary>
 internal sealed class Vacancy
 {
@@ -58,4 +59,11 @@ internal sealed class Vacancy
 
     /// <summary>When Akka's remoting couldn't connect. That says nothing about a node that has only UDP.</summary>
     public long OnTcp { get; set => field = Math.Max(field, value); } = PeerSnapshot.Never;
+
+    /// <summary>
+    /// Whether a node without ActorUdp may get an answer. Its process is unknown, and may only have been cut off. So an earlier
+    /// question only loses its answer in the time for which Akka would have gated the address.
+    /// </summary>
+    public bool AdmitsPlain(Asker asker, long toldAt, long gate) =>
+        asker.Uid == 0 && toldAt > OnTcp && (asker.StartedBy >= OnAllPaths || toldAt - OnAllPaths > gate);
 }

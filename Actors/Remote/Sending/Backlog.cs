@@ -159,7 +159,8 @@ internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<Ou
     protected override void SendPlain(in Held<OutboundRecord> held)
     {
         var record = held.Message;
-        if (Asker.Of(record.Message, record.Recipient) is { } asker && (asker.Uid != 0 || held.Since <= peer.Vacancy.OnTcp))
+        if (Asker.Of(record.Message, record.Recipient) is { } asker
+            && !peer.Vacancy.AdmitsPlain(asker, held.Since, remoting.Patience.Gate))
         {
             Drop(held, Rejection.AskerEnded);
             return;

@@ -45,8 +45,4 @@ internal sealed record PeerSnapshot
 
     /// <summary>The process that gets the messages now; null if that isn't known.</summary>
     public Incarnation? Reader => IsConnected ? Incarnation : null;
-
-    /// <summary>Whether a message may leave now, because it isn't known to be the answer for an earlier process.</summary>
-    public bool Admits(UdpActorRef recipient) =>
-        recipient.Asker is not { } asker || (IsPlain ? asker.Uid == 0 : Incarnation?.Lifetime.Admits(asker) == true);
 }

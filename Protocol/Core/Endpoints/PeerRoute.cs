@@ -108,6 +108,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     private int _emptyAnswers;
     private bool _isTrying;
     private bool _checksSoon;
+    private bool _isUrgent;
     private bool _holdsRefusal;
     private bool _wasMissing;
     private bool _wasRefusing;
@@ -173,7 +174,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         if (RouteTable.Next(_state, input) is not { } next)
             return false;
         var (previous, wasUndecided) = (_state, IsUndecided);
-        (_state, _checksSoon) = (next, false);
+        (_state, _checksSoon, _isUrgent) = (next, false, false);
         if (previous != RouteState.Settling)
             _silentSince = now.Value;
         if (!wasUndecided && IsUndecided)
@@ -247,7 +248,8 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     /// <returns>Whether that is certain, so that the state has changed.</returns>
     public bool OnTransportMissing(MonotonicNanos now)
     {
-        _triedAt = now.Value - AttemptInterval + DoubtInterval;
+        // A peer that was missing is starting now, so it gets its time.
+        _triedAt = now.Value - AttemptInterval + (_isUrgent && !_wasMissing ? 0 : DoubtInterval);
         return ++_emptyAnswers >= EmptyAnswersNeeded && Fire(TransportMissing, now);
     }
 
@@ -284,7 +286,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     }
 
     /// <summary>If the peer hasn't answered, the second path is tried without the usual pauses, to see whether it runs.</summary>
-    public void CheckSoon() => _checksSoon = _state == RouteState.Asked;
+    public void CheckSoon() => _checksSoon = _isUrgent = _state == RouteState.Asked;
 
     /// <summary>Whether UDP was refused, or the peer has had enough time to answer there.</summary>
     public bool IsOverdue(MonotonicNanos now) => !Responds && now.Value - _silentSince >= Grace;

@@ -48,12 +48,16 @@ public sealed class RestartedCallerSpec : NodesSpec
         if (wasConnected)
             await server.Reaches(first);
         var (old, _) = await Ask(first, isForwarded ? Start("proxy", Remoting.Udp) : null, server, accounts, "old");
+        var stored = ((ExtendedActorSystem)server.System).Provider.ResolveActorRef(old.Path.ToSerializationFormat());
         await first.DisposeAsync();
         await server.HasPath(first.Address, RemotePath.None);
 
         old.Tell("old");
+        stored.Tell("stored");
         await FindsNobody(server, (UdpActorRef)old);
         var (caller, answer) = await Ask(Start("client", after, port: first.Address.Port!.Value), null, server, accounts, "new");
+        old.Tell("later");
+        stored.Tell("stored");
         caller.Tell("new");
 
         Assert.Equal("new", await answer);
@@ -116,8 +120,7 @@ public sealed class RestartedCallerSpec : NodesSpec
 
     /// <summary>Waits for the attempt to connect in which DotNetty would drop the answer.</summary>
     private static Task FindsNobody(RemoteNode server, UdpActorRef caller) => Eventually.Holds(
-        () => caller.Asker?.Uid is not 0
-            || (caller.Peer.Snapshot.HeldAt is > PeerSnapshot.Never and var told && caller.Peer.Vacancy.OnAllPaths >= told),
+        () => caller.Peer.Snapshot.HeldAt is > PeerSnapshot.Never and var told && caller.Peer.Vacancy.OnAllPaths >= told,
         () => $"{server.Address} doesn't try to connect.");
 
     private static async Task<IActorRef> Caller(TestProbe asked, string question)
