@@ -134,7 +134,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
         var more = false;
         if (!remoting.HasTcp && link.Connection.State == OutboundState.BackingOff && link.Waits.Unavailable is { IsRefusal: true })
             OnVacant(now);
-        else if (link.Route.IsOverdue(now))
+        else if (link.Route.IsOverdue(now) || link.Introductions.IsExhausted)
             OnVacant(_tcpFailedAt);
         foreach (var peer in _peers)
         {

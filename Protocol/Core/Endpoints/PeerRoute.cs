@@ -248,8 +248,11 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     /// <returns>Whether that is certain, so that the state has changed.</returns>
     public bool OnTransportMissing(MonotonicNanos now)
     {
+        _triedAt = now.Value - AttemptInterval + DoubtInterval;
+
         // A peer that was missing is starting now, so it gets its time.
-        _triedAt = now.Value - AttemptInterval + (_isUrgent && !_wasMissing ? 0 : DoubtInterval);
+        if (_isUrgent && !_wasMissing)
+            (_checksSoon, _isTrying) = (true, false);
         return ++_emptyAnswers >= EmptyAnswersNeeded && Fire(TransportMissing, now);
     }
 
