@@ -31,6 +31,7 @@ public sealed class AnyAddressSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task With_public_hostname_nothing_is_logged()
     {
         using var system = Start("0.0.0.0", "public-hostname = localhost");

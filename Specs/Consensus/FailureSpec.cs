@@ -2,7 +2,6 @@
 namespace ActorUdp.Specs.Consensus;
 
 /// <summary>Reports about peers that can't be reached, in virtual time.</summary>
-[Trait("Category", "Slow")]
 public sealed class FailureSpec : IAsyncDisposable
 {
     // Threads of streams run in real time. Meanwhile, much virtual time can pass.
@@ -204,6 +203,7 @@ public sealed class FailureSpec : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_path_that_is_full_of_bulk_messages_keeps_the_circuit_of_heartbeats_closed()
     {
         (var a, var b) = _engines.StartPair("send-queue.replicas = 1 MiB");
@@ -294,6 +294,7 @@ public sealed class FailureSpec : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_snapshot_to_an_unknown_replica_or_to_a_host_that_does_not_answer_fails()
     {
         (var a, _) = _engines.StartPair();

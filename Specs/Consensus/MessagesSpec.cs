@@ -4,7 +4,6 @@ using ActorUdp.TestKit;
 namespace ActorUdp.Specs.Consensus;
 
 /// <summary>Messages between replicas, over real sockets.</summary>
-[Trait("Category", "Slow")]
 public sealed class MessagesSpec : IDisposable
 {
     private static readonly CertificateAuthority _authority = new("authority");

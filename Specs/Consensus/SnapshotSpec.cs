@@ -3,7 +3,6 @@ using System.Runtime.CompilerServices;
 namespace ActorUdp.Specs.Consensus;
 
 /// <summary>Snapshots between nodes on loopback.</summary>
-[Trait("Category", "Slow")]
 public sealed class SnapshotSpec : IDisposable
 {
     // The size of the parts in which streams are read.
@@ -245,6 +244,7 @@ public sealed class SnapshotSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_snapshot_continues_after_the_receiver_has_restarted()
     {
         (var a, var b) = Pair();

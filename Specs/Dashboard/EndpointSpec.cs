@@ -116,6 +116,7 @@ public sealed partial class EndpointSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Limits_open_pages_and_forgets_closed_ones()
     {
         await using var node = await WebNode.Start();

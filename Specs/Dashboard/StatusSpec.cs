@@ -8,7 +8,6 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace ActorUdp.Specs.Dashboard;
 
-[Trait("Category", "Slow")]
 public sealed class StatusSpec
 {
     [Fact]

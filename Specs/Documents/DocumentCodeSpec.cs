@@ -5,7 +5,6 @@ using Microsoft.CodeAnalysis.CSharp;
 namespace ActorUdp.Specs.Documents;
 
 /// <summary>The code of the documentation compiles when it is pasted into a new project, and its programs do what they say.</summary>
-[Trait("Category", "Slow")]
 public sealed class DocumentCodeSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromMinutes(2);

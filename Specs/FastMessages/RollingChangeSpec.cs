@@ -5,10 +5,10 @@ using ActorUdp.Specs.FastMessages.Messages;
 namespace ActorUdp.Specs.FastMessages;
 
 /// <summary>Clusters change to fast messages, and to other versions of the messages, one node at a time.</summary>
-[Trait("Category", "Slow")]
 public sealed class RollingChangeSpec
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Nodes_change_one_at_a_time_and_back_without_a_lost_or_unreadable_message()
     {
         Node[] nodes = [Node.Start(), Node.Start(), Node.Start()];

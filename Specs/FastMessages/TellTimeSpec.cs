@@ -13,6 +13,7 @@ public sealed class TellTimeSpec
     private const int MinimumRounds = 300;
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task With_a_text_or_dictionary_in_a_member_of_type_object_it_takes_at_most_twice_as_long(bool isDictionary)

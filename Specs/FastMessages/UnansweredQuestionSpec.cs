@@ -72,6 +72,7 @@ public sealed class UnansweredQuestionSpec : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_question_is_asked_again_after_a_time_without_a_connection()
     {
         // Like a process to which there is no connection at the moment, it isn't the one that gets the messages.

@@ -10,7 +10,6 @@ using Ceen.Httpd;
 namespace ActorUdp.Specs.Hosting;
 
 /// <summary><c>WithActorUdp</c> together with the other methods of Akka.Hosting.</summary>
-[Trait("Category", "Slow")]
 public sealed class BuilderSpec
 {
     [Theory]
@@ -127,6 +126,7 @@ public sealed class BuilderSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Nodes_find_each_other_with_Akka_Discovery_and_Akka_Management()
     {
         var ports = FreePorts(2);

@@ -8,7 +8,6 @@ using Microsoft.Extensions.DependencyInjection;
 namespace ActorUdp.Specs.Hosting;
 
 /// <summary>Settings from appsettings.json and environment variables.</summary>
-[Trait("Category", "Slow")]
 public sealed class ConfigurationSectionSpec
 {
     [Theory]

@@ -3,7 +3,6 @@ using System.Diagnostics;
 namespace ActorUdp.Specs.Hosting;
 
 /// <summary>The health check reports how messages travel, and what to do.</summary>
-[Trait("Category", "Slow")]
 public sealed class HealthCheckSpec
 {
     [Fact]
@@ -62,6 +61,7 @@ public sealed class HealthCheckSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_that_does_not_answer_is_named_while_there_are_messages_for_it()
     {
         await using var node = await HostedNode.StartRemoting();

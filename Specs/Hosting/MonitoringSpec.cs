@@ -17,6 +17,7 @@ public sealed partial class MonitoringSpec
     private static readonly string _samples = Path.Combine(Readme.Repository, "Hosts", "Samples", "Monitoring");
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task All_queries_have_a_result()
     {
         var scrape = await Scrape();

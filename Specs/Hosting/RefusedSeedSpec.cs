@@ -6,7 +6,6 @@ using Akka.Remote.Transport.DotNetty;
 namespace ActorUdp.Specs.Hosting;
 
 /// <summary>A seed node answers, but the connection is refused. In real time, like Akka's deadline for seed nodes.</summary>
-[Trait("Category", "Slow")]
 public sealed class RefusedSeedSpec : IDisposable
 {
     private const string OnlyTcp = "actor-udp.path = tcp";
@@ -24,6 +23,7 @@ public sealed class RefusedSeedSpec : IDisposable
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("here", "issued by CN=old authority")]
     [InlineData("there", "no trusted authority has issued")]
     [InlineData("only when the seed dials", "no trusted authority has issued")]
@@ -42,6 +42,7 @@ public sealed class RefusedSeedSpec : IDisposable
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("actor-udp.application-version = 2", false, false, "ApplicationMismatch")]
     [InlineData("actor-udp.cluster-id = other", true, true, "ClusterMismatch")]
     [InlineData("", true, false, "doesn't use TLS")]
@@ -59,6 +60,7 @@ public sealed class RefusedSeedSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_certificate_of_a_seed_node_with_DotNetty_counts_too()
     {
         await using var seed = await Found(HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", 0).WithClustering()
@@ -70,6 +72,7 @@ public sealed class RefusedSeedSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_seed_node_that_refuses_a_certificate_over_TCP_counts_too()
     {
         await using var seed = await Found(Start(OnlyTcp, Write("seed", _old, _old)));
@@ -91,6 +94,7 @@ public sealed class RefusedSeedSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_first_seed_node_starts_a_cluster_once_the_other_one_has_stopped()
     {
         await using var first = await Start("actor-udp.cluster-id = other");
@@ -101,6 +105,7 @@ public sealed class RefusedSeedSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Akkas_time_limit_for_joining_still_applies()
     {
         await using var seed = await Found(Start());

@@ -7,7 +7,6 @@ using Akka.Serialization;
 namespace ActorUdp.Specs.Hosting;
 
 /// <summary>A cluster whose certificates are read from folders, as Kubernetes mounts them.</summary>
-[Trait("Category", "Slow")]
 public sealed class TlsClusterSpec : IDisposable
 {
     private const int MessagesUnderWay = 100;
@@ -27,6 +26,7 @@ public sealed class TlsClusterSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task All_certificates_are_replaced_under_load_without_losing_a_message()
     {
         foreach (var name in (string[])["a", "b", "c"])
@@ -56,6 +56,7 @@ public sealed class TlsClusterSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_survives_the_wrong_certificate_of_another_one_that_has_restarted()
     {
         using var another = new CertificateAuthority("another authority");

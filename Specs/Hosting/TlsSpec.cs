@@ -8,7 +8,6 @@ using TlsCertificateSource = Akka.IO.TlsCertificateSource;
 namespace ActorUdp.Specs.Hosting;
 
 /// <summary>TLS for UDP and TCP, set up in each way that Akka's users know.</summary>
-[Trait("Category", "Slow")]
 public sealed class TlsSpec : IDisposable
 {
     private readonly CertificateAuthority _authority = new("shop");
@@ -79,6 +78,7 @@ public sealed class TlsSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Host_names_are_checked_over_TCP_too()
     {
         using var misnamed = _authority.Issue("node", ["shop.example"]);

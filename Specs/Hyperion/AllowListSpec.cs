@@ -34,7 +34,6 @@ public sealed record Typical(
 public sealed record Anything(object Value);
 
 /// <summary>Hyperion with a list of types, as docs/akka.md recommends it.</summary>
-[Trait("Category", "Slow")]
 public sealed class AllowListSpec : IAsyncDisposable
 {
     private const string Restricted = "ActorUdp.Hyperion.AllowListHyperionSerializer, ActorUdp.Hyperion";

@@ -30,6 +30,7 @@ public sealed class ClusterReproducibilitySpec
         Assert.Equal((-1922859089, -359326054), ("a".GetHashCode(StringComparison.Ordinal), HashCode.Combine(1)));
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task An_action_may_wait_for_an_actor(bool withTask)

@@ -7,7 +7,6 @@ using Akka.Serialization;
 namespace ActorUdp.Specs.TestKit;
 
 /// <summary>A cluster with sharded entities on a bad network, for ten minutes of virtual time.</summary>
-[Trait("Category", "Slow")]
 public sealed class ClusterShardingSpec : NetworkSpec
 {
     private const int Entities = 20;

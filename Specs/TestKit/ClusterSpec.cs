@@ -5,7 +5,6 @@ using Akka.Serialization;
 namespace ActorUdp.Specs.TestKit;
 
 /// <summary>Nodes with Akka.Remote and Akka.Cluster.</summary>
-[Trait("Category", "Slow")]
 public sealed class ClusterSpec : NetworkSpec
 {
     private const string Settings = """
@@ -28,6 +27,7 @@ public sealed class ClusterSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_split_brain_resolver_waits_for_virtual_time()
     {
         string[] names = ["a", "b", "c"];

@@ -3,7 +3,6 @@ using ActorUdp.Specs.TestKit.Support;
 
 namespace ActorUdp.Specs.TestKit;
 
-[Trait("Category", "Slow")]
 public sealed class CompressionSpec : NetworkSpec
 {
     private const int Messages = 200;
@@ -12,6 +11,7 @@ public sealed class CompressionSpec : NetworkSpec
     private static readonly string[] _orders = [.. Enumerable.Range(0, Messages).Select(Orders)];
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(0)]
     [InlineData(8)]
     public async Task Compressed_JSON_crosses_a_slow_path_at_least_two_and_a_half_times_as_fast(double jitterMs)

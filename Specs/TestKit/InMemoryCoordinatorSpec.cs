@@ -5,7 +5,6 @@ using Akka.Cluster.Sharding;
 namespace ActorUdp.Specs.TestKit;
 
 /// <summary>The warning about a shard coordinator whose successor won't find its state.</summary>
-[Trait("Category", "Slow")]
 public sealed class InMemoryCoordinatorSpec : NetworkSpec
 {
     private const string Data = "akka.cluster.sharding.state-store-mode = ddata";

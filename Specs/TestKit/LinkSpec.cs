@@ -5,6 +5,7 @@ namespace ActorUdp.Specs.TestKit;
 public sealed class LinkSpec : NetworkSpec
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Messages_arrive_once_and_in_order_despite_loss_duplicates_reordering_and_damage()
     {
         var a = Network.CreateNode("a");
@@ -27,6 +28,7 @@ public sealed class LinkSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_throttled_link_keeps_its_rate()
     {
         const int rate = 100_000;

@@ -32,6 +32,7 @@ public sealed class NothingLeftBehindSpec
     }
 
     [LinuxTheory]
+    [Trait("Category", "Slow")]
     [InlineData(SimulatedTime.Real)]
     [InlineData(SimulatedTime.Virtual)]
     public async Task A_cluster_opens_no_socket(SimulatedTime time)

@@ -3,7 +3,6 @@ using ActorUdp.Specs.TestKit.Support;
 
 namespace ActorUdp.Specs.TestKit;
 
-[Trait("Category", "Slow")]
 public sealed class TimeSpec : NetworkSpec
 {
     [Fact]
@@ -72,6 +71,7 @@ public sealed class TimeSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Until_returns_the_result_of_a_task_its_exception_or_a_timeout()
     {
         var source = new TaskCompletionSource<string>();
@@ -160,6 +160,7 @@ public sealed class TimeSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Thirty_seconds_of_virtual_time_take_much_less_real_time()
     {
         var a = Network.CreateNode("a");

@@ -6,7 +6,6 @@ using Akka.Configuration;
 namespace ActorUdp.Specs.Cli.Checks;
 
 /// <summary>The check agrees with a node that starts with the same HOCON.</summary>
-[Trait("Category", "Slow")]
 public sealed class FileCheckSpec : IDisposable
 {
     private const string Node = """

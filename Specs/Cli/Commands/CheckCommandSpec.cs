@@ -5,7 +5,6 @@ using ActorUdp.Configuration;
 namespace ActorUdp.Specs.Cli.Commands;
 
 /// <summary>The exit code of <c>actorudp check</c>, for scripts.</summary>
-[Trait("Category", "Slow")]
 public sealed class CheckCommandSpec : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -13,6 +12,7 @@ public sealed class CheckCommandSpec : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("actor-udp.port = 9000", ExitCode.Success)]
     [InlineData("akka.actor.provider = cluster", ExitCode.Success)] // WithActorUdp() may replace it
     [InlineData("akka.actor.provider = cluster\nakka.remote.quarantine-after-silence = 1 m", ExitCode.Failure)]

@@ -8,7 +8,6 @@ using Microsoft.Extensions.Logging;
 namespace ActorUdp.Specs.Cli.Commands;
 
 /// <summary>Commands that reach a node over HTTPS.</summary>
-[Trait("Category", "Slow")]
 public sealed class GatewaySpec
 {
     [Theory]

@@ -62,6 +62,7 @@ public sealed class LineReceiverSpec : TestKit
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_repeated_line_is_printed_once()
     {
         var receiver = Receiver();

@@ -29,6 +29,7 @@ public class ConcurrentLogSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void No_message_is_accepted_after_sealing()
     {
         for (var round = 0; round < 200; round++)

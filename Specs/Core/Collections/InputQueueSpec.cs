@@ -23,6 +23,7 @@ public sealed class InputQueueSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Each_input_of_several_threads_is_either_taken_in_order_or_refused()
     {
         const int Threads = 3;

@@ -7,7 +7,6 @@ namespace ActorUdp.Specs.Core.Connections;
 /// <summary>
 /// A producer wakes the owner only if its message can be sent now. Otherwise an acknowledgement or a timer wakes the owner later.
 /// </summary>
-[Trait("Category", "Slow")]
 public class WakeSpec
 {
     private const int Lane = ChannelIds.FirstOrdinary;

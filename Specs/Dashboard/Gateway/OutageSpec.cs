@@ -3,12 +3,12 @@ using Microsoft.AspNetCore.Http;
 namespace ActorUdp.Specs.Dashboard.Gateway;
 
 /// <summary>The connection of a client breaks, and a new one follows. Nothing is lost, repeated or reordered.</summary>
-[Trait("Category", "Slow")]
 public sealed class OutageSpec
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Messages_and_replies_continue()
     {
         const int Count = 30_000;
@@ -47,6 +47,7 @@ public sealed class OutageSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_stream_continues()
     {
         const int Length = 50_000_000;
@@ -94,6 +95,7 @@ public sealed class OutageSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Cookies_lead_to_the_same_server_until_it_refuses()
     {
         var cookies = new List<string>();

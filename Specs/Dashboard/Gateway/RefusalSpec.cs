@@ -9,7 +9,6 @@ using Microsoft.AspNetCore.HttpOverrides;
 namespace ActorUdp.Specs.Dashboard.Gateway;
 
 /// <summary>Refused connections, and the reasons that both ends report.</summary>
-[Trait("Category", "Slow")]
 public sealed class RefusalSpec
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
@@ -77,6 +76,7 @@ public sealed class RefusalSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_log_has_the_reason_once()
     {
         await using var node = await GatewayNode.Start();

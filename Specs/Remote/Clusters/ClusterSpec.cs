@@ -4,7 +4,6 @@ using Akka.Cluster;
 namespace ActorUdp.Specs.Remote.Clusters;
 
 /// <summary>Akka.Cluster over ActorUdp, and together with nodes that don't use it.</summary>
-[Trait("Category", "Slow")]
 public sealed class ClusterSpec : IAsyncLifetime
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
@@ -29,6 +28,7 @@ public sealed class ClusterSpec : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Nodes_are_upgraded_one_at_a_time_and_downgraded_again()
     {
         for (var i = 0; i < 3; i++)
@@ -55,6 +55,7 @@ public sealed class ClusterSpec : IAsyncLifetime
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp)]
     [InlineData(Remoting.DotNetty)]
     public async Task A_member_that_is_downed_is_quarantined_and_may_return_after_a_restart(Remoting remoting)

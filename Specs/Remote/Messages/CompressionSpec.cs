@@ -7,7 +7,6 @@ using K4os.Compression.LZ4;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Akka's messages with compressed payloads.</summary>
-[Trait("Category", "Slow")]
 public sealed class CompressionSpec : NodesSpec
 {
     // Path MTU probes would count as sent bytes.

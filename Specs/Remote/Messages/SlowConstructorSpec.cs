@@ -8,7 +8,6 @@ using Akka.TestKit.TestActors;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Messages whose own code takes long, or runs at all.</summary>
-[Trait("Category", "Slow")]
 public sealed class SlowConstructorSpec : IAsyncLifetime
 {
     private const int Answers = 200;
@@ -30,6 +29,7 @@ public sealed class SlowConstructorSpec : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task While_a_constructor_takes_3_s_other_nodes_get_answers()
     {
         _b.Echo("work");

@@ -3,12 +3,12 @@ using ActorUdp.Remote;
 namespace ActorUdp.Specs.Remote.Paths;
 
 /// <summary>Messages take Akka's TCP connection if UDP is blocked from the start.</summary>
-[Trait("Category", "Slow")]
 public sealed class BlockedUdpSpec : TwoPathsSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(true, false)]
     [InlineData(false, true)]
     [InlineData(true, true)]

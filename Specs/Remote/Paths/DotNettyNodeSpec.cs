@@ -4,7 +4,6 @@ using Akka.Dispatch.SysMsg;
 namespace ActorUdp.Specs.Remote.Paths;
 
 /// <summary>The order of messages to a node that turns out to use DotNetty, as during a rolling upgrade.</summary>
-[Trait("Category", "Slow")]
 public sealed class DotNettyNodeSpec : NodesSpec
 {
     private const string Settings = "akka.log-dead-letters = off\nakka.remote.dot-netty.tcp.connection-timeout = 1 m";
@@ -124,6 +123,7 @@ public sealed class DotNettyNodeSpec : NodesSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Replies_reach_more_of_these_nodes_than_one_host_may_have_dialed()
     {
         var a = Start("a", Remoting.Udp, $"{Settings}\nactor-udp.maximum-inbound-connections-per-host = 1");

@@ -3,12 +3,12 @@ using ActorUdp.Remote;
 namespace ActorUdp.Specs.Remote.Paths;
 
 /// <summary>The path to a node that stops or restarts.</summary>
-[Trait("Category", "Slow")]
 public sealed class MissingNodeSpec : TwoPathsSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_that_restarts_is_reached_over_TCP_again()
     {
         var firewall = new Firewall { IsClosed = true };
@@ -31,6 +31,7 @@ public sealed class MissingNodeSpec : TwoPathsSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_that_starts_after_messages_to_it_were_given_up_is_reached_over_UDP_again()
     {
         var firewall = new Firewall { IsClosed = true };
@@ -49,6 +50,7 @@ public sealed class MissingNodeSpec : TwoPathsSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_that_starts_after_messages_to_it_were_given_up_gets_the_reply_to_its_first_question()
     {
         // Over TCP, it takes some time until the reply has a path.

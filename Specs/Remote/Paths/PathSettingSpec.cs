@@ -5,7 +5,6 @@ using Akka.Cluster;
 namespace ActorUdp.Specs.Remote.Paths;
 
 /// <summary><c>actor-udp.path</c> at an Akka node, and the settings that have no effect there.</summary>
-[Trait("Category", "Slow")]
 public sealed class PathSettingSpec : TwoPathsSpec
 {
     private const string Tcp = "actor-udp.path = tcp\n", Udp = "actor-udp.path = udp\n";
@@ -32,6 +31,7 @@ public sealed class PathSettingSpec : TwoPathsSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Udp, "")]
     [InlineData("", Udp)]
     public async Task With_udp_at_either_node_messages_do_not_fall_back_to_TCP(string sender, string receiver)
@@ -79,6 +79,7 @@ public sealed class PathSettingSpec : TwoPathsSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_restart_of_a_proxy_is_no_sign_of_a_crash()
     {
         const string Failover = "actor-udp.fast-failover = on\nakka.cluster.downing-provider-class = \"\"\n";

@@ -5,7 +5,6 @@ using ActorUdp.Remote;
 namespace ActorUdp.Specs.Remote.Paths;
 
 /// <summary>Messages take Akka's TCP connection while UDP doesn't work. None is lost, and their order doesn't change.</summary>
-[Trait("Category", "Slow")]
 public sealed class PathSpec : TwoPathsSpec
 {
     private const string UdpOnly = """
@@ -18,6 +17,7 @@ public sealed class PathSpec : TwoPathsSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(true, false)]
     [InlineData(false, true)]
     [InlineData(true, true)]
@@ -40,6 +40,7 @@ public sealed class PathSpec : TwoPathsSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_without_its_UDP_port_uses_TCP_until_the_port_is_free()
     {
         using var other = UdpPort.Take(out var port);
@@ -57,6 +58,7 @@ public sealed class PathSpec : TwoPathsSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_that_connects_from_another_address_than_that_of_its_name_is_reached_over_UDP()
     {
         // The address that it connects from belongs to a NAT, which drops what arrives.
@@ -80,6 +82,7 @@ public sealed class PathSpec : TwoPathsSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_warning_about_two_nodes_with_one_address_names_the_settings_of_Akka()
     {
         var a = Start("a");

@@ -7,7 +7,6 @@ using Direction = Akka.Remote.Transport.ThrottleTransportAdapter.Direction;
 namespace ActorUdp.Specs.Remote.Paths;
 
 /// <summary>The commands with which Akka's multi-node tests disturb a link. Node a gets them.</summary>
-[Trait("Category", "Slow")]
 public sealed class TestAdaptersSpec : NodesSpec
 {
     internal const string Adapters = "akka.remote.dot-netty.tcp.applied-adapters = [trttl, gremlin]\n";
@@ -22,6 +21,7 @@ public sealed class TestAdaptersSpec : NodesSpec
     private IActorRef _toA = null!, _toB = null!;
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.DotNetty, Remoting.DotNetty, "")]
     [InlineData(Remoting.Udp, Remoting.DotNetty, "")]
     [InlineData(Remoting.Udp, Remoting.Udp, "")]
@@ -39,6 +39,7 @@ public sealed class TestAdaptersSpec : NodesSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.DotNetty)]
     [InlineData(Remoting.Udp)]
     public async Task Before_the_first_contact_a_blackhole_cuts_both_directions(Remoting remoting)
@@ -49,6 +50,7 @@ public sealed class TestAdaptersSpec : NodesSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.DotNetty)]
     [InlineData(Remoting.Udp)]
     public async Task System_messages_arrive_after_a_blackhole(Remoting remoting)
@@ -69,6 +71,7 @@ public sealed class TestAdaptersSpec : NodesSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.DotNetty, Direction.Send)]
     [InlineData(Remoting.DotNetty, Direction.Receive)]
     [InlineData(Remoting.Udp, Direction.Send)]
@@ -89,6 +92,7 @@ public sealed class TestAdaptersSpec : NodesSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_end_of_a_throttle_releases_a_message_that_is_too_large_for_DotNetty()
     {
         await Connect(Remoting.Udp, Remoting.Udp);
@@ -103,6 +107,7 @@ public sealed class TestAdaptersSpec : NodesSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.DotNetty)]
     [InlineData(Remoting.Udp)]
     public async Task A_gremlin_drops_messages(Remoting remoting)
@@ -117,6 +122,7 @@ public sealed class TestAdaptersSpec : NodesSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.DotNetty)]
     [InlineData(Remoting.Udp)]
     public async Task After_a_disconnection_messages_are_dead_letters_until_the_gate_opens(Remoting remoting)

@@ -5,12 +5,12 @@ using ActorUdp.Remote;
 namespace ActorUdp.Specs.Remote.Paths;
 
 /// <summary>TLS on both paths.</summary>
-[Trait("Category", "Slow")]
 public sealed class TlsPathSpec : TwoPathsSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(true, RemotePath.Udp)]
     [InlineData(false, RemotePath.Tcp)]
     public async Task The_TLS_settings_of_Akka_apply_to_both_paths(bool isUdpOpen, RemotePath path)
@@ -40,6 +40,7 @@ public sealed class TlsPathSpec : TwoPathsSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_TLS_handshake_that_fails_on_the_way_over_TCP_is_reported_with_the_address_of_the_node()
     {
         using var tls = new TlsSettings();
@@ -54,6 +55,7 @@ public sealed class TlsPathSpec : TwoPathsSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Messages_that_a_failed_TLS_handshake_holds_up_are_dropped_with_this_reason()
     {
         using var tls = new TlsSettings();
@@ -74,6 +76,7 @@ public sealed class TlsPathSpec : TwoPathsSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Akka_does_not_connect_to_a_node_with_a_wrong_certificate()
     {
         // It would end this node.

@@ -5,12 +5,12 @@ using ActorUdp.Remote;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Nodes that start, crash, and restart at the same address.</summary>
-[Trait("Category", "Slow")]
 public sealed class ComingAndGoingSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("")]
     [InlineData("akka.remote.dot-netty.tcp.maximum-frame-size = 32000b")]
     public async Task Each_restart_of_a_crashed_node_gets_its_first_reply(string settings)
@@ -75,6 +75,7 @@ public sealed class ComingAndGoingSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_at_the_address_of_a_crashed_one_with_another_name_gets_the_first_message()
     {
         await using var asker = RemoteNode.Start("asker");
@@ -108,6 +109,7 @@ public sealed class ComingAndGoingSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Messages_wait_as_long_for_a_first_answer_as_with_DotNetty()
     {
         // A machine that is too busy to answer: connections are accepted, but nothing is read.
@@ -148,6 +150,7 @@ public sealed class ComingAndGoingSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_closed_UDP_port_counts_although_another_program_has_the_TCP_port()
     {
         using var tcp = new TcpListener(IPAddress.Loopback, 0);

@@ -1,7 +1,6 @@
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>What happens to messages that can't be sent.</summary>
-[Trait("Category", "Slow")]
 public sealed class DeadLetterSpec : NodesSpec
 {
     // How long messages to a closed port wait.

@@ -3,7 +3,6 @@ using ActorUdp.Remote;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Actors that watch actors of other nodes.</summary>
-[Trait("Category", "Slow")]
 public sealed class DeathWatchSpec : NodesSpec
 {
     // Nodes that don't answer are noticed soon. A node that is noticed too early doesn't change what these specs expect.
@@ -57,6 +56,7 @@ public sealed class DeathWatchSpec : NodesSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp)]
     [InlineData(Remoting.DotNetty)]
     public async Task A_watcher_notices_that_a_node_vanishes(Remoting remoting)
@@ -90,6 +90,7 @@ public sealed class DeathWatchSpec : NodesSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task System_messages_to_a_node_that_never_answers_are_given_up()
     {
         // No answer arrives, not even that nobody listens.

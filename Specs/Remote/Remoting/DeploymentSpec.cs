@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Actors that a node creates at another one.</summary>
-[Trait("Category", "Slow")]
 public sealed class DeploymentSpec : NodesSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
@@ -78,6 +77,7 @@ public sealed class DeploymentSpec : NodesSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_deployment_that_was_given_up_does_not_block_later_messages()
     {
         const Remoting remoting = Remoting.Udp;

@@ -14,6 +14,7 @@ public sealed class DispatchersSpec : NodesSpec
     public DispatchersSpec() => _onTransportThread.Clear();
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("channel-executor", "actor.default", RemotePath.Udp)]
     [InlineData("channel-executor", "actor.default actor.internal", RemotePath.Udp)]
     [InlineData("channel-executor", "actor.default actor.internal remote.default-remote", RemotePath.Udp)]

@@ -4,7 +4,6 @@ using Akka.Routing;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Messages between actors of different nodes.</summary>
-[Trait("Category", "Slow")]
 public sealed class MessagingSpec : IAsyncLifetime
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
@@ -149,6 +148,7 @@ public sealed class MessagingSpec : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_message_of_the_maximum_size_arrives_and_a_larger_one_is_rejected()
     {
         _b.Echo("echo");

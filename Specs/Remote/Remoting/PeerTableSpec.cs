@@ -7,7 +7,6 @@ using Akka.Serialization;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>What a node remembers about others, and when it forgets them.</summary>
-[Trait("Category", "Slow")]
 public sealed class PeerTableSpec : IAsyncLifetime
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
@@ -26,6 +25,7 @@ public sealed class PeerTableSpec : IAsyncLifetime
     public async Task DisposeAsync() => await _node.DisposeAsync();
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_that_only_messages_name_is_forgotten()
     {
         const int Named = 100;
@@ -58,6 +58,7 @@ public sealed class PeerTableSpec : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_peer_cannot_answer_for_another_one()
     {
         using var peer = Connect();

@@ -4,7 +4,6 @@ using System.Net.Sockets;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Nodes that refuse messages from an incarnation of another node.</summary>
-[Trait("Category", "Slow")]
 public sealed class QuarantineSpec : NodesSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
@@ -52,6 +51,7 @@ public sealed class QuarantineSpec : NodesSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_that_shuts_down_can_quarantine_others()
     {
         RemoteNode a = Start("a", Remoting.Udp), b = Start("b", Remoting.Udp), plain = Start("c", Remoting.DotNetty);
@@ -70,6 +70,7 @@ public sealed class QuarantineSpec : NodesSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp)]
     [InlineData(Remoting.DotNetty)]
     public async Task A_quarantine_blocks_both_directions_until_the_node_restarts(Remoting remoting)

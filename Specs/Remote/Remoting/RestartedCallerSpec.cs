@@ -31,6 +31,7 @@ public sealed class RestartedCallerSpec : NodesSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp, Remoting.Udp, false, false)]
     [InlineData(Remoting.Udp, Remoting.Udp, true, false)]
     [InlineData(Remoting.Udp, Remoting.Udp, true, true)]

@@ -5,12 +5,12 @@ using ActorUdp.Remote;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>The end of an actor system.</summary>
-[Trait("Category", "Slow")]
 public sealed class ShutdownSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp, false)]
     [InlineData(Remoting.Udp, true)]
     [InlineData(Remoting.DotNetty, false)]
@@ -32,6 +32,7 @@ public sealed class ShutdownSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_slow_subscriber_gets_the_last_events()
     {
         var a = RemoteNode.Start("a", settings: "akka.remote.shutdown-timeout = 1 m");
@@ -46,6 +47,7 @@ public sealed class ShutdownSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp)]
     [InlineData(Remoting.DotNetty)]
     public async Task A_node_does_not_wait_for_nodes_that_are_gone(Remoting remoting)
@@ -68,6 +70,7 @@ public sealed class ShutdownSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_that_shuts_down_says_how_many_messages_wait_for_one_that_is_gone()
     {
         var a = RemoteNode.Start("a", settings: """

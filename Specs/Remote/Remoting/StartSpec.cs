@@ -9,6 +9,7 @@ namespace ActorUdp.Specs.Remote;
 public sealed class StartSpec
 {
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("", false)]
     [InlineData("actor-udp.cluster-id = shop", true)]
     public async Task A_node_loads_the_keys_only_if_it_has_settings(string settings, bool loadsKeys)

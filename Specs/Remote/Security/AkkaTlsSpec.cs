@@ -9,12 +9,12 @@ using TlsCertificateSource = Akka.IO.TlsCertificateSource;
 namespace ActorUdp.Specs.Remote.Security;
 
 /// <summary>The TLS settings of Akka's TCP transport refuse the same nodes over UDP.</summary>
-[Trait("Category", "Slow")]
 public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certificates>
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("code", "code", "answered")]
     [InlineData("code checks host", "code misnamed", "refused")]
     [InlineData("code misnamed", "code checks host", "answered")]
@@ -125,6 +125,7 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.DotNetty)]
     [InlineData(Remoting.Udp)]
     public async Task Validators_get_the_same_addresses(Remoting remoting)

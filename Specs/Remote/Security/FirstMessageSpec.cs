@@ -6,10 +6,10 @@ using Akka.Remote.Transport.DotNetty;
 namespace ActorUdp.Specs.Remote.Security;
 
 /// <summary>The first message to a node with DotNetty and TLS.</summary>
-[Trait("Category", "Slow")]
 public sealed class FirstMessageSpec : TlsNodesSpec
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task It_waits_for_a_node_that_accepts_connections_but_answers_late()
     {
         var tls = new DotNettySslSetup(Root.Issue("node"), suppressValidation: true);

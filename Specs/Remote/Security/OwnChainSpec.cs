@@ -9,7 +9,6 @@ using ActorUdp.TestKit;
 namespace ActorUdp.Specs.Remote.Security;
 
 /// <summary>A node completes and checks the chain of its own certificate.</summary>
-[Trait("Category", "Slow")]
 public sealed class OwnChainSpec : TlsNodesSpec
 {
     [Fact]
@@ -32,6 +31,7 @@ public sealed class OwnChainSpec : TlsNodesSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_starts_while_the_server_is_silent_and_tries_again()
     {
         using var issuer = Root.CreateIntermediate("issuer");

@@ -7,10 +7,10 @@ using Akka.Remote.Transport.DotNetty;
 namespace ActorUdp.Specs.Remote.Security;
 
 /// <summary>Certificates of intermediate authorities work while UDP is blocked.</summary>
-[Trait("Category", "Slow")]
 public sealed class TcpChainSpec : TlsNodesSpec
 {
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("folder")]
     [InlineData("validator")]
     [InlineData("Akka's settings")]
@@ -26,6 +26,7 @@ public sealed class TcpChainSpec : TlsNodesSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_of_the_same_intermediate_authority_need_not_send_its_certificate()
     {
         using var issuer = Root.CreateIntermediate("issuer");

@@ -10,7 +10,6 @@ using Newtonsoft.Json.Serialization;
 namespace ActorUdp.Specs.Remote.Json;
 
 /// <summary>The public settings have the same effect as in Akka's serializer, whenever they are changed.</summary>
-[Trait("Category", "Slow")]
 public sealed class ChangedSettingsSpec(DefaultFormatSpec.Shared shared) : IClassFixture<DefaultFormatSpec.Shared>
 {
     private static readonly Dictionary<string, Action<NewtonSoftJsonSerializer>> _changes = new()

@@ -9,7 +9,6 @@ namespace ActorUdp.Specs.Remote.Json;
 /// Akka's default serializer and the one that replaces it write the same bytes, read the same objects, and call the application's code in the same way.
 /// <c>ACTORUDP_JSON_OBJECTS</c> is the number of messages that each spec compares, and <c>ACTORUDP_JSON_SEED</c> the first of them.
 /// </summary>
-[Trait("Category", "Slow")]
 public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassFixture<DefaultFormatSpec.Shared>
 {
     private static readonly int _objects = Setting("ACTORUDP_JSON_OBJECTS") ?? 1_000;
@@ -32,10 +31,12 @@ public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassF
         Check(_objects, seed => CompareResults(shared.Serializers, seed, bytes => bytes));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Messages_of_other_versions_are_read_with_the_same_result() =>
         Check(_objects, seed => CompareResults(shared.Serializers, seed, bytes => OtherVersion.Of(bytes, new Random(seed))));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Nothing_changes_when_code_is_compiled_for_some_of_the_types()
     {
         using var serializers = new SerializerPair(patience: 10);
@@ -51,6 +52,7 @@ public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassF
         Check(_objects, seed => CompareResults(shared.Serializers, seed, bytes => Damage(bytes, new Random(seed))));
 
     [Theory]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(Settings))]
     public void Settings_have_the_same_effect(string settings)
     {
@@ -63,6 +65,7 @@ public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassF
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Newtonsofts_settings_have_the_same_effect()
     {
         using var serializers = new SerializerPair(setup: NewtonSoftJsonSerializerSetup.Create(settings => settings.DateFormatString = "yyyy"));

@@ -2,10 +2,10 @@
 namespace ActorUdp.Specs.Simulation.Efficiency;
 
 /// <summary>Goodput, control latency and retransmissions on a saturated bottleneck.</summary>
-[Trait("Category", "Slow")]
 public class BulkSpec
 {
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(100, 1, 1, null)]
     [InlineData(100, 10, 1, null)]
     [InlineData(100, 20, 1, 5.0)]
@@ -35,6 +35,7 @@ public class BulkSpec
         AssertAcknowledgementsCover(6, new BulkRun(1_000, 20, 0, 1, seed: 1).Run(1).Mark().Run(2));
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(0.05, 0.8)]
     [InlineData(0.1, 0.7)]
     public void Random_loss_costs_little_goodput_at_fifty_milliseconds(double loss, double goodput)

@@ -3,7 +3,6 @@ using ActorUdp.Simulation.Network;
 namespace ActorUdp.Specs.Simulation.Efficiency;
 
 /// <summary>A transfer alone on a path that changes or isn't perfect. Each spec needs a difference from the BBR draft.</summary>
-[Trait("Category", "Slow")]
 public class ChangingPathSpec
 {
     private const double Rate = 10e6;

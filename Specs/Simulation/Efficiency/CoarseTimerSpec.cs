@@ -5,7 +5,6 @@ using ActorUdp.Specs.Simulation.Scenarios;
 namespace ActorUdp.Specs.Simulation.Efficiency;
 
 /// <summary>Timers that only fire every 15.6 ms, as on Windows.</summary>
-[Trait("Category", "Slow")]
 public class CoarseTimerSpec
 {
     private const int Size = 100_000;

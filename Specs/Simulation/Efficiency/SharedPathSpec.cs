@@ -7,7 +7,6 @@ namespace ActorUdp.Specs.Simulation.Efficiency;
 /// Paths that are policed or shared. Each seed draws a rate, a queue and a bucket, and the median of three runs counts. The
 /// variable ACTORUDP_PATH_SEEDS sets the number of seeds; the default is 1.
 /// </summary>
-[Trait("Category", "Slow")]
 public class SharedPathSpec
 {
     private const double Payload = 0.96;
@@ -15,6 +14,7 @@ public class SharedPathSpec
     public static TheoryData<double, int> Paths { get; } = DrawPaths();
 
     [Theory]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(Paths))]
     public void Behind_a_policer_a_node_gets_its_rate_with_few_losses_and_quick_requests(double rtt, int seed)
     {
@@ -28,6 +28,7 @@ public class SharedPathSpec
 
     /// <summary>With a small bucket, the modelled TCP spends its time in timeouts even when it is alone.</summary>
     [Theory]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(Paths))]
     public void Behind_a_policer_a_node_and_a_TCP_flow_each_get_a_quarter(double rtt, int seed)
     {
@@ -39,6 +40,7 @@ public class SharedPathSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(Paths))]
     public void Beside_TCP_flows_a_node_gets_its_share_and_afterwards_the_link_with_a_short_queue(double rtt, int seed)
     {
@@ -63,6 +65,7 @@ public class SharedPathSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(Paths))]
     public void Nodes_that_send_to_one_share_the_link_and_lose_little(double rtt, int seed)
     {
@@ -93,6 +96,7 @@ public class SharedPathSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Pauses_of_the_hosts_are_not_taken_for_other_users_of_a_policer()
     {
         var path = new LinkConditions { Policer = new Policer(25e6, 25e6), Bandwidth = 250_000_000, Queue = 4 << 20 };

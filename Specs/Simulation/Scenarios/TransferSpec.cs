@@ -6,7 +6,6 @@ using static System.TimeSpan;
 namespace ActorUdp.Specs.Simulation.Scenarios;
 
 /// <summary>Throughput and retransmissions on different links.</summary>
-[Trait("Category", "Slow")]
 public class TransferSpec
 {
     private const int Lane = ChannelIds.FirstOrdinary;

@@ -3,7 +3,6 @@ using ActorUdp.Simulation.Runs;
 namespace ActorUdp.Specs.Simulation.Seeds;
 
 /// <summary>The seed determines the whole run, so any run can be replayed.</summary>
-[Trait("Category", "Slow")]
 public class TraceSpec
 {
     [Fact]

@@ -7,7 +7,6 @@ namespace ActorUdp.Specs.TestKit.Deployments;
 /// Each way in which Akka loses messages when a shard moves, with <c>lossless-hand-off</c> and without. The coordinator is on a,
 /// and the shards move from b to c.
 /// </summary>
-[Trait("Category", "Slow")]
 public sealed class HandOffSpec
 {
     private const string Off = "actor-udp.lossless-hand-off = off\n";
@@ -43,6 +42,7 @@ public sealed class HandOffSpec
     });
 
     [Theory]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(BusyEntities))]
     public Task An_entity_has_not_finished(bool isOn, EntityKind kind) => Check(isOn, "", async cluster =>
     {
@@ -129,6 +129,7 @@ public sealed class HandOffSpec
 
     /// <summary>The steps of the move take 300 ms each: the fence, the drain, and the way of the last answer.</summary>
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(100, true)]
     [InlineData(100, false)]
     [InlineData(400, true)]
@@ -235,6 +236,7 @@ public sealed class HandOffSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("actor-udp.traces = on")]
     [InlineData("akka.actor.serialize-messages = on")]
     [InlineData("akka.cluster.sharding.state-store-mode = persistence")]

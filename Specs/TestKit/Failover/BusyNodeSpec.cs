@@ -7,12 +7,12 @@ using Akka.Remote;
 namespace ActorUdp.Specs.TestKit.Failover;
 
 /// <summary><c>busy-node-patience</c>, and what the log says about late heartbeats. Akka's own times apply.</summary>
-[Trait("Category", "Slow")]
 public sealed class BusyNodeSpec : NetworkSpec
 {
     private static readonly string _patient = AkkasTimes.Settings + ShopCluster.Patient;
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("c", 10)]
     [InlineData("a", 50)]
     [InlineData("abc", 20)]
@@ -29,6 +29,7 @@ public sealed class BusyNodeSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Without_the_setting_a_blocked_node_is_suspected_and_the_log_says_why()
     {
         using var metrics = new CollectedMetrics();
@@ -52,6 +53,7 @@ public sealed class BusyNodeSpec : NetworkSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("pause", "It says that its whole process was paused for at least 7.")]
     [InlineData("cable", "its process ran all the time, so check the network")]
     public async Task The_log_tells_a_pause_from_a_dropped_link(string fault, string line)
@@ -85,6 +87,7 @@ public sealed class BusyNodeSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_that_stays_blocked_is_removed_and_ends_when_it_wakes_up()
     {
         await using var shop = await ShopCluster.Start(3, _patient);
@@ -101,6 +104,7 @@ public sealed class BusyNodeSpec : NetworkSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("pause")]
     [InlineData("cable")]
     [InlineData("to c")]
@@ -165,6 +169,7 @@ public sealed class BusyNodeSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_that_joins_meanwhile_waits()
     {
         await using var shop = await ShopCluster.Start(3, _patient);
@@ -182,6 +187,7 @@ public sealed class BusyNodeSpec : NetworkSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("c", "e", 10)]
     [InlineData("c", "e", 45)]
     [InlineData("a", "e", 45)]

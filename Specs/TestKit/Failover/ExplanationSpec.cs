@@ -5,7 +5,6 @@ using Akka.Coordination;
 namespace ActorUdp.Specs.TestKit.Failover;
 
 /// <summary>If a member is lost and <c>fast-failover</c> can't act, one line says why.</summary>
-[Trait("Category", "Slow")]
 public sealed class ExplanationSpec : NetworkSpec
 {
     private const string Line = "Fast failover can't";
@@ -74,6 +73,7 @@ public sealed class ExplanationSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Another_member_is_unreachable()
     {
         await using var shop = await ShopCluster.Start(5, ShopCluster.On);

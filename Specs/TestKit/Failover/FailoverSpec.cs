@@ -10,10 +10,10 @@ using Akka.Routing;
 namespace ActorUdp.Specs.TestKit.Failover;
 
 /// <summary><c>fast-failover</c>, and nodes that were removed while they were paused. Requests are sent twice a second.</summary>
-[Trait("Category", "Slow")]
 public sealed class FailoverSpec : NetworkSpec
 {
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("d", "", 1.5)]
     [InlineData("a", "", 2.5)]
     [InlineData("d", "akka.cluster.sharding.remember-entities = on", 1.5)]
@@ -45,6 +45,7 @@ public sealed class FailoverSpec : NetworkSpec
     /// The leader sees the removal first, and asks the coordinator, which still names the region of the dead node.
     /// </summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_region_that_is_told_an_outdated_home_asks_again()
     {
         await using var shop = new ShopCluster(seed: 1, ShopCluster.On);
@@ -77,6 +78,7 @@ public sealed class FailoverSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Two_of_five_nodes_may_crash_together_and_one_after_an_orderly_leave()
     {
         await using var shop = await ShopCluster.Start(6, ShopCluster.On);
@@ -127,6 +129,7 @@ public sealed class FailoverSpec : NetworkSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(3, "", "")]
     [InlineData(2, "ab", "")]
     [InlineData(4, "abd", "")]

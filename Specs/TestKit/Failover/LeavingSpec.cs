@@ -5,7 +5,6 @@ using Akka.Cluster;
 namespace ActorUdp.Specs.TestKit.Failover;
 
 /// <summary><c>fast-failover</c> while members come and go. Node a is the oldest, and b its successor.</summary>
-[Trait("Category", "Slow")]
 public sealed class LeavingSpec : NetworkSpec
 {
     /// <summary>
@@ -64,6 +63,7 @@ public sealed class LeavingSpec : NetworkSpec
 
     /// <summary>The phase <c>cluster-sharding-shutdown-region</c> times out after 10 s, and then the node leaves.</summary>
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(1)]
     [InlineData(9.5)]
     [InlineData(10.5)]
@@ -151,6 +151,7 @@ public sealed class LeavingSpec : NetworkSpec
 
     /// <summary>Akka wouldn't have removed either of them before its resolver has decided.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_that_is_cut_off_during_a_failover_keeps_its_margin()
     {
         await using var shop = await ShopCluster.Start(5, ShopCluster.On + AkkasTimes.Settings);

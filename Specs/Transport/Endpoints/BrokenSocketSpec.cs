@@ -5,7 +5,6 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Specs.Transport.Endpoints;
 
 /// <summary>A node replaces a socket that has become unusable, also if it may not use TCP.</summary>
-[Trait("Category", "Slow")]
 public sealed class BrokenSocketSpec
 {
     // A search for a silent peer must not take as long as the production timeouts.
@@ -24,6 +23,7 @@ public sealed class BrokenSocketSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Fault.Stops)]
     [InlineData(Fault.HasNoAddress)]
     [InlineData(Fault.IsSilent)]

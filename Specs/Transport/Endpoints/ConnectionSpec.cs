@@ -3,7 +3,6 @@ using ActorUdp.TestKit;
 
 namespace ActorUdp.Specs.Transport.Endpoints;
 
-[Trait("Category", "Slow")]
 public sealed class ConnectionSpec
 {
     [Theory]

@@ -38,6 +38,7 @@ public sealed class EndpointThreadSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(Strategies))]
     public void No_wake_up_is_lost_while_the_thread_goes_to_sleep(IdleStrategyKind strategy)
     {

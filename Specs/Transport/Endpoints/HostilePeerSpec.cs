@@ -4,7 +4,6 @@ using System.Net.Sockets;
 namespace ActorUdp.Specs.Transport.Endpoints;
 
 /// <summary>Attackers that claim addresses, flood, replay or redirect can't harm other connections.</summary>
-[Trait("Category", "Slow")]
 public sealed class HostilePeerSpec
 {
     [Theory]
@@ -109,6 +108,7 @@ public sealed class HostilePeerSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("connected", false)]
     [InlineData("shared", false)]
     [InlineData("connected", true)]
@@ -198,6 +198,7 @@ public sealed class HostilePeerSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Links_created_for_replies_are_removed_when_their_clients_stop(bool isUnix)
@@ -215,6 +216,7 @@ public sealed class HostilePeerSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Peers_named_by_messages_get_limited_traffic_and_are_removed()
     {
         await using var node = Node.Start(

@@ -3,7 +3,6 @@ using System.Diagnostics;
 namespace ActorUdp.Specs.Transport.Endpoints;
 
 /// <summary>Hosts that use up the limits of inbound connections.</summary>
-[Trait("Category", "Slow")]
 public sealed class InboundLimitsSpec
 {
     [Theory]
@@ -71,6 +70,7 @@ public sealed class InboundLimitsSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Replayed_datagrams_do_not_keep_the_connection_of_a_crashed_client(bool isUnix)

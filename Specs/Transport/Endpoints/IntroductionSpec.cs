@@ -8,10 +8,10 @@ namespace ActorUdp.Specs.Transport.Endpoints;
 /// <summary>
 /// Peers that received messages name: as the dialer's advertised address, or in the message, as those of ActorUdp.Remote do.
 /// </summary>
-[Trait("Category", "Slow")]
 public sealed class IntroductionSpec
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Replies_reach_all_clients_that_a_gateway_names()
     {
         await using var service = Node.Start("service");
@@ -68,6 +68,7 @@ public sealed class IntroductionSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_first_question_of_a_client_is_answered_although_its_address_did_not_answer_before()
     {
         // Replies are accepted for this time after the client has connected. A busy machine needs more than a second.
@@ -119,6 +120,7 @@ public sealed class IntroductionSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_hundred_clients_of_one_host_that_ask_at_the_same_time_get_answers()
     {
         const int Count = 100;

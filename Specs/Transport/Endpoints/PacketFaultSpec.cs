@@ -9,7 +9,6 @@ using ActorUdp.Timing;
 namespace ActorUdp.Specs.Transport.Endpoints;
 
 /// <summary>Loss, reordering, duplication, damage and garbage on real sockets, with batch I/O and without.</summary>
-[Trait("Category", "Slow")]
 public sealed class PacketFaultSpec
 {
     [Theory]

@@ -7,12 +7,12 @@ using ActorUdp.TestKit;
 namespace ActorUdp.Specs.Transport.Endpoints;
 
 /// <summary>Datagrams travel over TCP while UDP doesn't work. No message is lost, repeated or reordered.</summary>
-[Trait("Category", "Slow")]
 public sealed class PathSpec
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(true, false)]
     [InlineData(false, true)]
     [InlineData(true, true)]
@@ -46,6 +46,7 @@ public sealed class PathSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_firewall_may_let_only_the_port_of_the_node_pass()
     {
         var firewall = new Firewall();
@@ -74,6 +75,7 @@ public sealed class PathSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("", true, false)]
     [InlineData("", false, true)]
     [InlineData("advertise = off", true, false)]
@@ -91,6 +93,7 @@ public sealed class PathSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task TLS_works_over_TCP()
     {
         using var authority = new CertificateAuthority("authority");
@@ -143,6 +146,7 @@ public sealed class PathSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_dialer_cannot_direct_TCP_connections_to_other_hosts()
     {
         var address = IPAddress.Loopback;
@@ -179,6 +183,7 @@ public sealed class PathSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Another_program_on_the_TCP_port_does_no_harm()
     {
         var firewall = new Firewall();

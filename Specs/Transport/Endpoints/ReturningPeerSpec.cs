@@ -8,7 +8,6 @@ namespace ActorUdp.Specs.Transport.Endpoints;
 /// A peer crashes and returns with another address or secret, or its name resolves slowly or to several addresses. The node
 /// reconnects although the application sends nothing.
 /// </summary>
-[Trait("Category", "Slow")]
 public sealed class ReturningPeerSpec
 {
     private const string Name = "peer.test";
@@ -17,6 +16,7 @@ public sealed class ReturningPeerSpec
     private volatile bool _isMute;
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("127.0.0.3")]
     [InlineData("127.0.0.2", "127.0.0.3")]
     public async Task A_peer_that_returns_at_another_address_of_its_host_name_is_reconnected(params string[] listed)
@@ -54,6 +54,7 @@ public sealed class ReturningPeerSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_peer_is_connected_although_its_name_resolves_slowly()
     {
         // The first of two name servers is down: the resolver asks the second one after 5 s.
@@ -93,6 +94,7 @@ public sealed class ReturningPeerSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_host_that_claims_a_name_with_several_addresses_does_not_end_the_connection()
     {
         // As name servers do that balance load: each answer has another address.

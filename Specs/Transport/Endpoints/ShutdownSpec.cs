@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 
 namespace ActorUdp.Specs.Transport.Endpoints;
 
-[Trait("Category", "Slow")]
 public sealed class ShutdownSpec
 {
     [Theory]
@@ -43,6 +42,7 @@ public sealed class ShutdownSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task An_orderly_shutdown_logs_no_error_on_either_side(bool isUnix)

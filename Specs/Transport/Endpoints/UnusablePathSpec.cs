@@ -6,10 +6,10 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Specs.Transport.Endpoints;
 
 /// <summary>What the log says about peers that refuse connections, or that UDP can't reach.</summary>
-[Trait("Category", "Slow")]
 public sealed class UnusablePathSpec
 {
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("cluster-id = production", "ClusterMismatch", "cluster id is 'production', not 'default'")]
     [InlineData("application-version = 7", "ApplicationMismatch", "application version is 7, not 0")]
     public async Task A_refusal_is_logged_once_with_its_reason(string settings, string reason, string text)

@@ -8,7 +8,6 @@ using Envelope = ActorUdp.Messaging.Envelope;
 namespace ActorUdp.Specs.Transport.Messaging;
 
 /// <summary>Payloads are compressed only if both nodes allow it, and nobody can make a node decompress more than it allows.</summary>
-[Trait("Category", "Slow")]
 public sealed class CompressionSpec
 {
     // Path MTU probes would count as sent bytes.
@@ -49,6 +48,7 @@ public sealed class CompressionSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("on", "on", true)]
     [InlineData("on", "off", false)]
     [InlineData("off", "on", false)]

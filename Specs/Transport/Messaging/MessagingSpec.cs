@@ -1,7 +1,6 @@
 namespace ActorUdp.Specs.Transport.Messaging;
 
 /// <summary>The same over unix sockets.</summary>
-[Trait("Category", "Slow")]
 public sealed class UnixMessagingSpec() : MessagingSpec(isUnix: true);
 
 public sealed class UdpMessagingSpec() : MessagingSpec(isUnix: false);
@@ -194,6 +193,7 @@ public abstract class MessagingSpec(bool isUnix) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_reply_to_an_unadvertised_client_that_has_left_is_refused_or_reported()
     {
         var inbox = _b.Named("inbox");

@@ -7,7 +7,6 @@ using ActorUdp.Specs.Transport.Endpoints;
 namespace ActorUdp.Specs.Transport.Messaging;
 
 /// <summary>Distributed traces continue at the node that receives a message.</summary>
-[Trait("Category", "Slow")]
 public sealed class TraceSpec : IDisposable
 {
     private readonly ActivitySource _application = new($"spec {Guid.NewGuid()}");

@@ -3,7 +3,6 @@ using ActorUdp.TestKit;
 namespace ActorUdp.Specs.Transport.Messaging;
 
 /// <summary><c>SendAsync</c> waits while the queue is full, and no longer.</summary>
-[Trait("Category", "Slow")]
 public sealed class WaitingSendSpec : IAsyncLifetime
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
@@ -24,6 +23,7 @@ public sealed class WaitingSendSpec : IAsyncLifetime
 
     /// <summary>The connection of the peer lets the node hope for an answer, so it isn't reported as unreachable again.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_peer_that_reaches_this_node_and_never_answers_ends_the_wait()
     {
         using var relay = new UdpRelay();

@@ -137,7 +137,6 @@ public abstract class TlsConnectionSpec(bool isUnix) : IDisposable
     }
 }
 
-[Trait("Category", "Slow")]
 public sealed class UdpTlsConnectionSpec() : TlsConnectionSpec(isUnix: false)
 {
     [Fact]
@@ -161,5 +160,4 @@ public sealed class UdpTlsConnectionSpec() : TlsConnectionSpec(isUnix: false)
     }
 }
 
-[Trait("Category", "Slow")]
 public sealed class UnixTlsConnectionSpec() : TlsConnectionSpec(isUnix: true);

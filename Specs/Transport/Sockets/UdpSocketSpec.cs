@@ -233,6 +233,7 @@ public sealed class UdpSocketSpec : IDisposable
     }
 
     [OwnNetworkTheory]
+    [Trait("Category", "Slow")]
     [InlineData(false, false)]
     [InlineData(false, true)]
     [InlineData(true, false)]

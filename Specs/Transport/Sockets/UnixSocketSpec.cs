@@ -7,7 +7,6 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Specs.Transport.Sockets;
 
 /// <summary>The files of unix sockets, and what reaches them from sockets of other programs.</summary>
-[Trait("Category", "Slow")]
 public sealed class UnixSocketSpec : IDisposable
 {
     private static readonly SocketBuffers _buffers = new(1 << 16, 1 << 16, Clamped: null);
@@ -86,6 +85,7 @@ public sealed class UnixSocketSpec : IDisposable
     }
 
     [LinuxSocketFact]
+    [Trait("Category", "Slow")]
     public async Task A_node_notices_that_its_file_was_deleted_or_that_a_peer_has_crashed()
     {
         var path = _folder["node.sock"];
@@ -206,6 +206,7 @@ public sealed class UnixSocketSpec : IDisposable
     }
 
     [LinuxSocketFact]
+    [Trait("Category", "Slow")]
     public void A_full_queue_of_the_receiver_is_reported_as_a_full_send_buffer()
     {
         using var receiver = UdpSocket.Bind(new UnixEndPoint(_folder["node.sock"]), _buffers, 65_507);

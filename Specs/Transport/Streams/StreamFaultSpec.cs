@@ -4,7 +4,6 @@ using ActorUdp.TestKit;
 namespace ActorUdp.Specs.Transport.Streams;
 
 /// <summary>Streams whose content, store or owner fails, ends or is slow at a bad moment.</summary>
-[Trait("Category", "Slow")]
 public sealed class StreamFaultSpec : IAsyncLifetime
 {
     private const int MiB = 1 << 20;
@@ -221,6 +220,7 @@ public sealed class StreamFaultSpec : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Content_that_takes_longer_to_hash_than_the_timeout_continues()
     {
         // The receiver has all but the last byte. The sender reads everything for the hash, for twice the timeout.
@@ -258,6 +258,7 @@ public sealed class StreamFaultSpec : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Small_chunks_that_wait_for_a_slow_store_need_no_more_memory_than_large_ones()
     {
         const int Chunks = MiB;

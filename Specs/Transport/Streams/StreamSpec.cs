@@ -115,6 +115,7 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_that_receives_no_streams_says_so()
     {
         var result = await _receiver.Udp.SendStreamAsync(_sender.Address, "name", new GeneratedContent(1));
@@ -211,6 +212,7 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_transfer_continues_after_the_receiver_has_restarted()
     {
         const long Length = 60 * MiB;
@@ -233,6 +235,7 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_new_sender_continues_where_the_old_one_ended()
     {
         const int Length = 20 * MiB;
@@ -257,6 +260,7 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Damaged_parts_of_an_earlier_attempt_are_received_again()
     {
         const int Length = 8 * MiB;
@@ -323,8 +327,6 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
     }
 }
 
-[Trait("Category", "Slow")]
 public sealed class UdpStreamSpec() : StreamSpec(isUnix: false);
 
-[Trait("Category", "Slow")]
 public sealed class UnixStreamSpec() : StreamSpec(isUnix: true);

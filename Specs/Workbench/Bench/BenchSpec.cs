@@ -12,7 +12,6 @@ namespace ActorUdp.Specs.Workbench.Bench;
 /// actors.
 /// </summary>
 [Collection(BenchProcesses.Collection)]
-[Trait("Category", "Slow")]
 public class BenchSpec(BenchProcesses processes)
 {
     private static readonly BenchOptions _tiny = new()

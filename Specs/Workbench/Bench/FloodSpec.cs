@@ -6,7 +6,6 @@ using ActorUdp.Workbench.Bench.Flood;
 namespace ActorUdp.Specs.Workbench.Bench;
 
 [Collection(BenchProcesses.Collection)]
-[Trait("Category", "Slow")]
 public sealed class FloodSpec(BenchProcesses processes) : IDisposable
 {
     private readonly RunCertificates _certificates = new();

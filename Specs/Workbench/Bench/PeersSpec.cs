@@ -5,7 +5,6 @@ using ActorUdp.Workbench.Bench.Subjects.Actors;
 
 namespace ActorUdp.Specs.Workbench.Bench;
 
-[Trait("Category", "Slow")]
 public class PeersSpec
 {
     private static readonly BenchOptions _tiny = new()

@@ -11,7 +11,6 @@ namespace ActorUdp.Specs.Workbench.Bench;
 
 /// <summary>Latency at fixed rates, and the page of <c>compare</c>.</summary>
 [Collection(BenchProcesses.Collection)]
-[Trait("Category", "Slow")]
 public class RateBenchSpec(BenchProcesses processes)
 {
     [Fact]

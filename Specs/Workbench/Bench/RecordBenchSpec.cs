@@ -10,7 +10,6 @@ namespace ActorUdp.Specs.Workbench.Bench;
 
 /// <summary>Tiny runs that compare records. The figures aren't checked.</summary>
 [Collection(BenchProcesses.Collection)]
-[Trait("Category", "Slow")]
 public class RecordBenchSpec(BenchProcesses processes)
 {
     public static TheoryData<string> Formats => [.. MessageFormat.All.Select(format => format.Name)];

@@ -5,7 +5,6 @@ namespace ActorUdp.Specs.Workbench.Bench;
 
 /// <summary>A tiny run of <c>bench remote</c>. The figures aren't checked.</summary>
 [Collection(BenchProcesses.Collection)]
-[Trait("Category", "Slow")]
 public class RemoteBenchSpec(BenchProcesses processes)
 {
     [Fact]

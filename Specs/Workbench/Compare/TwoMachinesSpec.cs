@@ -9,7 +9,6 @@ namespace ActorUdp.Specs.Workbench.Compare;
 
 /// <summary>Both sides of <c>compare</c> over loopback. The figures aren't checked.</summary>
 [Collection(BenchProcesses.Collection)]
-[Trait("Category", "Slow")]
 public sealed class TwoMachinesSpec : IDisposable
 {
     private static readonly IPEndPoint _anyPort = new(IPAddress.Loopback, 0);

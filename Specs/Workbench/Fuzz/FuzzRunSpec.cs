@@ -4,7 +4,6 @@ using ActorUdp.Workbench.Fuzz.Engine;
 
 namespace ActorUdp.Specs.Workbench.Fuzz;
 
-[Trait("Category", "Slow")]
 public sealed class FuzzRunSpec : IDisposable
 {
     private const string Invariant = "a length is not above what there is";
