@@ -18,7 +18,6 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
 
     // The system that has answered that it doesn't have ActorUdp.
     private Address? _plain;
-    private MonotonicNanos _tcpFailedAt = new(PeerSnapshot.Never);
 
     /// <summary>Any thread.</summary>
     public RemotePeer[] Peers => _peers;
@@ -101,17 +100,10 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
     }
 
     /// <summary>A connection over TCP that began at some time has failed.</summary>
-    public void OnTcpFailed(MonotonicNanos began, MonotonicNanos now)
-    {
-        OnGated(_tcpFailedAt = began);
-
-        // A node may have only UDP, so that path must fail, too.
-        if (!link.Route.IsOverdue(now) && link.Connection.State == OutboundState.BackingOff)
-            link.Connection.Verify(now);
-    }
+    public void OnTcpFailed(MonotonicNanos began) => Array.ForEach(_peers, peer => peer.Vacancy.OnTcp = began.Value);
 
     /// <summary>At some time, Akka's own remoting would have dropped a message to the node.</summary>
-    public void OnGated(MonotonicNanos at) => Array.ForEach(_peers, peer => peer.Vacancy.OnTcp = at.Value);
+    public void OnGated(MonotonicNanos at) => Array.ForEach(_peers, peer => peer.Vacancy.Gated = at.Value);
 
     /// <summary>Makes dead letters of the waiting messages of all peers.</summary>
     /// <returns>The number of messages, without system messages.</returns>
@@ -134,8 +126,6 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
         var more = false;
         if (!remoting.HasTcp && link.Connection.State == OutboundState.BackingOff && link.Waits.Unavailable is { IsRefusal: true })
             OnVacant(now);
-        else if (link.Route.IsOverdue(now) || link.Introductions.IsExhausted)
-            OnVacant(_tcpFailedAt);
         foreach (var peer in _peers)
         {
             var backlog = peer.Backlog;
@@ -257,14 +247,22 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
     private Lifetime LifetimeOf(RemotePeer peer)
     {
         var (uid, heard) = (link.Connection.RemoteUid, link.Connection.Heard);
-        var after = Math.Max(peer.Vacancy.OnAllPaths, link.Route.UsesSecondPath ? peer.Vacancy.OnTcp : PeerSnapshot.Never);
+        var (after, closedAt) = (peer.Vacancy.OnAllPaths, peer.Vacancy.OnTcp);
         if (peer.Snapshot.Incarnation is { } last)
             after = Math.Max(after, heard.Uid == last.Uid ? heard.At.Value : last.Lifetime.AnsweredAt);
 
         // It may have run while this node couldn't reach it.
         foreach (var dialer in link.Core.Peers.DialersAt(link.Peer).Where(dialer => dialer.Connection.Peer.Uid == uid))
-            after = Math.Min(after, dialer.AcceptedAt);
-        return new(uid, after, link.Core.Clock.Now.Value);
+            (after, closedAt) = (Math.Min(after, dialer.AcceptedAt), Math.Min(closedAt, dialer.AcceptedAt));
+        return new(uid, after, link.Core.Clock.Now.Value) { Tcp = (closedAt, new(() => CheckPort(peer))) };
+    }
+
+    // Not on the transport's thread, because sockets call listeners.
+    private Task<PortCheck> CheckPort(RemotePeer peer)
+    {
+        var check = Task.Run(() => PortCheck.RunAsync(remoting, peer.Name, accepted: static () => { }));
+        check.ContinueWith(_ => peer.Wake(), TaskScheduler.Default);
+        return check;
     }
 
     /// <summary>Stops messages to Akka's own remoting at once, if an input has ended that state.</summary>

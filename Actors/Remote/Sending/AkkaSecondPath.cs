@@ -76,7 +76,7 @@ internal sealed class AkkaSecondPath(
     {
         if (result.IsClosed)
         {
-            Node.OnTcpFailed(began, now);
+            Node.OnTcpFailed(began);
             Problem = null;
         }
         if (!result.Runs)

@@ -31,18 +31,31 @@ internal sealed class Lifetime(ulong uid, long startedAfter, long answeredAt)
 
     public long AnsweredAt => answeredAt;
 
+    /// <summary>
+    /// When the TCP port was closed, and a new check of it. If it is still closed, the process has only UDP, and may be older.
+    /// </summary>
+    public (long ClosedAt, Lazy<Task<PortCheck>> Check)? Tcp { get; init; }
+
     /// <summary>Stands for the askers of all answers that were sent to this process, in case that it had already ended.</summary>
     public Asker LatestAsker => new(0, Volatile.Read(ref _newestQuestion));
 
-    /// <summary>Whether the process may get an answer.</summary>
+    /// <summary>Whether the process may get an answer. Null: it must wait for the check of the port.</summary>
     /// <param name="asker">Who has asked.</param>
     /// <param name="toldAt">When the answer began to wait, if it did.</param>
-    public bool Admits(Asker asker, long toldAt = long.MaxValue)
+    public bool? Admits(Asker asker, long toldAt = long.MaxValue)
     {
         if (asker.Uid == uid)
             return true;
-        if (Math.Min(asker.StartedBy, toldAt) < (asker.Uid == 0 ? startedAfter : answeredAt))
+        var askedBy = Math.Min(asker.StartedBy, toldAt);
+        if (askedBy < (asker.Uid == 0 ? startedAfter : answeredAt))
             return false;
+        if (Tcp is var (closedAt, check) && askedBy < closedAt)
+        {
+            if (!check.Value.IsCompleted)
+                return null;
+            if (!check.Value.IsCompletedSuccessfully || !check.Value.Result.IsClosed)
+                return false;
+        }
         Volatile.Write(ref _newestQuestion, Math.Max(_newestQuestion, asker.StartedBy));
         return true;
     }
@@ -57,7 +70,10 @@ internal sealed class Vacancy
     /// <summary>When no path led to a process.</summary>
     public long OnAllPaths { get; set => field = Math.Max(field, value); } = PeerSnapshot.Never;
 
-    /// <summary>When Akka's remoting couldn't connect. That says nothing about a node that has only UDP.</summary>
+    /// <summary>When Akka's remoting didn't try to connect, because its last connection had failed.</summary>
+    public long Gated { get; set; } = PeerSnapshot.Never;
+
+    /// <summary>When the TCP port was closed. That says nothing about a node that has only UDP.</summary>
     public long OnTcp { get; set => field = Math.Max(field, value); } = PeerSnapshot.Never;
 
     /// <summary>
@@ -65,5 +81,6 @@ internal sealed class Vacancy
     /// question only loses its answer in the time for which Akka would have gated the address.
     /// </summary>
     public bool AdmitsPlain(Asker asker, long toldAt, long gate) =>
-        asker.Uid == 0 && toldAt > OnTcp && (asker.StartedBy >= OnAllPaths || toldAt - OnAllPaths > gate);
+        asker.Uid == 0 && toldAt > Math.Max(Gated, OnTcp) && asker.StartedBy >= OnAllPaths
+        && (asker.StartedBy >= OnTcp || toldAt - OnTcp > gate);
 }

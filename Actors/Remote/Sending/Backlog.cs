@@ -127,8 +127,11 @@ internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<Ou
     protected override bool TryQueue(in Held<OutboundRecord> held)
     {
         var (record, known) = (held.Message, peer.Snapshot);
-        if (Asker.Of(record.Message, record.Recipient) is { } asker && known.Reader?.Lifetime.Admits(asker, held.Since) == false)
-            return Drop(held, Rejection.AskerEnded);
+        if (Asker.Of(record.Message, record.Recipient) is { } asker
+            && known.Reader?.Lifetime.Admits(asker, held.Since) is not true and var isAdmitted)
+        {
+            return isAdmitted == false && Drop(held, Rejection.AskerEnded);
+        }
         try
         {
             if (record.Choice is { } choice)

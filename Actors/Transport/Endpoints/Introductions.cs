@@ -17,10 +17,6 @@ internal sealed class Introductions(PeerAddress peer)
     // Those whose host counts the peer among the ones that it has named.
     private readonly List<Introducer> _counting = [];
     private volatile bool _isUnlimited;
-    private volatile bool _wasDenied;
-
-    /// <summary>Whether the last datagram wasn't allowed.</summary>
-    public bool IsExhausted => _wasDenied && !_isUnlimited;
 
     /// <returns>False if messages of the introducer's host have named too many peers.</returns>
     public bool TryAdd(Introducer introducer)
@@ -77,9 +73,7 @@ internal sealed class Introductions(PeerAddress peer)
             return true;
         lock (_lock)
         {
-            var introducer = _introducers.Keys.FirstOrDefault(by => by.TryReserve(bytes));
-            _wasDenied = introducer is null;
-            if (introducer is null)
+            if (_introducers.Keys.FirstOrDefault(by => by.TryReserve(bytes)) is not { } introducer)
                 return _isUnlimited;
             _introducers[introducer] += bytes;
             return true;

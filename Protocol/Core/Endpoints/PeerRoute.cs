@@ -291,9 +291,6 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     /// <summary>If the peer hasn't answered, the second path is tried without the usual pauses, to see whether it runs.</summary>
     public void CheckSoon() => _checksSoon = _isUrgent = _state == RouteState.Asked;
 
-    /// <summary>Whether UDP was refused, or the peer has had enough time to answer there.</summary>
-    public bool IsOverdue(MonotonicNanos now) => !Responds && now.Value - _silentSince >= Grace;
-
     /// <summary>A TLS handshake with the peer has failed.</summary>
     public void OnTlsFailed(MonotonicNanos now) => _tlsFailedAt = now.Value;
 

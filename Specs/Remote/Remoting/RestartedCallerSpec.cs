@@ -121,7 +121,7 @@ public sealed class RestartedCallerSpec : NodesSpec
 
     /// <summary>Waits for the attempt to connect in which DotNetty would drop the answer.</summary>
     private static Task FindsNobody(RemoteNode server, UdpActorRef caller) => Eventually.Holds(
-        () => caller.Peer.Snapshot.HeldAt is > PeerSnapshot.Never and var told && caller.Peer.Vacancy.OnAllPaths >= told,
+        () => caller.Peer.Snapshot.HeldAt is > PeerSnapshot.Never and var told && caller.Peer.Vacancy.OnTcp >= told,
         () => $"{server.Address} doesn't try to connect.");
 
     private static async Task<IActorRef> Caller(TestProbe asked, string question)
