@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using System.Diagnostics;
 using ActorUdp.Cli.Console;
 using ActorUdp.Simulation.Runs;
+using ActorUdp.Simulation.Scoring;
 
 namespace ActorUdp.Workbench.Simulate;
 
@@ -27,12 +28,25 @@ internal static class SimulateCommand
                 + "or all.",
             HelpName = "NAME",
         };
+        var scoreboard = new Option<string[]>("--scoreboard")
+        {
+            Description = "Measures congestion control instead, in these scenarios or in all. "
+                + $"Each runs with {ScoreboardRun.DefaultSeeds} seeds by default.",
+            HelpName = "NAME",
+            Arity = ArgumentArity.ZeroOrMore,
+            AllowMultipleArgumentsPerToken = true,
+        }.AcceptOnlyFromAmong([.. Scoreboard.Scenarios.Select(scenario => scenario.Name)]);
+        var congestion = new Option<CongestionControl>("--congestion")
+        {
+            Description = "The congestion control for --scoreboard. Default: bbr.",
+            HelpName = "NAME",
+        }.AcceptOnlyFromAmong("bbr", "cubic", "fixed");
         var json = Verb.Json();
         var command = new Command(
             "simulate", "Simulates nodes in virtual time, with random faults. The seed determines everything in a run. "
                 + "The exit code is 1 if a check fails.")
         {
-            seeds, first, seed, trace, jobs, mutation, json,
+            seeds, first, seed, trace, jobs, mutation, scoreboard, congestion, json,
         };
         command.Validators.Add(result =>
         {
@@ -41,10 +55,24 @@ internal static class SimulateCommand
                 result.AddError("--trace needs --seed, and can't be combined with --json");
             if (result.GetValue(mutation) is { } name)
                 CheckMutation(result, name, isReplay);
+            var isScored = result.GetResult(scoreboard) is not null;
+            if (isScored && (result.GetValue(trace) || result.GetResult(mutation) is not null))
+                result.AddError("--scoreboard can't be combined with --trace or --mutation");
+            if (!isScored && result.GetResult(congestion) is not null)
+                result.AddError("--congestion needs --scoreboard");
         });
         command.SetAction(parsed => Verb.RunAsync(parsed.GetValue(json), interrupt =>
         {
             var alone = parsed.GetValue(seed);
+            if (parsed.GetResult(scoreboard) is not null)
+            {
+                var run = new ScoreboardRun(
+                    parsed.GetValue(congestion),
+                    alone ?? parsed.GetValue(first) ?? 0,
+                    alone is null ? parsed.GetValue(seeds) ?? ScoreboardRun.DefaultSeeds : 1,
+                    parsed.GetValue(jobs) ?? Environment.ProcessorCount);
+                return Task.Run(() => run.Print(parsed.GetValue(scoreboard) ?? [], parsed.GetValue(json), interrupt.Token));
+            }
             if (parsed.GetValue(mutation) is { } name)
             {
                 Output.Note($"this build is deliberately broken ({name}), to see whether the simulator notices");

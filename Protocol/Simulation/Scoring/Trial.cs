@@ -1,0 +1,178 @@
+using ActorUdp.Simulation.Network;
+using static ActorUdp.Simulation.Scoring.SharedPath;
+
+namespace ActorUdp.Simulation.Scoring;
+
+/// <summary>
+/// One run of a scenario. Any 12 seeds in a row cover three round trips (about 0.1, 2 and 20 ms), quiet and busy hosts, and few
+/// or many flows. The path and the pauses depend on the seed alone, so all controllers meet the same ones.
+/// </summary>
+internal sealed class Trial(CongestionControl control, int seed)
+{
+    private const int SmallSocket = 208 << 10;
+
+    private readonly Random _draw = new((int)(seed * 2_654_435_761L % 1_000_003 * seed % int.MaxValue));
+    private readonly List<ConnectionFlow> _own = [];
+    private double _starved;
+
+    public SharedPath Path { get; } = new(seed);
+
+    public List<(Figure Figure, double Value)> Figures { get; } = [];
+
+    private bool IsBusy => seed / 3 % 2 == 1;
+
+    private bool IsMany => seed / 6 % 2 == 1;
+
+    public double Draw(double least, double most) => least * Math.Pow(most / least, _draw.NextDouble());
+
+    public Trial With(Action<SharedPath> change)
+    {
+        change(Path);
+        return this;
+    }
+
+    /// <summary>All processes run for 1 ms on average, and then wait 0.5 to 3 ms on average for a processor.</summary>
+    public Trial Starved() => With(_ => _starved = Draw(0.5, 3));
+
+    public Trial Far() => Link(Draw(256e3, 1e6), 50, Draw(6e6, 18e6));
+
+    /// <summary>A link with a queue in bytes, a round trip in milliseconds, and a rate in bytes per second.</summary>
+    public Trial Link(double queue, double? rtt = null, double? rate = null)
+    {
+        Path.Rtt = Ms(rtt ?? (seed % 3) switch { 0 => 0.1, 1 => 2, _ => 20 } * Draw(0.8, 1.25));
+        (Path.Rate, Path.Queue, Path.Receiver) = (rate ?? Draw(12e6, 32e6), queue, NewHost());
+        Path.ShaperBurst = IsBusy && rate is null ? Ms(1) : 0;
+        return this;
+    }
+
+    public Trial Policed(double bucketSeconds, double leastRate = 5e6, double mostRate = 30e6)
+    {
+        var (rate, countsPackets) = (Draw(leastRate, mostRate), _draw.Next(3) == 0);
+        rate /= countsPackets ? Packet.FullSize : 1;
+        Path.Policer = new Policer(rate, rate * bucketSeconds, countsPackets);
+        return Link(4e6, rate: 250e6);
+    }
+
+    public void Alone(double warmUp = 2, double seconds = 4)
+    {
+        AddOwn();
+        Report(Measure(warmUp, seconds));
+    }
+
+    public void BesideTcp(bool afterwards = false, double seconds = 10)
+    {
+        var (count, isFirst) = (IsMany && Path.Policer is null ? 4 : 1, _draw.Next(2) == 0);
+        if (isFirst)
+        {
+            AddOwn();
+            Path.Run(seconds / 10);
+        }
+        var flows = Enumerable.Range(0, count).Select(_ => new KernelFlow(Path)).ToList();
+        Path.Flows.AddRange(flows);
+        if (!isFirst)
+        {
+            Path.Run(seconds / 10);
+            AddOwn();
+        }
+        var period = Measure(0.3 * seconds, seconds);
+        Figures.AddRange((Figure.Share, period.Own[0] * (count + 1)), (Figure.TcpShare, period.Others / count * (count + 1)));
+        if (!afterwards)
+            return;
+        flows.ForEach(flow => flow.IsStopped = true);
+        period = Measure(5, 2);
+        Figures.AddRange((Figure.RateAfterwards, period.Own[0]), (Figure.WaitAfterwards, period.Wait));
+    }
+
+    public void Senders()
+    {
+        Path.Receiver.Buffer = SmallSocket;
+        var apart = _draw.Next(2) == 0 ? 0 : Draw(0.01, 0.3);
+        for (var i = 0; i < (IsMany ? 8 : 2); i++, Path.Run(apart))
+            AddOwn();
+        var period = Measure(3, 8);
+        Report(period);
+        Figures.Add((Figure.Slowest, period.Own.Min() / period.Own.Max()));
+    }
+
+    /// <summary>After a pause in seconds, all senders send their large messages at once. That happens six times.</summary>
+    public void Bursts(int senders, int messages, double pause)
+    {
+        for (var i = 0; i < senders; i++)
+            AddOwn();
+        _own.ForEach(flow => flow.Wanted = 0);
+        var ideal = 1e9 * senders * messages * ConnectionFlow.Large / ConnectionFlow.Payload / Path.Rate + Path.Rtt / 2;
+        var times = new long[6];
+        for (var i = 0; i < times.Length; i++)
+        {
+            Path.Run(pause);
+            var start = Path.Now;
+            _own.ForEach(flow => flow.Add(messages));
+            while (_own.Exists(flow => flow.Arrived < flow.Wanted) && Path.Now - start < Ms(20_000))
+                Path.Run(0.0002);
+            times[i] = Path.Now - start;
+        }
+        Figures.AddRange(
+            (Figure.First, ideal / times[0]), (Figure.Later, ideal / times.Skip(1).Average()), (Figure.Dropped, Dropped()));
+    }
+
+    /// <summary>The receiver pauses for so many of each 100 ms, as in a container with a processor limit.</summary>
+    public void Throttled(double pause) => Paused(_ => (100 - pause, pause));
+
+    /// <summary>The rate refers to the time in which the receiver runs, so a large buffer can make it exceed 1.</summary>
+    public void Paused(Func<Random, (double Run, double Pause)> pauses)
+    {
+        var random = new Random(_draw.Next());
+        Path.Receiver = new Host(() => pauses(random)) { Buffer = IsMany ? SmallSocket : 4 << 20 };
+        AddOwn();
+        Path.Run(2);
+        var before = Path.Receiver.Paused;
+        var rate = Measure(0, 6).Own[0] / (1 - (Path.Receiver.Paused - before) / 6e9);
+        Figures.AddRange((Figure.Rate, rate), (Figure.Dropped, Dropped()));
+    }
+
+    /// <summary>The path changes during a transfer. The measurement begins 3 s later.</summary>
+    public void Changed(Action<SharedPath> change)
+    {
+        AddOwn();
+        Path.Run(Draw(2, 3));
+        change(Path);
+        Report(Measure(3, 3));
+    }
+
+    // A busy host waits for a processor every 20 ms on average: for up to 2 ms, and one time in ten for up to 12 ms.
+    private Host NewHost()
+    {
+        var random = new Random(_draw.Next());
+        if (_starved > 0)
+            return new Host(() => (Exponential(1), Exponential(_starved)));
+        return new Host(IsBusy ? () => (Exponential(20), random.NextDouble() * (random.Next(10) == 0 ? 12 : 2)) : null);
+
+        double Exponential(double mean) => -mean * Math.Log(1 - random.NextDouble());
+    }
+
+    private void AddOwn()
+    {
+        _own.Add(new ConnectionFlow(Path, control, NewHost(), asks: _own.Count == 0));
+        Path.Flows.Add(_own[^1]);
+    }
+
+    private Period Measure(double warmUp, double seconds)
+    {
+        Path.Run(warmUp);
+        Path.Flows.ForEach(flow => (flow.Delivered, flow.Offered, flow.Dropped) = (0, 0, 0));
+        _own[0].Latencies.Clear();
+        Path.Run(seconds);
+        var waits = _own[0].Latencies.Concat(_own[0].Asked.Select(at => Path.Now - at)).Order().ToList();
+        var wait = (waits[(int)(0.99 * waits.Count)] - Path.Rtt / 2) / 1e6;
+        return new Period([.. _own.Select(Share)], Path.Flows.Except(_own).Sum(Share), wait);
+
+        double Share(Flow flow) => flow.Delivered / seconds / Path.Capacity;
+    }
+
+    private double Dropped() => 100.0 * _own.Sum(flow => flow.Dropped) / Math.Max(1, _own.Sum(flow => flow.Offered));
+
+    private void Report(Period period) =>
+        Figures.AddRange((Figure.Rate, period.Own.Sum()), (Figure.Dropped, Dropped()), (Figure.Wait, period.Wait));
+
+    private sealed record Period(double[] Own, double Others, double Wait);
+}
