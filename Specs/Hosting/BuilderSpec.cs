@@ -143,18 +143,24 @@ public sealed class BuilderSpec
     {
         // The lowest address may start a cluster.
         int[] ports = [.. FreePorts(2).Order()];
-        await using var running = await Discover(ports[1], ports);
+
+        // It only answers probes. If its own search found it as the only member, Akka would crash on an empty list of seed nodes.
+        await using var running = await Discover(ports[1], ports, searches: false);
         Akka.Cluster.Cluster.Get(running.System).Join(running.Address);
         await running.HasMembers(1);
 
         await using var refused = await Discover(ports[0], ports, clusterId: "other");
 
-        await Eventually.Holds(() => refused.Health().Result.Status == HealthStatus.Unhealthy, () => "The node is ready.");
+        await Eventually.Holds(
+            () => refused.Health().Result.Status == HealthStatus.Unhealthy,
+            () => $"{refused.Address} is ready: {refused.Health().Result.Entries["actor-udp"].Description} "
+                + $"Members: {string.Join(", ", Akka.Cluster.Cluster.Get(refused.System).State.Members)}");
         Assert.Contains("ClusterMismatch", (await refused.Health()).Entries["actor-udp"].Description, StringComparison.Ordinal);
         Assert.Empty(Akka.Cluster.Cluster.Get(refused.System).State.Members);
     }
 
-    private static Task<HostedNode> Discover(int port, int[] ports, string clusterId = "default") => HostedNode.Start(akka => akka
+    private static Task<HostedNode> Discover(
+        int port, int[] ports, string clusterId = "default", bool searches = true) => HostedNode.Start(akka => akka
         .WithRemoting("127.0.0.1", 0)
         .WithClustering()
         .WithClusterBootstrap(
@@ -168,7 +174,7 @@ public sealed class BuilderSpec
         .WithConfigDiscovery(options => options.Services =
             [new Service { Name = "shop", Endpoints = [.. ports.Select(each => $"127.0.0.1:{each}")] }])
         .WithActorUdp(settings => settings with { ClusterId = clusterId })
-        .AddStartup((system, _) => StartBootstrap(system, port)));
+        .AddStartup((system, _) => StartBootstrap(system, port, searches)));
 
     private static Task<HostedNode> Start(string order) => HostedNode.Start(akka =>
     {
@@ -192,7 +198,7 @@ public sealed class BuilderSpec
     }
 
     // AkkaManagement.Start() needs a version of Ceen.Httpd that isn't available everywhere.
-    private static Task StartBootstrap(ActorSystem system, int port)
+    private static Task StartBootstrap(ActorSystem system, int port, bool searches)
     {
         var bootstrap = ClusterBootstrap.Get(system);
         var address = new IPEndPoint(IPAddress.Loopback, port);
@@ -201,7 +207,7 @@ public sealed class BuilderSpec
         system.RegisterOnTermination(stopped.Cancel);
         var server = new ServerConfig { Router = new AkkaRouter(system, bootstrap.Routes(settings)) };
         _ = HttpServer.ListenAsync(address, usessl: false, server, stopped.Token);
-        return bootstrap.Start();
+        return searches ? bootstrap.Start() : Task.CompletedTask;
     }
 
     private static int[] FreePorts(int count)
