@@ -79,6 +79,8 @@ internal sealed class ClusterFeatures(UdpRemoting remoting) : IClusterFeatures
         var cluster = _cluster = Cluster.Get(remoting.System);
         remoting.Liveness.Start(new(cluster.FailureDetector, cluster.Settings.FailureDetectorConfig, IsOfCluster: true));
         _members = remoting.System.SystemActorOf(ClusterPeers.Props(remoting), "actor-udp-cluster");
+        if (HandOff is not null)
+            remoting.System.SystemActorOf(OrdinaryDispatcher.For(AkkaProps.Create<NodeGate.Actor>()), NodeGate.Name);
         if (!remoting.Core.Settings.FastFailover)
             return;
         FailoverInternals.Feature(remoting.System).Require();

@@ -55,11 +55,16 @@ internal class TracedQueue(IMessageQueue inner, ActorRole role)
 
     public void CleanUp(IActorRef owner, IMessageQueue deadletters)
     {
+        (inner as GatedQueue)?.CleanUp(owner, deadletters);
         while (TryTake(out var envelope))
-        {
-            using var scope = new TraceScope((envelope.Sender as TracedSender)?.Trace);
-            deadletters.Enqueue(owner, new Envelope(envelope.Message, TracedSender.Remove(envelope.Sender)));
-        }
+            Drop(owner, envelope, deadletters);
+    }
+
+    /// <summary>Makes a message a dead letter, in its trace.</summary>
+    public static void Drop(IActorRef owner, Envelope envelope, IMessageQueue deadletters)
+    {
+        using var scope = new TraceScope((envelope.Sender as TracedSender)?.Trace);
+        deadletters.Enqueue(owner, new Envelope(envelope.Message, TracedSender.Remove(envelope.Sender)));
     }
 
     /// <summary>Takes the next message. The turn of the last one is over.</summary>

@@ -21,9 +21,19 @@ internal static class HandOffLimits
     /// <summary>How often a wait is examined, in nanoseconds.</summary>
     public const long Interval = 10 * MonotonicNanos.PerMillisecond;
 
-    /// <summary>
-    /// The limit in nanoseconds. Together they are below the 9 s after which Akka stops the region of a leaving node.
-    /// </summary>
+    /// <summary>How often a relay checks that its target stays, in nanoseconds.</summary>
+    public const long RelayInterval = 10 * Interval;
+
+    /// <summary>The limit of a drain that keeps making progress, in nanoseconds.</summary>
+    public const long LongestDrain = 8 * MonotonicNanos.PerSecond;
+
+    /// <summary>The limit for an entity that waits for a shard that is stopping, in nanoseconds.</summary>
+    public const long Blocked = 800 * MonotonicNanos.PerMillisecond;
+
+    /// <summary>How many messages a relay or a singleton's proxy holds back. It is Akka's default for a region.</summary>
+    public const int Held = 100_000;
+
+    /// <summary>The limit in nanoseconds. That of a drain begins again with each progress.</summary>
     public static long Limit(this HandOffWait wait) => MonotonicNanos.PerSecond * wait switch
     {
         HandOffWait.Fence or HandOffWait.Start => 2,

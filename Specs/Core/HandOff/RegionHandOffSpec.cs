@@ -114,6 +114,12 @@ public sealed class RegionHandOffSpec
 
         public bool HasBuffers => false;
 
+        public bool CanRelay => true;
+
+        public bool KeepsCoordinator => false;
+
+        public void BeginRelay() => Done.Add("relay");
+
         public string? HomeOf(string shard) => Home;
 
         public bool HasBuffer(string shard) => false;

@@ -1,3 +1,4 @@
+using ActorUdp.Protocol;
 using Akka.Cluster;
 
 namespace ActorUdp.Remote;
@@ -6,24 +7,24 @@ namespace ActorUdp.Remote;
 /// Keeps the replicator of a leaving node alive while other nodes count on it. In a small cluster, each write of Akka's sharding
 /// needs all replicators, so one that has stopped makes it wait for seconds, or fail. Thread-safe.
 /// </summary>
-internal sealed class ReplicatorExit(ActorSystem system, TimeProvider time)
+internal sealed class ReplicatorExit(HandOffContext context)
 {
-    private static readonly TimeSpan _limit = TimeSpan.FromSeconds(4);
-    private static readonly TimeSpan _interval = TimeSpan.FromMilliseconds(100);
+    private const long Limit = 4 * MonotonicNanos.PerSecond;
+    private const long SettleTime = 100 * MonotonicNanos.PerMillisecond;
 
     private int _isStarted;
     private volatile bool _remembersEntities;
     private volatile bool _lingers;
 
-    private Cluster Cluster => Cluster.Get(system);
+    private Cluster Cluster => context.Membership.Cluster;
 
     /// <summary>Returns the gate for a replicator of Akka's sharding.</summary>
-    public MailboxGate NewGate(HandOffContext context, IActorRef replicator)
+    public MailboxGate NewGate(IActorRef replicator)
     {
         if (Interlocked.Exchange(ref _isStarted, 1) == 0)
         {
-            AddTask(CoordinatedShutdown.PhaseClusterExiting, WaitUntilSeenAsync);
-            AddTask(CoordinatedShutdown.PhaseClusterShutdown, LingerAsync);
+            context.Departure.AddTask(CoordinatedShutdown.PhaseClusterExiting, WaitUntilSeenAsync);
+            context.Departure.AddTask(CoordinatedShutdown.PhaseClusterShutdown, LingerAsync);
         }
         return new ReplicatorGate(context, replicator, this);
     }
@@ -31,49 +32,43 @@ internal sealed class ReplicatorExit(ActorSystem system, TimeProvider time)
     /// <summary>A region stores its remembered entities with the replicators.</summary>
     public void OnRemembersEntities() => _remembersEntities = true;
 
-    private void AddTask(string phase, Func<TimeSpan, Task> wait)
-    {
-        var shutdown = CoordinatedShutdown.Get(system);
-        shutdown.AddTask(phase, "actor-udp-replicator", async () =>
-        {
-            await wait(TimeSpan.FromTicks(Math.Min(_limit.Ticks, shutdown.Timeout(phase).Ticks * 4 / 5))).ConfigureAwait(false);
-            return Done.Instance;
-        });
-    }
-
     /// <summary>A coordinator leaves this node out of its writes when its own node has seen that this one exits.</summary>
-    private async Task WaitUntilSeenAsync(TimeSpan limit)
+    private async Task WaitUntilSeenAsync(long limit)
     {
-        var start = time.GetTimestamp();
-        _lingers = _remembersEntities && Others().Any();
+        _lingers = _remembersEntities;
 
-        // Twice in a row, because the view of the cluster changes in steps, and for the writes that have just begun.
-        for (var looks = 0; Others().Any() && time.GetElapsedTime(start) < limit;)
-        {
-            var isSeen = Cluster.SelfMember.Status == MemberStatus.Exiting && Others().All(Cluster.State.SeenBy.Contains);
-            if ((looks = isSeen ? looks + 1 : 0) == 2)
-                break;
-            await Task.Delay(_interval, time).ConfigureAwait(false);
-        }
+        // A little longer, because the view of the cluster changes in steps, and for the writes that have just begun.
+        var unseenAt = context.Now.Value;
+        await context.UntilAsync(
+            () =>
+            {
+                if (Cluster.SelfMember.Status != MemberStatus.Exiting || !Others().All(Cluster.State.SeenBy.Contains))
+                    unseenAt = context.Now.Value;
+                return !Others().Any() || context.Now.Value - unseenAt >= SettleTime;
+            },
+            Math.Min(limit, 2 * Limit)).ConfigureAwait(false);
+        _lingers &= Others().Any();
     }
 
     /// <summary>
     /// The stores of remembered entities count on this node until they have seen its removal. It can't know when that is, because
     /// it has left the cluster. So it waits for the leader's next turn and three rounds of gossip.
     /// </summary>
-    private async Task LingerAsync(TimeSpan limit)
+    private async Task LingerAsync(long limit)
     {
-        var wait = Cluster.Settings.LeaderActionsInterval + (3 * Cluster.Settings.GossipInterval);
-        if (_lingers)
-            await Task.Delay(wait < limit ? wait : limit, time).ConfigureAwait(false);
+        var wait = MonotonicNanos.ToNanos(Cluster.Settings.LeaderActionsInterval + (3 * Cluster.Settings.GossipInterval));
+
+        // Actors that haven't stopped must end at once, because the margin runs from the removal.
+        await context.UntilAsync(() => !_lingers || context.HostsActors, Math.Min(wait, Math.Min(limit, Limit)))
+            .ConfigureAwait(false);
         _lingers = false;
     }
 
     /// <summary>The members that stay; none unless this node leaves a cluster whose members are all reachable.</summary>
+    /// <remarks>Akka's view may still say that this node is Up.</remarks>
     private IEnumerable<Address> Others() =>
-        Cluster is { IsTerminated: false, State: { Unreachable.Count: 0 } state }
-            && Cluster.SelfMember.Status is MemberStatus.Leaving or MemberStatus.Exiting
-            ? state.Members.Where(member => member.Status == MemberStatus.Up).Select(member => member.Address)
+        context.Membership is { MayWait: true, AreAllReachable: true } members && context.Departure.Neighbours.AnyStays()
+            ? members.Others().Where(member => member.Status == MemberStatus.Up).Select(member => member.Address)
             : [];
 
     /// <summary>

@@ -1,0 +1,55 @@
+using ActorUdp.Remote;
+using Akka;
+using Akka.Actor;
+using Akka.DependencyInjection;
+using Akka.Hosting;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
+
+namespace ActorUdp.Hosting;
+
+/// <summary>
+/// Lets the web server finish its open requests before the node leaves. At SIGTERM, Akka would otherwise shut down first, and only
+/// then let .NET's host see the signal.
+/// </summary>
+internal static class WebRequests
+{
+    private const string Hook = "akka.coordinated-shutdown.run-by-clr-shutdown-hook";
+
+    // By name, because programs without ASP.NET Core lack it.
+    private const string Server = "Microsoft.AspNetCore.Hosting.Server.IServer, Microsoft.AspNetCore.Hosting.Server.Abstractions";
+
+    private static readonly TimeSpan _limit = TimeSpan.FromSeconds(3);
+
+    public static void FinishFirst(AkkaConfigurationBuilder builder, ActorSystem system)
+    {
+        if ((builder.Configuration.HasValue && builder.Configuration.Value.HasPath(Hook))
+            || UdpRemoting.Of(system)?.Core.Settings.LosslessHandOff != true || Type.GetType(Server) is not { } type)
+        {
+            return;
+        }
+        var services = DependencyResolver.For(system).Resolver;
+        if (services.GetService(type) is not { } server || services.GetService<IHostApplicationLifetime>() is not { } host)
+            return;
+        var stop = type.GetMethod("StopAsync")!.CreateDelegate<Func<CancellationToken, Task>>(server);
+        var timeout = services.GetService<IOptions<HostOptions>>().Value.ShutdownTimeout;
+        var shutdown = CoordinatedShutdown.Get(system);
+        shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "actor-udp-web-requests", async () =>
+        {
+            // A node that was downed must not wait. The host stops after the actor system in any case.
+            if (shutdown.ShutdownReason is CoordinatedShutdown.ClrExitReason && host.ApplicationStarted.IsCancellationRequested)
+            {
+                var phase = shutdown.Timeout(CoordinatedShutdown.PhaseBeforeServiceUnbind) * 0.8;
+                await Task.WhenAny(Task.Run(StopAsync), Task.Delay(phase < _limit ? phase : _limit)).ConfigureAwait(false);
+            }
+            return Done.Instance;
+        });
+
+        async Task StopAsync()
+        {
+            host.StopApplication();
+            using var abort = new CancellationTokenSource(timeout);
+            await stop(abort.Token).ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,32 @@
+using System.Collections.Immutable;
+
+namespace ActorUdp.Remote;
+
+/// <summary>The singleton managers of this node, including those of shard coordinators. Thread-safe.</summary>
+internal sealed class LocalSingletons
+{
+    private ImmutableList<Manager> _managers = [];
+
+    public IEnumerable<Manager> Managers => Volatile.Read(ref _managers).Where(manager => manager.Actor is ActorRefWithCell);
+
+    public IEnumerable<Manager> Running => Managers.Where(manager => manager.Singleton is not null);
+
+    /// <summary>A manager is being created.</summary>
+    public void Add(IInternalActorRef parent, string name, string? role) => ImmutableInterlocked.Update(
+        ref _managers, all => all.RemoveAll(old => old.HasStopped || (old.Name == name && old.Parent.Equals(parent)))
+            .Add(new(parent, name, role)));
+
+    public sealed record Manager(IInternalActorRef Parent, string Name, string? Role)
+    {
+        public IActorRef Actor => Parent.GetChild([Name]);
+
+        /// <summary>Null if it doesn't run here.</summary>
+        public IActorRef? Singleton => ActorInternals.ChildrenOf(Actor).FirstOrDefault(HandOffInternals.IsSingleton);
+
+        public bool IsOfCoordinator => MailboxGate.Of(Parent) is not null;
+
+        // Its name is reserved while it is being created.
+        public bool HasStopped =>
+            Parent is ActorRefWithCell { Underlying: var cell } && !cell.TryGetChildStatsByName(Name, out _);
+    }
+}
