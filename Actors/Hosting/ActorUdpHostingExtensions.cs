@@ -1,11 +1,9 @@
 using ActorUdp.Configuration;
 using ActorUdp.Remote;
-using ActorUdp.Security;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
 using Akka.Hosting;
-using Akka.Remote.Transport.DotNetty;
 
 namespace ActorUdp.Hosting;
 
@@ -70,32 +68,11 @@ public static class ActorUdpHostingExtensions
                     TransportLog.Of(system).Warning("{Problem}", warning);
             });
         }
-        if ((options.Tls ?? settings.CreateTls()) is { } tls)
-        {
-            var setup = new TlsSetup(tls);
-
-            // The second one is for nodes without TCP.
-            builder.AddHocon($"{RemotingInternals.EnableSsl} = on\nactor-udp.tls.enabled = on", HoconAddMode.Prepend)
-                .AddSetup(setup);
-            if (tls.HasCertificate)
-                AddForTcp(builder, AkkaTls.ToAkka(setup));
-        }
+        TlsHosting.Add(builder, options, settings);
         if (options.Settings is { } change)
             builder.AddHocon(change(settings.Settings).ToConfig(settings.Settings), HoconAddMode.Prepend);
         return WithProvider(builder);
     }
-
-    // Of several such setups, only one applies. AkkaTls warns if that is another one.
-    private static void AddForTcp(AkkaConfigurationBuilder builder, DotNettySslSetup own) =>
-        builder.AddSetup(own).AddStartup((system, _) =>
-        {
-            var hasOthers = builder.Setups.OfType<DotNettySslSetup>().Count() > 1;
-            if (hasOthers && system.Settings.Setup.Get<DotNettySslSetup>().Value == own)
-            {
-                TransportLog.Of(system).Warning(
-                    "DotNettySslSetup, or Ssl in WithRemoting, has no effect, because TlsOptions provides the certificate.");
-            }
-        });
 
     private static AkkaConfigurationBuilder WithProvider(AkkaConfigurationBuilder builder)
     {

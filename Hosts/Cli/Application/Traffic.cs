@@ -43,6 +43,12 @@ internal enum Traffic
     FromConsumer,
 }
 
+internal static class TrafficRules
+{
+    /// <summary>Whether a kind breaks a rule of docs/deployments.md, so that a deployment may lose its requests.</summary>
+    public static bool HasRule(this Traffic kind) => kind is Traffic.Tasks or Traffic.Waiting;
+}
+
 /// <summary>A message that the ledger follows.</summary>
 /// <param name="Kind">What the recipient does with it.</param>
 /// <param name="Node">The name of the sender's node.</param>

@@ -9,7 +9,7 @@ public sealed class OrderServiceSpec(ITestOutputHelper output)
     private static readonly TimeSpan _time = TimeSpan.FromSeconds(3);
 
     [Fact]
-    public async Task A_stable_cluster_harms_no_traffic_and_a_leaving_node_no_orders()
+    public async Task Neither_a_stable_cluster_nor_a_leaving_node_harms_traffic()
     {
         await using var service = await Start(seedOfB: "a");
 
@@ -21,11 +21,8 @@ public sealed class OrderServiceSpec(ITestOutputHelper output)
         foreach (var (kind, verdict) in left)
             output.WriteLine($"{kind}: {verdict.Sent} sent; {SimulatedService.HarmOf(verdict)}");
         Assert.Equal(Enum.GetValues<Traffic>(), stable.Keys);
-
-        // With any transport, a PoisonPill overtakes the requests that a persistent actor has stashed.
-        stable[Traffic.Passivation].Lost.Clear();
         Assert.All(stable.Values, verdict => Assert.Empty(SimulatedService.HarmOf(verdict)));
-        Assert.True(left[Traffic.Orders].IsFlawless, SimulatedService.HarmOf(left[Traffic.Orders]));
+        Assert.All(left.Where(kind => !kind.Key.HasRule()), kind => Assert.Empty(SimulatedService.HarmOf(kind.Value)));
         Assert.All(left.Values, verdict => Assert.Empty(verdict.Twice.Concat(verdict.Repeated).Concat(verdict.Wrong)));
     }
 

@@ -3,7 +3,6 @@ using System.Diagnostics;
 using ActorUdp.Cli.Application;
 using ActorUdp.Specs.TestKit.Deployments;
 using ActorUdp.Specs.TestKit.Failover;
-using Akka;
 using Akka.Cluster;
 
 namespace ActorUdp.Specs.TestKit.Application;
@@ -23,7 +22,13 @@ internal sealed class SimulatedService(int seed, string settings = "") : IAsyncD
 
     public SimulatedNetwork Network { get; } = new(seed, SimulatedTime.Virtual, _limit);
 
-    private long Now => (long)(Network.Elapsed.TotalSeconds * Stopwatch.Frequency);
+    /// <summary>The warnings and errors of all nodes, and their steps.</summary>
+    public ConcurrentQueue<string> Log { get; } = [];
+
+    /// <summary>The nodes that run, and haven't begun to leave. The oldest is first.</summary>
+    public string[] Staying => [.. _staying.Select(service => service.Node).Where(name => Network[name].IsRunning)];
+
+    public long Now => (long)(Network.Elapsed.TotalSeconds * Stopwatch.Frequency);
 
     /// <summary>For example "2 lost, 1 wrong". Empty if there is no harm.</summary>
     public static string HarmOf(TrafficVerdict verdict) => string.Join(
@@ -32,16 +37,23 @@ internal sealed class SimulatedService(int seed, string settings = "") : IAsyncD
     /// <summary>Starts a node, and waits until it is up.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="seedNode">The node to join. Its own name begins a cluster.</param>
-    public async Task Join(string name, string seedNode)
+    /// <param name="own">Settings of this node only.</param>
+    public async Task Join(string name, string seedNode, string own = "")
     {
         var system = Network.CreateNode(name, $$"""
-            akka { actor.provider = cluster, loggers = [], log-dead-letters = off }
-            akka.cluster.sharding { state-store-mode = ddata, distributed-data.durable.keys = [] }
+            akka { actor.provider = cluster, loggers = [], log-dead-letters = off, cluster.roles = [worker] }
+            akka.cluster.sharding { role = worker, state-store-mode = ddata, distributed-data.durable.keys = [] }
             {{AkkasTimes.Settings}}
             {{Database.Settings}}
             {{settings}}
+            {{own}}
             """).System;
         _database.Attach(system);
+        Note(name, "starts");
+        var listener = system.ActorOf(Props.Create(() => new Listener(this, name)));
+        system.EventStream.Subscribe(listener, typeof(Warning));
+        system.EventStream.Subscribe(listener, typeof(Error));
+        Cluster.Get(system).Subscribe(listener, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
         _staying.Add(new OrderService(system, name, _plan, () => Now, _entries.Enqueue));
         _staying[^1].Start();
         var cluster = Cluster.Get(system);
@@ -52,27 +64,44 @@ internal sealed class SimulatedService(int seed, string settings = "") : IAsyncD
     /// <summary>Lets all nodes send from now on, and advances the time.</summary>
     public async Task Work(TimeSpan time, int rate = Rate)
     {
-        foreach (var service in _staying)
-            await service.SendAsync(rate);
+        foreach (var service in _staying.Where(service => Network[service.Node].IsRunning))
+            _ = service.SendAsync(rate);
         await Network.Advance(time);
     }
 
     /// <summary>Shuts a node down as SIGTERM does, and waits until it has ended.</summary>
     public async Task Leave(string name)
     {
-        // The first phases run on the thread pool, while virtual time could run ahead.
-        var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var shutdown = CoordinatedShutdown.Get(Network[name].System);
-        shutdown.AddTask(CoordinatedShutdown.PhaseClusterShardingShutdownRegion, "begun", () =>
-        {
-            begun.SetResult();
-            return Task.FromResult(Done.Instance);
-        });
-        _ = shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance);
-        await begun.Task.WaitAsync(_limit);
-        await Until(() => !Network[name].IsRunning);
-        OnEnded(name);
+        BeginLeave(name);
+        await HasEnded(name);
     }
+
+    /// <param name="name">The node.</param>
+    /// <param name="by">The node that calls <c>Cluster.Leave</c>; null: SIGTERM.</param>
+    public void BeginLeave(string name, string? by = null)
+    {
+        Note(name, $"leaves {by}");
+        _staying.RemoveAll(service => service.Node == name);
+        if (by is null)
+            Network.Alone(() => CoordinatedShutdown.Get(Network[name].System).Run(CoordinatedShutdown.ClrExitReason.Instance));
+        else
+            Cluster.Get(Network[by].System).Leave(Cluster.Get(Network[name].System).SelfAddress);
+    }
+
+    public bool IsShuttingDown(string name) => CoordinatedShutdown.Get(Network[name].System).ShutdownReason is not null;
+
+    public Task HasEnded(params string[] names)
+    {
+        var running = names.ToList();
+        return Until(() =>
+        {
+            running.FindAll(name => !Network[name].IsRunning).ForEach(OnEnded);
+            running.RemoveAll(name => !Network[name].IsRunning);
+            return running is [];
+        });
+    }
+
+    public void Note(string node, object text) => Log.Enqueue($"{Network.Elapsed.TotalSeconds:0.00} s, {node}: {text}");
 
     public async Task Crash(string name)
     {
@@ -81,11 +110,12 @@ internal sealed class SimulatedService(int seed, string settings = "") : IAsyncD
     }
 
     /// <summary>Stops all requests, and waits until the ledger gets no more entries.</summary>
-    public async Task<SortedDictionary<Traffic, TrafficVerdict>> Judge()
+    /// <param name="since">Earlier requests don't count.</param>
+    public async Task<SortedDictionary<Traffic, TrafficVerdict>> Judge(long since = 0)
     {
         for (var before = -1; _entries.Count is var now && now != before; before = now)
             await Work(1.5 * Cart.Patience, rate: 0);
-        return Ledger.Judge(_entries);
+        return Ledger.Judge(_entries.Where(entry => !(entry.Request?.SentAt < since)));
     }
 
     public ValueTask DisposeAsync() => Network.DisposeAsync();
@@ -93,6 +123,7 @@ internal sealed class SimulatedService(int seed, string settings = "") : IAsyncD
     private void OnEnded(string name)
     {
         _staying.RemoveAll(service => service.Node == name);
+        Note(name, "has ended");
         _entries.Enqueue(new Entry(Step.NodeEnded, Now, name));
     }
 
@@ -100,5 +131,16 @@ internal sealed class SimulatedService(int seed, string settings = "") : IAsyncD
     {
         for (var end = Network.Elapsed + _limit; !holds(); await Network.Advance(_step))
             Assert.True(Network.Elapsed < end, "A node doesn't join or end.");
+    }
+
+    private sealed class Listener(SimulatedService service, string node) : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+            if (message is LogEvent entry)
+                service.Note(node, entry.Message);
+            else if (message is ClusterEvent.IMemberEvent { Member: var member } && member.Address.Host == node)
+                service.Note(node, member.Status);
+        }
     }
 }

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using ActorUdp.Specs.TestKit.Failover;
-using Akka;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
 
@@ -17,7 +16,6 @@ internal sealed class DeployedCluster(int seed, string settings) : IAsyncDisposa
 
     private static readonly TimeSpan _limit = TimeSpan.FromMinutes(2);
 
-    // Akka's shutdown continues on the thread pool. Small steps keep virtual time from running away meanwhile.
     private static readonly TimeSpan _step = TimeSpan.FromMilliseconds(20);
 
     private readonly Lock _lock = new();
@@ -38,6 +36,9 @@ internal sealed class DeployedCluster(int seed, string settings) : IAsyncDisposa
     public Lives Lives => field ??= new(Network);
 
     public ConcurrentQueue<string> Warnings { get; } = [];
+
+    /// <summary>Starts further actors on a node, before it joins.</summary>
+    public Action<SimulatedNode>? OnNode { get; init; }
 
     /// <summary>Called before each step of time.</summary>
     public Action? OnStep { get; set; }
@@ -71,7 +72,7 @@ internal sealed class DeployedCluster(int seed, string settings) : IAsyncDisposa
             {{settings}}
             {{own}}
             """);
-        var (system, lives) = (node.System, Lives);
+        var system = node.System;
         Database.Attach(system);
         LongJob.Of(node);
         var listener = system.ActorOf(Props.Create(() => new Listener(this, name)));
@@ -81,18 +82,16 @@ internal sealed class DeployedCluster(int seed, string settings) : IAsyncDisposa
         var options = ClusterShardingSettings.Create(system);
         _regions[name] = name[0] == 'p' ? sharding.StartProxy(Type, "worker", new Entities.Extractor()) : sharding.Start(
             Type,
-            id => Entities.PropsOf(id, SurroundingsOf(id)).WithDispatcher(LongJob.Dispatcher),
+            id => Entities.PropsOf(id, SurroundingsOf(id, node)).WithDispatcher(LongJob.Dispatcher),
             options,
             new Entities.Extractor(),
             Placement ?? sharding.DefaultShardAllocationStrategy(options),
             PoisonPill.Instance);
+        OnNode?.Invoke(node);
         var cluster = Cluster.Get(system);
         cluster.JoinSeedNodes(Staying is [] ? [cluster.SelfAddress] : [.. Staying.Select(AddressOf)]);
         Assert.True(await Pass(_limit, () => cluster.SelfMember.Status == MemberStatus.Up), $"{name} doesn't join.");
         Staying.Add(name);
-
-        Surroundings SurroundingsOf(string id) =>
-            new(OnProcessed, () => lives.OnStarted(id, node), () => lives.OnStopped(id, node), () => Database.Delay);
     }
 
     /// <summary>Begins the orderly shutdown of a node, as SIGTERM does. It sends no more commands.</summary>
@@ -100,31 +99,30 @@ internal sealed class DeployedCluster(int seed, string settings) : IAsyncDisposa
     {
         Staying.Remove(name);
         _leaving.Add(name);
-
-        // The first phases run on the thread pool, while virtual time could run ahead.
-        var (shutdown, begun) = (CoordinatedShutdown.Get(Network[name].System), new ManualResetEventSlim());
-        shutdown.AddTask(CoordinatedShutdown.PhaseClusterShardingShutdownRegion, "begun", () =>
-        {
-            begun.Set();
-            return Task.FromResult(Done.Instance);
-        });
-        _ = shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance);
-        Assert.True(begun.Wait(_limit), "The shutdown doesn't begin.");
+        Network.Alone(() => CoordinatedShutdown.Get(Network[name].System).Run(CoordinatedShutdown.ClrExitReason.Instance));
     }
 
     public async Task AllHaveLeft() =>
         Assert.True(await Pass(_limit, () => _leaving.All(name => !Network[name].IsRunning)), "A node doesn't end.");
 
-    public void Send(string from, int shard, EntityKind kind, int count = 1)
+    /// <param name="from">The sender's node.</param>
+    /// <param name="shard">The entity's shard.</param>
+    /// <param name="kind">The entity's kind.</param>
+    /// <param name="count">The number of commands.</param>
+    /// <param name="to">Null: the node's region, as an application looks it up.</param>
+    public void Send(string from, int shard, EntityKind kind, int count = 1, IActorRef? to = null)
     {
         for (var i = 0; i < count; i++)
         {
             var command = new Command(shard, kind, from, ++_sent);
             lock (_lock)
                 _open[command] = Network.Elapsed;
-            _regions[from].Tell(command, ActorRefs.NoSender);
+            (to ?? ClusterSharding.Get(Network[from].System).ShardRegion(Type)).Tell(command, ActorRefs.NoSender);
         }
     }
+
+    public Surroundings SurroundingsOf(string id, SimulatedNode node) =>
+        new(OnProcessed, () => Lives.OnStarted(id, node), () => Lives.OnStopped(id, node), () => Database.Delay);
 
     /// <summary>Advances the time in small steps.</summary>
     /// <returns>Whether the condition has become true.</returns>

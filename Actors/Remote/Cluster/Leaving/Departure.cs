@@ -131,7 +131,7 @@ internal sealed class Departure
             () => !moving.Any(manager => manager.Singleton is null && IsOnItsWay(manager.Role)), PredecessorLimit);
         moving = moving.Where(manager => manager.Singleton is not null);
         await WhileUpAsync(() => !moving.Any() || !_context.Gates<CoordinatorGate>().Any(gate => gate.IsBusy), MovesLimit);
-        if (moving.Any() && Members is { IsUp: true, AreAllReachable: true })
+        if (moving.Any() && Members is { IsUp: true, IsStuck: false })
         {
             var start = _context.Now;
             var holds = Members.Cluster.State.Members.Where(member => member.Status != MemberStatus.Down)
@@ -194,7 +194,7 @@ internal sealed class Departure
 
     // The leader moves no member while one is unreachable, so nothing is about to be handed over then.
     private ConfiguredTaskAwaitable<bool> WhileUpAsync(Func<bool> isOver, long limit) =>
-        UntilAsync(() => !Members.IsUp || !Members.AreAllReachable || isOver(), limit);
+        UntilAsync(() => !Members.IsUp || Members.IsStuck || isOver(), limit);
 
     private ConfiguredTaskAwaitable<bool> UntilAsync(Func<bool> isOver, long limit = ShardsLeave.Limit) =>
         _context.UntilAsync(

@@ -78,7 +78,7 @@ internal sealed class ProxyGate(HandOffContext context, IActorRef proxy, Relay r
         var next = Successor();
         var state = host is null ? SingletonHost.Unknown
             : !_leaving.ContainsKey(host) ? SingletonHost.Stays
-            : next is not null && members.AreAllReachable ? SingletonHost.Leaves : SingletonHost.IsStuck;
+            : next is not null && !members.IsStuck ? SingletonHost.Leaves : SingletonHost.IsStuck;
         _hold.Update(state, _held.Count, isNeeded: state == SingletonHost.Leaves && _leaving[host!] && Context.IsDraining, now);
         (_isStale, _last) = (false, singleton ?? _last);
         var holds = _hold.IsHolding && next is not null;

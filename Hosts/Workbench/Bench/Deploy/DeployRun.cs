@@ -7,35 +7,63 @@ using ActorUdp.Cli.Processes;
 namespace ActorUdp.Workbench.Bench.Deploy;
 
 /// <summary>What a <see cref="DeployRun"/> does.</summary>
-/// <param name="Replacements">How often a node is replaced.</param>
+/// <param name="Replacements">How often a node is replaced. Each fourth time, two leave together.</param>
 /// <param name="Kinds">The kinds of traffic. The first is <see cref="Traffic.Orders"/>.</param>
 /// <param name="StateStore">Akka's <c>state-store-mode</c>.</param>
 /// <param name="Settings">HOCON for nodes with ActorUdp.</param>
 /// <param name="Postgres">The connection string of the journal's database. Null: the journal uses files.</param>
 internal sealed record DeployPlan(
-    int Replacements, Traffic[] Kinds, string StateStore = "ddata", string Settings = "", string? Postgres = null);
+    int Replacements, Traffic[] Kinds, string StateStore = "ddata", string Settings = "", string? Postgres = null)
+{
+    public const int DefaultShards = 30;
+
+    public int Shards { get; init; } = DefaultShards;
+
+    /// <summary>Whether shards remember their entities, in Akka's default store.</summary>
+    public bool Remembers { get; init; }
+
+    public int Entities => Math.Max(DeployRun.Entities, 3 * Shards);
+}
+
+/// <summary>One or two nodes have left.</summary>
+/// <param name="Began">When they were told to.</param>
+/// <param name="IsPair">Whether they were two.</param>
+/// <param name="Taken">The time until both had ended.</param>
+internal sealed record Replacement(long Began, bool IsPair, TimeSpan Taken);
 
 /// <summary>The result of a <see cref="DeployRun"/>.</summary>
 /// <param name="Kinds">The faults of each kind of traffic.</param>
 /// <param name="Sending">For how long the nodes have sent.</param>
-/// <param name="Began">When the first replacement began.</param>
+/// <param name="Replacements">In their order.</param>
 /// <param name="Timeline">The steps, warnings, faults and long waits.</param>
-internal sealed record DeployResult(IDictionary<Traffic, TrafficVerdict> Kinds, TimeSpan Sending, long Began, Timeline Timeline)
+internal sealed record DeployResult(
+    IDictionary<Traffic, TrafficVerdict> Kinds, TimeSpan Sending, List<Replacement> Replacements, Timeline Timeline)
 {
-    /// <summary>The commands to persistent entities, which ActorUdp must not harm.</summary>
+    /// <summary>The commands to persistent entities.</summary>
     public TrafficVerdict Verdict => Kinds[Traffic.Orders];
+
+    /// <summary>Whether nothing was harmed, except for lost requests of kinds that break a rule.</summary>
+    public bool IsFlawless => Kinds.All(kind => kind.Value.Harms.All(
+        harm => harm.Entries is [] || (kind.Key.HasRule() && harm.Entries == kind.Value.Lost)));
 
     public double Rate => Verdict.Sent / Sending.TotalSeconds;
 
     public int LongWaits => Timed(Verdict).Count(entry => entry.Wait > Timeline.LongWait);
 
-    public IEnumerable<Entry> Timed(TrafficVerdict kind) => kind.Handled.Where(entry => entry.SentAt >= Began);
+    public IEnumerable<Entry> Timed(TrafficVerdict kind) => kind.Handled.Where(entry => entry.SentAt >= Replacements[0].Began);
 
-    public double LongestWaitSeconds(TrafficVerdict kind) => Timed(kind).MaxBy(entry => entry.Wait)?.Wait.TotalSeconds ?? 0;
+    /// <param name="kind">The requests.</param>
+    /// <param name="ofPairs">Whether two nodes have left, or one; null: both.</param>
+    public double LongestWaitSeconds(TrafficVerdict kind, bool? ofPairs = null) => Timed(kind)
+        .Where(entry => ofPairs is null || Replacements.FindLast(one => one.Began <= entry.At)?.IsPair == ofPairs)
+        .MaxBy(entry => entry.Wait)?.Wait.TotalSeconds ?? 0;
+
+    public double LongestLeaveSeconds(bool ofPairs) =>
+        Replacements.Where(one => one.IsPair == ofPairs).MaxBy(one => one.Taken)?.Taken.TotalSeconds ?? 0;
 }
 
 /// <summary>A cluster with one transport, whose workers are replaced while all nodes send commands.</summary>
-internal sealed class DeployRun(ProcessCluster cluster, CancellationToken cancelled)
+internal sealed class DeployRun(ProcessCluster cluster, string durable, CancellationToken cancelled)
 {
     public const int Workers = 3;
 
@@ -53,6 +81,10 @@ internal sealed class DeployRun(ProcessCluster cluster, CancellationToken cancel
     // Shards are still being rebalanced after this time, so some move while the next node leaves.
     private static readonly TimeSpan _betweenReplacements = TimeSpan.FromSeconds(2);
 
+    // Who leaves, by age. The oldest worker is 1, and has the coordinators and the singleton.
+    private static readonly int[][] _leaving = [[2], [1], [1], [1, 2], [2], [1], [1], [1, 3], [2], [1], [1], [2, 3]];
+
+    private readonly List<Replacement> _replacements = [];
     private readonly Timeline _timeline = new();
     private readonly Member _proxy =
         cluster.Add(change: all => all with { Settings = all.Settings + "\nakka.cluster.roles = []" });
@@ -71,12 +103,14 @@ internal sealed class DeployRun(ProcessCluster cluster, CancellationToken cancel
         var settings = $$"""
             akka { loglevel = WARNING, cluster.roles = [worker] }
             akka.cluster.sharding { role = worker, rebalance-interval = 2 s, state-store-mode = {{plan.StateStore}} }
+            akka.cluster.sharding.remember-entities = {{(plan.Remembers ? "on" : "off")}}
             {{store.Settings}}
             {{(isUdp ? plan.Settings : "")}}
             """;
-        var service = new ServicePlan(plan.Kinds, Entities, Shards: 30);
-        using var cluster = new ProcessCluster(new(isUdp, settings, service), cancelled, hasLedger: true);
-        var run = new DeployRun(cluster, cancelled);
+        var service = new ServicePlan(plan.Kinds, plan.Entities, plan.Shards);
+        var durable = Directory.CreateTempSubdirectory("actorudp-durable-");
+        var cluster = new ProcessCluster(new(isUdp, settings, service), cancelled, hasLedger: true);
+        var run = new DeployRun(cluster, durable.FullName.Replace('\\', '/'), cancelled);
         try
         {
             return await run.MeasureAsync(plan.Replacements, store, replaced).ConfigureAwait(false);
@@ -88,13 +122,18 @@ internal sealed class DeployRun(ProcessCluster cluster, CancellationToken cancel
             throw new CommandException(
                 $"the run with {(isUdp ? "ActorUdp" : "DotNetty")} failed: {e.Message}\n{lines}", ExitCode.Failure, e);
         }
+        finally
+        {
+            cluster.Dispose();
+            durable.Delete(recursive: true);
+        }
     }
 
     private async Task<DeployResult> MeasureAsync(int replacements, IJournalStore store, Action replaced)
     {
         // The oldest starts alone, because it creates the tables of a database.
-        await AddWorkerAsync(regions: 1);
-        await cluster.StartAsync([_proxy, .. cluster.Add(Workers - 1)]);
+        await StartAsync(NewWorkers(1), regions: 1);
+        await cluster.StartAsync([_proxy, .. NewWorkers(Workers - 1)]);
         await cluster.AllDoAsync("regions", ("count", Workers));
         await _proxy.DoAsync("check");
         var sending = Stopwatch.StartNew();
@@ -102,11 +141,9 @@ internal sealed class DeployRun(ProcessCluster cluster, CancellationToken cancel
         await Task.Delay(_warmUp, cancelled);
         await _proxy.DoAsync("check");
 
-        var began = Stopwatch.GetTimestamp();
         for (var i = 0; i < replacements; i++)
         {
-            // Each round replaces all workers: first one without the coordinator, and then twice the oldest.
-            await ReplaceAsync(isOldest: i % Workers != 0);
+            await ReplaceAsync([.. _leaving[i % _leaving.Length].Select(age => cluster.Running[age])]);
             replaced();
         }
         _timeline.Add("all nodes stop sending");
@@ -115,36 +152,43 @@ internal sealed class DeployRun(ProcessCluster cluster, CancellationToken cancel
 
         // What an order has handled is read from the journal, not from its own notes.
         var kinds = Ledger.Judge([.. noted.Where(entry => entry.Sequence == 0), .. await store.ReadAsync(cancelled)]);
-        var result = new DeployResult(kinds, sending.Elapsed, began, _timeline);
+        var result = new DeployResult(kinds, sending.Elapsed, _replacements, _timeline);
         AddEventsOfNodes();
         foreach (var (kind, verdict) in kinds)
             _timeline.AddFaults(kind, verdict);
-        _timeline.AddWaits(result.Timed(result.Verdict));
+        _timeline.AddWaits(kinds.Where(kind => !kind.Key.HasRule()).SelectMany(kind => result.Timed(kind.Value)));
         return result;
     }
 
+    private Member[] NewWorkers(int count) => [.. Enumerable.Range(cluster.Members.Count, count).Select(number => cluster.Add(
+        change: all => all with
+        {
+            Settings = $"{all.Settings}\nakka.cluster.sharding.distributed-data.durable.lmdb.dir = \"{durable}/{number}\"",
+        }))];
+
     // As with a readiness probe, a new node gets work when its region has registered.
-    private async Task<Member> AddWorkerAsync(int regions)
+    private async Task StartAsync(Member[] workers, int regions)
     {
-        var worker = cluster.Add();
-        await cluster.StartAsync(worker);
-        await worker.DoAsync("regions", ("count", regions));
-        return worker;
+        await cluster.StartAsync(workers);
+        await Task.WhenAll(workers.Select(worker => worker.DoAsync("regions", ("count", regions))));
     }
 
-    private async Task ReplaceAsync(bool isOldest)
+    private async Task ReplaceAsync(Member[] old)
     {
-        var old = cluster.Running[isOldest ? 1 : 2];
-        _timeline.BeginReplacement($"{old.Name} leaves{(isOldest ? ", the oldest" : "")}");
+        var names = string.Join(" and ", old.Select(node => node == cluster.Running[1] ? $"{node.Name} (the oldest)" : node.Name));
+        _timeline.BeginReplacement($"the leave of {names} begins");
 
-        // The proxy sends the share of the missing worker, so that the total stays the same.
-        await _proxy.DoAsync("send", ("rate", 2 * Share));
-        await cluster.LeaveAsync(old);
-        _timeline.Add($"{old.Name} has ended, and node {cluster.Members.Count} starts");
-        var next = await AddWorkerAsync(Workers);
+        // The proxy sends the share of the missing workers, so that the total stays the same.
+        await _proxy.DoAsync("send", ("rate", (1 + old.Length) * Share));
+        var began = Stopwatch.GetTimestamp();
+        await Task.WhenAll(old.Select(cluster.LeaveAsync));
+        _replacements.Add(new(began, IsPair: old.Length > 1, Stopwatch.GetElapsedTime(began)));
+        _timeline.Add($"the leave has ended, and node {cluster.Members.Count} starts");
+        var next = NewWorkers(old.Length);
+        await StartAsync(next, Workers);
         await cluster.AllDoAsync("send", ("rate", Share));
-        _timeline.Add($"{next.Name} begins to send");
-        await next.SeesAsync("FirstEntity");
+        _timeline.Add($"{next[0].Name} begins to send");
+        await next[0].SeesAsync("FirstEntity");
         await Task.Delay(_betweenReplacements, cancelled);
     }
 

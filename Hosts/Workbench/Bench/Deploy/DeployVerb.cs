@@ -25,7 +25,13 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
     {
         var defaults = new BenchOptions { Kind = BenchKind.Region, Rivals = [Subject.Akka] };
         var replacements = Verb.Number(
-            "--replacements", $"How often a node is replaced. Default: {DefaultReplacements}.", "N", 1, 1_000);
+            "--replacements", $"How often a node is replaced. Each fourth time, two are. Default: {DefaultReplacements}.", "N", 1,
+            1_000);
+        var shards = Verb.Number("--shards", $"For each type of entity. Default: {DeployPlan.DefaultShards}.", "N", 3, 10_000);
+        var remembers = new Option<bool>("--remember-entities")
+        {
+            Description = "Shards remember their entities. With ddata, each node keeps them in Akka's durable store.",
+        };
         var rivals = ListOption.Create(
             "--vs", "The transport to compare with, or none", SubjectNames.NameOf(Subject.Akka), "RIVAL", defaults.Rivals,
             SubjectNames.NameOf, canBeNone: true);
@@ -43,18 +49,22 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
         };
         return new BenchVerb(
             "deploy", "Counts the commands to persistent entities that are lost, repeated or overtaken while nodes are replaced.",
-            defaults, "--set") { replacements, rivals, stateStore, postgres, verbose }.Does(async session =>
+            defaults, "--set") { replacements, shards, remembers, rivals, stateStore, postgres, verbose }.Does(async session =>
         {
             var plan = new DeployPlan(
                 session.Parsed.GetValue(replacements) ?? DefaultReplacements, Enum.GetValues<Traffic>(),
-                session.Parsed.GetValue(stateStore) ?? "ddata", session.Options.Settings, session.Parsed.GetValue(postgres));
+                session.Parsed.GetValue(stateStore) ?? "ddata", session.Options.Settings, session.Parsed.GetValue(postgres))
+            {
+                Shards = session.Parsed.GetValue(shards) ?? DeployPlan.DefaultShards,
+                Remembers = session.Parsed.GetValue(remembers),
+            };
             var report = new DeployVerb(plan, session.Parsed.GetValue(verbose));
             await session.MeasureAsync(
                 plan.Replacements * session.Options.Subjects.Count(), progress => report.RunAsync(session, progress),
                 "replacing nodes").ConfigureAwait(false);
             if (session.IsJson)
                 Output.Json(report.ToJson());
-            return report._actorUdp.Verdict.IsFlawless ? ExitCode.Success : ExitCode.Failure;
+            return report._actorUdp.IsFlawless ? ExitCode.Success : ExitCode.Failure;
         });
     }
 
@@ -66,18 +76,25 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
             System.Console.WriteLine($"{string.Join('\n', result.Timeline.ToLines())}\n");
         }
         System.Console.WriteLine(
-            $"{DeployRun.Workers} nodes and a proxy in processes, {DeployRun.Entities} persistent entities. "
+            $"{DeployRun.Workers} nodes and a proxy in processes, {plan.Entities} persistent entities. "
             + $"Replacements: {plan.Replacements}; journal: {Journal}; state store: {plan.StateStore}");
         foreach (var (name, result) in Results)
+        {
             Output.Line($"{name}: {result.Rate:#,0} orders a second, {result.LongWaits} waits above {Timeline.LongWait:%s} s");
-        System.Console.WriteLine($"Only the row \"ActorUdp: {Traffic.Orders}\" decides the exit code.");
+            Output.Line($"{name}: the longest leave: {Time(result.LongestLeaveSeconds(ofPairs: false))}; "
+                + $"of pairs: {Time(result.LongestLeaveSeconds(ofPairs: true))}");
+        }
+        System.Console.WriteLine(
+            $"{string.Join(" and ", plan.Kinds.Where(TrafficRules.HasRule))} break the rules of docs/deployments.md. "
+            + "Their losses don't change the exit code.");
         ResultTable.Print(
-            ["", "sent", .. _actorUdp.Verdict.Harms.Select(harm => harm.Name), "longest wait"],
+            ["", "sent", .. _actorUdp.Verdict.Harms.Select(harm => harm.Name), "longest wait", "with pairs"],
             Results.SelectMany(run => run.Result.Kinds, (run, kind) => (string[])
             [
                 $"{run.Name}: {kind.Key}", Human.Count(kind.Value.Sent),
                 .. kind.Value.Harms.Select(harm => Human.Count(harm.Entries.Count)),
-                $"{run.Result.LongestWaitSeconds(kind.Value):0.00} s",
+                Time(run.Result.LongestWaitSeconds(kind.Value, ofPairs: false)),
+                Time(run.Result.LongestWaitSeconds(kind.Value, ofPairs: true)),
             ]));
     }
 
@@ -85,10 +102,14 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
     {
         plan.Replacements,
         plan.StateStore,
+        plan.Shards,
+        plan.Remembers,
         Journal,
         ActorUdp = FiguresOf(_actorUdp),
         DotNetty = _dotNetty is null ? null : FiguresOf(_dotNetty),
     });
+
+    private static string Time(double seconds) => seconds == 0 ? "-" : $"{seconds:0.00} s";
 
     private object FiguresOf(DeployResult result) => new
     {
@@ -100,17 +121,20 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
         SequenceNumbersWrittenTwice = result.Verdict.Conflicts.Count,
         result.LongWaits,
         LongestWaitSeconds = result.LongestWaitSeconds(result.Verdict),
+        LongestLeaveSeconds = result.LongestLeaveSeconds(ofPairs: false),
+        LongestLeaveOfPairsSeconds = result.LongestLeaveSeconds(ofPairs: true),
         Traffic = result.Kinds.Select(kind => new
         {
             Kind = $"{kind.Key}",
             kind.Value.Sent,
             Harm = kind.Value.Harms.ToDictionary(harm => harm.Name, harm => harm.Entries.Count),
-            LongestWaitSeconds = result.LongestWaitSeconds(kind.Value),
+            LongestWaitSeconds = result.LongestWaitSeconds(kind.Value, ofPairs: false),
+            LongestWaitWithPairsSeconds = result.LongestWaitSeconds(kind.Value, ofPairs: true),
         }),
         Timeline = HasTimeline(result) ? result.Timeline.ToLines() : null,
     };
 
-    private bool HasTimeline(DeployResult result) => isVerbose || (result == _actorUdp && !result.Verdict.IsFlawless);
+    private bool HasTimeline(DeployResult result) => isVerbose || (result == _actorUdp && !result.IsFlawless);
 
     private async Task<DeployVerb> RunAsync(BenchSession session, IWorkProgress progress)
     {

@@ -1,0 +1,281 @@
+using System.Collections.Concurrent;
+using Akka;
+using Akka.Cluster;
+using Akka.Cluster.Sharding;
+using Akka.Cluster.Tools.Singleton;
+
+namespace ActorUdp.Specs.TestKit.Deployments;
+
+/// <summary>What a node sends and runs while it leaves. The coordinators, the singleton and all shards begin on a.</summary>
+public sealed class LeavingNodeSpec
+{
+    private const string Savers = "savers";
+
+    // Commands to the singleton have this shard, so their order is judged separately.
+    private const int OfSingleton = -1;
+
+    private readonly ConcurrentDictionary<string, IActorRef> _proxies = [];
+    private readonly ConcurrentQueue<string> _saved = [];
+    private DeployedCluster _cluster = null!;
+
+    public static IEnumerable<object[]> Cuts =>
+        from byOther in (bool[])[false, true]
+        from seconds in (double[])[0, 1, 2.2, 3, 4.5]
+        select (object[])[byOther, seconds];
+
+    [Theory]
+    [InlineData("b", "", true)]
+    [InlineData("p", "actor-udp.traces = on", true)]
+    [InlineData("p", "akka.actor.serialize-messages = on", true)]
+    [InlineData("b", "actor-udp.lossless-hand-off = off", false)]
+    public async Task Its_messages_arrive_until_its_actors_stop(string node, string settings, bool arrive)
+    {
+        await using var cluster = await Start(settings);
+        var system = cluster.Network[node].System;
+        system.ActorOf(Props.Create(() => new Source(this, node, arrive ? null : cluster.RegionOf(node))));
+
+        cluster.Leave(node);
+        await cluster.AllHaveLeft();
+
+        Assert.Equal(arrive, await cluster.Settle() is []);
+    }
+
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData("")]
+    [InlineData("akka.cluster.sharding.remember-entities = on")]
+    public async Task The_order_holds_if_its_targets_leave_one_after_the_other(string settings)
+    {
+        await using var cluster = await Start(
+            $"{settings}\nakka.coordinated-shutdown.phases.before-actor-system-terminate.timeout = 2 m");
+        var (system, end) = (cluster.Network["p"].System, new TaskCompletionSource<Done>());
+        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "slow", () => end.Task);
+        system.ActorOf(Props.Create(() => new Source(this, "p", null)));
+        cluster.Network.Between("p", "b").Delay(TimeSpan.FromMilliseconds(20));
+        cluster.Network.Between("p", "c").Delay(TimeSpan.FromMilliseconds(30));
+        cluster.Network.Between("a", "b").Delay(TimeSpan.FromMilliseconds(100));
+        cluster.Network.Between("a", "c").Delay(TimeSpan.FromMilliseconds(150));
+
+        foreach (var node in (string[])["p", "a", "b"])
+        {
+            cluster.Leave(node);
+            await cluster.Pass(TimeSpan.FromSeconds(15));
+        }
+        Assert.False(cluster.Network["b"].IsRunning);
+        end.SetResult(Done.Instance);
+        await cluster.AllHaveLeft();
+
+        await IsFlawless();
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task A_node_without_the_feature_is_a_target_too()
+    {
+        await using var cluster = await Start("actor-udp.lossless-hand-off = off");
+        await cluster.Join("n", "actor-udp.lossless-hand-off = on");
+        await cluster.Pass(TimeSpan.FromSeconds(3));
+        cluster.Network["n"].System.ActorOf(Props.Create(() => new Source(this, "n", null)));
+
+        cluster.Leave("n");
+        await cluster.AllHaveLeft();
+
+        await IsFlawless();
+    }
+
+    [Fact]
+    public async Task Entities_keep_their_time_to_stop_after_a_long_drain()
+    {
+        await using var cluster = await Start();
+        ClusterSharding.Get(cluster.Network["b"].System).ShardRegion(Savers).Tell(new ShardingEnvelope("saver", "work"));
+        cluster.Database.Delay = TimeSpan.FromMilliseconds(100);
+        cluster.Send("p", 0, EntityKind.Persistent, count: 50);
+        await cluster.Pass(TimeSpan.FromSeconds(0.2));
+
+        cluster.Leave("a");
+        await cluster.AllHaveLeft();
+
+        Assert.Equal(["worked", "saved"], _saved);
+        await IsFlawless();
+    }
+
+    [Fact]
+    public async Task A_persistent_singleton_finishes_its_backlog_and_the_next_one_gets_more_than_Akkas_buffer()
+    {
+        await using var cluster = await Start();
+        cluster.Database.Delay = TimeSpan.FromMilliseconds(1);
+        TellSingleton("p", count: 1_500);
+        cluster.Leave("a");
+        await cluster.Pass(TimeSpan.FromSeconds(0.5));
+        TellSingleton("p", count: 1_100);
+        await cluster.AllHaveLeft();
+
+        await IsFlawless();
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task The_singleton_gets_its_messages_while_the_leave_is_stuck()
+    {
+        await using var cluster = await Start();
+        cluster.Network.Isolate("c");
+        Cluster.Get(cluster.Network["b"].System).Leave(Cluster.Get(cluster.Network["a"].System).SelfAddress);
+        cluster.OnStep = () => TellSingleton("p");
+
+        Assert.True(await cluster.Pass(TimeSpan.FromMinutes(1), () => !cluster.Network["a"].IsRunning));
+
+        Assert.Empty(await cluster.Settle());
+        Assert.InRange(cluster.LongestWait.TotalSeconds, 0, 6.5);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task If_all_nodes_stop_none_waits_and_the_log_names_the_dead_letters()
+    {
+        await using var cluster = await Start("akka.cluster.sharding.remember-entities = on");
+        var (system, leaves) = (cluster.Network["a"].System, TimeSpan.MaxValue);
+        system.ActorOf(Props.Create(() => new Source(this, "a", null)));
+        var start = cluster.Network.Elapsed;
+        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseClusterLeave, "note", () =>
+        {
+            leaves = cluster.Network.Elapsed - start;
+            return Task.FromResult(Done.Instance);
+        });
+
+        cluster.Staying.ToList().ForEach(cluster.Leave);
+        await cluster.AllHaveLeft();
+
+        Assert.InRange(leaves.TotalSeconds, 0, 0.5);
+        Assert.Single(cluster.Warnings, line => line.Contains(
+            "a: /system/sharding/orders has stopped, and no other node has taken over", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task With_remembered_entities_each_node_stays_until_its_removal_is_known()
+    {
+        await using var cluster = await Start("akka.cluster.sharding.remember-entities = on");
+        foreach (var node in (string[])["c", "a"])
+        {
+            var own = Cluster.Get(cluster.Network[node].System);
+            cluster.Leave(node);
+            Assert.True(await cluster.Pass(TimeSpan.FromSeconds(15), () => own.IsTerminated));
+            Assert.False(await cluster.Pass(TimeSpan.FromSeconds(3.5), () => !cluster.Network[node].IsRunning));
+            await cluster.AllHaveLeft();
+        }
+    }
+
+    /// <summary>The entities have work for 2 s, and the singleton for 4 s. So each wait is cut at one of these times.</summary>
+    [Theory]
+    [Trait("Category", "Slow")]
+    [MemberData(nameof(Cuts))]
+    public async Task No_actor_exists_twice_if_it_is_cut_off_during_a_wait(bool byOther, double seconds)
+    {
+        await using var cluster = await Start("akka.cluster.sharding.remember-entities = on");
+        var own = Cluster.Get(cluster.Network["a"].System);
+        if (byOther)
+        {
+            Cluster.Get(cluster.Network["b"].System).Leave(own.SelfAddress);
+            Assert.True(await cluster.Pass(TimeSpan.FromSeconds(15), () => own.SelfMember.Status == MemberStatus.Leaving));
+        }
+        cluster.Database.Delay = TimeSpan.FromMilliseconds(100);
+        cluster.Send("a", 0, EntityKind.Persistent, count: byOther ? 100 : 20);
+        TellSingleton("a", count: 40);
+        if (!byOther)
+            cluster.Leave("a");
+        await cluster.Pass(TimeSpan.FromSeconds(seconds));
+
+        cluster.Network.Isolate("a");
+        var both = () => cluster.Lives.On(cluster.Network["b"]).Concat(cluster.Lives.On(cluster.Network["c"]));
+        Assert.True(await cluster.Pass(
+            TimeSpan.FromSeconds(90),
+            () => both().Intersect(["singleton", "0-Persistent"]).Count() == 2 && !cluster.Network["a"].IsRunning));
+
+        Assert.Empty(cluster.Lives.Duplicates);
+    }
+
+    private void TellSingleton(string from, int count = 1) =>
+        _cluster.Send(from, OfSingleton, EntityKind.Persistent, count, _proxies[from]);
+
+    private async Task IsFlawless()
+    {
+        var faults = await _cluster.Settle();
+        Assert.True(faults is [], string.Join('\n', faults.Take(3).Concat(_cluster.Warnings.TakeLast(5))));
+        Assert.Empty(_cluster.Lives.Duplicates);
+        Assert.DoesNotContain(_cluster.Warnings, line => line.Contains("may be lost", StringComparison.Ordinal));
+    }
+
+    private async Task<DeployedCluster> Start(string settings = "")
+    {
+        _cluster = new DeployedCluster(1, $"akka.cluster.sharding.rebalance-interval = 1 h\n{settings}")
+        {
+            Placement = new("a"),
+            OnNode = StartActors,
+        };
+        await _cluster.Start("a", "b", "c", "p");
+        _cluster.Staying.ForEach(node => _cluster.Send(node, 0, EntityKind.Persistent));
+        Assert.Empty(await _cluster.Settle());
+        return _cluster;
+    }
+
+    private void StartActors(SimulatedNode node)
+    {
+        var system = node.System;
+        _proxies[node.Name] = system.ActorOf(
+            ClusterSingletonProxy.Props("/user/one", ClusterSingletonProxySettings.Create(system).WithRole("worker")), "proxy");
+        if (node.Name == "p")
+            return;
+        var singleton = Entities.PropsOf("one-Persistent", _cluster.SurroundingsOf("singleton", node));
+        system.ActorOf(
+            ClusterSingletonManager.Props(singleton, ClusterSingletonManagerSettings.Create(system).WithRole("worker")), "one");
+        ClusterSharding.Get(system).Start(
+            Savers, Props.Create(() => new Saver(_saved)), ClusterShardingSettings.Create(system),
+            HashCodeMessageExtractor.Create(1, _ => null), _cluster.Placement!, "stop");
+    }
+
+    /// <summary>Sends to an entity and to the singleton, also while it stops.</summary>
+    private sealed class Source(LeavingNodeSpec spec, string node, IActorRef? region) : UntypedActor, IWithTimers
+    {
+        public ITimerScheduler Timers { get; set; } = null!;
+
+        protected override void PreStart() => Timers.StartPeriodicTimer("send", "send", TimeSpan.FromMilliseconds(30));
+
+        protected override void PostStop() => OnReceive("send");
+
+        protected override void OnReceive(object message)
+        {
+            spec._cluster.Send(node, 0, EntityKind.Plain, to: region);
+            spec.TellSingleton(node);
+        }
+    }
+
+    /// <summary>Works for 2.5 s, and needs 8.5 of Akka's 9 s to stop.</summary>
+    private sealed class Saver(ConcurrentQueue<string> done) : UntypedActor, IWithTimers, IWithUnboundedStash
+    {
+        public ITimerScheduler Timers { get; set; } = null!;
+
+        public IStash Stash { get; set; } = null!;
+
+        protected override void OnReceive(object message)
+        {
+            switch (message)
+            {
+                case "work":
+                    Stash.Stash();
+                    Timers.StartSingleTimer("timer", "worked", TimeSpan.FromSeconds(2.5));
+                    break;
+                case "worked":
+                    Stash.ClearStash();
+                    done.Enqueue("worked");
+                    break;
+                case "stop":
+                    Timers.StartSingleTimer("timer", "saved", TimeSpan.FromSeconds(8.5));
+                    break;
+                case "saved":
+                    done.Enqueue("saved");
+                    Context.Stop(Self);
+                    break;
+            }
+        }
+    }
+}
