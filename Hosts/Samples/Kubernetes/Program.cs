@@ -12,7 +12,6 @@ builder.Services.AddAkka("shop", akka => akka
     .WithRemoting(builder.Configuration.GetSection("Akka:Remote").Get<RemoteOptions>()!)
     .WithClustering(builder.Configuration.GetSection("Akka:Cluster").Get<ClusterOptions>()!)
     .WithActorUdp(options => options.Configuration = builder.Configuration.GetSection("ActorUdp"))
-    .AddHocon("akka.coordinated-shutdown.run-by-clr-shutdown-hook = off", HoconAddMode.Prepend) // The web server stops first.
     .WithActorSystemLivenessCheck()
     .WithAkkaClusterReadinessCheck()
     .WithShardRegion<Customer>(

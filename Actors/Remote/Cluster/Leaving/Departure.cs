@@ -13,7 +13,7 @@ internal sealed class Departure
 {
     private const string Shards = "actor-udp-shards", Singletons = "actor-udp-singletons", Relays = "actor-udp-relays";
     private const long Second = MonotonicNanos.PerSecond;
-    private const long PredecessorLimit = 6 * Second, MovesLimit = 8 * Second, RelayLimit = 2 * Second;
+    private const long PredecessorLimit = 6 * Second, MovesLimit = 6 * Second, ExitLimit = 8 * Second, RelayLimit = 2 * Second;
     private const long GossipInterval = Second / 10, GossipLimit = 3 * Second;
 
     // The proxies must still hold their messages when this node becomes Leaving.
@@ -179,7 +179,7 @@ internal sealed class Departure
                 }
                 return isExiting && !_context.IsProxyHolding;
             },
-            Math.Min(limit, MovesLimit)).ConfigureAwait(false);
+            Math.Min(limit, ExitLimit)).ConfigureAwait(false);
     }
 
     private async Task SettleRelaysAsync(long _)
