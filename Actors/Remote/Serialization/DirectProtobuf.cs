@@ -15,7 +15,7 @@ namespace ActorUdp.Remote;
 internal sealed class DirectProtobuf(ActorSystem system)
 {
     private readonly Serialization _serialization = system.Serialization;
-    private readonly ConcurrentDictionary<Type, EnvelopePart?> _types = new();
+    private readonly ConcurrentDictionary<Type, KnownType> _types = new();
 
     /// <summary>Reads a message with the result of <see cref="ParserOf"/>.</summary>
     public static bool TryRead(MessageParser parser, ReadOnlySpan<byte> payload, [NotNullWhen(true)] out object? message)
@@ -38,22 +38,24 @@ internal sealed class DirectProtobuf(ActorSystem system)
     {
         length = 0;
         var type = message.GetType();
+        KnownType? known = null;
         try
         {
             // Applications can bind another serializer at any time.
             var serializer = _serialization.FindSerializerForType(type);
             if (serializer.GetType() != typeof(ProtobufSerializer))
                 return null;
-            if (!_types.TryGetValue(type, out var encoded))
-                _types[type] = encoded = TypePart.Of(serializer.Identifier, Serialization.ManifestFor(serializer, message));
-            if (encoded is null || (length = message.CalculateSize()) > target.Length)
+            if (!_types.TryGetValue(type, out known))
+                _types[type] = known = new(TypePart.Of(serializer.Identifier, Serialization.ManifestFor(serializer, message)));
+            if (!known.Attempts.MayTry() || (length = message.CalculateSize()) > target.Length)
                 return null;
             message.WriteTo(target[..length]);
-            return encoded;
+            known.Attempts.OnResult(isSuccess: true);
+            return known.Encoded;
         }
         catch (Exception)
         {
-            _types[type] = null;
+            known?.Attempts.OnResult(isSuccess: false);
             return null;
         }
     }
@@ -70,5 +72,12 @@ internal sealed class DirectProtobuf(ActorSystem system)
         {
             return null;
         }
+    }
+
+    private sealed class KnownType(EnvelopePart encoded)
+    {
+        public Backoff Attempts;
+
+        public EnvelopePart Encoded => encoded;
     }
 }
