@@ -52,7 +52,7 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
     public UdpSettings InForce(UdpSettings settings) => UnusedSettings.Apply(remoting, settings);
 
     public Features FeaturesWith(UdpSettings settings) =>
-        Features.Liveness
+        Features.Liveness | Features.Barriers
         | (remoting.Encoder.AcceptsFormats ? Features.Formats : Features.None)
         | (settings.Traces ? Features.ActorTraces | Features.UnsampledTraces : Features.None)
         | (remoting.Cluster?.Prepare(settings) ?? Features.None);

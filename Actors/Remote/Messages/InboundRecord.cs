@@ -29,6 +29,9 @@ internal enum RecordKind : byte
 
     /// <summary>A trace, and a message that may be compressed.</summary>
     Traced = 0x86,
+
+    /// <summary>The lane has reached a checkpoint, and waits until another lane has reached it, too.</summary>
+    Barrier = 0x87,
 }
 
 /// <summary>A received record, as <see cref="RecordWriter"/> has written it. Refers to the received bytes.</summary>
@@ -44,8 +47,11 @@ internal readonly ref struct InboundRecord
     /// <summary>The trace of the message (<see cref="TraceFormat"/>); empty: none.</summary>
     public ReadOnlySpan<byte> Trace { get; private init; }
 
-    /// <summary>The number of the marker or gate.</summary>
+    /// <summary>The number of the marker, gate or barrier.</summary>
     public ulong Checkpoint { get; private init; }
+
+    /// <summary>The channel that a barrier waits for.</summary>
+    public int Channel { get; private init; }
 
     public InboundReference Recipient { get; private init; }
 
@@ -70,8 +76,12 @@ internal readonly ref struct InboundRecord
         if (isTraced && kind != RecordKind.Message)
             reader.Fail();
         var checkpoint = kind == RecordKind.Message ? 0 : reader.ReadVarInt();
-        if (kind is RecordKind.Marker or RecordKind.Gate)
-            return new InboundRecord { Kind = kind, Checkpoint = checkpoint, IsValid = !reader.Failed && reader.Rest.IsEmpty && !isCompressed };
+        if (kind is RecordKind.Marker or RecordKind.Gate or RecordKind.Barrier)
+        {
+            var channel = kind == RecordKind.Barrier ? reader.ReadByte() : 0;
+            var isValid = !reader.Failed && reader.Rest.IsEmpty && !isCompressed;
+            return new InboundRecord { Kind = kind, Checkpoint = checkpoint, Channel = channel, IsValid = isValid };
+        }
         var recipient = InboundReference.Read(ref reader);
         var sender = InboundReference.Read(ref reader);
         var type = InboundReference.Read(ref reader);

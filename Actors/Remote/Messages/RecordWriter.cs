@@ -15,7 +15,7 @@ internal static class RecordWriter
     // Kind, checkpoint, three parts with number and length, and what precedes them if the payload is compressed.
     private const int MaximumNumbers = 1 + (7 * VarInt.MaximumLength) + CompressedFormat.MaximumHeader;
 
-    /// <summary>Queues a record on the connection of a snapshot. Only the sender's turn may pass one with a checkpoint.</summary>
+    /// <summary>Queues a record on the connection of a snapshot. Only the sender's turn may pass markers and gates.</summary>
     /// <returns>
     /// Whether it was accepted, or can never be (<see cref="SendResult.TooLarge"/>). With all other results, it must wait.
     /// </returns>
@@ -24,6 +24,8 @@ internal static class RecordWriter
         var (link, terms) = (to.Link!, to.Terms);
         if (terms.Epoch == 0 || (record.Reader is { } reader && reader.Uid != terms.Uid))
             return SendResult.NotConnected;
+        if (record.Kind == RecordKind.Barrier)
+            return SendBarrier(record.Checkpoint!, lane, link, terms);
         var content = new OutboundMessage { Channel = lane, OwnedBody = record.Payload };
         return record is { Kind: RecordKind.Message, Compressed: null, Sender: not TracedSender }
             && TrySendKnown(record.Recipient.Encoded, record.SenderPath, record.Type, content, to) is { } result
@@ -53,6 +55,35 @@ internal static class RecordWriter
         if (OutboundReference.TryWriteKnown(type, numbers.Headings, allowsSiblings: false, head[length..]) is not (> 0 and var third))
             return null;
         return link.Send(content with { Head = head[..(length + third)], Epoch = terms.Epoch });
+    }
+
+    private static SendResult SendBarrier(Checkpoint barrier, int lane, PeerLink link, ConnectionTerms terms)
+    {
+        // The receiver delivers the messages of an earlier connection first anyway.
+        var (isFirst, isQueued) = (lane == barrier.Lane, barrier.IsQueued);
+        if (!terms.Allows(Features.Barriers) || !barrier.IsValidOn(terms.Epoch))
+        {
+            if (link.Connection.Terms.Epoch != terms.Epoch)
+                return SendResult.StaleEpoch;
+            barrier.Cancel();
+            return SendResult.Accepted;
+        }
+
+        // The first part may still be given up. The receiver would then wait for ever.
+        if (!isFirst && !isQueued)
+            return SendResult.NotConnected;
+
+        // Only now, so that each barrier with a higher number is behind the earlier messages of this lane, too.
+        if (isFirst)
+            barrier.Number = ((AkkaNode)link.Node!).NextBarrier();
+        Span<byte> head = stackalloc byte[2 + VarInt.MaximumLength];
+        head[0] = (byte)RecordKind.Barrier;
+        var length = 1 + VarInt.Write(head[1..], barrier.Number);
+        head[length++] = (byte)barrier.Lane;
+        var result = link.Send(new OutboundMessage { Channel = lane, Head = head[..length], Epoch = terms.Epoch });
+        if (isFirst && result == SendResult.Accepted)
+            barrier.OnQueued(terms.Epoch);
+        return result;
     }
 
     [SkipLocalsInit]

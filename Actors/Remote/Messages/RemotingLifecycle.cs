@@ -93,6 +93,8 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
         var core = remoting.Core;
         await FlushAsync(link => !link.UsesTcp).ConfigureAwait(false);
         remoting.IsShutDown = true;
+        foreach (var peer in remoting.Peers)
+            peer.Forwarded.GiveUp(Rejection.ShuttingDown);
         core.IsShuttingDown = true;
         foreach (var link in core.Peers.Where(link => link.Connection.State != OutboundState.Established || link.UsesTcp))
             link.Drop(UndeliveredReason.Closed);

@@ -36,7 +36,7 @@ internal sealed class InboundPeer
         Link = link;
         _lanes = new InboundLane?[ChannelIds.FirstOrdinary + link.Connection.Peer.OrdinaryLanes];
         _publish = Publish;
-        link.Connection.IsPaused = channel => _lanes[channel] is { IsFull: true };
+        link.Connection.IsPaused = channel => _lanes[channel] is { Queue.IsFull: true };
         link.Connection.HeadLength = InboundRecord.HeaderLength;
         if (previous is not null)
         {
@@ -70,7 +70,9 @@ internal sealed class InboundPeer
             Remoting.Core.Counters.Count(Verdict.BadEnvelope);
             return;
         }
-        var lane = LaneOf(message.Channel);
+        if (message.Payload.Length >= SideLanes.LargeMessage)
+            Remoting.Callers.OnLargeMessage(Remoting.Core.Clock.Now);
+        var lane = LaneOf(message.Channel).Queue;
         lane.Add(message);
         AddFollowing(lane);
         Link.AfterReceiving ??= _publish;
@@ -161,8 +163,23 @@ internal sealed class InboundPeer
         deliver?.ForEach(action => action());
     }
 
+    public bool IsOrdinary(int channel) => channel >= ChannelIds.FirstOrdinary && channel < _lanes.Length;
+
+    /// <returns>Null if nothing has arrived on the channel.</returns>
+    public InboundLane? Find(int channel) => _lanes[channel];
+
+    /// <summary>A lane has reached a barrier. Schedules the lanes that wait for it.</summary>
+    public void OnBarrier(InboundLane reached)
+    {
+        foreach (var lane in _lanes)
+        {
+            if (lane?.AwaitedChannel is >= 0 and { } channel && _lanes[channel] == reached)
+                lane.Schedule();
+        }
+    }
+
     /// <summary>Adds the messages that are behind the last one in the receive buffer, with a single copy.</summary>
-    private void AddFollowing(InboundLane lane)
+    private void AddFollowing(LaneQueue lane)
     {
         var following = Link.Connection.Following;
         (var messages, var length) = (0, 0);

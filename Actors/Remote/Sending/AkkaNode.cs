@@ -18,6 +18,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
 
     // The system that has answered that it doesn't have ActorUdp.
     private Address? _plain;
+    private ulong _barriers;
 
     /// <summary>Any thread.</summary>
     public RemotePeer[] Peers => _peers;
@@ -36,6 +37,9 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
 
     /// <summary>The node of a link. Only its sender's turn may call this.</summary>
     public static AkkaNode Of(PeerLink link) => (AkkaNode)link.Owner.Checked(link.Node!);
+
+    /// <summary>The next number for a barrier on the link. Any thread.</summary>
+    public ulong NextBarrier() => Interlocked.Increment(ref _barriers);
 
     /// <summary>Takes a new peer, or one whose last link has ended.</summary>
     /// <param name="peer">The peer.</param>
@@ -287,7 +291,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
 
     private bool TryRetire(RemotePeer peer)
     {
-        if (peer.Backlog.IsUsed || !peer.Backlog.TryClose())
+        if (peer.Backlog.IsUsed || !peer.Forwarded.TryClose())
             return false;
         peer.Snapshot = new() { Link = link };
         remoting.Peers.Remove(peer);

@@ -5,8 +5,9 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Remote;
 
 /// <summary>
-/// The records that wait for a peer: for its path, for room in a send queue, or for their format. System messages and checkpoints
-/// always pass through here, so that only the sender's turn follows them. Owned by that turn, except for <see cref="TryHold"/>.
+/// The records that wait for a peer: for its path, for room in a send queue, or for their format. System messages, markers and
+/// gates always pass through here, so that only the sender's turn follows them. Owned by that turn, except for
+/// <see cref="TryHold"/>.
 /// </summary>
 internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<OutboundRecord>(remoting.Core.Protocol.ChannelCount)
 {
@@ -28,7 +29,7 @@ internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<Ou
     public bool HasSentSystemMessage { get; set; }
 
     /// <summary>Whether the peer must not be forgotten, because its limits still count messages.</summary>
-    public bool IsUsed => IsHolding || _limits.HasDeadLetters;
+    public bool IsUsed => !peer.Forwarded.IsEmpty || IsHolding || _limits.HasDeadLetters;
 
     /// <summary>Lets a record wait. Any thread.</summary>
     /// <param name="record">The record.</param>
@@ -115,7 +116,7 @@ internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<Ou
     protected override void OnArrived(in OutboundRecord message)
     {
         // In the order of arrival, because gates open in the order of their numbers.
-        if (message.Checkpoint is { Number: 0 } checkpoint)
+        if (message is { Kind: not RecordKind.Barrier, Checkpoint: { Number: 0 } checkpoint })
             checkpoint.Number = remoting.Peers.NextCheckpoint();
         SystemMessages += message.IsSystemMessage ? 1 : 0;
 
@@ -148,6 +149,9 @@ internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<Ou
         switch (RecordWriter.Send(record, held.Lane, known))
         {
             case SendResult.Accepted:
+                // The second part of a barrier may wait in a lane that has had its turn.
+                if (record.Kind == RecordKind.Barrier)
+                    Wake();
                 HasSentSystemMessage |= record.IsSystemMessage;
                 OnLeft(held.Message, isSent: true);
                 _limits.Release(held.Message);

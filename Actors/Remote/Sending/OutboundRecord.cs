@@ -2,7 +2,7 @@ using ActorUdp.Messaging;
 
 namespace ActorUdp.Remote;
 
-/// <summary>A message to an actor of another node, serialized, or a marker or gate between such messages.</summary>
+/// <summary>A message to an actor of another node, serialized, or a marker, gate or barrier between such messages.</summary>
 internal readonly struct OutboundRecord
 {
     /// <summary>What a waiting record uses beside its payload, in bytes.</summary>
@@ -10,7 +10,7 @@ internal readonly struct OutboundRecord
 
     public required RecordKind Kind { get; init; }
 
-    /// <summary>The marker or gate that the record belongs to. Null for <see cref="RecordKind.Message"/>.</summary>
+    /// <summary>The checkpoint that the record belongs to. Null for <see cref="RecordKind.Message"/>.</summary>
     public Checkpoint? Checkpoint { get; init; }
 
     public object Message { get; init; }
@@ -71,7 +71,8 @@ internal readonly struct OutboundRecord
 
 /// <summary>
 /// A message that concerns several lanes, and its markers or gates on the other lanes. They are useful only on the same connection: a
-/// receiver must not wait for what was lost with an earlier one. Owned by the sender's turn.
+/// receiver must not wait for what was lost with an earlier one. Owned by the sender's turn. The two parts of a
+/// barrier may be queued by different threads, one after the other.
 /// </summary>
 internal sealed class Checkpoint
 {
@@ -83,11 +84,18 @@ internal sealed class Checkpoint
     /// <summary>From 1; 0 until the sender has the first part.</summary>
     public ulong Number { get; set; }
 
+    /// <summary>For a barrier: the lane of its first part, which the second one waits for.</summary>
+    public int Lane { get; init; }
+
     /// <summary>Whether the first part was queued on a connection.</summary>
-    public bool IsQueued => _epoch != 0;
+    public bool IsQueued => Volatile.Read(ref _epoch) != 0;
 
     /// <summary>A part was queued on a connection.</summary>
-    public void OnQueued(ulong epoch) => (_isSplit, _epoch) = (!IsValidOn(epoch), epoch);
+    public void OnQueued(ulong epoch)
+    {
+        _isSplit = !IsValidOn(epoch);
+        Volatile.Write(ref _epoch, epoch);
+    }
 
     /// <summary>The message isn't sent, so no lane may wait for it.</summary>
     public void Cancel() => _isSplit = true;

@@ -35,8 +35,8 @@ internal sealed class UnreadMessages(UdpRemoting remoting, PeerLink link, Remote
     {
         var record = InboundRecord.Read(bytes);
 
-        // Markers and gates are only useful together with messages that the last process has received.
-        if (record.IsValid && record.Kind is not (RecordKind.Marker or RecordKind.Gate))
+        // Markers, gates and barriers are only useful together with messages that the last process has received.
+        if (record.IsValid && record.Kind < RecordKind.Marker)
             messages.Add(bytes);
         return record.IsValid;
     }

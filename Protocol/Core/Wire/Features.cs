@@ -30,6 +30,9 @@ internal enum Features
     /// <summary>The listener also continues traces that aren't sampled.</summary>
     UnsampledTraces = 64,
 
+    /// <summary>A lane of Akka's messages may wait for another one.</summary>
+    Barriers = 128,
+
     /// <summary>
     /// Payloads may be compressed. The dialer sets it if the Welcome names the same compression as its own settings.
     /// </summary>

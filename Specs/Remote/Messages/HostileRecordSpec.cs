@@ -111,6 +111,38 @@ public sealed class HostileRecordSpec : IAsyncLifetime
         await probe.ExpectMsgAsync<byte[]>(_timeout);
     }
 
+    [Fact]
+    public async Task Lanes_cannot_wait_for_each_other_or_for_a_channel_that_is_not_ordinary()
+    {
+        var probe = _node.Probe("probe");
+        foreach (var channel in (byte[])[ChannelIds.Control, ChannelIds.Bulk, byte.MaxValue])
+            _peer.SendRecord([(byte)RecordKind.Barrier, 1, channel]);
+        _peer.SendRecord([(byte)RecordKind.Barrier, 5, 3], channel: 2);
+        _peer.SendRecord(Records.Message(PathOf(probe), null, [2]), channel: 2);
+        _peer.SendRecord(Records.Message(PathOf(probe), null, [1]), channel: 3);
+        _peer.SendRecord([(byte)RecordKind.Barrier, 6, 2], channel: 3);
+
+        Assert.Equal([[1], [2]], probe.ReceiveN(2, _timeout).Cast<byte[]>());
+        Assert.Equal(MessageDropReason.BadEnvelope, (await _dropped.ExpectMsgAsync<MessageDropped>(_timeout)).Reason);
+    }
+
+    [Fact]
+    public async Task Messages_behind_barriers_are_delivered_in_order_when_the_connection_ends()
+    {
+        var probe = _node.Probe("probe");
+        for (byte channel = 2; channel <= 3; channel++)
+        {
+            _peer.SendRecord([(byte)RecordKind.Barrier, (byte)(10 - channel), (byte)(channel + 1)], channel);
+            _peer.SendRecord(Records.Message(PathOf(probe), null, [channel]), channel);
+        }
+
+        _peer.Connection.Close(CloseReason.Shutdown, HostilePeer.Now);
+        _peer.Run(() => _peer.Connection.State == OutboundState.Closed);
+
+        Assert.Equal([3], await probe.ExpectMsgAsync<byte[]>(_timeout));
+        Assert.Equal([2], await probe.ExpectMsgAsync<byte[]>(_timeout));
+    }
+
     private string PathOf(IActorRef actor) => actor.Path.ToStringWithAddress(_node.Address);
 
     private void PassMarker(byte marker)

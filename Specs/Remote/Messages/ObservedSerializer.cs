@@ -25,7 +25,11 @@ internal sealed class ObservedSerializer(ExtendedActorSystem system) : Serialize
 
     public static byte[] Serialize(Numbered message) => Encoding.UTF8.GetBytes($"{message.Number} {message.Entity}");
 
-    public override byte[] ToBinary(object obj) => Serialize((Numbered)obj);
+    public override byte[] ToBinary(object obj)
+    {
+        Observer.Of(system).Serializing((Numbered)obj);
+        return Serialize((Numbered)obj);
+    }
 
     public override object FromBinary(byte[] bytes, Type type)
     {
@@ -40,6 +44,9 @@ internal sealed class ObservedSerializer(ExtendedActorSystem system) : Serialize
     {
         /// <summary>Called with each message, on the thread that deserializes it.</summary>
         public Action<Numbered> Deserializing { get; set; } = _ => { };
+
+        /// <summary>Called with each message, on the thread that serializes it.</summary>
+        public Action<Numbered> Serializing { get; set; } = _ => { };
 
         public static Observer Of(ActorSystem system) => system.WithExtension<Observer, Provider>();
 

@@ -1,0 +1,146 @@
+using ActorUdp.Protocol;
+using ActorUdp.Protocol.Wire;
+
+namespace ActorUdp.Remote;
+
+/// <summary>Messages that must stay in order, and that may change their lane together.</summary>
+/// <param name="Region">The path of a shard region; null for the answers to an <c>Ask</c>.</param>
+/// <param name="Name">The shard, or the name of the caller. Null: all shards of the region.</param>
+internal readonly record struct Flow(string? Region, string? Name);
+
+/// <summary>
+/// Moves a shard or a caller with a large message to another lane, so that the others don't wait. Regions and callers have their
+/// home in the first half of the ordinary lanes. The second half are the side lanes. Thread-safe.
+/// </summary>
+/// <remarks>
+/// At each change, a barrier lets the new lane wait at the receiver until the old one has delivered its messages. The order
+/// depends only on that. Times and queue sizes only choose a moment at which a home lane probably needn't wait.
+/// </remarks>
+internal sealed class SideLanes(UdpRemoting remoting, RemotePeer peer)
+{
+    /// <summary>The size from which a message is large, in bytes.</summary>
+    public const int LargeMessage = 64 << 10;
+
+    // For each side lane.
+    private const int MaximumFlows = 1_024;
+
+    // Flows return when their side lane has been idle for so long. By then, the receiver has deserialized their messages.
+    private const long QuietTime = 5 * MonotonicNanos.PerSecond;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<Flow, Side> _moved = [];
+    private volatile bool _isUsed;
+    private long _checkedAt;
+    private long _largeMessages;
+
+    /// <summary>Whether any flow is on a side lane.</summary>
+    public bool IsUsed => _isUsed;
+
+    private int Count => remoting.Core.Protocol.OrdinaryLanes / 2;
+
+    private Side[] Sides => field ??= [.. Enumerable.Range(ChannelIds.FirstOrdinary + Count, Count).Select(lane => new Side(lane))];
+
+    /// <summary>The home lane of a region or a caller.</summary>
+    public static int HomeFor(ulong hash, int lanes) => ChannelIds.OrdinaryFor(hash, Math.Max(lanes / 2, 1));
+
+    /// <summary>Whether also a small message of a flow must be passed to <see cref="Send"/>.</summary>
+    public bool Concern(Flow flow)
+    {
+        lock (_lock)
+        {
+            ReturnQuiet();
+            return flow.Name is null || _moved.ContainsKey(flow);
+        }
+    }
+
+    /// <summary>Queues a record on the lane that its flow has from now on.</summary>
+    /// <returns>Why it isn't sent; null if it is.</returns>
+    public Rejection? Send(in OutboundRecord record, Flow flow, int home)
+    {
+        // Until the record is queued, no other thread may put a barrier before it.
+        lock (_lock)
+        {
+            if (flow.Name is null)
+            {
+                foreach (var lane in _isUsed ? Sides : [])
+                    Return(lane, moved => moved.Region == flow.Region);
+                return peer.Queue(record, home);
+            }
+            var isLarge = record.Payload.Length >= LargeMessage;
+            if (!_moved.TryGetValue(flow, out var side))
+            {
+                if (!isLarge || Count == 0 || !peer.Snapshot.Terms.Allows(Features.Barriers))
+                    return peer.Queue(record, home);
+                side = MoveAside(flow, home);
+            }
+            if (isLarge)
+                (side.LastLarge, side.WasIdle) = (++_largeMessages, false);
+            return peer.Queue(record, side.Lane);
+        }
+    }
+
+    private Side MoveAside(Flow flow, int home)
+    {
+        var side = Sides.MinBy(side => (LoadOf(side), side.HasShards, side.LastLarge))!;
+
+        // Shards would wait for this message. Callers seldom get a second one.
+        if (side.Flows.Count >= MaximumFlows || (side.HasShards && LoadOf(side) == 0))
+            Return(side, _ => true);
+        Order(first: home, then: side.Lane);
+        side.Flows.Add((flow, home));
+        side.HasShards |= flow.Region is not null;
+        _isUsed = true;
+        return _moved[flow] = side;
+    }
+
+    private void ReturnQuiet()
+    {
+        var now = remoting.Core.Clock.Now.Value;
+        if (now - _checkedAt < QuietTime)
+            return;
+        _checkedAt = now;
+        foreach (var side in Sides)
+        {
+            var isIdle = LoadOf(side) == 0;
+            if (isIdle && side.WasIdle)
+                Return(side, _ => true);
+            side.WasIdle = isIdle;
+        }
+    }
+
+    private void Return(Side side, Func<Flow, bool> includes)
+    {
+        foreach (var home in side.Flows.Where(moved => includes(moved.Flow)).Select(moved => moved.Home).Distinct())
+            Order(first: side.Lane, then: home);
+        side.Flows.RemoveAll(moved => includes(moved.Flow) && _moved.Remove(moved.Flow));
+        side.HasShards = side.Flows.Exists(moved => moved.Flow.Region is not null);
+        _isUsed = _moved.Count > 0;
+    }
+
+    /// <summary>Lets the later messages of one lane wait for the earlier ones of another.</summary>
+    private void Order(int first, int then)
+    {
+        var barrier = new OutboundRecord { Kind = RecordKind.Barrier, Checkpoint = new Checkpoint { Lane = first } };
+        peer.Queue(barrier, first);
+        peer.Queue(barrier, then);
+    }
+
+    /// <summary>Grows with what the peer hasn't confirmed. 0: no large message is among that.</summary>
+    private long LoadOf(Side side) =>
+        peer.Backlog.CountOf(side.Lane) + ((peer.Snapshot.Link?.Connection.QueuedBytes(side.Lane) ?? 0) / LargeMessage);
+
+    private sealed class Side(int lane)
+    {
+        public int Lane => lane;
+
+        public List<(Flow Flow, int Home)> Flows { get; } = [];
+
+        public bool HasShards { get; set; }
+
+        /// <summary>The number of its last large message, among those of all lanes.</summary>
+        public long LastLarge { get; set; }
+
+        /// <summary>Whether it was idle at the last check, and has got no large message since.</summary>
+        public bool WasIdle { get; set; }
+    }
+}
