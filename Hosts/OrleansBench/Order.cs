@@ -8,3 +8,15 @@ public sealed partial record Order;
 [GenerateSerializer]
 [Immutable]
 public sealed partial record Line;
+
+[GenerateSerializer]
+[Immutable]
+public sealed partial record Query;
+
+[GenerateSerializer]
+[Immutable]
+public sealed partial record Catalog;
+
+[GenerateSerializer]
+[Immutable]
+public sealed partial record Article;

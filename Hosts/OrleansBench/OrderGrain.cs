@@ -12,6 +12,10 @@ public interface IOrderGrain : IGrainWithIntegerKey
 
     ValueTask<string> ReturnAsync(string text);
 
+    ValueTask<Query> ReturnAsync(Query query);
+
+    ValueTask<Catalog> ListAsync(Query query);
+
     /// <summary>Receives a message of a <see cref="Timetable"/>. As with Akka's <c>Tell</c>, there is no answer.</summary>
     [OneWay]
     ValueTask TellAsync(Order order);
@@ -37,6 +41,10 @@ public sealed class OrderGrain : Grain, IOrderGrain
     }
 
     public ValueTask<string> ReturnAsync(string text) => ValueTask.FromResult(text);
+
+    public ValueTask<Query> ReturnAsync(Query query) => ValueTask.FromResult(query);
+
+    public ValueTask<Catalog> ListAsync(Query query) => ValueTask.FromResult(Catalog.Instance);
 
     public ValueTask TellAsync(Order order)
     {

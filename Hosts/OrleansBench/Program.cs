@@ -11,6 +11,7 @@ using Shop;
 
 // A process of `bench remote`: a silo or a client. Its commands are those of BenchNode.
 IHost? host = null;
+(IOrderGrain Grain, Query Query)[] entities = [];
 ProcessUse begun = default;
 await new ProcessCommands()
     .On("listen", async command =>
@@ -18,7 +19,7 @@ await new ProcessCommands()
         (host, var port) = await LocalCluster.StartSiloAsync();
         return new JsonObject { ["address"] = $"{port}" };
     })
-    .On("connect", async command => { host = await LocalCluster.ConnectAsync(int.Parse((string)command["address"]!, null)); })
+    .On("connect", ConnectAsync)
     .On("disconnect", command => StopAsync())
     .On("begin", command => { begun = ProcessUse.Now(null); })
     .On("ping-pong", PingPongAsync)
@@ -28,6 +29,22 @@ await new ProcessCommands()
     .RunAsync();
 await StopAsync();
 
+async Task ConnectAsync(JsonObject command)
+{
+    host = await LocalCluster.ConnectAsync(int.Parse((string)command["address"]!, null));
+    var (factory, options) = (host.Services.GetRequiredService<IGrainFactory>(), command["options"]!);
+    entities = [.. Query.ForAll((int)options["Entities"]!, (bool)options["WantsLists"]!)
+        .Select(query => (factory.GetGrain<IOrderGrain>(query.Number), query))];
+    foreach (var some in entities.Chunk(1_000))
+        await Task.WhenAll(some.Select(entity => entity.Grain.ReturnAsync(entity.Query).AsTask()));
+}
+
+Task AskEntityAsync(int entity)
+{
+    var (grain, query) = entities[entity];
+    return query.WantsList ? grain.ListAsync(query).AsTask() : grain.ReturnAsync(query).AsTask();
+}
+
 async Task<JsonObject> PingPongAsync(JsonObject command)
 {
     var factory = host!.Services.GetRequiredService<IGrainFactory>();
@@ -36,9 +53,10 @@ async Task<JsonObject> PingPongAsync(JsonObject command)
     var text = (string)command["text"]!;
     (var answered, var time) = await Questions.AskAsync(
         (int)command["clients"]!, (int)command["underWay"]!, TimeSpan.FromSeconds((double)command["seconds"]!),
-        text.Length == 0
-            ? client => grains[client].ReturnAsync(order).AsTask()
-            : client => grains[client].ReturnAsync(text).AsTask());
+        entities.Length > 0 ? AskEntityAsync
+            : text.Length == 0 ? client => grains[client].ReturnAsync(order).AsTask()
+            : client => grains[client].ReturnAsync(text).AsTask(),
+        entities.Length);
     return new JsonObject { ["answered"] = answered, ["seconds"] = time.TotalSeconds };
 }
 

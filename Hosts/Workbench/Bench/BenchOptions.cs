@@ -112,6 +112,12 @@ internal sealed record BenchOptions
     /// </summary>
     public int Recipients { get; init; }
 
+    /// <summary>The number of sharded entities that are asked in turn. 0: none.</summary>
+    public int Entities { get; init; }
+
+    /// <summary>Whether those entities answer with a list.</summary>
+    public bool WantsLists { get; init; }
+
     /// <summary>With traces: of how many messages one way one is sampled. 0: nobody listens to traces.</summary>
     public int SampleEvery { get; init; }
 

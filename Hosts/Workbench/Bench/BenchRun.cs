@@ -41,7 +41,7 @@ internal sealed class BenchRun(IWorkProgress progress, CancellationToken cancell
             var pair = await ConnectAsync(options);
             if (measured.Exists(other => other.Pair == pair && other.Options.Main != options.Main))
                 throw new ArgumentException($"{options.Main} has the same processes as another transport.", nameof(transports));
-            await pair.WarmUpAsync();
+            await (options.Entities > 0 ? pair.SettleAsync() : pair.WarmUpAsync());
             measured.Add((options, pair, []));
         }
         for (var run = 0; run < transports[0].Runs; run++)

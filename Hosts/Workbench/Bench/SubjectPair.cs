@@ -13,6 +13,8 @@ namespace ActorUdp.Workbench.Bench;
 /// <summary>The two processes of a transport.</summary>
 internal sealed class SubjectPair : IAsyncDisposable
 {
+    private const int MaximumRounds = 20;
+
     // For everything but the run itself. Processes start slowly on a busy machine.
     private static readonly TimeSpan _margin = TimeSpan.FromMinutes(2);
 
@@ -69,6 +71,18 @@ internal sealed class SubjectPair : IAsyncDisposable
             return;
         await AskBothAsync("begin");
         await SendAsync(_options.WarmUp);
+    }
+
+    /// <summary>Asks until the rate has stopped rising for three rounds. Heap and thread pool adapt slowly.</summary>
+    public async Task SettleAsync()
+    {
+        var (best, time) = (0.0, TimeSpan.FromSeconds(Math.Min(2 * _options.WarmUp.TotalSeconds, 1)));
+        for (var (round, steady) = (0, 0); round < MaximumRounds && steady < 3 && time > TimeSpan.Zero; round++)
+        {
+            var (answered, taken) = await PingPongAsync(_options.Clients, _options.UnderWay, time);
+            var rate = answered / taken.TotalSeconds;
+            (best, steady) = rate > 1.05 * best ? (rate, 0) : (best, steady + 1);
+        }
     }
 
     /// <summary>Measures once.</summary>

@@ -34,7 +34,7 @@ internal static class CompareCommand
                 + $"That machine must reach this one at the port after the given one (UDP and TCP), by default {Port + 1}.");
         var command = new Command(
             "compare",
-            "Compares ActorUdp with DotNetty, Orleans and Proto.Actor on this machine, and prints a page in Markdown. Takes about 8 minutes. "
+            "Compares ActorUdp with DotNetty, Orleans and Proto.Actor on this machine, and prints a page in Markdown. Takes about 12 minutes. "
                 + "With --listen on one machine and --peer on another, it measures the network between them.")
         {
             listen,
@@ -107,6 +107,12 @@ internal static class CompareCommand
         {
             RecordPart[] parts = [RecordPart.OneWay, RecordPart.Region, RecordPart.AskRecord, RecordPart.AskText, .. RecordPart.WithProtobuf];
             records = await new RecordBench(_options, [MessageFormat.Default], parts).RunAsync(run).ConfigureAwait(false);
+            foreach (var part in RecordPart.WithEntities)
+            {
+                MessageFormat[] formats = [MessageFormat.Default, MessageFormat.Fast];
+                var bench = new RecordBench(_options, part.Options(_options).WantsLists ? formats : formats[..1], [part]);
+                records = records with { Results = [.. records.Results, .. (await bench.RunAsync(run)).Results] };
+            }
             Output.Note("2 of 4: latency …");
             var highest = records.Results.First(result => result.Transport == Subject.Akka).Figures.Value;
             latency = await RateBench.RunAsync(run, _options, [1_000], highest).ConfigureAwait(false);

@@ -8,6 +8,7 @@ using ActorUdp.Workbench.Bench.Deploy;
 using ActorUdp.Workbench.Bench.Nodes;
 using ActorUdp.Workbench.Bench.Rates;
 using ActorUdp.Workbench.Bench.Records;
+using ActorUdp.Workbench.Bench.Remote;
 using Perfolizer.Helpers;
 
 namespace ActorUdp.Workbench.Compare;
@@ -29,7 +30,13 @@ internal sealed record ComparePage(
 
     public static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(20);
 
-    private IEnumerable<RecordResult[]> Parts => Records.Results.GroupBy(result => result.Part).Select(part => part.ToArray());
+    private IEnumerable<RecordResult[]> Parts => Records.Results.Where(result => !RecordPart.WithEntities.Contains(result.Part))
+        .GroupBy(result => result.Part).Select(part => part.ToArray());
+
+    private IEnumerable<string[]> EntityRows =>
+        from own in Records.Results
+        where RecordPart.WithEntities.Contains(own.Part) && own.Transport == Subject.AkkaUdp
+        select RowOf([own, .. Records.Results.Where(other => other.Part == own.Part)], Subject.Orleans, Subject.Orleans);
 
     private IEnumerable<double> RecordRatios => Parts.Where(part => part[0].Part.Format is null).Select(part => Ratio(part, Subject.Akka));
 
@@ -60,6 +67,11 @@ internal sealed record ComparePage(
         The rows "one way" use `Tell`, without an answer. There, the sender pauses while too many of its messages haven't arrived yet.
 
         {Table(["", "ActorUdp", "DotNetty", "Orleans", "ActorUdp : DotNetty"], Parts.Where(part => !IsProtobuf(part)).Select(part => RowOf(part, Subject.Orleans, Subject.Akka)))}
+
+        In the next table, a proxy asks sharded entities in {AnsweringEntity.Shards} shards with a small record, and Orleans' client asks grains.
+        Each request has a timeout. The runs begin when the rate has stopped rising.
+
+        {Table(["", "ActorUdp", "DotNetty", "Orleans", "ActorUdp : Orleans"], EntityRows)}
 
         Proto.Actor needs Protobuf. For the next table, all three transports therefore send the same small Protobuf messages.
         A request contains a number, and has a timeout. A one-way message contains {ProtobufMessages.Length} characters.
@@ -109,7 +121,8 @@ internal sealed record ComparePage(
 
     private static string[] RowOf(RecordResult[] part, Subject framework, Subject rival) =>
     [
-        part[0].Part.Title[..part[0].Part.Title.LastIndexOf(',')],
+        part[0].Part.Title[..part[0].Part.Title.LastIndexOf(',')]
+            + (part[0].Format == MessageFormat.Fast.Name ? ", ActorUdp with fast messages" : ""),
         .. ((Subject[])[Subject.AkkaUdp, Subject.Akka, framework]).Select(transport =>
             Array.Find(part, result => result.Transport == transport)?.Figures is { } of
                 ? $"{Round(of.Value)} ({Round(of.Values.Min())}–{Round(of.Values.Max())}); {Median.Of(of.Processor):0.0} µs"

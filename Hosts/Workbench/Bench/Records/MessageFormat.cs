@@ -17,6 +17,9 @@ internal sealed record MessageFormat(string Name, Func<long, object> Create, str
     /// <summary>Akka's default serializer, without any configuration.</summary>
     public static readonly MessageFormat Default = new("default", Order.Create);
 
+    /// <summary>ActorUdp.FastMessages, for types without attributes.</summary>
+    public static readonly MessageFormat Fast = new("messagepack", Order.Create, SelectNamespaceOf<Order>());
+
     private static readonly string _text = string.Concat(Enumerable.Repeat("0123456789", 10));
 
     /// <summary>A short text, with Akka's serializer for texts.</summary>
@@ -30,7 +33,7 @@ internal sealed record MessageFormat(string Name, Func<long, object> Create, str
     [
         Default,
         new("hyperion", Order.Create, Bind<Order>("Akka.Serialization.HyperionSerializer, Akka.Serialization.Hyperion")),
-        new("messagepack", Order.Create, SelectNamespaceOf<Order>()),
+        Fast,
         new("memorypack", PackedOrder.Create, SelectNamespaceOf<PackedOrder>()),
         Bytes(RecordSize),
     ];

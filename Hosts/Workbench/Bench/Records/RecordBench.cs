@@ -33,7 +33,10 @@ internal sealed class RecordBench(BenchOptions options, IReadOnlyList<MessageFor
     private IEnumerable<BenchOptions> TransportsOf(RecordPart part)
     {
         var options = part.Options(_options);
-        foreach (var format in part.Format is { } only ? [only] : formats)
+
+        // The other formats are only configured for orders.
+        var usable = options.Entities == 0 ? formats : formats.Intersect([MessageFormat.Default, MessageFormat.Fast]);
+        foreach (var format in part.Format is { } only ? [only] : usable)
             yield return options with { Main = Subject.AkkaUdp, Format = format.Name };
         yield return options with { Main = Subject.Akka, Format = (part.Format ?? MessageFormat.Default).Name };
 

@@ -34,6 +34,15 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
         Protobuf("to-many", $"Protobuf: one way to {Actors:#,0} actors, messages/s", Actors),
     ];
 
+    /// <summary>The parts in which a proxy asks sharded entities, and Orleans' client asks grains.</summary>
+    public static IReadOnlyList<RecordPart> WithEntities { get; } =
+    [
+        Sharded("entities", $"{Callers} callers ask {Actors:#,0} entities", Actors, Callers),
+        Sharded("many-entities", $"{Callers} callers ask {100 * Actors:#,0} entities", 100 * Actors, Callers),
+        Sharded("one-caller", "one request after the other", Actors, callers: 1),
+        Sharded("lists", $"20 callers get lists of {Shop.Catalog.Length} records", Actors, callers: 20, wantsLists: true),
+    ];
+
     public static IReadOnlyList<RecordPart> All { get; } =
     [
         OneWay,
@@ -43,11 +52,16 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
             o => o with { Kind = BenchKind.PingPong, Clients = Clients, UnderWay = UnderWay }),
         AskRecord,
         AskText,
+        .. WithEntities,
         .. WithProtobuf,
     ];
 
     /// <summary>The format of the messages if it isn't the record.</summary>
     public MessageFormat? Format { get; private init; }
+
+    private static RecordPart Sharded(string name, string title, int entities, int callers, bool wantsLists = false) => new(
+        name, $"Sharding: {title}, requests/s",
+        o => o with { Kind = BenchKind.PingPong, Entities = entities, Clients = callers, UnderWay = 1, WantsLists = wantsLists });
 
     private static RecordPart Protobuf(string name, string title, int recipients, int callers = 0) => new(name, title, o => o with
     {

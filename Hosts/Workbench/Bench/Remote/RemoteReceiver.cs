@@ -35,6 +35,8 @@ internal sealed class RemoteReceiver : IReceivingEnd
                 new CountingEntity.Extractor()).ConfigureAwait(false);
             return end;
         }
+        if (options.Entities > 0)
+            await AnsweringEntity.HostAsync(node.System, end.Arrivals).ConfigureAwait(false);
         node.System.ActorOf(Props.Create<CountingActor>(end.Arrivals, options.Grant), CountingActor.Recipient);
         node.System.ActorOf(Props.Create<TimingActor>(), TimingActor.Recipient);
         node.System.ActorOf(Props.Create<EchoActor>(), PingResponder.Recipient);

@@ -8,6 +8,7 @@ using ActorUdp.Workbench.Bench.Subjects;
 using ActorUdp.Workbench.Bench.Subjects.Actors;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
+using Shop;
 using Int64Value = Google.Protobuf.WellKnownTypes.Int64Value;
 
 namespace ActorUdp.Workbench.Bench.Remote;
@@ -21,6 +22,8 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
     : ISendingEnd
 {
     private readonly List<IActorRef> _clients = [];
+    private readonly Query[] _queries = Query.ForAll(options.Entities, options.WantsLists);
+    private IActorRef _entities = ActorRefs.Nobody;
     private IActorRef[] _recipients = [];
     private IActorRef _timing = ActorRefs.Nobody;
     private IActorRef _teller = ActorRefs.Nobody;
@@ -43,6 +46,8 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
             end._teller = system.ActorOf(Props.Create<TellingActor>(targets, create, isRegion ? CountingEntity.Count : 1, options));
             if (!isRegion)
                 end._timing = await end.FindAsync(TimingActor.Recipient).ConfigureAwait(false);
+            if (options.Entities > 0)
+                end._entities = await AnsweringEntity.JoinAsync(system, address, end._queries).ConfigureAwait(false);
             return end;
         }
         catch (Exception e) when (e is ActorNotFoundException or ClusterJoinFailedException)
@@ -103,6 +108,12 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
     /// <returns>The number of answered messages, and the time.</returns>
     public async Task<(long Answered, TimeSpan Time)> PingPongAsync(int clients, int underWay, TimeSpan time, CancellationToken cancellationToken)
     {
+        if (_queries.Length > 0)
+        {
+            return await Questions.AskAsync(
+                clients, underWay, time, entity => _entities.Ask<object>(_queries[entity], ProtobufMessages.Timeout),
+                _queries.Length).ConfigureAwait(false);
+        }
         if (_recipients.Length > 0)
         {
             return await Questions.AskAsync(

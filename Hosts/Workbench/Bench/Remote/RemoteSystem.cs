@@ -45,7 +45,7 @@ internal sealed class RemoteSystem : IAsyncDisposable
         }
         var port = (_occupied?.LocalEndPoint as IPEndPoint)?.Port ?? place.Port;
         var frame = _path is null ? Math.Max(DefaultFrame, options.Size + FrameMargin) : DefaultFrame;
-        var isClustered = options.Kind == BenchKind.Region;
+        var isClustered = options.Kind == BenchKind.Region || options.Entities > 0;
         var provider = isClustered ? "cluster" : "remote";
         if (_path is not null)
             provider = $"{(isClustered ? typeof(UdpClusterActorRefProvider) : typeof(UdpRemoteActorRefProvider)).FullName}, ActorUdp.Remote";

@@ -130,6 +130,8 @@ internal sealed class AkkaMeasurement(AkkaScenario scenario, BenchOptions option
         var own = options with
         {
             Main = pair.Subject,
+            Size = scenario.Size,
+            Entities = scenario.Sharded is null ? 0 : 1_000,
             Window = scenario.Window,
             Content = MessageContent.Random,
             Settings = buffer + options.Settings,
@@ -145,7 +147,7 @@ internal sealed class AkkaMeasurement(AkkaScenario scenario, BenchOptions option
         await PollAsync<PingLog>(pair, pair.Sender, "akka-asked", log => log.Answered.Exists(at => at != 0));
         if (scenario.OnlyAsks)
             return;
-        await Task.WhenAll(senders.Select(node => pair.AskAsync(node, "akka-tell")));
+        await Task.WhenAll(senders.Select(node => pair.AskAsync(node, "akka-tell", ("sharded", scenario.Sharded ?? ""))));
         await PollAsync<NodeLook>(pair, pair.Receiver, "akka-look", look => !look.Arrived[..senders.Length].Contains(0));
     }
 

@@ -1,3 +1,5 @@
+using ActorUdp.Workbench.Bench.Remote;
+
 namespace ActorUdp.Workbench.Lab.Messages;
 
 /// <summary>A path, and the traffic on it. The properties are keys of <c>--json</c>.</summary>
@@ -10,6 +12,8 @@ internal sealed record AkkaScenario(LabPath Path)
     public const int AsksPerSecond = 500;
 
     public const int MaximumSenders = 8;
+
+    public const string Requests = "requests", Answers = "answers";
 
     private const int MinimumWindow = 20;
 
@@ -24,6 +28,15 @@ internal sealed record AkkaScenario(LabPath Path)
 
     /// <summary>Whether there are no large messages.</summary>
     public bool OnlyAsks { get; init; }
+
+    /// <summary>
+    /// Whether one sharded entity has large <see cref="Requests"/> or <see cref="Answers"/>, while those of other shards are
+    /// asked. Null: the actors aren't sharded.
+    /// </summary>
+    public string? Sharded { get; init; }
+
+    /// <summary>The size of this scenario's large messages in bytes.</summary>
+    internal int Size => Sharded is null ? LargeSize : Transfer.Size;
 
     /// <summary>The number of competing TCP flows.</summary>
     public int Flows { get; init; }
@@ -57,6 +70,7 @@ internal sealed record AkkaScenario(LabPath Path)
         Flows > 0 ? $"{Flows} TCP {(Flows == 1 ? "flow" : "flows")}" : null,
         Senders > 1 ? $"{Senders} senders" : null,
         ReceiveBufferBytes is { } buffer ? $"receive buffers {buffer / 1024} KiB" : null,
+        Sharded is null ? null : $"sharded, large {Sharded}",
         OnlyAsks ? "only Ask" : null,
     ]).OfType<string>());
 }

@@ -48,6 +48,10 @@ internal sealed class AkkaVerb
         "--receive-buffer", "The receive buffer of ActorUdp's sockets, as if net.core.rmem_max had this value.",
         "SIZE", LabText.ReceiveBuffer, "208KiB, 1MiB, from 64KiB to 1024MiB");
 
+    private readonly Option<string?> _sharded = ListOption.OneOf(
+        "--sharded", "One sharded entity has requests or answers of 4 MB, one at a time. The entities of other shards are asked.",
+        "LARGE", AkkaScenario.Requests, AkkaScenario.Answers);
+
     private readonly Option<bool> _onlyAsk = new("--only-ask") { Description = "Sends no large messages." };
     private readonly Option<bool> _markdown = LabCommand.MarkdownOption();
 
@@ -60,7 +64,7 @@ internal sealed class AkkaVerb
         {
             _loss, _rtt, _rate, _queue, _policer, _bucket, _flows, _flowsStart, _afterFlows, _senders, _receiveBuffer, _onlyAsk,
             ListOption.Create<Subject>("--vs", "The rival, or none", "dotnetty", "RIVAL", [Subject.Akka], _ => "dotnetty", true),
-            _markdown,
+            _sharded, _markdown,
         };
         verb.Validators.Add(LabCommand.CheckSubcommand);
         verb.Validators.Add(result =>
@@ -71,7 +75,7 @@ internal sealed class AkkaVerb
                 if (Has(option) && !Has(needed))
                     result.AddError($"{option.Name} needs {needed.Name}");
             }
-            foreach ((var one, var other) in ((Option, Option)[])[(_policer, _rate), (_onlyAsk, _senders)])
+            foreach ((var one, var other) in ((Option, Option)[])[(_policer, _rate), (_onlyAsk, _senders), (_sharded, _senders)])
             {
                 if (Has(one) && Has(other))
                     result.AddError($"{one.Name} and {other.Name} can't be combined");
@@ -106,6 +110,7 @@ internal sealed class AkkaVerb
             AfterFlowsSeconds = parsed.GetValue(_afterFlows)?.TotalSeconds,
             Senders = parsed.GetValue(_senders) ?? 1,
             ReceiveBufferBytes = parsed.GetValue(_receiveBuffer),
+            Sharded = parsed.GetValue(_sharded),
             OnlyAsks = parsed.GetValue(_onlyAsk),
         };
     }

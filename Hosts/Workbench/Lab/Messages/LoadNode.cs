@@ -10,6 +10,7 @@ using ActorUdp.Workbench.Bench.Remote;
 using ActorUdp.Workbench.Bench.Subjects;
 using ActorUdp.Workbench.Bench.Subjects.Actors;
 using ActorUdp.Workbench.Lab.Topology;
+using Shop;
 
 namespace ActorUdp.Workbench.Lab.Messages;
 
@@ -32,6 +33,7 @@ internal sealed class LoadNode : IAsyncDisposable
     private readonly RemoteSystem _node;
     private RemoteSender? _sender;
     private IActorRef _echo = ActorRefs.Nobody;
+    private object[] _questions = [MessageFormat.Default.Create(OrderNumber.Of(0))];
     private PingSeries? _asks;
 
     private LoadNode(BenchOptions options, bool isReceiver)
@@ -56,13 +58,15 @@ internal sealed class LoadNode : IAsyncDisposable
     {
         LoadNode node = null!;
         commands
-            .On("akka-start", command =>
+            .On("akka-start", async command =>
             {
                 node = new LoadNode(BenchNode.OptionsOf(command), (bool)command["isReceiver"]!);
+                if (node._options.Entities > 0 && (bool)command["isReceiver"]!)
+                    await AnsweringEntity.HostAsync(node._node.System, node._arrivals[0]);
                 return BenchNode.Value(node._node.Address);
             })
             .On("akka-connect", command => node.ConnectAsync((string)command["address"]!, (int)command["sender"]!))
-            .On("akka-tell", command => { _ = node._sender!.SendAsync(TimeSpan.FromDays(365), default); })
+            .On("akka-tell", command => { _ = node.SendLargeAsync((string)command["sharded"]!); })
             .On("akka-ask", command => node.StartAsking())
             .On("akka-look", command => BenchNode.Value(node.Look()))
             .On("akka-stop", command => node.StopAsync())
@@ -86,20 +90,34 @@ internal sealed class LoadNode : IAsyncDisposable
         // On the lane of the large messages, a question would wait for all of them, whatever the path does.
         string[] echoes = [.. Enumerable.Range(0, Echoes).Select(RemoteReceiver.EchoOf)];
         _echo = await _sender.FindAsync(echoes.FirstOrDefault(echo => LaneOf(echo) != LaneOf(CounterOf(sender)), echoes[0]));
+        if (_options.Entities > 0)
+        {
+            var (shards, all) = (AnsweringEntity.Extractor, Query.ForAll(_options.Entities, wantsList: false));
+            _echo = await AnsweringEntity.JoinAsync(_node.System, address, all);
+            _questions = [.. all.Where(query => shards.ShardId(query.Entity, query) != shards.ShardId(Transfer.Entity, null))];
+        }
         await _node.WhenOnPathAsync(_stopped.Token);
 
         int? LaneOf(string name) => UdpRemoting.Of(_node.System) is { } udp ? UdpActorRef.ChannelOf(udp, $"/user/{name}") : null;
     }
 
+    private async Task SendLargeAsync(string sharded)
+    {
+        if (sharded == "")
+            await _sender!.SendAsync(TimeSpan.FromDays(365), default);
+        while (sharded != "" && !_stopped.IsCancellationRequested)
+            await _echo.Ask(sharded == AkkaScenario.Requests ? Transfer.Large : Transfer.Empty);
+    }
+
     private void StartAsking()
     {
-        var order = MessageFormat.Default.Create(OrderNumber.Of(0));
+        var asked = 0;
         _asks = new PingSeries(
             answered => ping => _ = AskAsync(() => answered(ping)), _stopped.Token, AkkaScenario.AsksPerSecond);
 
         async Task AskAsync(Action answered)
         {
-            await _echo.Ask<IOrder>(order);
+            await _echo.Ask<object>(_questions[asked++ % _questions.Length]);
             answered();
         }
     }

@@ -42,12 +42,12 @@ internal sealed record PeriodFigures(
     {
         (var first, var last) = (from.Nodes[0], to.Nodes[0]);
         var seconds = Stopwatch.GetElapsedTime(first.At, last.At).TotalSeconds;
-        double[] senders = [.. last.Arrived.Zip(first.Arrived, (a, b) => (a - b) * AkkaScenario.LargeSize / seconds)
+        double[] senders = [.. last.Arrived.Zip(first.Arrived, (a, b) => (a - b) * scenario.Size / seconds)
             .Take(scenario.Senders).Order()];
         double[] flows = [.. to.Flows.Bytes.Select((bytes, i) => (bytes - from.Flows.Bytes.ElementAtOrDefault(i))
             / Stopwatch.GetElapsedTime(from.Flows.At, to.Flows.At).TotalSeconds).Order()];
         var answered = log.Answered.Count(at => at >= first.At && at < last.At);
-        var goodput = senders.Sum() + (answered * MessageFormat.RecordSize / seconds);
+        var goodput = senders.Sum() + (scenario.Sharded is null ? answered * MessageFormat.RecordSize / seconds : 0);
         var share = goodput / scenario.BytesPerSecond;
         var fair = TcpPayloadShare * senders.Length / (senders.Length + flows.Length);
         var packets = to.Packets.Since(from.Packets);
