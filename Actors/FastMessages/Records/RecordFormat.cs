@@ -59,7 +59,7 @@ internal sealed class RecordFormat<T> : MessageFormat
         _buffer = buffer.Capacity <= MaximumKept ? buffer : null;
         return options.Problem is { } problem
             ? new(null, _self, problem)
-            : new(buffer.WrittenSpan.ToArray(), options.Parts.Count == 0 ? _self : [this, .. options.Parts]);
+            : new(Payloads.Copy(buffer.WrittenSpan), options.Parts.Count == 0 ? _self : [this, .. options.Parts]);
     }
 
     /// <inheritdoc/>

@@ -86,7 +86,7 @@ internal sealed class BytesFormat(byte[] name) : JsonFormat(typeof(byte[]), name
     {
         WriteHead(output, 0);
         output.WriteRaw(",\"$value\":"u8);
-        output.Write(Convert.ToBase64String((byte[])value));
+        output.WriteBase64((byte[])value);
         output.WriteRaw("}"u8);
     }
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 
 namespace ActorUdp.Remote;
 
@@ -10,30 +11,35 @@ internal sealed class JsonGraph
     /// <summary>Newtonsoft reads up to 64 levels, and the innermost ones may be those of a number.</summary>
     public const int MaximumDepth = 60;
 
-    // Above, a dictionary is faster than looking at all of them.
+    // Above, a hash table is faster than looking at all of them.
     private const int Few = 32;
 
+    // The tables of larger messages aren't kept.
+    private const int MaximumKept = 1_024;
+
+    // With so many slots for each object, most searches end at the first one.
+    private const int Spread = 4;
+
     private readonly object[] _path = new object[MaximumDepth];
-    private readonly Dictionary<object, int> _numbers = new(ReferenceEqualityComparer.Instance);
     private object?[] _objects = new object?[Few];
+
+    // The numbers by the objects' hash codes; 0: free. Empty for few objects.
+    private int[] _slots = [];
     private int _count;
     private int _depth;
 
     /// <summary>Gives an object the next number. The first one is 1.</summary>
     public int Add(object value)
     {
+        var indexed = _count > Few ? _count : 0;
         if (_count == _objects.Length)
-            Array.Resize(ref _objects, 2 * _count);
-        _objects[_count++] = value;
-        if (_count > Few)
         {
-            if (_numbers.Count == 0)
-            {
-                for (var i = 0; i < _count - 1; i++)
-                    _numbers[_objects[i]!] = i + 1;
-            }
-            _numbers[value] = _count;
+            Array.Resize(ref _objects, 2 * _count);
+            (_slots, indexed) = (new int[Spread * _objects.Length], 0);
         }
+        _objects[_count++] = value;
+        for (; _count > Few && indexed < _count; indexed++)
+            SlotOf(_objects[indexed]!) = indexed + 1;
         return _count;
     }
 
@@ -41,7 +47,7 @@ internal sealed class JsonGraph
     public int NumberOf(object value)
     {
         if (_count > Few)
-            return _numbers.GetValueOrDefault(value);
+            return SlotOf(value);
         for (var i = 0; i < _count; i++)
         {
             if (ReferenceEquals(_objects[i], value))
@@ -72,14 +78,21 @@ internal sealed class JsonGraph
     {
         Array.Clear(_objects, 0, _count);
         Array.Clear(_path, 0, _depth);
+        if (_objects.Length > MaximumKept)
+            (_objects, _slots) = (new object?[Few], []);
+        else if (_count > Few)
+            Array.Clear(_slots);
         _count = 0;
         _depth = 0;
-        if (_numbers.Count > 0)
-            _numbers.Clear();
-        if (_objects.Length > 1_024)
+    }
+
+    private ref int SlotOf(object value)
+    {
+        for (var index = RuntimeHelpers.GetHashCode(value); ; index++)
         {
-            _objects = new object?[Few];
-            _numbers.TrimExcess();
+            ref var slot = ref _slots[index & (_slots.Length - 1)];
+            if (slot == 0 || ReferenceEquals(_objects[slot - 1], value))
+                return ref slot;
         }
     }
 }

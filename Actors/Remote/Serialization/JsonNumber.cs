@@ -28,6 +28,51 @@ internal static class JsonNumber
             && !IsOctal(token)
             && double.TryParse(token, NumberStyles.Float, CultureInfo.InvariantCulture, out value));
 
+    /// <summary>Reads a decimal like -12.50 with up to 18 digits. .NET's parser takes several times as long.</summary>
+    /// <returns>Its length; 0 if the bytes begin with anything else.</returns>
+    public static int ReadShort(ReadOnlySpan<byte> bytes, out decimal value)
+    {
+        var start = bytes is [(byte)'-', ..] ? 1 : 0;
+        var (digits, point, end) = (0L, 0, start);
+        for (; end < bytes.Length; end++)
+        {
+            if (char.IsAsciiDigit((char)bytes[end]))
+                digits = (10 * digits) + (bytes[end] - '0');
+            else if (bytes[end] == '.' && point == 0 && end > start)
+                point = end + 1;
+            else
+                break;
+        }
+        var fits = digits != 0 && end - start <= 18;
+        value = fits ? new decimal((int)digits, (int)(digits >> 32), 0, start == 1, (byte)(point == 0 ? 0 : end - point)) : 0;
+        return fits ? end : 0;
+    }
+
+    /// <summary>Writes a decimal as .NET does, and returns its length. The target must have room for each decimal.</summary>
+    public static int Write(decimal value, Span<byte> target)
+    {
+        Span<int> bits = [0, 0, 0, 0];
+        decimal.GetBits(value, bits);
+        var (digits, scale) = ((uint)bits[0] | ((ulong)(uint)bits[1] << 32), value.Scale);
+        if (bits[2] != 0 || digits == 0)
+            return value.TryFormat(target, out var written, default, NumberFormatInfo.InvariantInfo) ? written : 0;
+
+        // From the last digit to the first.
+        var length = 0;
+        for (var place = 0; digits != 0 || place <= scale; place++)
+        {
+            if (place == scale && place > 0)
+                target[length++] = (byte)'.';
+            (digits, var digit) = Math.DivRem(digits, 10);
+            target[length++] = (byte)('0' + digit);
+        }
+        if (decimal.IsNegative(value))
+            target[length++] = (byte)'-';
+        for (int first = 0, last = length - 1; first < last; first++, last--)
+            (target[first], target[last]) = (target[last], target[first]);
+        return length;
+    }
+
     /// <summary>Reads digits that <see cref="double"/> represents exactly, so that one division gives the nearest value.</summary>
     private static bool TryReadShort(ReadOnlySpan<byte> token, out double value)
     {
