@@ -41,7 +41,7 @@ public sealed class ShardLanesSpec : IAsyncLifetime
         }
 
         // The shard of a message that no region forwards isn't known.
-        var selection = _network["client"].System.ActorSelection("akka.tcp://shop@a:9000/system/sharding/parcels");
+        var selection = _network["client"].System.ActorSelection("akka.tcp://shop@first:9000/system/sharding/parcels");
         foreach (var region in (ICanTell[])[selection, await _network.Until(selection.ResolveOne(_limit), _limit)])
         {
             _received.Clear();
@@ -69,9 +69,9 @@ public sealed class ShardLanesSpec : IAsyncLifetime
         for (var step = 0; step < 400; step++)
         {
             if (step == joins)
-                StartHost("b");
+                StartHost("second");
             if (step == leaves)
-                _ = Cluster.Get(_network["a"].System).LeaveAsync();
+                _ = Cluster.Get(_network["first"].System).LeaveAsync();
             await _network.AtOnce(() =>
             {
                 for (var count = random.Next(30); count > 0; count--)
@@ -86,7 +86,7 @@ public sealed class ShardLanesSpec : IAsyncLifetime
         }
         await AskAsync(Enumerable.Range(0, Shards));
 
-        Assert.NotEqual(MemberStatus.Up, Cluster.Get(_network["a"].System).SelfMember.Status);
+        Assert.NotEqual(MemberStatus.Up, Cluster.Get(_network["first"].System).SelfMember.Status);
         var numbers = _received.Where(parcel => parcel.Number > 0).ToLookup(parcel => parcel.Shard, parcel => parcel.Number);
         Assert.All(Enumerable.Range(0, Shards), shard => Assert.Equal(Enumerable.Range(1, sent[shard]), numbers[shard]));
     }
@@ -94,7 +94,7 @@ public sealed class ShardLanesSpec : IAsyncLifetime
     private async Task StartAsync(int seed, string settings = "")
     {
         _network = new SimulatedNetwork(seed, SimulatedTime.Virtual);
-        StartHost("a");
+        StartHost("first");
         _proxy = ClusterSharding.Get(StartNode("client", settings)).StartProxy("parcels", "host", _extractor);
         await AskAsync(Enumerable.Range(0, Shards));
     }
@@ -111,7 +111,7 @@ public sealed class ShardLanesSpec : IAsyncLifetime
 
     private ActorSystem StartNode(string name, string settings) => _network.CreateNode(name, $$"""
         akka.actor.provider = cluster
-        akka.cluster.seed-nodes = ["akka.tcp://shop@a:9000"]
+        akka.cluster.seed-nodes = ["akka.tcp://shop@first:9000"]
         akka.cluster.sharding { role = host, state-store-mode = ddata, rebalance-interval = 1 s }
         {{settings}}
         """).System;
