@@ -6,7 +6,7 @@ namespace ActorUdp.Remote;
 /// <summary>What the header of a message names.</summary>
 internal readonly record struct MessageParts(InboundPart Recipient, InboundPart? Sender, InboundPart Type);
 
-/// <summary>Finds the parts that a lane's records name, and remembers their numbers. Accepts any bytes. Owned by a lane.</summary>
+/// <summary>Finds the parts that records name, and remembers their numbers. Accepts any bytes. Owned by a lane.</summary>
 internal sealed class HeaderReader
 {
     private readonly InboundNumbers<InboundPart> _headings = new();
@@ -47,8 +47,11 @@ internal sealed class HeaderReader
         ReadOnlySpan<byte> bytes, ref int position, InboundNumbers<InboundPart> numbers, out InboundPart? part)
     {
         part = null;
-        if (!VarInt.TryRead(bytes[position..], out var head, out var length) || head % 2 == 1 || head >= 2 * InboundReference.FirstSibling)
+        if (!VarInt.TryRead(bytes[position..], out var head, out var length)
+            || head % 2 == 1 || head >= 2 * InboundReference.FirstSibling)
+        {
             return false;
+        }
         position += length;
         if (head <= InboundReference.FirstSibling)
             return head == 0 || (part = numbers.Find((int)head / 2)) is not null;

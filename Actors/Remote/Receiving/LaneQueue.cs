@@ -87,7 +87,8 @@ internal sealed class LaneQueue(InboundLink link)
     {
         if (_filling.Buffer is { } full && full.Length - _filling.Used < size)
             Flush();
-        _filling.Buffer ??= ArrayPool<byte>.Shared.Rent(Math.Max(size, Math.Clamp(Math.Max(_added, _addedBefore), SmallestBatch, BatchSize)));
+        _filling.Buffer ??= ArrayPool<byte>.Shared.Rent(
+            Math.Max(size, Math.Clamp(Math.Max(_added, _addedBefore), SmallestBatch, BatchSize)));
         _added += size;
         _filling.Used += size;
         return _filling.Buffer.AsSpan(_filling.Used - size, size);
@@ -104,7 +105,8 @@ internal sealed class LaneQueue(InboundLink link)
     }
 
     /// <summary>
-    /// Records in one buffer, each behind its length. Or a single record with a large payload in an array of its own. Or an action, and no records.
+    /// Records in one buffer, each behind its length. Or a single record with a large payload in an array of its own. Or an
+    /// action, and no records.
     /// </summary>
     public struct Batch
     {

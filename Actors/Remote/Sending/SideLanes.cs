@@ -38,7 +38,8 @@ internal sealed class SideLanes(UdpRemoting remoting, RemotePeer peer)
 
     private int Count => remoting.Core.Protocol.OrdinaryLanes / 2;
 
-    private Side[] Sides => field ??= [.. Enumerable.Range(ChannelIds.FirstOrdinary + Count, Count).Select(lane => new Side(lane))];
+    private Side[] Sides =>
+        field ??= [.. Enumerable.Range(ChannelIds.FirstOrdinary + Count, Count).Select(lane => new Side(lane))];
 
     /// <summary>The home lane of a region or a caller.</summary>
     public static int HomeFor(ulong hash, int lanes) => ChannelIds.OrdinaryFor(hash, Math.Max(lanes / 2, 1));
