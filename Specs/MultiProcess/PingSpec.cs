@@ -13,7 +13,7 @@ public sealed class PingSpec
 
         await using var ping = CommandProcess.Run("ping", address.HostAndPort, "--count", "1");
 
-        Assert.Equal(0, (await ping.End()).ExitCode);
+        Assert.True((await ping.End()).ExitCode == 0, ping.Errors);
         Assert.Empty(ping.Errors);
     }
 }

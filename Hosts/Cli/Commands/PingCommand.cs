@@ -81,8 +81,12 @@ internal static class PingCommand
         });
         try
         {
+            var clock = Stopwatch.StartNew();
             await PingAsync(pinger, peer, count, interval, interrupted).ConfigureAwait(false);
-            await pinger.WhenAnsweredAsync(_lastAnswers, interrupted).ConfigureAwait(false);
+
+            // The first answer takes longest, and gets the same time with any count.
+            var first = pinger.IsAnswered ? TimeSpan.Zero : _firstAnswer - clock.Elapsed;
+            await pinger.WhenAnsweredAsync(first > _lastAnswers ? first : _lastAnswers, interrupted).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
