@@ -18,6 +18,12 @@ public sealed class BenchProcesses : IAsyncLifetime, ICollectionFixture<BenchPro
         Time = TimeSpan.FromMilliseconds(100),
         WarmUp = TimeSpan.FromMilliseconds(50),
         Window = 256,
+
+        // Otherwise, it takes seconds to form a cluster and to leave it.
+        Settings = """
+            akka.cluster { periodic-tasks-initial-delay = 100 ms, gossip-interval = 100 ms, leader-actions-interval = 100 ms }
+            akka.cluster { sharding.retry-interval = 200 ms, singleton.hand-over-retry-interval = 100 ms }
+            """,
     };
 
     internal BenchRun Run { get; } = new(SilentProgress.Instance, CancellationToken.None)

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench.Report;
@@ -9,8 +10,8 @@ internal sealed record RemoteReport : IBenchReport
 {
     public required BenchOptions Options { get; init; }
 
-    /// <summary>Messages per second in both directions together, for each run.</summary>
-    public required IReadOnlyDictionary<(Subject Subject, int Clients), List<double>> PingPong { get; init; }
+    /// <summary>These count requests. Each is two messages, with its answer.</summary>
+    public required BenchReport[] PingPong { get; init; }
 
     public required BenchReport OneWay { get; init; }
 
@@ -25,12 +26,11 @@ internal sealed record RemoteReport : IBenchReport
         get
         {
             yield return Line.Of($"one way, {Options.Size} B, msg/s", OneWay, f => f.Value, "≥ 8 ×, TCP ≥ 4 ×", (udp, tcp, rival) => udp >= 8 * rival && tcp >= 4 * rival);
-            foreach (var clients in PingPong.Keys.Select(key => key.Clients).Distinct())
+            foreach (var report in PingPong)
             {
-                yield return new Line(
-                    $"ping-pong, {clients} {(clients == 1 ? "client" : "clients")}, msg/s",
-                    Median.Of(PingPong[(Subject.AkkaUdp, clients)]), Median.Of(PingPong[(Subject.AkkaTcp, clients)]), Median.Of(PingPong[(Subject.Akka, clients)]),
-                    "≥ 3 ×", (udp, _, rival) => udp >= 3 * rival);
+                yield return Line.Of(
+                    $"ping-pong, {report.Options.Clients} {(report.Options.Clients == 1 ? "client" : "clients")}, msg/s",
+                    report, f => 2 * f.Value, "≥ 3 ×", (udp, _, rival) => udp >= 3 * rival);
             }
             yield return Line.Of($"shard region, one way, {Options.Size} B, msg/s", Region, f => f.Value, "≥ 4 ×", (udp, _, rival) => udp >= 4 * rival);
             yield return Line.Of("Ask p50, µs", Questions, f => f.Latency!.P50, "≤ 1 ×", (udp, _, rival) => udp <= rival);
@@ -47,8 +47,8 @@ internal sealed record RemoteReport : IBenchReport
         ["bench"] = "remote",
         ["seconds"] = Options.Time.TotalSeconds,
         ["results"] = new JsonArray([.. Lines.Select(l => l.ToJson())]),
-        ["pingPong"] = new JsonObject(PingPong.Select(p => KeyValuePair.Create<string, JsonNode?>(
-            $"{SubjectNames.NameOf(p.Key.Subject)}/{p.Key.Clients}", new JsonArray([.. p.Value.Select(v => JsonValue.Create(Math.Round(v)))])))),
+        ["pingPong"] = new JsonObject(PingPong.SelectMany(report => report.Subjects, (report, f) => KeyValuePair.Create(
+            $"{f.Name}/{report.Options.Clients}", JsonSerializer.SerializeToNode(f.Values.Select(v => Math.Round(2 * v)))))),
         ["oneWay"] = OneWay.ToJson(),
         ["region"] = Region.ToJson(),
         ["questions"] = Questions.ToJson(),
