@@ -2,7 +2,7 @@ using ActorUdp.Platforms;
 
 return args switch
 {
-    ["node", var seed] => await ClusterNode.RunAsync(seed),
+    ["node"] => await ClusterNode.RunAsync(),
     ["write"] => ClosedPipe.Write(),
     ["specs", var platform, .. var filters] => SpecRunner.Run(platform, filters),
     ["cluster", var platform, .. var command] => await MixedCluster.RunAsync(platform, command),

@@ -32,7 +32,7 @@ public class FastFailoverSpec
                 using var reserved = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
                 reserved.Bind(new IPEndPoint(IPAddress.Loopback, 0));
                 var idle = (IPEndPoint)reserved.LocalEndPoint!;
-                await using var process = new NodesProcess(crashing);
+                using var process = new NodesProcess(crashing);
                 var oldest = await StartAsync(process, "oldest", $"failover-port={idle.Port}");
                 var second = await StartAsync(NodesProcess.Of(other), "second", $"seed={oldest.Address}");
                 var third = await StartAsync(NodesProcess.Of(crashing), "third", $"seed={oldest.Address}");
@@ -48,7 +48,7 @@ public class FastFailoverSpec
 
                 step = "after the crash";
                 var crash = Stopwatch.GetTimestamp();
-                await process.Kill();
+                process.Kill();
                 var hosts = await Task.WhenAll(old.DoAsync("reach entity", order), current.DoAsync("reach entity", order));
                 var time = Stopwatch.GetElapsedTime(crash);
                 Assert.True(time < _limit, $"An entity of {crashing} continued {time.TotalSeconds:0.0} s after its crash.");

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using ActorUdp.Harness;
+using ActorUdp.Cli.Processes;
 
 namespace ActorUdp.Specs.Compatibility;
 
@@ -8,10 +8,9 @@ namespace ActorUdp.Specs.Compatibility;
 /// A process that runs any number of nodes of one version (Program/Nodes.cs). It ends when its stdin does, and so with the process of
 /// the specs.
 /// </summary>
-internal sealed class NodesProcess(Build build) : ChildProcess(Dotnet(Path.Combine(build.Program, Build.ProgramName), "nodes"))
+internal sealed class NodesProcess(Build build)
+    : NodeProcess($"the nodes of {build.Version}", Dotnet(Path.Combine(build.Program, Build.ProgramName), "nodes"), isText: true)
 {
-    private const int ErrorsShown = 30;
-
     private static readonly ConcurrentDictionary<string, Lazy<NodesProcess>> _shared = [];
 
     private int _commands;
@@ -31,11 +30,9 @@ internal sealed class NodesProcess(Build build) : ChildProcess(Dotnet(Path.Combi
     public async Task<string> DoAsync(string command, string node, params string[] arguments)
     {
         var id = $"{Interlocked.Increment(ref _commands)}";
-        var lines = StandardOutput.Lines(StandardOutput.Bytes.Length);
+        var mark = Mark;
         WriteLine(JsonSerializer.Serialize<string[]>([id, command, node, .. arguments]));
-        var line = await lines.FirstOrDefaultAsync(line => line.StartsWith($"[\"{id}\",", StringComparison.Ordinal))
-            ?? throw new NodeException(
-                $"the process of {Version} has ended: {string.Join('\n', Errors.Split('\n').TakeLast(ErrorsShown))}");
+        var line = await LineAsync(line => line.StartsWith($"[\"{id}\",", StringComparison.Ordinal), TimeSpan.FromHours(1), mark);
         var answer = JsonSerializer.Deserialize<string[]>(line)!;
         return answer[1] == "ok" ? answer[2] : throw new NodeException(answer[2]);
     }

@@ -13,7 +13,7 @@ public class ProgramsSpec
     [MemberData(nameof(Builds.Releases), MemberType = typeof(Builds))]
     public async Task They_run_with_todays_assemblies_without_being_compiled_again(string version)
     {
-        await using var process = new NodesProcess(await Builds.ReplaceAssembliesAsync(version));
+        using var process = new NodesProcess(await Builds.ReplaceAssembliesAsync(version));
         await RunAsync(process, $"A program that was compiled with {version} doesn't work with today's assemblies");
     }
 

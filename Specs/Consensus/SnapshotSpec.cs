@@ -191,14 +191,9 @@ public sealed class SnapshotSpec : IDisposable
         }
     }
 
-    [Fact]
+    [UnixFact]
     public async Task A_symbolic_link_is_sent_as_the_file_that_it_refers_to()
     {
-        if (OperatingSystem.IsWindows())
-        {
-            // Links need a privilege there.
-            return;
-        }
         (var a, var b) = Pair();
         FileInfo first = NoiseFile("first", 5), second = NoiseFile("second", 1_000);
         File.CreateSymbolicLink(_source["link"], first.FullName);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ActorUdp.Harness;
 using PuppeteerSharp;
 
 namespace ActorUdp.Specs.Dashboard;
@@ -11,10 +12,8 @@ public sealed class Chromium : IAsyncLifetime
     private IBrowser? _browser;
 
     /// <summary>The program; null if it isn't installed.</summary>
-    public static string? Program { get; } = (Environment.GetEnvironmentVariable("PATH") ?? "")
-        .Split(Path.PathSeparator)
-        .SelectMany(folder => new[] { "chromium", "google-chrome", "chrome.exe" }.Select(name => Path.Combine(folder, name)))
-        .FirstOrDefault(File.Exists);
+    public static string? Program { get; } =
+        ToolCall.Find("chromium") ?? ToolCall.Find("google-chrome") ?? ToolCall.Find("chrome.exe");
 
     /// <summary>Opens a page.</summary>
     /// <param name="address">Its address.</param>

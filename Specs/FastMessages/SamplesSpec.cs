@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using ActorUdp.Harness;
+using ActorUdp.Cli.Processes;
 using ActorUdp.Specs.FastMessages.Samples;
 using Akka.Event;
 
@@ -10,6 +10,8 @@ namespace ActorUdp.Specs.FastMessages;
 [Trait("Category", "Slow")]
 public sealed class SamplesSpec
 {
+    private static readonly TimeSpan _limit = TimeSpan.FromMinutes(2);
+
     /// <summary>Two nodes in this process.</summary>
     [Fact]
     public async Task Messages_arrive_as_they_were_sent()
@@ -34,12 +36,12 @@ public sealed class SamplesSpec
     {
         const int Rounds = 20;
         const string Here = "America/New_York", There = "Asia/Tokyo";
-        await using var sender = Start(Here);
+        using var sender = Start(Here);
         List<Arrival> arrivals = [];
         var port = "0";
         for (var first = 0; first < Rounds; first += Rounds / 2)
         {
-            await using var receiver = Start(There, port);
+            using var receiver = Start(There, port);
             var address = await ReadAsync(receiver, SampleProgram.Listening);
             port = address.Split(':')[^1];
             sender.WriteLine($"{address} {first} {first + (Rounds / 2) - 1}");
@@ -48,25 +50,23 @@ public sealed class SamplesSpec
                 arrivals.AddRange(JsonSerializer.Deserialize<Arrival[]>(await ReadAsync(receiver, SampleProgram.Report, read))!);
         }
 
-        sender.CloseInput();
-        await sender.End();
-        Check(arrivals, Rounds, sender.StandardOutput.ToString());
+        Assert.True(await sender.EndAsync(_limit), sender.Errors);
+        Check(arrivals, Rounds, sender.Text);
     }
 
-    private static ChildProcess Start(string timeZone, params string[] arguments)
+    private static NodeProcess Start(string timeZone, params string[] arguments)
     {
-        var start = ChildProcess.Dotnet(typeof(SampleProgram).Assembly.Location, arguments);
+        var start = NodeProcess.Dotnet(typeof(SampleProgram).Assembly.Location, arguments);
         start.Environment["TZ"] = timeZone;
 
         // The process compiles code for each of several hundred types, and runs it only a few times.
         start.Environment["DOTNET_JITMinOpts"] = "1";
-        return new ChildProcess(start);
+        return new NodeProcess(timeZone, start, isText: true);
     }
 
     /// <summary>Waits for a line that starts with a text, and returns the rest of it.</summary>
-    private static Task<string> ReadAsync(ChildProcess process, string start, int skipped = 0) => process.First(
-        process.StandardOutput.Lines()
-            .Where(line => line.StartsWith(start, StringComparison.Ordinal)).Skip(skipped).Select(line => line[start.Length..]));
+    private static async Task<string> ReadAsync(NodeProcess process, string start, int skipped = 0) => (await process.LineAsync(
+        line => line.StartsWith(start, StringComparison.Ordinal) && skipped-- == 0, _limit))[start.Length..];
 
     private static void Check(IEnumerable<Arrival> arrivals, int rounds, string log)
     {

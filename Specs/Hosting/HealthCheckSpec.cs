@@ -1,4 +1,5 @@
-using System.Diagnostics;
+using ActorUdp.Endpoints;
+using Akka.Serialization;
 
 namespace ActorUdp.Specs.Hosting;
 
@@ -61,14 +62,21 @@ public sealed class HealthCheckSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task A_node_that_does_not_answer_is_named_while_there_are_messages_for_it()
     {
-        await using var node = await HostedNode.StartRemoting();
+        var time = new SkippingTime();
+        var clock = SerializationSetup.Create(system =>
+        {
+            // Only this setup gets the system before its remoting starts. Akka calls it again when its settings change.
+            if (TransportEnvironment.Of(system).Time != time)
+                TransportEnvironment.Attach(system, TransportEnvironment.System with { Time = time });
+            return [];
+        });
+        await using var node = await HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp().AddSetup(clock));
         var other = await HostedNode.StartRemoting();
         await node.Reach(other);
         var address = other.Address;
-        var began = Stopwatch.GetTimestamp();
+        var began = time.GetTimestamp();
         await other.DisposeAsync();
 
         // It has shut down in order, and nobody misses it.
@@ -80,6 +88,8 @@ public sealed class HealthCheckSpec
         await Eventually.Holds(
             () =>
             {
+                time.Skip(TimeSpan.FromMilliseconds(200));
+
                 // The messages may be given up before a second check.
                 actor.Tell("hello");
                 var entry = node.Health().Result.Entries["actor-udp"];
@@ -90,7 +100,7 @@ public sealed class HealthCheckSpec
         Assert.Contains($"No answer from {address}", description, StringComparison.Ordinal);
 
         // For the time of retry-gate-closed-for, messages to a node that has left are expected.
-        Assert.True(Stopwatch.GetElapsedTime(began) >= TimeSpan.FromSeconds(5));
+        Assert.True(time.GetElapsedTime(began) >= TimeSpan.FromSeconds(5));
     }
 
     [Fact]

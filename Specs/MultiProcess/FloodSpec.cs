@@ -27,7 +27,7 @@ public sealed class FloodSpec
         var target = file ?? IPEndPoint.Parse(address);
         await SendLines(address, 20_000);
         var before = node.ResidentBytes;
-        var logBefore = node.Errors;
+        var logBefore = node.Text;
 
         var concurrent = SendLines(address, 20_000);
         SendRandom(target);
@@ -38,7 +38,7 @@ public sealed class FloodSpec
         Assert.Equal(0, await SendLines(address, 100));
         var growth = node.ResidentBytes - before;
         Assert.True(growth < AllowedGrowth, $"grew by {growth} bytes");
-        Assert.InRange(node.Errors.Count(c => c == '\n') - logBefore.Count(c => c == '\n'), 0, 20);
+        Assert.InRange(node.Text.Count(c => c == '\n') - logBefore.Count(c => c == '\n'), 0, 20);
         Assert.Equal(0, (await node.Stop()).ExitCode);
     }
 

@@ -54,8 +54,8 @@ public sealed class SendFailuresSpec
         await using var send = await Lines(address, "hello\n", "--cluster-id", "blue");
 
         Assert.NotEqual(0, (await send.End()).ExitCode);
-        Assert.Equal(2, send.Errors.Split("ClusterMismatch").Length);
-        Assert.Equal(2, send.Errors.Split("not 'blue'").Length);
+        Assert.Equal(2, send.Text.Split("ClusterMismatch").Length);
+        Assert.Equal(2, send.Text.Split("not 'blue'").Length);
         Assert.Empty((await node.Stop()).Output);
     }
 
@@ -73,9 +73,9 @@ public sealed class SendFailuresSpec
             await node.HasOutput;
 
             // More than fits into a pipe, so that send has read most of it when this returns.
-            await node.Pause();
+            node.Pause();
             await send.Write(Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat(new string('x', 1_000) + "\n", 1_000))));
-            await node.Kill();
+            node.Kill();
         }
         (var again, var _) = await CommandProcess.Node("--print", "--listen", address);
         await using var end = again;
@@ -103,7 +103,7 @@ public sealed class SendFailuresSpec
         await using (node)
         {
             await begun.Task.WaitAsync(CommandProcess.Patience);
-            await node.Kill();
+            node.Kill();
         }
         (var again, var _) = await CommandProcess.Node("--out", received, "--listen", address);
         await using var end = again;

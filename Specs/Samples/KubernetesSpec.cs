@@ -104,7 +104,7 @@ public sealed class KubernetesSpec(ITestOutputHelper output)
     [PodFact]
     public async Task A_rolling_update_gives_pods_new_addresses_loses_no_request_and_runs_no_entity_twice()
     {
-        await using var network = new PodNetwork();
+        using var network = new PodNetwork();
         Assert.Equal("Parallel", Set.Spec.PodManagementPolicy);
         var pods = await Task.WhenAll(Enumerable.Range(0, Set.Spec.Replicas!.Value).Select(i => Pod.StartAsync(network, Container, $"{Set.Metadata.Name}-{i}")));
         var clients = new Clients(network, pods);

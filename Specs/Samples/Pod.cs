@@ -1,20 +1,18 @@
 using System.Diagnostics;
+using ActorUdp.Cli.Processes;
 using ActorUdp.Harness;
 using k8s.Models;
 
 namespace ActorUdp.Specs.Samples;
 
 /// <summary>A process with the environment variables that Kubernetes gives a container.</summary>
-internal sealed class Pod(string name, PodNetwork network, string networkNamespace, ProcessStartInfo start) : ChildProcess(start)
+internal sealed class Pod(string name, PodNetwork network, string networkNamespace, ProcessStartInfo start)
+    : NodeProcess(name, start, LogReader(name, network), isText: true)
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromMinutes(5);
 
     // Akka says this for some messages to actors that are moving.
     private const string Dropped = "during hand off to avoid re-ordering";
-
-    private Task _logRead = Task.CompletedTask;
-
-    public string Name => name;
 
     /// <summary>Where it answers requests of <see cref="PodNetwork.NewClient"/>.</summary>
     public Uri Address => new($"http://{networkNamespace}");
@@ -55,7 +53,6 @@ internal sealed class Pod(string name, PodNetwork network, string networkNamespa
         start.Environment["ASPNETCORE_URLS"] = $"http://unix:{network.SocketOf(networkNamespace)}";
         var pod = new Pod(name, network, networkNamespace, start);
         network.Processes.Add(pod);
-        pod._logRead = Task.Run(pod.ReadLogAsync);
         await network.SetAddressAsync(variables["Akka__Remote__PublicHostName"], address);
         await pod.IsReadyAsync(container.ReadinessProbe.HttpGet.Path);
         return pod;
@@ -64,26 +61,28 @@ internal sealed class Pod(string name, PodNetwork network, string networkNamespa
     /// <summary>Stops the program as Kubernetes does, and waits until it has ended.</summary>
     public async Task StopAsync()
     {
-        await Stop(_timeout);
-        await _logRead;
+        Terminate();
+        await WaitForExitAsync(_timeout);
 
         // Nobody answers at its address any more.
         NetworkNamespaces.Delete(networkNamespace).Run();
     }
 
-    private async Task ReadLogAsync()
+    private static Func<ProcessEvent, bool> LogReader(string name, PodNetwork network)
     {
         // The first line of a message has its level, and the others are indented.
         var level = "";
-        await foreach (var text in StandardOutput.Lines())
+        return said =>
         {
+            var text = said.Text("line");
             if (!text.StartsWith(' '))
                 level = text;
             else if (level.Split(':')[0] is "warn" or "fail" or "crit" && !text.Contains(Dropped, StringComparison.Ordinal))
                 network.Warnings.Enqueue($"{name}: {text.Trim()}");
             else if (text.Contains("forming a new cluster", StringComparison.Ordinal))
                 network.Founders.Enqueue(name);
-        }
+            return true;
+        };
     }
 
     private async Task IsReadyAsync(string path)

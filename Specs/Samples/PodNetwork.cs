@@ -9,7 +9,7 @@ namespace ActorUdp.Specs.Samples;
 /// Network namespaces that imitate pods: each start has an address of its own, and a name that all of them resolve with the same file. This process
 /// reaches them only through unix sockets.
 /// </summary>
-internal sealed class PodNetwork : IAsyncDisposable
+internal sealed class PodNetwork : IDisposable
 {
     // Longer than Akka's first seed node waits for others by default.
     private static readonly TimeSpan _timeToLive = TimeSpan.FromSeconds(10);
@@ -89,10 +89,10 @@ internal sealed class PodNetwork : IAsyncDisposable
     }
 
     /// <summary>Ends all pods.</summary>
-    public async ValueTask DisposeAsync()
+    public void Dispose()
     {
         foreach (var process in Processes)
-            await process.DisposeAsync();
+            process.Dispose();
         OwnedBy(owner => owner == Environment.ProcessId).ForEach(name => Delete(name).Run());
         _folder.Dispose();
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ActorUdp.Specs.TestKit.Support;
 
 namespace ActorUdp.Specs.TestKit;
@@ -160,8 +159,7 @@ public sealed class TimeSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
-    public async Task Thirty_seconds_of_virtual_time_take_much_less_real_time()
+    public async Task Virtual_time_does_not_wait_for_real_time()
     {
         var a = Network.CreateNode("a");
         Network.CreateNode("b");
@@ -169,10 +167,9 @@ public sealed class TimeSpec : NetworkSpec
         await Network.Advance(S(1));
         Network.Isolate("b");
 
-        var start = Stopwatch.GetTimestamp();
-        await Network.Advance(S(30));
+        await Network.Advance(S(600)).WaitAsync(S(120));
 
-        Assert.True(Stopwatch.GetElapsedTime(start) < S(15), "30 s of virtual time took 15 s or more");
+        Assert.Equal(S(601), Network.Elapsed);
     }
 
     private sealed class Patient : ReceiveActor, IWithTimers

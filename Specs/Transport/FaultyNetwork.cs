@@ -19,6 +19,9 @@ internal sealed class FaultyNetwork : IDatagramNetwork
     /// <summary>Returns the addresses of a host name; by default the system does.</summary>
     public Func<string, Task<IPAddress[]>> Names { get; set; } = SystemNetwork.Instance.Resolve;
 
+    /// <summary>The clock of the nodes in this network.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     public IDatagramSocket Bind(IPEndPoint local, SocketBuffers buffers, int maximumDatagram)
     {
         Binding(local);

@@ -45,7 +45,7 @@ public sealed class Node : IAsyncDisposable
     {
         var system = NewSystem(name, settings, NewAddress(isUnix));
         prepare?.Invoke(system);
-        TransportEnvironment.Attach(system, TransportEnvironment.System with { Network = network });
+        TransportEnvironment.Attach(system, TransportEnvironment.System with { Network = network, Time = network.Time });
         return new Node(system);
     }
 
@@ -55,6 +55,19 @@ public sealed class Node : IAsyncDisposable
         var system = NewSystem(name, settings, at);
         TransportEnvironment.Attach(system, TransportEnvironment.System with { Time = time });
         return new Node(system);
+    }
+
+    /// <summary>Skips time on this node's <see cref="SkippingTime"/>. Its transport gets a turn after each small step.</summary>
+    /// <param name="time">How much.</param>
+    /// <param name="peers">Nodes that get a turn, too, so that they answer in time.</param>
+    public async Task Pass(TimeSpan time, params Node[] peers)
+    {
+        for (var step = TimeSpan.FromMilliseconds(50); time > TimeSpan.Zero; time -= step)
+        {
+            ((SkippingTime)Udp.Core.Environment.Time).Skip(step);
+            foreach (var node in peers.Prepend(this))
+                await node.System.ActorSelection("/system/actor-udp/listener").ResolveOne(TimeSpan.FromMinutes(1));
+        }
     }
 
     /// <summary>What is sent to a name of this node.</summary>

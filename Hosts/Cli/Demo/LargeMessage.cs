@@ -14,7 +14,7 @@ internal static class LargeMessage
 
     private const int InFlight = 4;
 
-    private static readonly TimeSpan _limit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan _limit = TimeSpan.FromMinutes(2); // for nodes under an emulator
 
     // Numbers in ascending order. The recipient compares the messages with its own copy.
     private static readonly Lazy<byte[]> _content = new(() =>

@@ -6,40 +6,58 @@ using ActorUdp.Cli.Console;
 namespace ActorUdp.Cli.Processes;
 
 /// <summary>
-/// A child process that reads commands from stdin and writes events to stdout. Both are JSON objects, one per line. Disposing
-/// kills the process if it still runs. Thread-safe.
+/// A child process that reads commands from stdin and writes events to stdout. Both are JSON objects, one per line. For other
+/// programs, each line of text is an event. Disposing kills the process if it still runs. Thread-safe.
 /// </summary>
-internal sealed class NodeProcess : IDisposable
+internal class NodeProcess : IDisposable
 {
     private const int ErrorsKept = 20;
 
     private static readonly TimeSpan _endLimit = TimeSpan.FromSeconds(10);
+
+    // With `dotnet PROGRAM.dll`, the process is dotnet.
+    private static readonly bool _isDotnet =
+        Path.GetFileNameWithoutExtension(Environment.ProcessPath!).Equals("dotnet", StringComparison.OrdinalIgnoreCase);
 
     private readonly Process _process;
     private readonly Lock _gate = new();
     private readonly List<ProcessEvent> _events = [];
     private readonly Queue<string> _errors = [];
     private readonly Func<ProcessEvent, bool>? _takes;
+    private readonly bool _isText;
+    private readonly Task _read;
     private TaskCompletionSource _changed = NewSignal();
     private bool _ended;
     private int _disposed;
     private int _commands;
 
-    private NodeProcess(string name, Process process, Func<ProcessEvent, bool>? takes)
+    /// <summary>Starts a process.</summary>
+    /// <param name="name">The name of the process in error messages.</param>
+    /// <param name="start">The program, its arguments and its environment. Its streams are redirected.</param>
+    /// <param name="takes">Handles each event immediately, and returns true to discard it. Null: all events are kept.</param>
+    /// <param name="isText">Whether each line of stdout and stderr is an event with the property <c>line</c>.</param>
+    /// <param name="output">Gets stdout, which then has no events.</param>
+    public NodeProcess(
+        string name, ProcessStartInfo start, Func<ProcessEvent, bool>? takes = null, bool isText = false, Stream? output = null)
     {
-        Name = name;
-        _process = process;
-        _takes = takes;
-        _ = Task.Run(ReadEventsAsync);
-        _ = Task.Run(ReadErrorsAsync);
+        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
+        // A killed process leaves the pipes of .NET's diagnostics behind. To trace a process, set this variable to 1.
+        start.Environment.TryAdd("DOTNET_EnableDiagnostics", "0");
+        (Name, _takes, _isText) = (name, takes, isText);
+        _process = Process.Start(start) ?? throw new NodeProcessException($"{name} could not be started");
+        var (stdout, stderr) = (_process.StandardOutput, _process.StandardError);
+        _read = Task.Run(async () =>
+        {
+            var errors = Task.Run(() => ReadAsync(stderr, hasJson: false));
+            await (output is null ? ReadAsync(stdout, hasJson: !isText) : stdout.BaseStream.CopyToAsync(output));
+            await errors;
+            Change(() => _ended = true);
+        });
     }
 
     public string Name { get; }
 
     public int Id => _process.Id;
-
-    /// <summary>The address that the process listens on. Only <see cref="StartListeningAsync"/> sets it.</summary>
-    public string Address { get; private set; } = "";
 
     /// <summary>The number of events so far. <see cref="WaitAsync"/> can skip them.</summary>
     public int Mark
@@ -61,6 +79,11 @@ internal sealed class NodeProcess : IDisposable
         }
     }
 
+    /// <summary>All lines of a process with text.</summary>
+    public string Text => string.Concat(Events(_ => true).Select(e => $"{e.Text("line")}\n"));
+
+    protected Stream Input => _process.StandardInput.BaseStream;
+
     /// <summary>Whether the process has ended.</summary>
     public bool HasEnded => _process.HasExited;
 
@@ -73,62 +96,34 @@ internal sealed class NodeProcess : IDisposable
     /// <summary>The number of threads. 0 after the process has ended.</summary>
     public int Threads => Look(p => p.Threads.Count);
 
-    /// <summary>Starts a process.</summary>
-    /// <param name="name">The name of the process in error messages.</param>
-    /// <param name="start">The program, its arguments and its environment. The method redirects the streams.</param>
-    /// <param name="takes">Handles each event immediately, and returns true to discard it. Null: all events are kept.</param>
-    public static NodeProcess Start(string name, ProcessStartInfo start, Func<ProcessEvent, bool>? takes = null)
-    {
-        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
-        // A killed process leaves the pipes of .NET's diagnostics behind. To trace a process, set this variable to 1.
-        start.Environment.TryAdd("DOTNET_EnableDiagnostics", "0");
-        return new NodeProcess(name, Process.Start(start) ?? throw new NodeProcessException($"{name} could not be started"), takes);
-    }
-
-    /// <summary>Starts a node and waits until it listens.</summary>
-    public static async Task<NodeProcess> StartListeningAsync(
-        string name, ProcessStartInfo start, TimeSpan limit, CancellationToken cancellationToken, Func<ProcessEvent, bool>? takes = null)
-    {
-        var process = Start(name, start, takes);
-        try
-        {
-            var listening = await process.WaitAsync(0, e => e.Is("Listening"), limit, "listens", cancellationToken).ConfigureAwait(false);
-            process.Address = listening.Text("address");
-            return process;
-        }
-        catch
-        {
-            process.Dispose();
-            throw;
-        }
-    }
+    /// <summary>Starts a process whose events are JSON.</summary>
+    public static NodeProcess Start(string name, ProcessStartInfo start, Func<ProcessEvent, bool>? takes = null) =>
+        new(name, start, takes);
 
     /// <summary>
     /// Describes how to start the program that contains <typeparamref name="T"/>, in the same way as this process was started.
     /// </summary>
-    public static ProcessStartInfo ProgramOf<T>(params ReadOnlySpan<string> arguments)
-    {
-        var start = new ProcessStartInfo(Environment.ProcessPath!);
-        // With `dotnet PROGRAM.dll`, the process is dotnet, which needs the path of the program.
-        if (Path.GetFileNameWithoutExtension(Environment.ProcessPath!).Equals("dotnet", StringComparison.OrdinalIgnoreCase))
-            start.ArgumentList.Add(typeof(T).Assembly.Location);
-        foreach (var argument in arguments)
-            start.ArgumentList.Add(argument);
-        return start;
-    }
+    public static ProcessStartInfo ProgramOf<T>(params ReadOnlySpan<string> arguments) =>
+        _isDotnet ? Dotnet(typeof(T).Assembly.Location, arguments) : new(Environment.ProcessPath!, [.. arguments]);
+
+    /// <summary>Describes how to start an assembly. Its path is absolute, or relative to the folder of this program.</summary>
+    public static ProcessStartInfo Dotnet(string assembly, params ReadOnlySpan<string> arguments) =>
+        new(_isDotnet ? Environment.ProcessPath! : "dotnet", [Path.Combine(AppContext.BaseDirectory, assembly), .. arguments]);
 
     public void Do(string command, params ReadOnlySpan<(string Key, JsonNode Value)> arguments)
     {
         var json = new JsonObject { ["do"] = command };
         foreach ((var key, var value) in arguments)
             json[key] = value;
+        WriteLine(json.ToJsonString());
+    }
+
+    public void WriteLine(string line)
+    {
         try
         {
             lock (_process)
-            {
-                _process.StandardInput.WriteLine(json.ToJsonString());
-                _process.StandardInput.Flush();
-            }
+                _process.StandardInput.WriteLine(line);
         }
         catch (IOException)
         {
@@ -172,10 +167,17 @@ internal sealed class NodeProcess : IDisposable
             var left = limit - Stopwatch.GetElapsedTime(started);
             if (left <= TimeSpan.Zero)
                 throw new NodeProcessException($"{Name} did not say within {Human.Duration(limit)} that it {what}{(Errors is { Length: > 0 } errors ? $": {errors}" : "")}");
-            await Task.WhenAny(changed, Task.Delay(left, cancellationToken)).ConfigureAwait(false);
+            await changed.WaitAsync(left, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
         }
     }
+
+    /// <summary>Waits for the first matching line of a process with text.</summary>
+    public async Task<string> LineAsync(Func<string, bool> matches, TimeSpan limit, int mark = 0) =>
+        (await WaitAsync(mark, e => matches(e.Text("line")), limit, "has got that far", CancellationToken.None)).Text("line");
+
+    /// <summary>Asks the process to end, with SIGTERM. Unix only.</summary>
+    public void Terminate() => Signal("-TERM");
 
     /// <summary>Pauses the process with SIGSTOP until <see cref="Resume"/>. Unix only.</summary>
     public void Pause() => Signal("-STOP");
@@ -184,9 +186,9 @@ internal sealed class NodeProcess : IDisposable
     public void Resume() => Signal("-CONT");
 
     /// <summary>Kills the process with SIGKILL, or its equivalent on Windows, and waits until it has ended.</summary>
-    public void Kill()
+    public void Kill(bool withChildren = false)
     {
-        _process.Kill();
+        _process.Kill(withChildren);
         _process.WaitForExit();
     }
 
@@ -204,13 +206,14 @@ internal sealed class NodeProcess : IDisposable
             return [.. _events.Where(matches)];
     }
 
-    /// <summary>Waits until the process has ended by itself.</summary>
+    /// <summary>Waits until the process has ended by itself, and all of its output is read.</summary>
     /// <returns>Its exit code.</returns>
     /// <exception cref="TimeoutException">The process didn't end in time.</exception>
     public async Task<int> WaitForExitAsync(TimeSpan limit)
     {
-        await _process.WaitForExitAsync().WaitAsync(limit).ConfigureAwait(false);
-        return _process.ExitCode;
+        var ended = Task.WhenAll(_process.WaitForExitAsync(), _read);
+        await ended.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return ended.IsCompleted ? _process.ExitCode : throw new TimeoutException($"{Name} hasn't ended: {Errors}");
     }
 
     /// <summary>Closes stdin, so that the process ends by itself, and waits for it.</summary>
@@ -218,14 +221,12 @@ internal sealed class NodeProcess : IDisposable
     /// <returns>Whether the process ended in time, with exit code 0.</returns>
     public async Task<bool> EndAsync(TimeSpan? within = null)
     {
-        using var limit = new CancellationTokenSource(within ?? _endLimit);
         try
         {
             _process.StandardInput.Close();
-            await _process.WaitForExitAsync(limit.Token).ConfigureAwait(false);
-            return _process.ExitCode == 0;
+            return await WaitForExitAsync(within ?? _endLimit).ConfigureAwait(false) == 0;
         }
-        catch (Exception e) when (e is OperationCanceledException or IOException)
+        catch (Exception e) when (e is TimeoutException or IOException)
         {
             return false;
         }
@@ -267,27 +268,20 @@ internal sealed class NodeProcess : IDisposable
         }
     }
 
-    private async Task ReadEventsAsync()
+    private async Task ReadAsync(StreamReader stream, bool hasJson)
     {
-        while (await _process.StandardOutput.ReadLineAsync().ConfigureAwait(false) is { } line)
+        while (await stream.ReadLineAsync().ConfigureAwait(false) is { } line)
         {
             // Akka.Hosting prints to stdout why it can't start, and some programs log there.
-            if (!line.StartsWith("{\"", StringComparison.Ordinal))
-            {
+            var json = hasJson && line.StartsWith("{\"", StringComparison.Ordinal) ? (JsonObject?)JsonNode.Parse(line) : null;
+            if (json is null)
                 Change(() => AddError(line));
+            if (json is null && !_isText)
                 continue;
-            }
-            var happened = new ProcessEvent((JsonObject)JsonNode.Parse(line)!, Stopwatch.GetTimestamp());
+            var happened = new ProcessEvent(json ?? new() { ["line"] = line }, Stopwatch.GetTimestamp());
             if (_takes?.Invoke(happened) != true)
                 Change(() => _events.Add(happened));
         }
-        Change(() => _ended = true);
-    }
-
-    private async Task ReadErrorsAsync()
-    {
-        while (await _process.StandardError.ReadLineAsync().ConfigureAwait(false) is { } line)
-            Change(() => AddError(line));
     }
 
     private void AddError(string line)

@@ -13,23 +13,18 @@ return await ShopCluster.RunAsync(async shop =>
         await shop.WaitForShardsAsync("A", "B");
         return await shop.WaitForPathsAsync();
     });
-    await shop.StepAsync("Restart A with ActorUdp.", async () =>
+    foreach (var name in (string[])["A", "B"])
     {
-        await shop.StopAsync("A");
-        await shop.StartAsync(actorUdp: true, "A");
-        await shop.WaitForShardsAsync("A", "B");
-        return await shop.WaitForPathsAsync("A");
-    });
-    await shop.StepAsync("Restart B with ActorUdp.", async () =>
-    {
-        await shop.StopAsync("B");
-        await shop.StartAsync(actorUdp: true, "B");
-        await shop.WaitForShardsAsync("A", "B");
-        return await shop.WaitForPathsAsync("A", "B");
-    });
+        await shop.StepAsync($"Restart {name} with ActorUdp.", async () =>
+        {
+            await shop.RestartAsync(name);
+            await shop.WaitForShardsAsync("A", "B");
+            return await shop.WaitForPathsAsync();
+        });
+    }
     await shop.StepAsync("Start another web server with ActorUdp, and stop the first one.", async () =>
     {
         await shop.ReplaceWebAsync();
-        return await shop.WaitForPathsAsync("A", "B", "web");
+        return await shop.WaitForPathsAsync();
     });
 });

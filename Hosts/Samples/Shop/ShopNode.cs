@@ -23,7 +23,8 @@ public static class ShopNode
 
     /// <summary>Adds the node to a program. Settings come from the command line, the environment or appsettings.json.</summary>
     /// <param name="builder">The builder of the program.</param>
-    public static void AddShopNode(this HostApplicationBuilder builder)
+    /// <param name="hocon">Further settings of Akka.</param>
+    public static void AddShopNode(this HostApplicationBuilder builder, string hocon = "")
     {
         IConfiguration settings = builder.Configuration;
         var role = settings["role"] ?? Customers;
@@ -42,6 +43,7 @@ public static class ShopNode
                 });
 
             // Other settings of Akka.
+            akka.AddHocon(hocon, HoconAddMode.Prepend);
             if (settings.GetSection("akka").Exists())
                 akka.AddHocon(settings.GetSection("akka"), HoconAddMode.Prepend);
 

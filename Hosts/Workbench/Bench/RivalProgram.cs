@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using ActorUdp.Cli.Console;
+using ActorUdp.Cli.Processes;
 
 namespace ActorUdp.Workbench.Bench;
 
@@ -31,8 +32,6 @@ internal sealed record RivalProgram(string Folder)
         var program = FileOf(Name);
         if (!File.Exists(program))
             throw new CommandException($"{program} doesn't exist; build Hosts/{Folder} first, or choose other parts");
-        var host = Environment.ProcessPath!;
-        var isDotnet = Path.GetFileNameWithoutExtension(host).Equals("dotnet", StringComparison.OrdinalIgnoreCase);
-        return new ProcessStartInfo(isDotnet ? host : "dotnet") { ArgumentList = { program } };
+        return NodeProcess.Dotnet(program);
     }
 }

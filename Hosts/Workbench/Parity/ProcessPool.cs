@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using ActorUdp.Cli.Processes;
 using ActorUdp.Workbench.Parity.Nodes;
 
@@ -10,19 +9,15 @@ namespace ActorUdp.Workbench.Parity;
 /// </summary>
 internal sealed class ProcessPool : IDisposable
 {
-    private readonly ConcurrentQueue<NodeProcess> _idle = new();
+    private readonly IdleProcesses _idle = new();
 
     /// <summary>All processes trust them.</summary>
     public CertificateChain Certificates { get; } = new();
 
     public NodeProcess Take()
     {
-        while (_idle.TryDequeue(out var process))
-        {
-            if (!process.HasEnded)
-                return process;
-            process.Dispose();
-        }
+        if (_idle.Take() is { } idle)
+            return idle;
         var program = NodeProcess.ProgramOf<ProcessPool>(ParityNode.VerbName);
 
         // Many processes that mostly wait share the machine. Only code that runs a thousand times (hexadecimal 3E8) is compiled

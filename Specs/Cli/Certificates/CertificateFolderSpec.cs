@@ -26,11 +26,10 @@ public sealed class CertificateFolderSpec : IDisposable
         Assert.True(IsTrusted("a", by: "b"));
     }
 
-    [Fact]
+    [UnixFact]
+    [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
     public void Only_the_owner_can_read_keys()
     {
-        if (OperatingSystem.IsWindows())
-            return;
         Folder.Issue(["a"], [], replacesAuthority: false);
         Folder.Issue(["a"], [], replacesAuthority: true);
 

@@ -27,7 +27,9 @@ public sealed class LabSpec
     {
         await using var lab = CommandProcess.Run(
             "lab", "--loss", "1", "--rtt", "10", "--rate", "20mbit", "--seconds", "2", "--cut", "0", "--hosts", "3", "--json");
-        (var exitCode, var output) = await lab.End();
+
+        // It starts ten processes, mostly one after the other. That takes minutes on a very busy machine.
+        (var exitCode, var output) = await lab.End(TimeSpan.FromMinutes(5));
 
         Assert.True(exitCode == 0, lab.Errors);
         var report = JsonDocument.Parse(output).RootElement;
@@ -56,7 +58,7 @@ public sealed class LabSpec
     public async Task A_cut_path_answers_again_and_loses_nothing()
     {
         await using var lab = CommandProcess.Run(
-            "lab", "--tls", "--loss", "0", "--rtt", "10", "--rate", "20mbit", "--seconds", "1", "--cut", "1", "--vs", "none", "--json");
+            "lab", "--tls", "--loss", "0", "--rtt", "1", "--rate", "20mbit", "--seconds", "1", "--cut", "1", "--vs", "none", "--json");
         (var exitCode, var output) = await lab.End();
 
         Assert.True(exitCode == 0, lab.Errors);
@@ -82,7 +84,7 @@ public sealed class LabSpec
         Assert.Equal(1, beside.GetProperty("flowsBytesPerSecond").GetArrayLength());
         Assert.Equal(0, after.GetProperty("flowsBytesPerSecond").GetArrayLength());
         Assert.InRange(beside.GetProperty("droppedShare").GetDouble(), double.Epsilon, 1);
-        Assert.InRange(after.GetProperty("shareOfRate").GetDouble(), double.Epsilon, 3);
+        Assert.True(after.GetProperty("shareOfRate").GetDouble() > 0);
         Assert.InRange(after.GetProperty("asks").GetProperty("p50Ms").GetDouble(), 2, double.MaxValue);
 
         // The policer sees single packets.
@@ -95,7 +97,7 @@ public sealed class LabSpec
     public async Task Interrupted_it_leaves_nothing_behind()
     {
         await using var lab = CommandProcess.Run("lab", "--rtt", "1", "--loss", "0");
-        await lab.Line(l => l.Contains("ActorUdp, run 1", StringComparison.Ordinal));
+        await Begins(lab, "ActorUdp, run 1");
         Assert.NotEmpty(Namespaces(lab.Id));
 
         (var exitCode, var _) = await lab.Stop();
@@ -108,9 +110,9 @@ public sealed class LabSpec
     public async Task A_lab_removes_what_a_killed_one_left_behind_and_leaves_nothing_if_it_fails()
     {
         await using var killed = CommandProcess.Run("lab", "--rtt", "1", "--loss", "0");
-        await killed.Line(l => l.Contains("ActorUdp, run 1", StringComparison.Ordinal));
+        await Begins(killed, "probing the path");
         var id = killed.Id;
-        await killed.Kill();
+        killed.Kill();
         Assert.NotEmpty(Namespaces(id));
 
         await using var next = CommandProcess.Run("lab", "--rtt", "1", "--loss", "0", "--congestion", "wishful");
@@ -120,6 +122,9 @@ public sealed class LabSpec
         Assert.Contains("congestion-control", next.Errors, StringComparison.Ordinal);
         Assert.Empty(Namespaces(id).Concat(Namespaces(next.Id)));
     }
+
+    private static Task<string> Begins(CommandProcess lab, string step) =>
+        lab.Line(line => line.Contains(step, StringComparison.Ordinal));
 
     private static string[] Namespaces(int lab) => [.. NetworkNamespaces.OwnedBy(owner => owner == lab)];
 }

@@ -1,15 +1,5 @@
 namespace ActorUdp.Specs.MultiProcess.Support;
 
-/// <summary>A fact that needs signals that stop processes.</summary>
-public sealed class UnixFactAttribute : FactAttribute
-{
-    public UnixFactAttribute()
-    {
-        if (OperatingSystem.IsWindows())
-            Skip = "Windows has no SIGSTOP";
-    }
-}
-
 /// <summary>A fact that reads information about processes that only Linux has.</summary>
 public sealed class LinuxFactAttribute : FactAttribute
 {

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using ActorUdp.Cli.Processes;
+using ActorUdp.Workbench;
 using ActorUdp.Workbench.Lab.Topology;
 using ActorUdp.Workbench.Numbers;
 
@@ -11,6 +12,8 @@ internal sealed class ControlledNode : IAsyncDisposable
 {
     /// <summary>Much longer than any step takes, also on a busy machine.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+
+    public static readonly IdleProcesses Idle = new();
 
     // Messages may be sent during a whole spec.
     private static readonly TimeSpan _sendLimit = TimeSpan.FromDays(1);
@@ -161,7 +164,7 @@ internal sealed class ControlledNode : IAsyncDisposable
             if (_isReusable && !_isPaused && !_process.HasEnded)
             {
                 await Ask("end", Patience);
-                IdleProcesses.Add(_process);
+                Idle.Enqueue(_process);
                 isIdle = true;
             }
         }

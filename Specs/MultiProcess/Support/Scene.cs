@@ -54,7 +54,7 @@ internal sealed class Scene : IAsyncDisposable
     /// <summary>Starts a node in a process of its own. Without an environment or a host, an earlier spec may have used it.</summary>
     public async Task<ControlledNode> Start(NumberNodeOptions plan, IReadOnlyDictionary<string, string>? environment = null, string? host = null) =>
         environment is null && host is null
-            ? Add(await ControlledNode.StartReusable(plan, IdleProcesses.Take()))
+            ? Add(await ControlledNode.StartReusable(plan, ControlledNode.Idle.Take()))
             : (await Start([plan], environment, host))[0];
 
     /// <summary>Starts a node in a new process, at the address of one that was killed.</summary>

@@ -42,7 +42,9 @@ public sealed class ShardRegionSpec : IAsyncLifetime
             // References in messages are attributed to the connection, on each thread.
             Interlocked.Add(ref unknown, InboundPeer.Introducing is null ? 1 : 0);
             haveArrived.Wait(_timeout);
-            if (Volatile.Read(ref met) == 0 && meeting.SignalAndWait(TimeSpan.FromSeconds(20)))
+
+            // A message that has arrived alone gets no second thread. So each one waits briefly, until two have met.
+            if (Volatile.Read(ref met) == 0 && meeting.SignalAndWait(TimeSpan.FromMilliseconds(100)))
                 Volatile.Write(ref met, 1);
         };
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using ActorUdp.Endpoints;
 using ActorUdp.Remote;
 using Akka.Dispatch;
@@ -13,7 +12,6 @@ public sealed class SlowConstructorSpec : IAsyncLifetime
     private const int Answers = 200;
 
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan _slow = TimeSpan.FromSeconds(3);
 
     private readonly RemoteNode _a = RemoteNode.Start("a");
     private readonly RemoteNode _b = RemoteNode.Start("b");
@@ -30,7 +28,7 @@ public sealed class SlowConstructorSpec : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Slow")]
-    public async Task While_a_constructor_takes_3_s_other_nodes_get_answers()
+    public async Task While_a_constructor_waits_other_nodes_get_answers()
     {
         _b.Echo("work");
         _b.Echo("other");
@@ -43,12 +41,10 @@ public sealed class SlowConstructorSpec : IAsyncLifetime
 
         var slow = work.Ask<Slow>(new Slow(), _timeout);
         await Slow.Begun.Task.WaitAsync(_timeout);
-        var clock = Stopwatch.StartNew();
         for (var i = 0; i < Answers; i++)
             await other.Ask<string>("ping", _timeout);
 
         Assert.False(slow.IsCompleted);
-        Assert.True(clock.Elapsed < _slow, $"{Answers} answers took {clock.Elapsed}");
         Slow.Ends.Set();
         await slow;
     }

@@ -37,7 +37,7 @@ public sealed class BlockedUdpSpec : TwoPathsSpec
         b.Echo("echo");
         var echo = await a.Resolve(b, "echo");
         var large = new byte[2 << 20];
-        Random.Shared.NextBytes(large);
+        new Random(1).NextBytes(large);
 
         var returned = await echo.Ask<byte[]>(large, _timeout);
 

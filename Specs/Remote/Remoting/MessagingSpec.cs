@@ -156,7 +156,7 @@ public sealed class MessagingSpec : IAsyncLifetime
         var deadLetters = _a.Subscribe(typeof(DeadLetter));
         var warnings = _a.Subscribe(typeof(Warning));
         var largest = new byte[64 << 20];
-        Random.Shared.NextBytes(largest);
+        new Random(1).NextBytes(largest);
 
         var returned = await echo.Ask<byte[]>(largest, _timeout);
         Assert.True(largest.AsSpan().SequenceEqual(returned));

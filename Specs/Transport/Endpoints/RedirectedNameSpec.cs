@@ -1,16 +1,14 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 
 namespace ActorUdp.Specs.Transport.Endpoints;
 
-/// <summary>Belongs to <see cref="IntroductionSpec"/>. It waits for a long time, and only classes run in parallel.</summary>
-[Trait("Category", "Slow")]
+/// <summary>Belongs to <see cref="IntroductionSpec"/>.</summary>
 public sealed class RedirectedNameSpec
 {
     private const string Name = "peer.test";
 
-    private readonly FaultyNetwork _names = new();
+    private readonly FaultyNetwork _names = new() { Time = new SkippingTime() };
 
     [Fact]
     public async Task A_peer_that_changes_the_address_of_its_name_can_not_direct_more_than_three_times_its_bytes_to_another_host()
@@ -35,17 +33,16 @@ public sealed class RedirectedNameSpec
             lookedUp.TrySetResult();
             return Task.FromResult<IPAddress[]>([IPAddress.Parse("127.0.0.3")]);
         };
-        await Task.Run(() => victim.Poll(TimeSpan.FromSeconds(10), SelectMode.SelectRead));
+        await node.Pass(TimeSpan.FromSeconds(10));
+        await Eventually.Holds(() => lookedUp.Task.IsCompleted, () => "The node hasn't looked the name up again.");
         long received = 0;
         var buffer = new byte[ushort.MaxValue];
-        var watch = Stopwatch.StartNew();
-        while (watch.Elapsed < TimeSpan.FromSeconds(22))
+        for (var second = 0; second < 22; second++)
         {
+            await node.Pass(TimeSpan.FromSeconds(1));
             while (victim.Available > 0)
                 received += victim.Receive(buffer);
-            await Task.Delay(10);
         }
-        Assert.True(lookedUp.Task.IsCompleted, "The node hasn't looked the name up again.");
         Assert.InRange(received, 0, 3 * (attacker.BytesSent + dialer.BytesSent));
     }
 

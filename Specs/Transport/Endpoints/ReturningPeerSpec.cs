@@ -12,11 +12,10 @@ public sealed class ReturningPeerSpec
 {
     private const string Name = "peer.test";
 
-    private readonly FaultyNetwork _names = new();
+    private readonly FaultyNetwork _names = new() { Time = new SkippingTime() };
     private volatile bool _isMute;
 
     [Theory]
-    [Trait("Category", "Slow")]
     [InlineData("127.0.0.3")]
     [InlineData("127.0.0.2", "127.0.0.3")]
     public async Task A_peer_that_returns_at_another_address_of_its_host_name_is_reconnected(params string[] listed)
@@ -31,6 +30,7 @@ public sealed class ReturningPeerSpec
         _isMute = true;
         await using var successor = Node.Start("successor", "hostname = \"127.0.0.3\"", old.Address);
         _names.Names = _ => Task.FromResult<IPAddress[]>([.. listed.Select(IPAddress.Parse)]);
+        await node.Pass(TimeSpan.FromSeconds(4), successor);
 
         Assert.Equal(successor.Udp.Uid, (await connected.Next()).Uid);
     }
@@ -54,13 +54,12 @@ public sealed class ReturningPeerSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task A_peer_is_connected_although_its_name_resolves_slowly()
     {
         // The first of two name servers is down: the resolver asks the second one after 5 s.
         _names.Names = async _ =>
         {
-            await Task.Delay(5_200);
+            await Task.Delay(TimeSpan.FromSeconds(5.2), _names.Time);
             return [IPAddress.Loopback];
         };
         await using var node = Node.Start("node", _names);
@@ -68,6 +67,7 @@ public sealed class ReturningPeerSpec
         var connected = node.Events<PeerConnected>();
 
         node.Udp.Open(new PeerAddress(Name, peer.Address.Port), ChannelKind.Ordinary, "inbox");
+        await node.Pass(TimeSpan.FromSeconds(7), peer);
 
         Assert.Equal(peer.Udp.Uid, (await connected.Next()).Uid);
     }
@@ -84,17 +84,17 @@ public sealed class ReturningPeerSpec
 
         _names.Names = async _ =>
         {
-            await Task.Delay(10_000);
+            await Task.Delay(TimeSpan.FromSeconds(10), _names.Time);
             throw new SocketException((int)SocketError.TryAgain);
         };
         await old.DisposeAsync();
         await using var successor = Node.Start("successor", at: old.Address);
+        await node.Pass(TimeSpan.FromSeconds(2), successor);
 
         Assert.Equal(successor.Udp.Uid, (await connected.Next()).Uid);
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task A_host_that_claims_a_name_with_several_addresses_does_not_end_the_connection()
     {
         // As name servers do that balance load: each answer has another address.
@@ -105,12 +105,12 @@ public sealed class ReturningPeerSpec
         await using var second = Node.Start("second", "hostname = \"127.0.0.3\"", first.Address);
         var name = new PeerAddress(Name, first.Address.Port);
         await node.Udp.ConnectAsync(name);
-        await Task.Delay(5_000);
+        await node.Pass(TimeSpan.FromSeconds(5), first, second);
         Assert.Equal(first.Udp.Uid, node.Udp.Peers().Single().Uid);
 
         using var claimant = new HostilePeer(node.EndPoint, name.HostAndPort);
         Assert.True(claimant.Connect());
-        await Task.Delay(3_000);
+        await node.Pass(TimeSpan.FromSeconds(3), first, second);
 
         Assert.Equal(first.Udp.Uid, node.Udp.Peers().Single().Uid);
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.Sockets;
 using System.Text;
 using ActorUdp.Endpoints;
@@ -217,12 +216,15 @@ public sealed class UnixSocketSpec : IDisposable
         {
         }
 
-        // Others need the thread that sends, so it must not wait.
-        var started = Stopwatch.GetTimestamp();
+        // Others need the thread that sends, so it must not wait. It only waits for the runtime, now and then.
+        var before = Waits();
         for (var i = 0; i < 1_000; i++)
             Assert.Equal(SocketError.WouldBlock, sender.SendTo(new byte[1_000], receiver.LocalEndPoint.Serialize()));
         Assert.Equal(SocketError.WouldBlock, error);
-        Assert.InRange(Stopwatch.GetElapsedTime(started), TimeSpan.Zero, TimeSpan.FromSeconds(5));
+        Assert.InRange(Waits() - before, 0, 500);
+
+        static long Waits() => File.ReadLines("/proc/thread-self/status").Select(line => line.Split(':'))
+            .Where(line => line[0] == "voluntary_ctxt_switches").Select(line => long.Parse(line[1], null)).Single();
     }
 
     private static void Crash(string path)

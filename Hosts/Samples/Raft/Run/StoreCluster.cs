@@ -39,9 +39,9 @@ internal sealed class StoreCluster : IDisposable
                 "raft-node", "--index", replica.ToString(System.Globalization.CultureInfo.InvariantCulture),
                 "--folder", Path.Combine(_folder, $"node-{replica + 1}"), "--grpc", _isGrpc ? "true" : "false", "--address", .. Addresses,
             ];
-            var process = await NodeProcess.StartListeningAsync(
-                $"node {replica + 1}", NodeProcess.ProgramOf<StoreCluster>(arguments), _patience, _cancelled).ConfigureAwait(false);
+            var process = NodeProcess.Start($"node {replica + 1}", NodeProcess.ProgramOf<StoreCluster>(arguments));
             _processes[replica] = process;
+            await process.WaitAsync(0, e => e.Is("Listening"), _patience, "listens", _cancelled).ConfigureAwait(false);
             await process.WaitAsync(0, e => e.Is("Started"), _patience, "has started", _cancelled).ConfigureAwait(false);
         })).ConfigureAwait(false);
     }

@@ -1,298 +1,165 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
-using System.Runtime.InteropServices;
-using System.Text.Json.Nodes;
+using System.Text.Json;
+using ActorUdp.Cli.Clusters;
+using ActorUdp.Cli.Commands;
+using ActorUdp.Cli.Demo;
 using ActorUdp.Cli.Processes;
-using Akka.Actor;
-using Akka.Cluster;
-using Akka.Cluster.Sharding;
-using Akka.Hosting;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 
 namespace ActorUdp.Samples.Shop.Tour;
 
-/// <summary>
-/// A cluster on this machine: a web server in this process, whose visitors place orders, and nodes for the customers in other
-/// processes.
-/// </summary>
-public sealed class ShopCluster : IAsyncDisposable
+/// <summary>Runs the shop with the demo's driver: a web server, whose visitors place orders, and nodes for customers.</summary>
+internal sealed class ShopCluster(MemberOptions options, CancellationToken cancelled) : IDisposable
 {
-    private const string Web = "web";
-
-    // Short times, so that the tour takes seconds. In production, Akka's defaults are better: they tolerate longer pauses.
-    private static readonly string[] _settings =
-    [
-        "--Logging:LogLevel:Default=Critical",
-        "--akka:loglevel=ERROR",
-        "--akka:stdout-loglevel=ERROR",
-        "--akka:cluster:periodic-tasks-initial-delay=250ms",
-        "--akka:cluster:gossip-interval=250ms",
-        "--akka:cluster:leader-actions-interval=250ms",
-        "--akka:cluster:failure-detector:heartbeat-interval=500ms",
-        "--akka:cluster:failure-detector:unreachable-nodes-reaper-interval=250ms",
-        "--akka:cluster:failure-detector:acceptable-heartbeat-pause=3s",
-        "--akka:cluster:split-brain-resolver:stable-after=2s",
-        "--akka:cluster:sharding:retry-interval=500ms",
-        "--akka:cluster:sharding:rebalance-interval=1s",
-        "--akka:cluster:sharding:least-shard-allocation-strategy:rebalance-absolute-limit=12",
-        "--akka:cluster:sharding:least-shard-allocation-strategy:rebalance-relative-limit=1",
-    ];
-
-    private static readonly TimeSpan _limit = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan _answerLimit = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan _pause = TimeSpan.FromMilliseconds(100);
+    private const int OrdersPerServer = 1_000_000;
 
     private readonly string _folder = Directory.CreateTempSubdirectory("shop-").FullName;
-    private readonly SortedDictionary<string, NodeProcess> _nodes = [];
-    private readonly Dictionary<string, Address> _addresses = [];
-    private readonly CancellationTokenSource _closing = new();
-    private readonly HashSet<string> _doubledShards = [];
-    private (string Shard, Address Node)[] _places = [];
-    private IHost? _web;
-    private Visitors? _visitors;
-    private Task _visits = Task.CompletedTask;
-    private int _steps;
+    private readonly ProcessCluster _cluster = new(options, cancelled);
+    private readonly DemoReport _report = new(Console.Out);
+    private readonly HashSet<int> _doubledShards = [];
+    private (int Shard, string Node)[] _places = [];
 
-    /// <summary>Whether nodes that start from now on have traces.</summary>
-    public bool HasTraces { get; set; }
+    private Member Web => this["web"];
 
-    private ActorSystem System => _web!.Services.GetRequiredService<ActorSystem>();
+    private IEnumerable<ProcessEvent> Orders =>
+        _cluster.Members.SelectMany(member => member.Process.Events(e => e.Text("customer") != ""));
 
-    private IActorRef Region => _web!.Services.GetRequiredService<IRequiredActor<Customer>>().ActorRef;
+    public Member this[string name] => _cluster.Members.Last(member => member.Name == name);
 
-    /// <summary>Runs a tour, and checks that no order was lost.</summary>
-    /// <param name="tour">Runs the steps.</param>
+    /// <summary>Runs a tour with further HOCON, and checks that no order was lost.</summary>
     /// <returns>The exit code: 0 if all steps succeeded.</returns>
-    public static async Task<int> RunAsync(Func<ShopCluster, Task> tour)
+    public static Task<int> RunAsync(Func<ShopCluster, Task> tour, string hocon = "") => Verb.RunAsync(false, async interrupt =>
     {
-        var interrupted = new TaskCompletionSource();
-        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Interrupt);
-        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Interrupt);
-        await using var shop = new ShopCluster();
-        try
-        {
-            var steps = tour(shop);
-            var first = await Task.WhenAny(steps, interrupted.Task);
-            await first;
-            return first == steps && await shop.CheckOrdersAsync() ? 0 : 1;
-        }
-        catch (Exception e)
-        {
-            Console.Error.WriteLine($"The step failed: {e.Message}");
-            foreach (var node in shop._nodes.Values.Where(node => node.Errors != ""))
-                Console.Error.WriteLine($"{node.Name}: {node.Errors}");
-            return 1;
-        }
+        var options = DemoHost.Options(heartbeatPause: 3, hocon) with { Limit = TimeSpan.FromMinutes(2) };
+        using var shop = new ShopCluster(options, interrupt.Token);
+        await shop._report.ExplainAsync(shop._cluster.Members, () => tour(shop));
+        return await shop.CheckOrdersAsync() ? 0 : 1;
+    });
 
-        void Interrupt(PosixSignalContext signal)
-        {
-            signal.Cancel = true;
-            interrupted.TrySetResult();
-        }
-    }
-
-    /// <summary>
-    /// Starts nodes for customers. Nodes that have run before get the same address. The first call also starts the web server.
-    /// </summary>
-    /// <param name="actorUdp">Whether they use ActorUdp. Otherwise, they use DotNetty.</param>
-    /// <param name="names">The names of the nodes.</param>
+    /// <summary>Starts the web server, and nodes for customers.</summary>
     public async Task StartAsync(bool actorUdp, params string[] names)
     {
-        if (_web is null)
-        {
-            _web = await StartWebAsync(actorUdp);
+        await _cluster.StartAsync([Add("web", "web", actorUdp), .. names.Select(name => Add(name, "customers", actorUdp))]);
+        await VisitAsync();
+    }
 
-            // The first node of a cluster joins itself.
-            Cluster.Get(System).Join(Cluster.Get(System).SelfAddress);
-        }
-
-        // An interrupted tour must not start more processes.
-        _closing.Token.ThrowIfCancellationRequested();
-        foreach (var name in names)
-        {
-            _nodes.GetValueOrDefault(name)?.Dispose();
-            var settings = SettingsOf("customers", _addresses.GetValueOrDefault(name)?.Port ?? 0, actorUdp);
-            var program = new ProcessStartInfo("dotnet", [typeof(TourNode).Assembly.Location, "node", .. settings]);
-            _nodes[name] = NodeProcess.Start(name, program, e => e.Text("span") != "" && TraceTour.Add(name, e.Text("span")));
-        }
-        foreach (var name in names)
-        {
-            var up = await _nodes[name].WaitAsync(0, said => said.Is("Up"), _limit, "is up", _closing.Token);
-            _addresses[name] = Address.Parse(up.Text("at"));
-        }
-
-        if (_visitors is null)
-        {
-            await UntilAsync("nodes that take shards", async () => (await GetStatsAsync()).Regions.Count == names.Length);
-            _visitors = new Visitors(Region);
-            _visits = _visitors.RunAsync(_closing.Token);
-        }
+    /// <summary>Starts a node again at its address, with ActorUdp. If it still runs, it leaves the cluster first.</summary>
+    public async Task RestartAsync(string name)
+    {
+        if (this[name].IsStarted)
+            await _cluster.LeaveAsync(this[name]);
+        this[name].Options = this[name].Options with { UsesActorUdp = true };
+        await _cluster.StartAsync(this[name]);
     }
 
     /// <summary>Starts another web server with ActorUdp, moves all visitors to it, and stops the first one.</summary>
     public async Task ReplaceWebAsync()
     {
-        using var old = _web!;
-        _web = await StartWebAsync(actorUdp: true);
-        await UntilAsync("answers from customers", async () => (await GetStatsAsync()).Regions.Count > 0);
-        _visitors!.Use(Region);
-        await _visitors.WaitAsync();
-        await old.StopAsync();
+        var old = Web;
+        await _cluster.StartAsync(Add("web", "web", actorUdp: true));
+        await VisitAsync();
+        await old.DoAsync("close");
+        await _cluster.LeaveAsync(old);
     }
 
-    /// <summary>Places one order, and waits until it is confirmed.</summary>
-    /// <param name="order">The order.</param>
-    public Task OrderAsync(PlaceOrder order) => Region.Ask<OrderConfirmed>(order, _limit);
-
-    /// <summary>Makes a node leave the cluster.</summary>
-    /// <param name="name">The name of the node.</param>
-    public async Task StopAsync(string name)
-    {
-        if (!await _nodes[name].EndAsync(_limit) && !_nodes[name].HasEnded)
-            throw new TimeoutException($"Node {name} doesn't end.");
-    }
-
-    /// <summary>Kills the process of a node.</summary>
-    /// <param name="name">The name of the node.</param>
-    public void Kill(string name) => _nodes[name].Kill();
+    public void Kill(string name) => _cluster.Kill(this[name]);
 
     /// <summary>Runs a step. Prints its result, and figures of the orders meanwhile.</summary>
-    /// <param name="title">The title of the step.</param>
-    /// <param name="step">Runs the step, and returns its result.</param>
-    public async Task StepAsync(string title, Func<Task<string>> step)
+    public Task StepAsync(string title, Func<Task<string>> step) => _report.StepAsync(title, async () =>
     {
-        Console.WriteLine($"{++_steps}. {title}");
         var started = Stopwatch.GetTimestamp();
-        Console.WriteLine($"   {await step()}");
-        await _visitors!.WaitAsync();
-        var time = Stopwatch.GetElapsedTime(started);
-        Console.WriteLine($"   It took {time.TotalSeconds:0.0} s. Meanwhile, {_visitors.TakeOrders()}");
-        Console.WriteLine();
-    }
+        var result = await step();
+        var ended = Stopwatch.GetTimestamp();
+        var served = Orders.Where(order => (long)order.Json["sentAt"]! > ended).DistinctBy(order => order.Text("customer"));
+        await UntilAsync("new orders of all visitors", () => Task.FromResult(served.Count() == Visitors.Count));
+        return $"{result}\n   It took {_report.StepTime}. Meanwhile, {Visitors.Describe([.. Orders.Where(e => e.At > started)])}";
+    });
 
-    /// <summary>Waits until the shards are distributed evenly over these nodes.</summary>
-    /// <param name="names">The names of the nodes.</param>
-    /// <returns>The shards of each node.</returns>
+    /// <summary>Waits until the shards are distributed evenly over these nodes, and describes where they are.</summary>
     public async Task<string> WaitForShardsAsync(params string[] names)
     {
-        string[][] shards = [];
+        int[][] shards = [];
         await UntilAsync($"shards on {string.Join(", ", names)}", async () =>
         {
-            var all = await GetStatsAsync();
-            shards = [.. names.Select(name => all.Regions.TryGetValue(_addresses[name], out var region)
-                ? [.. region.Stats.Keys.OrderBy(int.Parse)]
-                : Array.Empty<string>())];
+            var all = await GetShardsAsync();
+            shards = [.. names.Select(name => all.GetValueOrDefault(name, []))];
             int[] counts = [.. shards.Select(node => node.Length)];
             return counts.Sum() == ShopNode.ShardCount && counts.Max() - counts.Min() <= 1;
         });
         return $"Shards: {string.Join(", ", names.Zip(shards, (name, node) => $"{name} has {string.Join(' ', node)}"))}.";
     }
 
-    /// <summary>Waits until messages between upgraded nodes use UDP.</summary>
-    /// <param name="upgraded">The names of the nodes that use ActorUdp.</param>
-    /// <returns>The pairs of nodes that use UDP, and those that use DotNetty.</returns>
-    public async Task<string> WaitForPathsAsync(params string[] upgraded)
+    /// <summary>Waits until messages between nodes with ActorUdp use UDP, and describes the path of each pair.</summary>
+    public async Task<string> WaitForPathsAsync()
     {
-        var pairs = Enumerable.Empty<string>().ToLookup(_ => true);
-        await UntilAsync($"messages over UDP between {string.Join(", ", upgraded)}", async () =>
-        {
-            List<(string Name, Address Address, JsonObject Paths)> nodes =
-                [(Web, Cluster.Get(System).SelfAddress, TourNode.PathsOf(System))];
-            foreach (var node in _nodes.Values)
-                nodes.Add((node.Name, _addresses[node.Name], await node.AskAsync("paths", _limit, _closing.Token)));
-            var all = nodes.SelectMany((a, i) => nodes.Skip(i + 1).Select(b => (A: a, B: b)));
-            pairs = all.ToLookup(
-                pair => (bool?)pair.A.Paths[$"{pair.B.Address}"] == true && (bool?)pair.B.Paths[$"{pair.A.Address}"] == true,
-                pair => $"{pair.A.Name}-{pair.B.Name}");
-            return pairs[true].Count() == upgraded.Length * (upgraded.Length - 1) / 2;
-        });
+        var pairs = _cluster.Running.SelectMany((a, i) => _cluster.Running.Skip(i + 1).Select(b => (A: a, B: b)))
+            .ToLookup(pair => pair.A.Options.UsesActorUdp && pair.B.Options.UsesActorUdp);
+        foreach (var (a, b) in pairs[true])
+            await UntilAsync($"datagrams between {a.Name} and {b.Name}", async () => await IsUdp(a, b) && await IsUdp(b, a));
         return $"UDP: {Join(pairs[true])}. DotNetty: {Join(pairs[false])}.";
 
-        static string Join(IEnumerable<string> names) => string.Join(", ", names.DefaultIfEmpty("none"));
+        static async Task<bool> IsUdp(Member from, Member to) => (string?)(await from.DoAsync("paths"))[to.Address] == "Udp";
+
+        static string Join(IEnumerable<(Member A, Member B)> pairs) =>
+            string.Join(", ", pairs.Select(pair => $"{pair.A.Name}-{pair.B.Name}").DefaultIfEmpty("none"));
     }
 
-    /// <summary>Stops placing orders, and checks that all are stored.</summary>
-    /// <returns>Whether none was lost or stored twice, and no shard was seen on two nodes.</returns>
-    public async Task<bool> CheckOrdersAsync()
+    public void Dispose()
     {
-        await _closing.CancelAsync();
-        await _visits;
+        _cluster.Dispose();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    private Member Add(string name, string role, bool actorUdp)
+    {
+        var program = NodeProcess.Dotnet(
+            typeof(TourNode).Assembly.Location, TourNode.VerbName, $"--role={role}", $"--orders={_folder}",
+            "--Logging:LogLevel:Default=None");
+        _cluster.Members.Add(new Member(name, options with { UsesActorUdp = actorUdp }, cancelled) { Program = program });
+        return this[name];
+    }
+
+    private async Task VisitAsync()
+    {
+        await AllAnswerAsync();
+        await Web.DoAsync("visit", ("first", _cluster.Members.IndexOf(Web) * OrdersPerServer));
+    }
+
+    /// <summary>Stops placing orders. Checks that each is stored once, and that no shard was seen on two nodes.</summary>
+    private async Task<bool> CheckOrdersAsync()
+    {
+        await Web.DoAsync("close");
         for (var look = 0; look < 2; look++)
-            await UntilAsync("answers from all nodes", async () => (await GetStatsAsync()).Regions.Count == _nodes.Count);
-        (var all, var lost, var doubled) = _visitors!.Check(new OrderStore(_folder));
-        Console.WriteLine($"In total, {all}");
+            await AllAnswerAsync();
+        var confirmed = Orders.ToLookup(order => order.Text("customer"), order => order.Number("number"));
+        var stored = confirmed.ToDictionary(customer => customer.Key, customer => new OrderStore(_folder).Load(customer.Key));
+        var lost = confirmed.Sum(customer => customer.Except(stored[customer.Key]).Count());
+        var doubled = stored.Values.Sum(numbers => numbers.Length - numbers.Distinct().Count());
+        Console.WriteLine($"In total, {Visitors.Describe([.. Orders])}");
         Console.WriteLine($"Of the confirmed orders, {lost} were lost and {doubled} stored twice.");
         Console.WriteLine($"{_doubledShards.Count} shards were seen on two nodes at once.");
         return lost == 0 && doubled == 0 && _doubledShards.Count == 0;
     }
 
-    /// <inheritdoc />
-    public async ValueTask DisposeAsync()
-    {
-        await _closing.CancelAsync();
+    private Task AllAnswerAsync() => UntilAsync(
+        "answers from all nodes",
+        async () => (await GetShardsAsync()).Count == _cluster.Running.Count(node => node.Name != "web"));
 
-        // The web server stops first, because it can leave the cluster at once while the others run.
-        await (_web?.StopAsync() ?? Task.CompletedTask);
-        _web?.Dispose();
-        foreach (var node in _nodes.Values)
-            node.Dispose();
-        _closing.Dispose();
-        Directory.Delete(_folder, recursive: true);
-    }
-
-    /// <summary>Asks Akka for the shards of all nodes. The result is empty if a node doesn't answer.</summary>
-    private async Task<ClusterShardingStats> GetStatsAsync()
+    private async Task<Dictionary<string, int[]>> GetShardsAsync()
     {
-        try
-        {
-            var stats = await Region.Ask<ClusterShardingStats>(new GetClusterShardingStats(_answerLimit), _answerLimit);
-            NoteDoubledShards(stats);
-            return stats;
-        }
-        catch (AskTimeoutException)
-        {
-            return new ClusterShardingStats(ImmutableDictionary<Address, ShardRegionStats>.Empty);
-        }
-    }
+        var answer = await Web.DoAsync("shards");
+        var shards = _cluster.Members.Where(node => answer.ContainsKey(node.Address))
+            .ToDictionary(node => node.Name, node => answer[node.Address].Deserialize<int[]>()!);
+        if (shards.Count == 0)
+            return shards;
 
-    // Nodes answer at different times, so a shard that moves can appear on two of them, but not twice in a row.
-    private void NoteDoubledShards(ClusterShardingStats stats)
-    {
+        // Nodes answer at different times, so a shard that moves can appear on two of them, but not twice in a row.
         var before = _places;
-        _places = [.. stats.Regions.SelectMany(region => region.Value.Stats.Keys.Select(shard => (shard, region.Key)))];
+        _places = [.. shards.SelectMany(node => node.Value.Select(shard => (shard, node.Key)))];
         _doubledShards.UnionWith(
             _places.Intersect(before).CountBy(place => place.Shard).Where(shard => shard.Value > 1).Select(shard => shard.Key));
+        return shards;
     }
 
-    private async Task<IHost> StartWebAsync(bool actorUdp)
-    {
-        var builder = Host.CreateApplicationBuilder(SettingsOf(Web, port: 0, actorUdp));
-        builder.AddShopNode();
-        var web = builder.Build();
-        await web.StartAsync();
-        return web;
-    }
-
-    private static async Task UntilAsync(string what, Func<Task<bool>> holds)
-    {
-        var started = Stopwatch.GetTimestamp();
-        while (!await holds())
-        {
-            if (Stopwatch.GetElapsedTime(started) > _limit)
-                throw new TimeoutException($"After {_limit.TotalMinutes} minutes, there are still no {what}.");
-            await Task.Delay(_pause);
-        }
-    }
-
-    private string[] SettingsOf(string role, int port, bool actorUdp) =>
-    [
-        $"--role={role}",
-        $"--port={port}",
-        $"--seeds={(_web is null ? "" : Cluster.Get(System).SelfAddress)}",
-        $"--actor-udp={actorUdp}",
-        $"--traces={HasTraces}",
-        $"--orders={_folder}",
-        .. _settings,
-    ];
+    private Task UntilAsync(string what, Func<Task<bool>> holds) =>
+        _cluster.UntilAsync(holds, options.Limit, () => $"there are still no {what}");
 }

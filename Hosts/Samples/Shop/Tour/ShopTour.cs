@@ -1,7 +1,7 @@
 namespace ActorUdp.Samples.Shop.Tour;
 
 /// <summary>Shows how the cluster recovers when a node fails.</summary>
-public static class ShopTour
+internal static class ShopTour
 {
     /// <summary>Runs the tour, which takes about 20 seconds.</summary>
     /// <returns>The exit code: 0 if no order was lost.</returns>
@@ -18,7 +18,7 @@ public static class ShopTour
             await shop.StepAsync("Start the nodes.", async () =>
             {
                 await shop.StartAsync(actorUdp: true, "A", "B", "C");
-                await shop.WaitForPathsAsync("A", "B", "C", "web");
+                await shop.WaitForPathsAsync();
                 return await shop.WaitForShardsAsync("A", "B", "C");
             });
             await shop.StepAsync("Kill C. Akka waits some seconds before it gives a node up.", () =>
@@ -28,7 +28,7 @@ public static class ShopTour
             });
             await shop.StepAsync("Start C again.", async () =>
             {
-                await shop.StartAsync(actorUdp: true, "C");
+                await shop.RestartAsync("C");
                 return await shop.WaitForShardsAsync("A", "B", "C");
             });
         });

@@ -1,30 +1,82 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using ActorUdp.Cli.Clusters;
+using ActorUdp.Cli.Node;
 using ActorUdp.Cli.Processes;
 using ActorUdp.Remote;
 using Akka.Actor;
 using Akka.Cluster;
+using Akka.Cluster.Sharding;
+using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace ActorUdp.Samples.Shop.Tour;
 
-/// <summary>A node in a process of its own. It leaves the cluster when its input ends, so it can't outlive the tour.</summary>
+/// <summary>Runs a <see cref="ShopNode"/> as the process of a member. It leaves the cluster when its input ends.</summary>
 internal static class TourNode
 {
-    /// <summary>Runs a node in this process, and answers the process that has started it.</summary>
-    public static async Task RunAsync(IHost node)
+    public const string VerbName = "tour-node";
+
+    private static readonly TimeSpan _answerLimit = TimeSpan.FromSeconds(1);
+
+    private static IHost _host = null!;
+
+    private static ActorSystem System => _host.Services.GetRequiredService<ActorSystem>();
+
+    private static IActorRef Region => _host.Services.GetRequiredService<IRequiredActor<Customer>>().ActorRef;
+
+    public static async Task<int> RunAsync(string[] settings)
     {
-        using var spans = TraceTour.Listen(span => ProcessCommands.Tell(new JsonObject { ["span"] = span }));
-        await node.StartAsync();
-        var system = node.Services.GetRequiredService<ActorSystem>();
-        var cluster = Cluster.Get(system);
-        cluster.RegisterOnMemberUp(() => ProcessCommands.Tell(new() { ["event"] = "Up", ["at"] = $"{cluster.SelfAddress}" }));
-        var commands = new ProcessCommands().On("paths", _ => PathsOf(system));
-        _ = commands.RunAsync();
-        await node.WaitForShutdownAsync(commands.Ended);
+        using var spans = TraceTour.Listen();
+        using var closing = new CancellationTokenSource();
+        var visits = Task.CompletedTask;
+        await new ProcessCommands()
+            .On("start", command => StartAsync(settings, command))
+            .On("visit", command => { visits = Visitors.RunAsync(Region, (int)command["first"]!, closing.Token); })
+            .On("close", _ => Task.WhenAll(closing.CancelAsync(), visits))
+            .On("trace", command => TraceTour.OrderAsync(Region, (int)command["number"]!))
+            .On("shards", _ => ShardsAsync())
+            .On("paths", _ => ToJson(RemotePeerStatus.Of(System).ToDictionary(peer => $"{peer.Address}", peer => $"{peer.Path}")))
+            .RunAsync();
+        await _host.StopAsync();
+        return 0;
     }
 
-    /// <summary>Says for each address whether messages to it use UDP. Empty if the node uses DotNetty.</summary>
-    public static JsonObject PathsOf(ActorSystem system) => new(RemotePeerStatus.Of(system)
-        .Select(peer => KeyValuePair.Create($"{peer.Address}", (JsonNode?)(peer.Path == RemotePath.Udp))));
+    /// <returns>Null if there is no answer in time.</returns>
+    public static async Task<T?> TryAskAsync<T>(IActorRef region, object request, TimeSpan limit)
+    {
+        try
+        {
+            return await region.Ask<T>(request, limit);
+        }
+        catch (AskTimeoutException)
+        {
+            return default;
+        }
+    }
+
+    private static async Task<JsonObject> StartAsync(string[] settings, JsonObject command)
+    {
+        var options = command["options"].Deserialize<MemberOptions>()!;
+        var builder = Host.CreateApplicationBuilder(
+            [.. settings, $"--port={options.Port}", $"--seeds={command["seed"]}", $"--actor-udp={options.UsesActorUdp}"]);
+        builder.AddShopNode($"{StderrLogger.Settings}akka.loglevel = ERROR\n{options.Settings}");
+        _host = builder.Build();
+        await _host.StartAsync();
+        MemberEvents.Start(System);
+        var cluster = Cluster.Get(System);
+        if (cluster.Settings.SeedNodes.Count == 0)
+            cluster.Join(cluster.SelfAddress);
+        return new JsonObject { ["address"] = $"{cluster.SelfAddress}", ["uid"] = cluster.SelfUniqueAddress.Uid };
+    }
+
+    /// <summary>Asks Akka for the shards at each address. The result is empty if a node doesn't answer.</summary>
+    private static async Task<JsonObject> ShardsAsync()
+    {
+        var stats = await TryAskAsync<ClusterShardingStats>(Region, new GetClusterShardingStats(_answerLimit), _answerLimit);
+        return ToJson(stats?.Regions.ToDictionary(at => $"{at.Key}", at => at.Value.Stats.Keys.Select(int.Parse).Order()) ?? []);
+    }
+
+    private static JsonObject ToJson<T>(Dictionary<string, T> result) => JsonSerializer.SerializeToNode(result)!.AsObject();
 }

@@ -1,14 +1,15 @@
 using System.Diagnostics;
 using System.Text.Json;
-using System.Threading.Channels;
+using System.Text.Json.Nodes;
+using ActorUdp.Cli.Processes;
+using Akka.Actor;
 
 namespace ActorUdp.Samples.Shop.Tour;
 
 /// <summary>Shows the trace of one order. It collects and prints spans itself, where a real program uses OpenTelemetry.</summary>
-public static class TraceTour
+internal static class TraceTour
 {
     private static readonly ActivitySource _source = new("Shop");
-    private static readonly Channel<Span> _spans = Channel.CreateUnbounded<Span>();
 
     /// <summary>Runs the tour, which takes a few seconds.</summary>
     /// <returns>The exit code: 0 if the trace is complete.</returns>
@@ -19,12 +20,10 @@ public static class TraceTour
             50 customers keep placing orders. One more order is sampled. This is its trace:
 
             """);
-        using var listener = Listen(line => Add("web", line));
         return await ShopCluster.RunAsync(async shop =>
         {
-            shop.HasTraces = true;
             await shop.StartAsync(actorUdp: true, "A");
-            await shop.WaitForPathsAsync("A", "web");
+            await shop.WaitForPathsAsync();
 
             // The first trace takes longer, because its code is compiled.
             await TraceAsync(shop, 1);
@@ -33,44 +32,44 @@ public static class TraceTour
             Console.WriteLine("   start  duration  node  span");
             Print(spans, spans[0], depth: 0);
             Console.WriteLine();
-        });
+        }, "actor-udp.traces = on");
     }
 
-    /// <summary>Passes each span of this process to an action, as a line of text.</summary>
-    /// <param name="ended">The action.</param>
-    public static ActivityListener Listen(Action<string> ended)
+    /// <summary>Reports each span of this process as an event.</summary>
+    public static ActivityListener Listen()
     {
         var listener = new ActivityListener
         {
             ShouldListenTo = source => source.Name is "ActorUdp" or "Shop",
             Sample = (ref _) => ActivitySamplingResult.AllDataAndRecorded,
-            ActivityStopped = span => ended(JsonSerializer.Serialize(new Span(
+            ActivityStopped = span => ProcessCommands.Tell((JsonObject)JsonSerializer.SerializeToNode(new Span(
                 $"{span.TraceId}", $"{span.SpanId}", $"{span.ParentSpanId}", span.StartTimeUtc, span.Duration,
-                $"{span.DisplayName}  {span.GetTagItem("akka.message.type")}  {span.GetTagItem("messaging.destination.name")}"))),
+                $"{span.DisplayName}  {span.GetTagItem("akka.message.type")}  {span.GetTagItem("messaging.destination.name")}"))!),
         };
         ActivitySource.AddActivityListener(listener);
         return listener;
     }
 
-    /// <summary>Keeps a span that has ended, and returns true.</summary>
-    /// <param name="node">The name of its node.</param>
-    /// <param name="line">The line from <see cref="Listen"/>.</param>
-    public static bool Add(string node, string line) =>
-        _spans.Writer.TryWrite(JsonSerializer.Deserialize<Span>(line)! with { Node = node });
+    /// <summary>Places an order in a new trace. It runs in the web server.</summary>
+    public static async Task<JsonObject> OrderAsync(IActorRef region, int number)
+    {
+        using var request = _source.StartActivity("place order")!;
+        await region.Ask<OrderConfirmed>(new PlaceOrder("ann", number));
+        _source.StartActivity("show confirmation")?.Stop();
+        return new JsonObject { ["trace"] = $"{request.TraceId}" };
+    }
 
-    /// <summary>Places an order in a new trace, and returns its spans. The first one is the request.</summary>
+    /// <summary>Returns the spans of a new order. The first one is the request.</summary>
     private static async Task<Span[]> TraceAsync(ShopCluster shop, int number)
     {
-        using (_source.StartActivity("place order"))
-        {
-            await shop.OrderAsync(new PlaceOrder("ann", number));
-            _source.StartActivity("show confirmation")?.Stop();
-        }
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        List<Span> spans = [];
-        while (spans.Count(span => span.Node == "web") < 2 || spans.TrueForAll(span => span.Node == "web"))
-            spans.Add(await _spans.Reader.ReadAsync(limit.Token));
-        return [.. spans.OrderBy(span => span.Start)];
+        var trace = (string?)(await shop["web"].DoAsync("trace", ("number", number)))["trace"];
+        await shop["A"].WaitAsync(IsPart, "has a span of the order");
+        return [.. SpansAt("web").Concat(SpansAt("A")).OrderBy(span => span.Start)];
+
+        bool IsPart(ProcessEvent e) => e.Text(nameof(Span.Trace)) == trace;
+
+        IEnumerable<Span> SpansAt(string node) =>
+            shop[node].Process.Events(IsPart).Select(e => e.Json.Deserialize<Span>()! with { Node = node });
     }
 
     private static void Print(Span[] all, Span span, int depth)
