@@ -80,8 +80,8 @@ public sealed class KubernetesSpec(ITestOutputHelper output)
     [Fact]
     public void The_grace_period_is_longer_than_a_shutdown()
     {
-        // Open requests, and the phases of Akka's shutdown.
-        const int Shutdown = 30 + 50;
+        // Open requests, ActorUdp's waits, and the phases of Akka's shutdown.
+        const int Shutdown = 3 + 31 + 50;
 
         Assert.True(Set.Spec.Template.Spec.TerminationGracePeriodSeconds > Container.Lifecycle.PreStop.Sleep.Seconds + Shutdown);
         Assert.Contains("50 s for `akka.coordinated-shutdown`", _document, StringComparison.Ordinal);
