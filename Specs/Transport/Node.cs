@@ -66,7 +66,7 @@ public sealed class Node : IAsyncDisposable
         {
             ((SkippingTime)Udp.Core.Environment.Time).Skip(step);
             foreach (var node in peers.Prepend(this))
-                await node.System.ActorSelection("/system/actor-udp/listener").ResolveOne(TimeSpan.FromMinutes(1));
+                await node.TakeTurn();
         }
     }
 
@@ -97,6 +97,16 @@ public sealed class Node : IAsyncDisposable
         var pool = Udp.Core.Buffers.Pool;
         await Task.Run(() => SpinWait.SpinUntil(() => pool.Outstanding == 0, TimeSpan.FromSeconds(20)));
         Assert.Equal(0, pool.Outstanding);
+    }
+
+    private async Task TakeTurn()
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        var listener = System.ActorSelection("/system/actor-udp/listener");
+
+        // A node that has just started may not have this actor yet.
+        while ((await listener.Ask<ActorIdentity>(new Identify(0), limit.Token)).Subject is null)
+            await Task.Delay(10, limit.Token);
     }
 
     private static ActorSystem NewSystem(string name, string settings, PeerAddress at) => ActorSystem.Create(name, ConfigurationFactory.ParseString($$"""
