@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Net.Sockets;
 using System.Text.Json;
 using ActorUdp.Endpoints;
+using ActorUdp.Security;
 using ActorUdp.Sockets;
 using Akka.Actor;
 
@@ -34,6 +35,9 @@ internal sealed class NodeStatus(ActorSystem system)
         var transport = Transport();
         json.WriteString("name", transport?.NodeName ?? system.Name);
         json.WriteString("address", transport?.Core.LocalAddress?.HostAndPort);
+        var tls = transport?.Core.Tls;
+        json.WriteString("tls", transport is null ? "" : Describe(tls));
+        json.WriteString("tlsProblem", tls?.Expiry is { IsNear: true } expiry ? $"{expiry}" : tls?.Keys is null ? null : tls.Warning);
         json.WriteStartArray("members");
         foreach (var member in (transport?.Core.Remoting?.Members ?? []).Take(MaximumPeers))
             Write(json, member);
@@ -52,9 +56,13 @@ internal sealed class NodeStatus(ActorSystem system)
         using var json = new Utf8JsonWriter(buffer);
         json.WriteStartObject();
         json.WriteNumber("time", (long)time.TotalMilliseconds);
-        WriteRows(json, Rows(Transport()).Select(row => row with { Name = "", Problem = "", Path = "" }));
+        WriteRows(json, Rows(Transport()).Select(row => row with { Name = "", Problem = "", Path = "", Tls = "" }));
         return buffer.WrittenMemory;
     }
+
+    private static string Describe(TlsContext? tls) => tls is null
+        ? "TLS is off."
+        : $"TLS mode: {ModeRules.NameOf(tls.Mode)}.{(tls.Keys is { } keys ? $" This node uses {keys}." : "")}";
 
     private static void Write(Utf8JsonWriter json, MemberView member)
     {
@@ -100,6 +108,8 @@ internal sealed class NodeStatus(ActorSystem system)
         HashSet<PeerAddress> plain = [.. core.Remoting?.PlainPeers ?? []];
         var inbound = core.Inbound.ToLookup(link => link.Peer);
         var outbound = core.Peers;
+        var issuers = core.Security.Issuers();
+        string TlsOf(PeerAddress peer) => core.Tls is null ? "" : PeerSecurity.Describe(issuers[peer]);
         foreach (var link in outbound.Where(link => !plain.Contains(link.Peer)))
         {
             var stats = link.Connection.Stats;
@@ -113,6 +123,7 @@ internal sealed class NodeStatus(ActorSystem system)
                     : "unreachable",
                 Problem = stats.State == OutboundState.Established ? "" : link.Waits.Unavailable is { } why ? why.Message : "",
                 Path = link.Peer.IsUnadvertised && dialed.Length > 0 ? PathOf(dialed[0]) : PathTo(link),
+                Tls = TlsOf(link.Peer),
                 RoundTrip = stats.Rtt,
                 PacketsSent = stats.PacketsSent,
                 PacketsLost = stats.PacketsLost - stats.PacketsSpuriouslyLost,
@@ -126,10 +137,16 @@ internal sealed class NodeStatus(ActorSystem system)
         foreach (var links in inbound.Where(links => !known.Contains(links.Key)))
         {
             var first = links.First();
-            yield return Of(links.Key, [.. links]) with { Name = first.Connection.Peer.NodeName, Path = PathOf(first) };
+            yield return Of(links.Key, [.. links]) with
+            {
+                Name = first.Connection.Peer.NodeName,
+                Path = PathOf(first),
+                Tls = TlsOf(links.Key),
+            };
         }
-        foreach (var peer in plain)
-            yield return new Row { Address = peer.HostAndPort, Path = "Akka.Remote" };
+        var overTcp = core.Tls?.Streams.Keys.Select(stream => stream.Peer) ?? [];
+        foreach (var peer in plain.Union(overTcp.Where(peer => !known.Contains(peer) && !inbound.Contains(peer))))
+            yield return new Row { Address = peer.HostAndPort, Path = "Akka.Remote", Tls = TlsOf(peer) };
     }
 
     private static Row Of(PeerAddress peer, InboundLink[] dialed) => new()
@@ -163,6 +180,8 @@ internal sealed class NodeStatus(ActorSystem system)
 
         public string Path { get; init; } = "";
 
+        public string Tls { get; init; } = "";
+
         public TimeSpan RoundTrip { get; init; }
 
         public long PacketsSent { get; init; }
@@ -189,6 +208,8 @@ internal sealed class NodeStatus(ActorSystem system)
             json.WriteNumberValue(BytesSent);
             json.WriteNumberValue(BytesReceived);
             json.WriteNumberValue(BytesQueued);
+            if (Tls.Length > 0)
+                json.WriteStringValue(Tls);
             json.WriteEndArray();
         }
     }

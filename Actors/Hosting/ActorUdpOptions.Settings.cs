@@ -21,6 +21,12 @@ public sealed partial class ActorUdpOptions
     /// <inheritdoc cref="UdpSettings.ResetSecret"/>
     public string? ResetSecret { get; set; }
 
+    /// <inheritdoc cref="UdpSettings.TlsSecretFile"/>
+    public string? TlsSecretFile { get; set; }
+
+    /// <inheritdoc cref="UdpSettings.TlsMode"/>
+    public TlsMode? TlsMode { get; set; }
+
     /// <inheritdoc cref="UdpSettings.TlsEnabled"/>
     public bool? TlsEnabled { get; set; }
 

@@ -19,7 +19,8 @@ public sealed partial class ActorUdpOptions
 
     /// <summary>
     /// Turns TLS on, for UDP and for TCP, with this certificate and these rules for those of other nodes. Null: the
-    /// configuration decides (<c>akka.remote.dot-netty.tcp.enable-ssl</c>).
+    /// configuration decides (<c>akka.remote.dot-netty.tcp.enable-ssl</c>). Addresses then begin with <c>akka.ssl.tcp</c>,
+    /// except with <see cref="TlsOptions.FromSecret"/>. <see cref="TlsSecretFile"/> and <see cref="TlsMode"/> keep them, too.
     /// </summary>
     public TlsOptions? Tls { get; set; }
 

@@ -27,6 +27,7 @@ internal sealed partial class SettingsSection
     private readonly Dictionary<UdpSettingKey, (string Path, string Hocon)> _found = [];
     private readonly List<ConfigurationProblem> _problems = [];
     private readonly List<ConfigurationProblem> _warnings = [];
+    private IConfigurationSection? _secret;
 
     /// <param name="section">The section. It may be absent.</param>
     /// <param name="options">Values from code, which replace those of the section.</param>
@@ -54,6 +55,11 @@ internal sealed partial class SettingsSection
     /// <summary>Unknown keys, with suggestions.</summary>
     public IReadOnlyList<ConfigurationProblem> Warnings => _warnings;
 
+    /// <summary>Reads <c>Tls:Secret</c>, a text or a list. It never becomes HOCON. Null: there is no such key.</summary>
+    public (Func<string?> Read, string Origin)? Secret => _secret is not { } item
+        ? null
+        : (() => string.Join('\n', [item.Value, .. item.GetChildren().Select(line => line.Value)]), item.Path);
+
     /// <summary>What the section contains, as HOCON.</summary>
     public string ToHocon() => string.Join('\n', _found.Keys.Select(key => $"{key.FullName} = {key.Kind.Format(key.ValueIn(Settings))}"));
 
@@ -63,6 +69,8 @@ internal sealed partial class SettingsSection
     {
         if (!Settings.TlsEnabled)
             return null;
+        if (_secret is not null || Settings.TlsSecretFile.Length > 0)
+            return new();
         if (File.Exists(Path.Combine(Settings.TlsCertificatePath, TlsOptions.CertificateFile)) && !Settings.TlsUseThumbprintOverFile)
             return TlsOptions.FromFolder(Settings.TlsCertificatePath);
         const string Message = "must be a folder with tls.crt, tls.key and ca.crt. For other certificates, call WithActorUdp(options => options.Tls = …).";
@@ -71,7 +79,7 @@ internal sealed partial class SettingsSection
     }
 
     private static ConfigurationProblem Error(IConfigurationSection item, string? value, string message) =>
-        new(ProblemSeverity.Error, item.Path, value, message, ProblemKind.WrongValue);
+        new(ProblemSeverity.Error, item.Path, value is null ? null : Security.Secret.Mask(value), message, ProblemKind.WrongValue);
 
     private static string Simplify(string name) =>
         name.Replace("-", "", StringComparison.Ordinal).Replace("_", "", StringComparison.Ordinal).ToLowerInvariant();
@@ -86,7 +94,15 @@ internal sealed partial class SettingsSection
     /// <param name="name">Its path below section <c>actor-udp</c>, as it is written.</param>
     private void Read(IConfigurationSection item, string name)
     {
-        if (_keys.TryGetValue(Simplify(name), out var key))
+        if (Simplify(name) == "tls.secret")
+        {
+            _secret = item;
+        }
+        else if (!_sections.Contains(Simplify(name)) && item.AsEnumerable().Any(entry => Security.Secret.IsIn(entry.Value)))
+        {
+            _problems.Add(Error(item, null, $"a secret doesn't belong here. Its key is {_path}:Tls:Secret"));
+        }
+        else if (_keys.TryGetValue(Simplify(name), out var key))
         {
             if (_addressKeys.Contains(key.Name))
                 _problems.Add(Error(item, item.Value, "is not allowed, because ActorUdp uses the address of WithRemoting. Remove the setting."));

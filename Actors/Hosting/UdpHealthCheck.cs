@@ -15,6 +15,11 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
     {
         var peers = RemotePeerStatus.Of(context.ActorSystem);
         (var status, var description) = Check(context.ActorSystem, peers);
+        if (UdpRemoting.Of(context.ActorSystem)?.Tls?.Expiry is { IsNear: true } expiry)
+        {
+            description = $"{expiry} {description}";
+            status = expiry.IsPast && status == HealthStatus.Healthy ? HealthStatus.Degraded : status;
+        }
         return Task.FromResult(new HealthCheckResult(
             status == HealthStatus.Unhealthy ? context.Registration.FailureStatus : status,
             description,

@@ -11,5 +11,6 @@ return await CommandRoot.RunAsync(
         SendCommand.Create(),
         PingCommand.Create(),
         CheckCommand.Create(),
+        SecretCommand.Create(),
         CertificatesCommand.Create(),
     ]).ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using ActorUdp.TestKit;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -87,6 +88,10 @@ public sealed partial class MonitoringSpec
                 : Results.NotFound());
         await app.StartAsync();
         await using HostedNode a = await HostedNode.StartRemoting(), b = await HostedNode.StartRemoting();
+        using var authority = new CertificateAuthority("root");
+        using var certificate = authority.Issue("node");
+        await using var withTls = await HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp(
+            options => options.Tls = new() { Certificate = () => certificate, TrustedAuthorities = [authority.Certificate] }));
         await a.Reach(b);
         await a.HasPath(b, RemotePath.Udp);
         using var http = new HttpClient();
@@ -94,9 +99,12 @@ public sealed partial class MonitoringSpec
         using var onPublicPort = await http.GetAsync($"{app.Urls.First()}/metrics");
         Assert.Equal(HttpStatusCode.NotFound, onPublicPort.StatusCode);
         var text = await http.GetStringAsync($"{app.Urls.Last()}/metrics");
+
+        // Prometheus adds the label job.
         return [.. SeriesPattern().Matches(text).Select(match => new Series(
             match.Groups[1].Value,
-            ConditionPattern().Matches(match.Groups[2].Value).ToDictionary(label => label.Groups[1].Value, label => label.Groups[3].Value)))];
+            ConditionPattern().Matches($"job=\"actorudp\",{match.Groups[2]}")
+                .ToDictionary(label => label.Groups[1].Value, label => label.Groups[3].Value)))];
     }
 
     [GeneratedRegex(@"^\s+expr: (.+)$", RegexOptions.Multiline)]

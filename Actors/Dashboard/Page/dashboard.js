@@ -69,8 +69,8 @@ let selected = null;
 let hovered = null;
 let order = { column: null, descending: false };
 
-function read([address, name, state, problem, path, roundTrip, packets, lost, sent, received, queued]) {
-  return { address, name, state, problem, path, roundTrip, queued, totals: { packets, lost, sent, received } };
+function read([address, name, state, problem, path, roundTrip, packets, lost, sent, received, queued, tls = '']) {
+  return { address, name, state, problem, path, roundTrip, queued, tls, totals: { packets, lost, sent, received } };
 }
 
 function update(message) {
@@ -261,7 +261,7 @@ function createRow(peer) {
       button.title = 'Show the charts of this peer';
       add(button, 'bdi', '', peer.address);
       button.addEventListener('click', () => select(selected === peer ? null : peer));
-      return { button, name: add(cell, 'bdi', 'name'), problem: add(cell, 'p', 'problem') };
+      return { button, name: add(cell, 'bdi', 'name'), tls: add(cell, 'p', 'tls'), problem: add(cell, 'p', 'problem') };
     }
     return column.format ? { cell, value: add(cell, 'span', 'value'), unit: add(cell, 'span', 'unit') } : { cell, value: add(cell, 'span') };
   });
@@ -278,6 +278,8 @@ function renderRow(peer, hasNames) {
       cell.button.setAttribute('aria-pressed', selected === peer);
 
       setText(cell.name, hasNames ? peer.name : '');
+      setText(cell.tls, peer.tls);
+      cell.tls.classList.toggle('weak', peer.tls.includes('no TLS'));
       setText(cell.problem, peer.problem);
     } else if (column.format) {
       const value = column.value(peer);
@@ -411,6 +413,8 @@ function render() {
   setText(byId('node'), status.name);
   setText(byId('address'), status.address ?? 'ActorUdp has not started');
   setText(byId('uptime'), `up ${age(status.uptime)}`);
+  setText(byId('tls'), status.tls ?? '');
+  setText(byId('tls-problem'), status.tlsProblem ?? '');
   document.title = `${status.name} – ActorUdp`;
   renderMembers();
   renderCharts();

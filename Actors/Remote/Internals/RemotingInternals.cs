@@ -37,6 +37,14 @@ internal static class RemotingInternals
     public static bool IsControl(string path) =>
         path is Daemon or Watcher || path.StartsWith($"/system/{ClusterName}/", StringComparison.Ordinal);
 
+    public static bool IsEndpointManager(ActorPath path) =>
+        path.Name == EndpointManagerName && path.ToStringWithoutAddress() == EndpointManager;
+
+    /// <summary>Overrides settings for the endpoint manager, which gets the configuration as its first argument.</summary>
+    public static Props WithSettings(Props manager, Config settings) => manager.Arguments is [Config config, .. var others]
+        ? new(manager.Deploy, manager.Type, [settings.WithFallback(config), .. others])
+        : manager;
+
     /// <summary>Sets <see cref="Settings.HasCluster"/>. Akka derives it from the name of its own provider.</summary>
     public static Settings WithCluster(Settings settings)
     {
@@ -51,6 +59,8 @@ internal static class RemotingInternals
     {
         const string Remedy = "Use an earlier Akka, or upgrade ActorUdp.";
         Essentials(remoting.System).Require(Remedy);
+        if (remoting.Tls?.Keys is not null)
+            OwnTcp(remoting.System).Require(Remedy);
         if (remoting.Tls is not null && remoting.System.Settings.Config.GetBoolean(EnableSsl))
             Tls(remoting.System).Require(Remedy);
     }
@@ -106,6 +116,15 @@ internal static class RemotingInternals
         // AkkaTlsSpec compares them with Akka's transport. Without a certificate, a node doesn't start.
         AkkaEntry.Later($"the settings in {Tcp}.ssl.certificate"),
         AkkaEntry.Later("the protocol ssl.tcp in the names that a validator gets"));
+
+    public static AkkaFeature OwnTcp(ActorSystem system) => new(
+        "A secret, or actor-udp.tls.mode",
+        AkkaEntry.That(
+            $"the configuration as the first argument of {EndpointManager}",
+            () => UdpRemoting.Of(system) is not { } remoting || TcpReplacement.IsComplete(remoting)),
+
+        // ModeSpec checks them.
+        AkkaEntry.Later("the frames of DotNetty's transport, and the payloads in PduInternals"));
 
     public static AkkaFeature Heartbeats(ActorSystem system) => new(
         "The priority of heartbeats",

@@ -33,13 +33,6 @@ internal static class TlsInternals
         // TcpChainSpec checks it.
         AkkaEntry.Later("a TlsHandler that begins handshakes with the virtual methods of SslStream"));
 
-    /// <summary>The frame of Akka's protocol that ends a connection: its length, and the command DISASSOCIATE.</summary>
-    /// <param name="transport">The settings of Akka's transport.</param>
-    public static byte[] Disassociate(Config transport) =>
-        transport.GetString("byte-order", "").Equals("big-endian", StringComparison.OrdinalIgnoreCase)
-            ? [0, 0, 0, 4, 0x12, 2, 8, 2]
-            : [4, 0, 0, 0, 0x12, 2, 8, 2];
-
     /// <summary>The transport with the node's address; null if it isn't DotNetty's.</summary>
     public static Transport? FindDotNetty(RemoteTransport akka)
     {

@@ -57,7 +57,10 @@ internal sealed class AkkaSecondPath(
     public override void Try()
     {
         var (isSettling, began) = (Link.Route.State == RouteState.Settling, Core.Clock.Now);
-        Run(() => CheckAsync(isSettling), (result, now) => OnChecked(result, began, now));
+
+        // A node that has left a question open may require TLS.
+        Action<string>? mismatch = _question is null ? null : problem => Link.Post(now => OnTlsFailed(problem, now));
+        Run(() => CheckAsync(isSettling, mismatch), (result, now) => OnChecked(result, began, now));
     }
 
     public override void OnRemoved() => Forget();
@@ -82,11 +85,7 @@ internal sealed class AkkaSecondPath(
         if (!result.Runs)
             _expectedSince = result.IsLate ? _expectedSince ?? began.Value : null;
         if (result.TlsProblem is { } problem)
-        {
-            Link.Route.OnTlsFailed(now);
-            Core.Peers.Refused.OnTlsFailed(Link.Peer, problem);
-            Array.ForEach(Node.Peers, peer => peer.Report.OnTlsFailedOverTcp(problem));
-        }
+            OnTlsFailed(problem, now);
 
         // If the last question is still open, the port may belong to another program or system.
         if (!result.Runs || _question is not null)
@@ -97,14 +96,21 @@ internal sealed class AkkaSecondPath(
             Ask();
     }
 
-    private async Task<PortCheck> CheckAsync(bool isSettling)
+    private void OnTlsFailed(string problem, MonotonicNanos now)
+    {
+        Link.Route.OnTlsFailed(now);
+        Core.Peers.Refused.OnTlsFailed(Link.Peer, problem);
+        Array.ForEach(Node.Peers, peer => peer.Report.OnTlsFailedOverTcp(problem));
+    }
+
+    private async Task<PortCheck> CheckAsync(bool isSettling, Action<string>? mismatch)
     {
         // A node that responds over UDP has ActorUdp. One that doesn't may have a wrong certificate, and Akka ends a node whose
         // TLS handshake over TCP fails. So a connection without a handshake isn't tried with TLS either.
         var asksUdp = remoting.Tls?.DialsTls == true && AllowsUdp && !isSettling;
         return asksUdp && await RespondsOverUdpAsync(addresses: 1).ConfigureAwait(false)
             ? default
-            : await PortCheck.RunAsync(remoting, Link.Peer, () => Link.Post(OnAccepted)).ConfigureAwait(false);
+            : await PortCheck.RunAsync(remoting, Link.Peer, () => Link.Post(OnAccepted), mismatch).ConfigureAwait(false);
     }
 
     private void Ask()

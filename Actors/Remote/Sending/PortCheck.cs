@@ -22,7 +22,9 @@ internal readonly record struct PortCheck(
     /// <param name="remoting">This node.</param>
     /// <param name="peer">The other one.</param>
     /// <param name="accepted">Called when the port has accepted the connection.</param>
-    public static async Task<PortCheck> RunAsync(UdpRemoting remoting, PeerAddress peer, Action accepted)
+    /// <param name="mismatch">Called, maybe after the result, if only the other node uses TLS. Null: that isn't asked.</param>
+    public static async Task<PortCheck> RunAsync(
+        UdpRemoting remoting, PeerAddress peer, Action accepted, Action<string>? mismatch = null)
     {
         Socket? socket = null;
         try
@@ -36,7 +38,13 @@ internal readonly record struct PortCheck(
             await socket.ConnectAsync(addresses, peer.Port, timeout.Token).ConfigureAwait(false);
             accepted();
             if (remoting.Tls is not { DialsTls: true } tls)
+            {
+                if (mismatch is not null)
+                    (_, socket) = (AskForTlsAsync(remoting, new(socket, ownsSocket: true), peer, mismatch), null);
                 return new(Runs: true);
+            }
+            if (tls.Keys is not null)
+                return await CheckWithModeAsync(remoting, tls, socket, peer).ConfigureAwait(false);
             var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
             socket = null;
             return await HandshakeAsync(remoting, tls, stream, peer).ConfigureAwait(false);
@@ -48,6 +56,60 @@ internal readonly record struct PortCheck(
         finally
         {
             socket?.Dispose();
+        }
+    }
+
+    private static TcpSettings SettingsOf(UdpRemoting remoting) => new(remoting.Provider.RemoteSettings.Transports[0].Config);
+
+    private static async Task AskForTlsAsync(UdpRemoting remoting, NetworkStream stream, PeerAddress peer, Action<string> mismatch)
+    {
+        var frames = SettingsOf(remoting).Frames;
+        var (question, answer) = (frames.Of(PduInternals.Disassociate), frames.Of(PduInternals.TlsRequired));
+        if (await AnswersAsync(remoting, stream, question, answer).ConfigureAwait(false))
+            mismatch($"{peer.HostAndPort} requires TLS, but this node dials without it.");
+    }
+
+    private static async Task<PortCheck> CheckWithModeAsync(UdpRemoting remoting, TlsContext tls, Socket socket, PeerAddress peer)
+    {
+        using var timeout = TimeoutOf(remoting);
+        using var network = new NetworkStream(socket);
+        using var carrier = new TlsCarrier(network);
+        using var handshake = new TcpHandshake(tls, carrier, peer, isDial: true);
+        await handshake.RunAsync(timeout.Token).ConfigureAwait(false);
+        if (handshake.Failure is not { Problem: SecureExchangeProblem.Incomplete })
+        {
+            if (!handshake.IsAgreed)
+                await CloseAsync(remoting, handshake.Stream).ConfigureAwait(false);
+            return new(Runs: handshake.Failure is null, TlsProblem: handshake.Failure?.Text);
+        }
+        if (carrier.SpeaksTls)
+            return default;
+
+        // A node without TLS closes the connection, but so does a proxy before a stopped node. This frame has no message.
+        var settings = SettingsOf(remoting);
+        var (question, answer) = (settings.Frames.Of(PduInternals.Heartbeat), settings.Frames.Of(PduInternals.Disassociate));
+        using var again = new CancellationTokenSource(_connectTimeout);
+        var plain = await settings.ConnectAsync(peer, again.Token).ConfigureAwait(false);
+        return await AnswersAsync(remoting, plain, question, answer).ConfigureAwait(false)
+            ? new(TlsProblem: $"{peer.HostAndPort} answers only without TLS. It needs at least actor-udp.tls.mode = accept.")
+            : default;
+    }
+
+    /// <summary>Sends a frame, compares the answer, and closes the connection.</summary>
+    private static async Task<bool> AnswersAsync(UdpRemoting remoting, Stream stream, byte[] question, byte[] expected)
+    {
+        using var owned = stream;
+        try
+        {
+            using var timeout = TimeoutOf(remoting);
+            await stream.WriteAsync(question, timeout.Token).ConfigureAwait(false);
+            var answer = new byte[expected.Length];
+            var length = await stream.ReadAtLeastAsync(answer, answer.Length, false, timeout.Token).ConfigureAwait(false);
+            return answer.AsSpan(0, length).SequenceEqual(expected);
+        }
+        catch (Exception e) when (e is IOException or OperationCanceledException or AuthenticationException)
+        {
+            return false;
         }
     }
 
@@ -76,19 +138,9 @@ internal readonly record struct PortCheck(
     private static async Task CloseAsync(UdpRemoting remoting, SslStream stream)
     {
         using var owned = stream;
-        if (!stream.IsAuthenticated)
-            return;
-        try
-        {
-            using var timeout = TimeoutOf(remoting);
-            var frame = TlsInternals.Disassociate(remoting.System.Settings.Config.GetConfig(remoting.Binding.Section));
-            await stream.WriteAsync(frame, timeout.Token).ConfigureAwait(false);
-            _ = await stream.ReadAsync(frame, timeout.Token).ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is IOException or OperationCanceledException or AuthenticationException)
-        {
-            // The connection has served its purpose.
-        }
+        var frame = SettingsOf(remoting).Frames.Of(PduInternals.Disassociate);
+        if (stream.IsAuthenticated)
+            await AnswersAsync(remoting, stream, frame, frame).ConfigureAwait(false);
     }
 
     private static CancellationTokenSource TimeoutOf(UdpRemoting remoting) => new(TimeSpan.FromTicks(

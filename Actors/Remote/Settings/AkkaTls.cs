@@ -39,6 +39,11 @@ internal static class AkkaTls
         if (own is null && !defaults.TlsEnabled && SettingKeys.SectionOf(config).IsEmpty)
             return null;
         var options = own?.Options ?? new TlsOptions();
+        if (ModeRules.ModeOf(UdpSettings.Read(SettingKeys.SectionOf(config), defaults), options) is not TlsMode.Auto and var mode)
+        {
+            RequireNotWeaker(mode, config.GetConfig(section), section);
+            return CreateWithMode(setup, options, config, section, log, time);
+        }
         var isShared = defaults.TlsEnabled && !options.HasCertificate;
         var akka = isShared && setup.Get<DotNettySslSetup>() is { HasValue: true } code ? code.Value : null;
         defaults = defaults.TlsEnabled ? AddRules(defaults, akka, config, section) : defaults;
@@ -61,10 +66,23 @@ internal static class AkkaTls
         return context;
     }
 
-    /// <summary>Tells the rules of Akka which nodes are known and connected.</summary>
+    /// <exception cref="ConfigurationException">Akka's transport requires TLS, and the mode doesn't.</exception>
+    public static void RequireNotWeaker(TlsMode mode, Config transport, string section)
+    {
+        if (mode != TlsMode.Require && RemoteDefaults.IsTcp(transport) && transport.GetBoolean("enable-ssl", false))
+        {
+            throw new ConfigurationException(
+                $"actor-udp.tls.mode = {ModeRules.NameOf(mode)}: is weaker than {section}.enable-ssl = on, which options.Tls and "
+                + "Tls:Enabled set, too. Use require. Or remove those, and set actor-udp.tls.secret-file or certificate.path");
+        }
+    }
+
+    /// <summary>Checks the transports of a node with a mode. Otherwise, tells Akka's rules which nodes are connected.</summary>
     /// <param name="remoting">Knows the nodes. Nothing has been sent yet.</param>
     public static void Attach(UdpRemoting remoting)
     {
+        if (remoting.Tls?.Keys is not null)
+            TcpReplacement.Validate(remoting);
         if (remoting.Tls?.Shared is { } shared)
         {
             shared.HasConnected = (peer, thumbprint) => remoting.Core.Peers.DialersAt(peer).Any(link =>
@@ -85,7 +103,7 @@ internal static class AkkaTls
     /// <summary>Loads the certificate, and passes its chain to Akka's TCP transport, which has just started.</summary>
     public static void Start(UdpRemoting remoting)
     {
-        if (remoting.Tls is { } tls && (tls.Shared?.HasCertificate ?? UsesOptions(remoting.System.Settings.Setup)))
+        if (remoting.Tls is { Keys: null } tls && (tls.Shared?.HasCertificate ?? UsesOptions(remoting.System.Settings.Setup)))
         {
             new TcpChains(tls, tls.Shared?.IsMutual ?? true).Attach(remoting);
             _ = tls.Certificate;
@@ -117,6 +135,35 @@ internal static class AkkaTls
             });
         setup.ForTcp = akka;
         return akka;
+    }
+
+    /// <summary>With <c>enable-ssl</c>, Akka's certificate and rules still count. They apply in both directions.</summary>
+    private static TlsContext CreateWithMode(
+        ActorSystemSetup setup, TlsOptions options, Config config, string section, ILoggingAdapter log, TimeProvider time)
+    {
+        var defaults = Add(RemoteDefaults.Settings, config, section);
+        var akka = !UsesOptions(setup) && setup.Get<DotNettySslSetup>() is { HasValue: true } code ? code.Value : null;
+        var settings = UdpSettings.Read(
+            SettingKeys.SectionOf(config), defaults.TlsEnabled ? AddRules(defaults, akka, config, section) : defaults);
+        string[] keys = ["path", "thumbprint", "common-name"];
+        var path = options.Apply(settings).TlsCertificatePath;
+        if (defaults.TlsEnabled && (akka is not null
+            || keys.Any(key => config.GetString($"{section}.ssl.certificate.{key}", "") is [_, ..] set && set != path)))
+        {
+            if (options.HasCertificate || path.Length > 0 || settings.TlsUseThumbprintOverFile)
+            {
+                throw new ConfigurationException(
+                    $"actor-udp.tls.mode = require: uses one certificate for UDP and TCP, but {section}.ssl or "
+                    + $"{nameof(DotNettySslSetup)} has another one. Remove one of them");
+            }
+            var shared = Share(akka, settings, config, section, log, time);
+            options = options with
+            {
+                Source = shared.HasCertificate ? shared.Load : null,
+                Validator = options.Validator ?? shared.Validator,
+            };
+        }
+        return TlsContext.Create(settings, options, log, time)!;
     }
 
     /// <summary>Whether Akka's TCP transport has the result of <see cref="ToAkka"/>.</summary>

@@ -39,7 +39,8 @@ internal static class RemoteSettingsValidator
         var isEnabled = transport.GetBoolean("enable-ssl", false);
         if (RemoteDefaults.IsTcp(transport)
             && config.HasPath(TlsEnabled)
-            && SettingsValidator.Read(SettingKeys.SectionOf(config), []).TlsEnabled != isEnabled)
+            && SettingsValidator.Read(SettingKeys.SectionOf(config), []) is { TlsMode: TlsMode.Auto, TlsSecretFile: "" } own
+            && own.TlsEnabled != isEnabled)
         {
             var akka = $"{section}.enable-ssl";
             var problem = $"{akka} = {(isEnabled ? "on" : "off")} applies to TCP and UDP. Set only {akka}.";

@@ -1,3 +1,5 @@
+using ActorUdp.Security;
+
 namespace ActorUdp.Configuration;
 
 /// <summary>The severity of a problem.</summary>
@@ -46,7 +48,8 @@ public enum ProblemKind
 public sealed record ConfigurationProblem(ProblemSeverity Severity, string Key, string? Value, string Message, ProblemKind Kind)
 {
     /// <summary>Key, value and message in one line.</summary>
-    public override string ToString() => Value is null ? $"{Key}: {Message}" : $"{Key} = {Shortened(Value)}: {Message}";
+    public override string ToString() =>
+        Secret.Mask(Value is null ? $"{Key}: {Message}" : $"{Key} = {Shortened(Value)}: {Message}");
 
     private static string Shortened(string value) => value.Length <= 100 ? value : value[..100] + "…";
 }

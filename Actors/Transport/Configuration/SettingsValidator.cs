@@ -141,6 +141,7 @@ public static class SettingsValidator
             if (section.GetValue(name) is { } value && !value.IsObject())
                 problems.Add(NotASection($"{SettingKeys.Section}.{name}", value.GetString()));
         }
+        problems.AddRange(FindSecrets(section.Root, SettingKeys.Section));
         HashSet<UdpSettingKey> found = [];
         foreach (var key in SettingKeys.All)
         {
@@ -170,6 +171,15 @@ public static class SettingsValidator
         }
     }
 
+    /// <summary>A node that ignored a secret would run without TLS, and Akka could print it.</summary>
+    private static IEnumerable<ConfigurationProblem> FindSecrets(HoconValue value, string path)
+    {
+        const string Message = "a secret doesn't belong here. Save it in a file, and name that file in actor-udp.tls.secret-file";
+        return path == $"{SettingKeys.Section}.tls.secret" || (value.IsString() && Secret.IsIn(value.GetString()))
+            ? [new(ProblemSeverity.Error, path, null, Message, ProblemKind.WrongValue)]
+            : value.GetObject()?.Items.SelectMany(item => FindSecrets(item.Value, $"{path}.{item.Key}")) ?? [];
+    }
+
     private static ConfigurationProblem Include(string path, int line)
     {
         const string Message = "include only works if the program reads this file with ConfigurationFile.Load(path). Otherwise, Akka.NET fails with a NullReferenceException";
@@ -178,7 +188,8 @@ public static class SettingsValidator
 
     /// <summary>Reports a simple value where a section is required.</summary>
     private static ConfigurationProblem NotASection(string path, string? value) =>
-        new(ProblemSeverity.Error, path, value, "must be a section: { … }", ProblemKind.WrongValue);
+        new(ProblemSeverity.Error, path, value is null ? null : Secret.Mask(value), "must be a section: { … }",
+            ProblemKind.WrongValue);
 
     // An invalid value was replaced by its default, so its relations are not checked.
     private static void AddRelations(UdpSettings settings, List<ConfigurationProblem> problems)

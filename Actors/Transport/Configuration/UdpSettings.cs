@@ -48,6 +48,14 @@ public sealed record UdpSettings : ProtocolSettings
     [TextSetting("reset-secret", TextKind.Secret, "a key derived from cluster-id")]
     public string ResetSecret { get; init; } = "";
 
+    /// <summary>A file with the output of <c>actorudp secret</c>. It turns TLS on for UDP and TCP.</summary>
+    [TextSetting("tls.secret-file", TextKind.Path, "none")]
+    public string TlsSecretFile { get; init; } = "";
+
+    /// <summary>Which connections use TLS. It needs a secret or a certificate, and doesn't change addresses.</summary>
+    [Setting("tls.mode")]
+    public TlsMode TlsMode { get; init; }
+
     /// <summary>Whether this node dials its peers with TLS and accepts only such connections.</summary>
     [Setting("tls.enabled")]
     public bool TlsEnabled { get; init; }

@@ -29,6 +29,13 @@ internal sealed class MeteredNode
 
     public required Func<long> BusyPeers { get; init; }
 
+    public required SecurityFigures Security { get; init; }
+
+    public required string SystemName { get; init; }
+
+    /// <summary>The addresses of the cluster's members.</summary>
+    public required Func<IEnumerable<string>> Members { get; init; }
+
     /// <summary>The nanoseconds of all stalls that have ended.</summary>
     public ConcurrentDictionary<StallCause, long> Stalled { get; } = new();
 }

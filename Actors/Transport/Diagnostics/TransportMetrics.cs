@@ -1,7 +1,10 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using ActorUdp.Protocol;
+using ActorUdp.Security;
 using Tag = System.Collections.Generic.KeyValuePair<string, object?>;
 
 namespace ActorUdp.Diagnostics;
@@ -20,6 +23,8 @@ internal static class TransportMetrics
 
     private const string NodeName = "actorudp.node.name";
     private const string NodeAddress = "actorudp.node.address";
+    private const string IssuerName = "actorudp.tls.issuer";
+    private const string ClusterName = "actorudp.cluster.name";
     private const string ErrorType = "error.type";
     private const string Direction = "network.io.direction";
 
@@ -92,6 +97,15 @@ internal static class TransportMetrics
             ErrorType,
             node => [("send_failed", node.Counters.SendErrors), ("unreachable", node.Counters.NetworkErrors)]);
         Counter("actorudp.network.delayed", "{send}", "Sends that waited for a full send buffer.", node => node.Counters.SendsHeldBack);
+        Gauge("actorudp.tls.mode", "{node}", "1 for the mode of this node.", "actorudp.tls.mode.name", node => node.Security.Modes);
+        Gauge("actorudp.tls.peers", "{peer}", "Connected peers by issuer; none: no TLS.", IssuerName, node => node.Security.Peers);
+        Gauge("actorudp.tls.trusted", "{authority}", "1 for each trusted authority.", IssuerName, node => node.Security.Trusted);
+        OfExpiry("actorudp.tls.certificate.remaining", "Time until this node's chain expires.", expiry => expiry.Remaining);
+        OfExpiry("actorudp.tls.certificate.lifetime", "Whole life of the certificate that expires first.", expiry => expiry.Lifetime);
+        Gauge("actorudp.cluster.members", "{member}", "Members that this node knows.", ClusterName, node =>
+            [(node.SystemName, node.Members().Count())]);
+        Gauge("actorudp.cluster.view", "{hash}", "A hash of their addresses; 0 without members.", ClusterName, node =>
+            [(node.SystemName, HashOf(node.Members()))]);
     }
 
     /// <summary>Whether somebody collects round-trip times, so that <see cref="RecordRtt"/> should be called.</summary>
@@ -133,6 +147,20 @@ internal static class TransportMetrics
             node.Log.Debug("A value of {Metric} was not recorded: {Cause}", instrument.Name, e.Message);
         }
     });
+
+    private static long HashOf(IEnumerable<string> members) =>
+        members.Sum(member => (long)BitConverter.ToUInt32(SHA256.HashData(Encoding.UTF8.GetBytes(member))));
+
+    private static void OfExpiry(string name, string description, Func<Expiry, TimeSpan> read) =>
+        _meter.CreateObservableUpDownCounter(
+            name,
+            () => from node in _nodes.Keys
+                  let expiry = node.Security.Expiry
+                  where expiry is not null
+                  select new Measurement<long>(
+                      (long)read(expiry).TotalSeconds, new(NodeName, node.Name), new(NodeAddress, node.Address)),
+            "s",
+            description);
 
     private static bool IsConnected(OutboundStats peer) => peer.State is OutboundState.Established or OutboundState.Closing;
 

@@ -38,6 +38,7 @@ internal sealed class Handshakes
         Endpoint = new(core.Protocol, _identity, handshake, core.Connections, core.NewId, path =>
             tls!.Accept(path.ToString()!, Link.Wake))
         {
+            AllowsRenewal = tls?.Keys is not null,
             Refuses = dialer => core.Peers.Refuses(InboundLink.NameOf(dialer, dialer.ConnectionId), dialer.Uid),
             WasRemoved = dialer => core.Remoting?.WasRemoved(InboundLink.NameOf(dialer, dialer.ConnectionId), dialer.Uid) == true,
             FindOtherAddress = dialed => AdvertisedAddress.IsOwn(core, dialed) ? null : local,

@@ -1,5 +1,6 @@
 using ActorUdp.Messaging;
 using ActorUdp.Protocol;
+using ActorUdp.Security;
 using ActorUdp.Sockets;
 
 namespace ActorUdp.Endpoints;
@@ -34,6 +35,9 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
 
     /// <summary>The thumbprint of the peer's certificate; empty if it has sent none; null without TLS.</summary>
     public string? Certificate { get; init; }
+
+    /// <summary>Those of the handshake whose keys are in use; null without TLS. Thread-safe.</summary>
+    public PeerCredentials? Credentials => (Connection.Peer.Protection as PacketSeal)?.Credentials as PeerCredentials;
 
     /// <summary>
     /// Whether the connection began on a WebSocket. Such a peer is no node of Akka's remoting, and only reaches the recipients

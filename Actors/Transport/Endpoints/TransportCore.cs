@@ -54,6 +54,15 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
         Tls = remoting is null
             ? TlsContext.Create(settings, TlsOptionsOf(system), Events.Wrap(TransportLog.Of(system)), Environment.Time)
             : remoting.Tls;
+        Security = new PeerSecurity(this);
+        Reports.NamesEachDialer = Tls?.Keys is not null;
+        if (remoting is null && Tls?.Keys is not null && system.Provider.DefaultAddress.HasGlobalScope)
+        {
+            Log.Warning(
+                "actor-udp.tls protects only channels and streams here, and not the actors at {Address}, because "
+                    + "akka.actor.provider isn't that of ActorUdp.",
+                system.Provider.DefaultAddress);
+        }
 
         // Creates the source of the traces, about which .NET asks the application's listeners.
         _ = TraceContext.HasListeners;
@@ -122,6 +131,8 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
     /// <summary>This node's certificate and its rules for those of peers. Null without a certificate.</summary>
     public TlsContext? Tls { get; }
 
+    public PeerSecurity Security { get; }
+
     /// <summary>The parent of all endpoint actors.</summary>
     public IActorRef Supervisor { get; private set; } = ActorRefs.Nobody;
 
@@ -182,14 +193,19 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
             InboundConnections = () => Connections.InboundCount,
             WaitingBytes = () => Remoting?.WaitingBytes ?? 0,
             BusyPeers = () => Remoting?.BusyPeers ?? 0,
+            Security = new(Tls, Security.Issuers),
+            SystemName = System.Name,
+            Members = () => Remoting?.Members.Select(member => member.Address) ?? [],
         });
         Supervisor = System.SystemActorOf(EndpointSupervisor.Props(this), name);
         Ports.Start();
+        Security.Start();
         return Supervisor;
     }
 
     public void Dispose()
     {
+        Security.Dispose();
         Listener.Dispose();
         Ports.Dispose();
         Thread?.Dispose();

@@ -14,6 +14,9 @@ internal sealed class NodeLog(TransportClock clock, TransportCounters counters, 
     private readonly LogLimiter<Enum> _rejections = new(clock);
     private int _clampReported;
 
+    /// <summary>Whether failed handshakes of different hosts or certificates count as different reasons.</summary>
+    public bool NamesEachDialer { get; set; }
+
     /// <summary>
     /// Reports a received message that can't be delivered. Peers cause this, so that only one message a minute is logged for each peer, reason
     /// and subject.
@@ -37,12 +40,16 @@ internal sealed class NodeLog(TransportClock clock, TransportCounters counters, 
     /// Reports a TLS handshake that a peer began and that failed. Unknown hosts cause this, so that only one a minute is logged
     /// for each problem.
     /// </summary>
-    public void OnFailedHandshake(ArrivalPath path, SecureExchangeFailure failure)
+    public void OnFailedHandshake(ArrivalPath path, SecureExchangeFailure failure) =>
+        OnFailedHandshake(PeerAddress.Parse(path.ToString()), failure);
+
+    /// <summary>Like the other overload, with the dialer's source address.</summary>
+    public void OnFailedHandshake(PeerAddress peer, SecureExchangeFailure failure)
     {
-        var peer = PeerAddress.Parse(path.ToString());
         counters.Count(failure.Problem);
         events.PublishFrequent(new TlsFailed(peer, IsInbound: true, failure.Problem, failure.Text));
-        if (_rejections.IsDue(failure.Problem, 0))
+        var dialer = HashCode.Combine(peer.Host, failure.Text.Replace(peer.HostAndPort, "", StringComparison.Ordinal));
+        if (_rejections.IsDue(failure.Problem, NamesEachDialer ? dialer : 0))
         {
             log.Warning(
                 "{Node} began a TLS handshake, which failed: {Cause} Others with the same reason are logged once a "

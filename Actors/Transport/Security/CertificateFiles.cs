@@ -126,11 +126,14 @@ internal sealed class CertificateFiles
         }
     }
 
-    private X509Certificate2 Pair(string certificate, string key)
-    {
-        var pair = key.Contains("ENCRYPTED PRIVATE KEY-----", StringComparison.Ordinal)
+    private X509Certificate2 Pair(string certificate, string key) =>
+        ForTls(key.Contains("ENCRYPTED PRIVATE KEY-----", StringComparison.Ordinal)
             ? X509Certificate2.CreateFromEncryptedPem(certificate, key, _password)
-            : X509Certificate2.CreateFromPem(certificate, key);
+            : X509Certificate2.CreateFromPem(certificate, key));
+
+    /// <summary>Takes a certificate whose key is only in memory, and returns one that TLS can use.</summary>
+    public static X509Certificate2 ForTls(X509Certificate2 pair)
+    {
         if (!OperatingSystem.IsWindows())
             return pair;
 

@@ -28,6 +28,9 @@ internal sealed class NodeCertificate : IEquatable<NodeCertificate>
     /// <summary>The certificate and its intermediate ones, to be sent to peers.</summary>
     public SslStreamCertificateContext Context { get; }
 
+    /// <summary>A certificate whose private key is the same after a restart.</summary>
+    public X509Certificate2 LastingKey { private get => field ?? Certificate; init; }
+
     /// <summary>The subject, or else the host names, and the beginning of the thumbprint, to find a certificate by.</summary>
     public static string Describe(X509Certificate2 certificate) =>
         $"{(certificate.Subject is [_, ..] subject ? subject : PeerRules.NamesOf(certificate))} "
@@ -45,8 +48,8 @@ internal sealed class NodeCertificate : IEquatable<NodeCertificate>
     {
         try
         {
-            using var ecdsa = Certificate.GetECDsaPrivateKey();
-            using var rsa = Certificate.GetRSAPrivateKey();
+            using var ecdsa = LastingKey.GetECDsaPrivateKey();
+            using var rsa = LastingKey.GetRSAPrivateKey();
             var exported = ecdsa?.ExportPkcs8PrivateKey() ?? rsa!.ExportPkcs8PrivateKey();
             var secret = HKDF.DeriveKey(HashAlgorithmName.SHA256, exported, 32, info: "actor-udp reset"u8.ToArray());
             CryptographicOperations.ZeroMemory(exported);

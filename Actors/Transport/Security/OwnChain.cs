@@ -18,7 +18,9 @@ internal sealed class OwnChain(PeerRules rules, Func<TrustedAuthorities> authori
     private NodeCertificate? _completed;
     private bool _isPartial;
     private int _refreshes;
-    private string? _problem;
+
+    /// <summary>Why the rules refuse the last chain; null if they don't.</summary>
+    public string? Problem { get; private set; }
 
     /// <summary>Returns the certificate with all intermediate ones that can be found. Called for each refresh.</summary>
     public Loaded<NodeCertificate> Complete(Loaded<NodeCertificate> loaded)
@@ -36,9 +38,9 @@ internal sealed class OwnChain(PeerRules rules, Func<TrustedAuthorities> authori
             {
                 (_completed, problem) = (loaded.Value, $"The chain of {loaded.Value} can't be checked: {e.Message}");
             }
-            if (problem is not null && problem != _problem)
+            if (problem is not null && problem != Problem)
                 log.Warning("{Problem}", problem);
-            (_checked, _problem) = (state, problem);
+            (_checked, Problem) = (state, problem);
             rules.Intermediates = [.. _completed.Context.IntermediateCertificates];
         }
         return loaded with { Value = _completed! };

@@ -168,6 +168,8 @@ internal sealed class PeerRules(UdpSettings settings, TlsOptions options, Func<T
     {
         var file = settings.TlsTrustedCa is [_, ..] set ? set : $"the file that {KeyOf(nameof(UdpSettings.TlsTrustedCa))} names";
         var issuer = chain.ChainElements[^1].Certificate.Issuer;
+        if (ModeRules.HasSecret(settings, options))
+            return $"it was issued by {issuer}, but this node trusts only {authorities()}. Both nodes need the same secret.";
         var listed = chain.ChainElements.Select(element => element.Certificate)
             .LastOrDefault(authorities().Certificates.Contains);
         if (listed is not null && listed.Subject != listed.Issuer && !status.HasFlag(X509ChainStatusFlags.NotSignatureValid))

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
 namespace ActorUdp.Security;
@@ -15,7 +16,20 @@ internal static class PemFile
     public static string Decode(byte[] content)
     {
         using var reader = new StreamReader(new MemoryStream(content));
-        return reader.ReadToEnd();
+
+        // Files that were joined have a mark before each part.
+        return reader.ReadToEnd().Replace('\uFEFF', '\n');
+    }
+
+    /// <summary>Whether a text has an incomplete or damaged block, which .NET would skip.</summary>
+    public static bool IsDamaged(ReadOnlySpan<char> text)
+    {
+        for (; PemEncoding.TryFind(text, out var block); text = text[block.Location.End..])
+        {
+            if (text[..block.Location.Start].Contains("-----BEGIN", StringComparison.Ordinal))
+                return true;
+        }
+        return text.TrimStart() is ['-', ..] || text.Contains("-----BEGIN", StringComparison.Ordinal);
     }
 
     /// <summary>Reads all certificates in a file.</summary>

@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using ActorUdp.Configuration;
 using ActorUdp.Protocol;
@@ -15,19 +17,30 @@ internal sealed class TlsContext : IDisposable
     private readonly UdpSettings _settings;
     private readonly Lazy<Reloaded<NodeCertificate>> _certificate;
     private readonly Lazy<Reloaded<TrustedAuthorities>> _authorities;
+    private readonly Reloaded<NodeKeys>? _keys;
+    private readonly ILoggingAdapter _log;
+    private readonly TimeProvider _time;
     private readonly ITimer _refresh;
+    private (string Text, DateTime Day) _warned;
 
     private TlsContext(UdpSettings settings, TlsOptions options, CertificateSource source, ILoggingAdapter log, TimeProvider time)
     {
-        _settings = settings;
+        (_settings, _log, _time) = (settings, log, time);
         Shared = options.Shared;
         _authorities = new(() => new(() => new(TrustedAuthorities.Load(settings, options)), log));
-        Rules = new PeerRules(settings, options, () => _authorities.Value.Current, time);
-        var (load, chain) = (Shared?.Load ?? source.Load, new OwnChain(Rules, () => _authorities.Value.Current, log));
+        Rules = new PeerRules(settings, options, () => Authorities, time);
+        var (load, chain) = (Shared?.Load ?? source.Load, new OwnChain(Rules, () => Authorities, log));
         _certificate = new(() => new(Shared is { HasCertificate: false } ? load : () => chain.Complete(load()), log));
+        if (settings.TlsMode != TlsMode.Auto)
+        {
+            _keys = new(new KeySource(settings, options, options.Source ?? source.Load, time).Load, log);
+            Rules.Intermediates = [.. Chain.IntermediateCertificates];
+            log.Info("TLS has the mode {Mode}. This node uses {Keys}.", ModeRules.NameOf(Mode), Keys);
+        }
         if (Shared is null)
             _ = Current;
-        _ = _authorities.Value;
+        _ = Authorities;
+        WarnOfExpiry();
 
         // The application may wait while it checks a peer. Other nodes in this process don't wait for it.
         Gate = Rules.CallsApplication ? new(TimeProvider.System, Environment.ProcessorCount) : HandshakeGate.Shared;
@@ -36,6 +49,27 @@ internal sealed class TlsContext : IDisposable
 
     /// <summary>Distinguishes these handshakes from those of other services with certificates of the same authority.</summary>
     public static SslApplicationProtocol ApplicationProtocol { get; } = new("actor-udp/1");
+
+    /// <summary>Called after the certificates were read again.</summary>
+    public Action? Refreshed { get; set; }
+
+    /// <summary>The keys in use; null unless the node has a secret or an explicit mode.</summary>
+    public NodeKeys? Keys => _keys?.Current;
+
+    /// <summary>The mode that the settings amount to.</summary>
+    public TlsMode Mode => !DialsTls ? TlsMode.Accept : AcceptsPlain ? TlsMode.Use : TlsMode.Require;
+
+    public UdpSettings Settings => _settings;
+
+    public TrustedAuthorities Authorities => Keys?.Authorities ?? _authorities.Value.Current;
+
+    /// <summary>Null if there is no certificate that can expire.</summary>
+    public Expiry? Expiry => Keys is { AreSecrets: false } || (_certificate.IsValueCreated && Shared?.HasCertificate != false)
+        ? Expiry.Of(Current, Authorities, _time.GetUtcNow())
+        : null;
+
+    /// <summary>The connections at Akka's TCP port, if this node has <see cref="Keys"/>.</summary>
+    public ConcurrentDictionary<IPeerStream, bool> Streams { get; } = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>Whether to dial peers with TLS.</summary>
     public bool DialsTls => _settings.TlsEnabled;
@@ -62,13 +96,13 @@ internal sealed class TlsContext : IDisposable
     internal SharedTls? Shared { get; }
 
     /// <summary>What should be corrected about the certificate; null if nothing.</summary>
-    internal string? Warning => _certificate.Value.Warning;
+    internal string? Warning => _keys is null ? _certificate.Value.Warning : _keys.Warning;
 
     internal PeerRules Rules { get; }
 
     internal HandshakeGate Gate { get; }
 
-    private NodeCertificate Current => _certificate.Value.Current;
+    private NodeCertificate Current => Keys?.Certificate ?? _certificate.Value.Current;
 
     /// <summary>Loads the certificates. Returns null if none is configured and TLS is off.</summary>
     /// <param name="settings">The settings.</param>
@@ -83,9 +117,9 @@ internal sealed class TlsContext : IDisposable
         options ??= new TlsOptions();
         foreach (var ignored in IgnoredTls.Find(settings, options))
             log.Warning("{Problem}", ignored);
-        settings = options.Apply(settings);
+        settings = ModeRules.Apply(options.Apply(settings), options);
         var source = new CertificateSource(settings, options, time);
-        if (options.Shared is not null || source.IsConfigured)
+        if (options.Shared is not null || source.IsConfigured || settings.TlsMode != TlsMode.Auto)
             return new TlsContext(settings, options, source, log, time);
         var path = SettingKeys.Of(nameof(UdpSettings.TlsCertificatePath)).FullName;
         return settings.TlsEnabled
@@ -126,9 +160,19 @@ internal sealed class TlsContext : IDisposable
     /// <summary>Reads the certificates again.</summary>
     public void Refresh()
     {
-        _authorities.Value.Refresh();
-        if (_certificate.IsValueCreated)
-            _certificate.Value.Refresh();
+        if (_keys is not null)
+        {
+            _keys.Refresh();
+            Rules.Intermediates = [.. Chain.IntermediateCertificates];
+        }
+        else
+        {
+            _authorities.Value.Refresh();
+            if (_certificate.IsValueCreated)
+                _certificate.Value.Refresh();
+        }
+        WarnOfExpiry();
+        Refreshed?.Invoke();
     }
 
     /// <summary>Stops reading the certificates.</summary>
@@ -159,4 +203,17 @@ internal sealed class TlsContext : IDisposable
         AllowTlsResume = false,
         AllowRenegotiation = false,
     };
+
+    private void WarnOfExpiry()
+    {
+        try
+        {
+            if (Expiry is { IsNear: true } expiry && ($"{expiry}", _time.GetUtcNow().Date) is var warning && warning != _warned)
+                _log.Warning("{Problem}", (_warned = warning).Text);
+        }
+        catch (CryptographicException)
+        {
+            // The application has disposed its certificate. Loading it has reported that.
+        }
+    }
 }

@@ -27,6 +27,7 @@ internal sealed class TlsExchange : ISecureExchange
     private readonly PeerAddress? _dialed;
     private readonly string _peer;
     private readonly Action _wake;
+    private readonly PeerCredentials _credentials;
 
     // Null as soon as the other end's certificate is accepted.
     private SecureExchangeFailure? _refusal =
@@ -47,6 +48,7 @@ internal sealed class TlsExchange : ISecureExchange
         _dialed = dialed;
         _peer = peer;
         _wake = wake;
+        _credentials = new(context.Keys?.Issuer);
         _gate = new HandshakeGate.Handshake(context.Gate, isDial: dialed is not null);
 
         // The application may wait while it checks a peer. Other dials don't wait for it.
@@ -58,6 +60,8 @@ internal sealed class TlsExchange : ISecureExchange
     }
 
     public byte[]? Message => _message;
+
+    public Credentials Credentials => _credentials;
 
     public bool IsComputing => _bytes.IsComputing;
 
@@ -158,8 +162,12 @@ internal sealed class TlsExchange : ISecureExchange
             await tls.AuthenticateAsServerAsync(_context.ServerOptions(Check)).ConfigureAwait(false);
         if (tls.NegotiatedApplicationProtocol != TlsContext.ApplicationProtocol)
             throw new AuthenticationException("the other end speaks another protocol");
+        RequireForwardSecrecy(tls);
+    }
 
-        // Others don't protect what was recorded if the certificate's key becomes known later. TLS 1.3 has no others.
+    public static void RequireForwardSecrecy(SslStream tls)
+    {
+        // Other cipher suites don't protect what was recorded if the certificate's key becomes known later.
         var cipher = tls.NegotiatedCipherSuite.ToString();
         if (tls.SslProtocol != SslProtocols.Tls13 && !cipher.StartsWith("TLS_ECDHE_", StringComparison.Ordinal))
             throw new AuthenticationException($"the cipher suite {cipher} has no forward secrecy");
@@ -170,6 +178,7 @@ internal sealed class TlsExchange : ISecureExchange
     private bool Check(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         PeerThumbprint = (certificate as X509Certificate2)?.Thumbprint ?? "";
+        _credentials.Peer = Issuer.Of(certificate is null ? null : chain);
         _refusal = _context.Rules.Check(certificate as X509Certificate2, chain, errors, _peer, _dialed);
         return true;
     }

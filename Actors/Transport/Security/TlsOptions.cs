@@ -50,6 +50,12 @@ public sealed record TlsOptions
     /// <summary>A folder that replaces the files of the configuration; null: they are used.</summary>
     internal string? Folder { get; init; }
 
+    /// <summary>Returns secrets, and says where they come from; null: there are none in code.</summary>
+    internal (Func<string?> Read, string Origin)? Secret { get; init; }
+
+    /// <summary>Loads the certificate of a node with a mode from Akka's settings; null: it isn't there.</summary>
+    internal Func<Loaded<NodeCertificate>>? Source { get; init; }
+
     /// <summary>What is shared with Akka's TCP transport; null if nothing.</summary>
     internal SharedTls? Shared { get; init; }
 
@@ -71,6 +77,20 @@ public sealed record TlsOptions
             : throw new ArgumentException($"{path} contains no {CertificateFile}. Use the folder of one node, with {CertificateFile}, {KeyFile} and {AuthoritiesFile}.", nameof(path));
     }
 
+    /// <summary>
+    /// Uses a secret from code, for example from a key vault, in place of <c>actor-udp.tls.secret-file</c>. It turns TLS on, and
+    /// doesn't change addresses.
+    /// </summary>
+    /// <param name="read">
+    /// Returns the content that the file would have. Called at the start and every <c>actor-udp.tls.refresh-interval</c>. The
+    /// node doesn't start if it returns null.
+    /// </param>
+    public static TlsOptions FromSecret(Func<string?> read)
+    {
+        ArgumentNullException.ThrowIfNull(read);
+        return new() { Secret = (read, "TlsOptions.FromSecret") };
+    }
+
     /// <summary>Adds the files of the folder to settings.</summary>
     internal UdpSettings Apply(UdpSettings settings) => Folder is null ? settings : settings with
     {
@@ -82,7 +102,7 @@ public sealed record TlsOptions
 
 /// <summary>
 /// Adds <see cref="TlsOptions"/> to an actor system: <c>ActorSystem.Create(name, BootstrapSetup.Create().And(new
-/// TlsSetup(options)))</c>. They have an effect only if the configuration turns TLS on.
+/// TlsSetup(options)))</c>. Without a secret, they have an effect only if the configuration turns TLS on.
 /// </summary>
 /// <param name="options">The options.</param>
 public sealed class TlsSetup(TlsOptions options) : Setup

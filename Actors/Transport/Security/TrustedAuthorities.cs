@@ -12,17 +12,25 @@ internal sealed class TrustedAuthorities : IEquatable<TrustedAuthorities>
     private readonly string _names;
     private readonly string _thumbprints;
 
-    private TrustedAuthorities(X509Certificate2Collection certificates)
+    public TrustedAuthorities(X509Certificate2Collection certificates)
     {
         Certificates = certificates;
+        Names = [.. certificates.Select(Issuer.NameOf).Distinct()];
+        Keys = certificates.Select(certificate => Issuer.KeyOf(certificate.PublicKey)).ToHashSet();
         _names = certificates.Count == 0
             ? "the authorities that the operating system trusts"
-            : $"the authorities {string.Join(", ", certificates.Select(NodeCertificate.Describe))}";
+            : $"the authorities {string.Join(", ", certificates.Select(Describe))}";
         _thumbprints = string.Join(' ', certificates.Select(certificate => certificate.Thumbprint).Order());
     }
 
     /// <summary>The authorities; empty: those that the operating system trusts.</summary>
     public X509Certificate2Collection Certificates { get; }
+
+    /// <summary>Their names, as in <see cref="Issuer.NameOf"/>.</summary>
+    public IReadOnlyList<string> Names { get; }
+
+    /// <summary>Their public keys, as in <see cref="Issuer.KeyOf"/>.</summary>
+    public IReadOnlySet<string> Keys { get; }
 
     /// <summary>Reads the file <c>trusted-ca</c> and adds the authorities that are set in code.</summary>
     /// <exception cref="ConfigurationException">The file can't be read, or contains no certificate.</exception>
@@ -52,4 +60,8 @@ internal sealed class TrustedAuthorities : IEquatable<TrustedAuthorities>
     public override int GetHashCode() => _thumbprints.GetHashCode(StringComparison.Ordinal);
 
     public override string ToString() => _names;
+
+    // The authority of a secret has its key in its name, and another thumbprint at each node.
+    private static string Describe(X509Certificate2 authority) =>
+        Issuer.NameOf(authority) is var name && authority.Subject == $"CN={name}" ? name : NodeCertificate.Describe(authority);
 }

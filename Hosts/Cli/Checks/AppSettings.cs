@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using ActorUdp.Configuration;
 using ActorUdp.Hosting;
+using ActorUdp.Security;
 using Akka.Hosting.Configuration;
 using Microsoft.Extensions.Configuration;
 
@@ -92,7 +93,12 @@ internal static partial class AppSettings
             .Select(item => new ConfigurationProblem(ProblemSeverity.Error, item.Path, null, Typography.FindAround(item.Value!)!, ProblemKind.WrongValue));
         try
         {
-            _ = settings.CreateTls();
+            var tls = (settings.CreateTls() ?? new()) with { Secret = settings.Secret };
+            if (ModeRules.HasSecret(settings.Settings, tls)
+                || settings.Settings is { TlsMode: not TlsMode.Auto, TlsCertificatePath: not "" })
+            {
+                TlsContext.Create(settings.Settings, tls, NoLogger.Instance, TimeProvider.System)?.Dispose();
+            }
             var hocon = SettingKeys.SectionOf(ConfigurationFactory.ParseString(settings.ToHocon()));
             var types = ProgramFolder.CheckFastMessages(path, hocon)
                 .Select(problem => problem with { Key = $"{section.Path}:{nameof(UdpSettings.FastMessages)}" });

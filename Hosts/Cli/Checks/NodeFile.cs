@@ -82,7 +82,8 @@ internal static class NodeFile
 
             // Code may set the certificate instead.
             if (!HasErrors(problems)
-                && (file.HasPath($"{akka.TransportNames[0]}.ssl.certificate") || file.HasPath("actor-udp.tls.certificate")))
+                && (file.HasPath($"{akka.TransportNames[0]}.ssl.certificate") || file.HasPath("actor-udp.tls.certificate")
+                    || file.HasPath("actor-udp.tls.secret-file")))
             {
                 problems.InsertRange(0, CheckCertificates(config, akka.TransportNames[0]));
             }

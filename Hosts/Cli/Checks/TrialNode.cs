@@ -54,7 +54,13 @@ internal sealed class TrialNode
                 ? typeof(UdpRemoteActorRefProvider)
                 : typeof(UdpClusterActorRefProvider);
             text += $"{Provider} = \"{type.FullName}, {type.Assembly.GetName().Name}\"\n";
-            if (file.GetString($"{_transport}.enable-ssl", "") is "on" or "true" && !file.HasPath($"{_transport}.ssl.certificate") && !file.HasPath("actor-udp.tls.certificate"))
+            string[] keys = [$"{_transport}.ssl.certificate", "actor-udp.tls.certificate", "actor-udp.tls.secret-file"];
+            if (file.GetString("actor-udp.tls.mode", "auto") is not "auto" and var mode && !keys.Any(file.HasPath))
+            {
+                text += "actor-udp.tls.mode = auto\n";
+                Warn("actor-udp.tls.mode", mode, "the file names no secret. A node only starts if the program sets one");
+            }
+            if (file.GetString($"{_transport}.enable-ssl", "") is "on" or "true" && !keys.Any(file.HasPath))
             {
                 text += $"{_transport}.enable-ssl = off\nactor-udp.tls.enabled = off";
                 Warn($"{_transport}.enable-ssl", "on", "the file names no certificate. A node only starts if the program sets one");

@@ -21,8 +21,8 @@ internal static class Verb
 
     public static Option<string?> Tls() => new("--tls")
     {
-        Description = "Uses TLS. The folder contains tls.crt, tls.key and ca.crt; `actorudp certificates` creates such folders.",
-        HelpName = "DIR",
+        Description = "Uses TLS, with a file from `actorudp secret`, or a folder with tls.crt, tls.key and ca.crt.",
+        HelpName = "PATH",
     };
 
     public static Option<string?> Name() => new("--name") { Description = "The name of this node in the logs of others.", HelpName = "NAME" };

@@ -3,6 +3,7 @@ using System.Text;
 using ActorUdp.Cli.Certificates;
 using ActorUdp.Cli.Console;
 using ActorUdp.Configuration;
+using ActorUdp.Security;
 
 namespace ActorUdp.Cli.Node;
 
@@ -61,7 +62,15 @@ internal static class HostConfiguration
         }
         if (options.ClusterId is not null)
             Set(text, "cluster-id", SettingKind.Quote(options.ClusterId));
-        if (options.TlsFolder is not null)
+        if (File.Exists(options.TlsFolder) && Path.GetExtension(options.TlsFolder) is not (".crt" or ".pem" or ".pfx"))
+        {
+            Set(text, "tls.secret-file", SettingKind.Quote(options.TlsFolder));
+        }
+        else if (Secret.IsIn(options.TlsFolder))
+        {
+            throw new CommandException("--tls needs the file with the secret, not the secret itself.", ExitCode.Usage);
+        }
+        else if (options.TlsFolder is not null)
         {
             var folder = NodeFolder.Open(options.TlsFolder);
             Set(text, "tls.enabled", "on");

@@ -26,6 +26,38 @@ groups:
           summary: "Nodes that {{ $labels.actorudp_node_address }} can't reach: {{ $value }}."
           description: "Messages to them are lost. Search its log for 'has stopped answering' and 'isn't delivered'. These lines name the nodes and the reason."
 
+      - alert: ActorUdpProcessDown
+        # The second part finds nodes in jobs with other names.
+        expr: up{job="actorudp"} == 0 or (up == 0 and on (job, instance) last_over_time(actorudp_connection_inbound[1d]))
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: "Prometheus can't read the metrics of {{ $labels.instance }}."
+          description: "Its process has ended, hangs, or isn't reachable. Read the end of its log."
+
+      - alert: ActorUdpMembersDisagree
+        # Only nodes count whose members haven't changed for 2 minutes. Clusters with the same name need a job each.
+        expr: max by (job, actorudp_cluster_name) (actorudp_cluster_view > 0 and changes(actorudp_cluster_view[2m]) == 0) != min by (job, actorudp_cluster_name) (actorudp_cluster_view > 0 and changes(actorudp_cluster_view[2m]) == 0)
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "The nodes of {{ $labels.actorudp_cluster_name }} disagree about the cluster's members."
+          description: "There may be two clusters, which both run the entities and singletons. Nodes with the same actorudp_cluster_view agree. Restart the smaller group."
+
+      - alert: ActorUdpCertificateExpiring
+        expr: (actorudp_tls_certificate_remaining_seconds > 0) < actorudp_tls_certificate_lifetime_seconds / 5
+        labels: { severity: warning }
+        annotations:
+          summary: "A certificate of {{ $labels.actorudp_node_address }} expires in {{ $value | humanizeDuration }}."
+          description: "Renew it. Search its log for 'expires on': the line names the certificate."
+
+      - alert: ActorUdpCertificateExpired
+        expr: actorudp_tls_certificate_remaining_seconds <= 0
+        labels: { severity: critical }
+        annotations:
+          summary: "A certificate of {{ $labels.actorudp_node_address }} has expired."
+          description: "Its connections continue, but new ones fail. Renew the certificate before any node restarts."
+
       - alert: ActorUdpUsesTcp
         expr: sum by (actorudp_node_address) (actorudp_peer_connected{network_transport="tcp"}) > 0
         for: 10m

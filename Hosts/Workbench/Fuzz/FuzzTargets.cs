@@ -15,6 +15,7 @@ internal static class FuzzTargets
         HandshakeMessageTarget.Target,
         ListenerTarget.Target,
         TlsListenerTarget.Target,
+        AkkaTcpTarget.Target,
         OutboundSession.Target("dialing", isEstablished: false, CongestionControl.Cubic),
         OutboundSession.Target("outbound", isEstablished: true, CongestionControl.Cubic),
         OutboundSession.Target("outbound-bbr", isEstablished: true, CongestionControl.Bbr),

@@ -21,7 +21,10 @@ internal sealed class CertificateChain : IDisposable
 
         // DotNetty reads only one certificate from its file, and needs the issuers in the system's store.
         File.WriteAllText(TrustFile, CertificateAuthority.ExportPem(root.Certificate, issuer));
+        File.WriteAllText(SecretFile, Security.Secret.Create());
     }
+
+    public string SecretFile => Path.Combine(_folder, "secret");
 
     /// <summary>Akka's settings for TLS. Only on Linux can a process have its own trusted authorities.</summary>
     public string Settings => $$"""

@@ -22,6 +22,10 @@ internal static class ParityCommand
         };
         var seed = Verb.Number("--seed", "Runs only this seed, and prints the scenario with all outcomes.", "N", 0, int.MaxValue);
         var isFixed = new Option<bool>("--fixed") { Description = "Runs seeds that have always passed." };
+        var secret = new Option<bool>("--secret")
+        {
+            Description = "Gives ActorUdp's nodes a secret, and so their own TCP transport. With odd seeds, they only use TCP.",
+        };
         var jobs = Verb.Number(
             "--jobs", "The number of scenarios that run at the same time. Default: the number of processors.", "N", 1, 100, "-j");
         var json = Verb.Json();
@@ -29,13 +33,15 @@ internal static class ParityCommand
             "parity", "Runs the same random scenarios over ActorUdp and over DotNetty, Akka's TCP transport, and compares what programs see. "
                 + "The exit code is 1 if ActorUdp differs repeatedly, and DotNetty always does the same.")
         {
-            minutes, seeds, seed, isFixed, jobs, json,
+            minutes, seeds, seed, isFixed, secret, jobs, json,
         };
         command.SetAction(parsed => Verb.RunAsync(parsed.GetValue(json), interrupt =>
         {
             var list = SeedsOf(parsed);
             var limit = parsed.GetValue(minutes) ?? (list is null ? DefaultMinutes : null);
-            var run = new ParityRun(parsed.GetValue(jobs) ?? Environment.ProcessorCount, prints: parsed.GetValue(seed) is not null, interrupt.Token);
+            var run = new ParityRun(
+                parsed.GetValue(jobs) ?? Environment.ProcessorCount, prints: parsed.GetValue(seed) is not null,
+                interrupt.Token, parsed.GetValue(secret));
             return run.RunAsync(list, limit is { } some ? TimeSpan.FromMinutes(some) : null, parsed.GetValue(json));
         }));
         return command;

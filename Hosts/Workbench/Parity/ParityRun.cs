@@ -10,7 +10,7 @@ namespace ActorUdp.Workbench.Parity;
 /// <param name="jobs">How many run at the same time.</param>
 /// <param name="prints">Whether to print each scenario with its outcomes.</param>
 /// <param name="interrupted">Ends all scenarios.</param>
-internal sealed class ParityRun(int jobs, bool prints, CancellationToken interrupted)
+internal sealed class ParityRun(int jobs, bool prints, CancellationToken interrupted, bool hasSecret = false)
 {
     private const int MaximumListed = 20;
 
@@ -82,7 +82,7 @@ internal sealed class ParityRun(int jobs, bool prints, CancellationToken interru
 
     private async ValueTask RunAsync(Trials trials, int seed, bool json)
     {
-        var scenario = ScenarioDraw.Draw(seed);
+        var scenario = ScenarioDraw.Draw(seed) with { HasSecret = hasSecret };
         var printsAll = prints && !json;
         if (printsAll)
             Output.Line($"{scenario}");

@@ -155,10 +155,18 @@ internal sealed class ScenarioRun
             akka.loggers = ["{{typeof(WarningLogger).FullName}}, {{typeof(WarningLogger).Assembly.GetName().Name}}"]
             akka.remote.dot-netty.tcp.port = {{port}}
             {{Workers.Settings}}
-            {{(_scenario.HasTls ? _pool.Certificates.Settings : "")}}
+            {{Security()}}
             {{string.Join('\n', plan.Settings)}}
             """;
     }
+
+    private string Security() => _scenario.HasSecret && _remoting == Remoting.ActorUdp
+        ? $"""
+            actor-udp.tls.secret-file = "{_pool.Certificates.SecretFile.Replace('\\', '/')}"
+            actor-udp.path = {(_scenario.Seed % 2 == 1 ? "tcp" : "auto")}
+            akka.remote.dot-netty.tcp.enable-ssl = {(_scenario.HasTls ? "on" : "off")}
+            """
+        : _scenario.HasTls ? _pool.Certificates.Settings : "";
 
     private async Task<Outcome> CommandAsync(RunningNode node, Step step, TimeSpan patience)
     {

@@ -63,6 +63,8 @@ internal sealed partial class OutboundConnection
         var verdict = RetryMessage.Read(body, out var retry);
         if (verdict != Verdict.Ok)
             return verdict;
+        if (Renewal?.TakesRetry(attempt, retry, now) == true)
+            return Verdict.Ok;
         if (_session is { } session)
             return _dialer.IsVerification(attempt) ? OnVerified(retry, session, now) : Verdict.UnexpectedType;
         // The incarnation that sent the cookie may have created a connection. With a new ID, its delayed datagrams are ignored.
@@ -256,8 +258,10 @@ internal sealed partial class OutboundConnection
             return _dialer.WriteHello(target, LocalConnectionId, now);
         if (_handshake?.PollTransmit(target, now) is > 0 and var length)
             return length;
+        if (Renewal?.PollTransmit(target, now) is > 0 and var renewing)
+            return renewing;
         if (_session is { } session)
-            return _dialer.IsPathUnproven ? 0 : session.PollTransmit(target, parts, now);
+            return MaySendData ? session.PollTransmit(target, parts, now) : 0;
         UpdateWaiting(now);
         return 0;
     }
@@ -270,6 +274,7 @@ internal sealed partial class OutboundConnection
     private long TransmitAt => Deadline.Earliest(
         _dialer.NextHello,
         _handshake?.NextTimeout ?? Deadline.Never,
-        IsPathValidated ? _session!.NextTimeout : Deadline.Never,
+        Renewal?.NextTimeout ?? Deadline.Never,
+        MaySendData ? _session!.NextTimeout : Deadline.Never,
         IsPathValidated ? _refusals.NextProbe : Deadline.Never);
 }

@@ -16,6 +16,29 @@ internal sealed partial class OutboundConnection
     private long _handshakeRtt;
     private bool _isHandshakeOver;
 
+    /// <summary>What the peer has proved; null without an encrypted connection. Any thread.</summary>
+    public Credentials? Credentials => (_session?.Terms.Protection as PacketSeal)?.Credentials;
+
+    /// <summary>The last attempt of <see cref="Renew"/> on this connection, or null.</summary>
+    public Renewal? Renewal { get; private set; }
+
+    private bool MaySendData => IsPathValidated && Credentials is not { IsRevoked: true };
+
+    /// <summary>Repeats the TLS handshake, unless an attempt runs or has just failed.</summary>
+    /// <param name="now">The current time.</param>
+    public void Renew(MonotonicNanos now)
+    {
+        Owner?.Check();
+        if (_tls is null || _session is not { } session || now.Value < Renewal?.NextAttempt)
+            return;
+        Renewal?.Dispose();
+        Renewal = new(_settings, _identity, _tls, session, LocalConnectionId, _newConnectionId, now.Value);
+    }
+
+    /// <summary>Replaces the connection. Messages that were sent but not acknowledged are reported.</summary>
+    /// <param name="now">The current time.</param>
+    public void Redial(MonotonicNanos now) => Fire(OutboundInput.PeerReplaced, now.Value);
+
     /// <summary>Whether the peer answers during a TLS handshake. The path works then, even if the handshake waits.</summary>
     /// <param name="now">The current time.</param>
     public bool IsHandshakeAnswered(MonotonicNanos now) => _dialer.IsHandshakeAnswered(now.Value);
@@ -27,6 +50,8 @@ internal sealed partial class OutboundConnection
             return verdict;
         if (_handshake?.RemoteId != message.SourceId)
         {
+            if (Renewal?.OnHandshake(message, now) is { } renewing)
+                return renewing;
             if (_tls is null || !(_session is null ? _state == OutboundState.Proving : _dialer.IsHandshakeExpected))
                 return Verdict.UnexpectedType;
             if (_session is null && _handshake is not null)
@@ -130,7 +155,10 @@ internal sealed partial class OutboundConnection
                     isDialer: true,
                     _settings.DatagramsPerKey,
                     now,
-                    _handshake!.Exchange!.NewCipher),
+                    _handshake!.Exchange!.NewCipher)
+                {
+                    Credentials = _handshake.Exchange.Credentials,
+                },
                 _handshakeRtt),
             PacketType.Reject => OnReject(body, now, isAuthentic: true),
             _ => Verdict.BadHandshake,

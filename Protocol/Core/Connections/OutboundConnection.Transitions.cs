@@ -268,6 +268,8 @@ internal sealed partial class OutboundConnection
         if (_session is { } session)
             _counters.Absorb(session.Loss, session.Mtu);
         _session = null;
+        Renewal?.Dispose();
+        Renewal = null;
         _channels.Unreliable.Drop();
     }
 

@@ -51,6 +51,12 @@ internal sealed class Endpoint<TLink, TInbound>(
     /// <summary>Returns null if an address that a peer dialed, "host:port", can be this node's. Otherwise this node's address.</summary>
     public Func<string, string?> FindOtherAddress { get; init; } = _ => null;
 
+    /// <summary>
+    /// Whether a handshake with the IDs of an encrypted connection replaces its keys. Only if all dialers need a trusted
+    /// certificate, because the IDs aren't secret.
+    /// </summary>
+    public bool AllowsRenewal { get; init; }
+
     /// <summary>Processes a datagram that belongs to no connection.</summary>
     /// <param name="datagram">The datagram. Any bytes are allowed.</param>
     /// <param name="header">Its header.</param>
@@ -160,6 +166,13 @@ internal sealed class Endpoint<TLink, TInbound>(
             known.RequestWelcome(dial.Path);
             return null;
         }
+        if (AllowsRenewal && dial.Tls is { } repeated
+            && connections.FindInbound(dialer)?.Connection is { Peer.Protection: PacketSeal seal } existing)
+        {
+            seal.Offer((PacketSeal)dialer.Protection);
+            repeated.Accept(existing);
+            return null;
+        }
         if (FindObjection(dial) is var (reason, text))
         {
             if (dial.Tls is { } tls)
@@ -170,7 +183,7 @@ internal sealed class Endpoint<TLink, TInbound>(
         }
         if (!dialer.WantsTls)
             return Accept(dial, now);
-        Handshakes.OnHello(dialer, dial.Host, dial.Path, now);
+        Handshakes.OnHello(dialer, dial.Host, dial.Path, now, AllowsRenewal);
         return null;
     }
 

@@ -32,6 +32,9 @@ internal interface ISecureExchange : IDisposable
     /// <summary>The message of the other end, which is authenticated; null until it has arrived.</summary>
     byte[]? Message { get; }
 
+    /// <summary>What the other end has proved. It is known when its <see cref="Message"/> has arrived.</summary>
+    Credentials? Credentials => null;
+
     /// <summary>Creates the ciphers of the connection, given their keys.</summary>
     Func<byte[], IPacketCipher> NewCipher => static key => new FrameworkCipher(key);
 

@@ -121,7 +121,10 @@ internal sealed class InboundHandshake
             Refuse(mismatch);
             return false;
         }
-        var seal = new PacketSeal([.. random, .. _random], isDialer: false, long.MaxValue, now, Stream.Exchange!.NewCipher);
+        var seal = new PacketSeal([.. random, .. _random], isDialer: false, long.MaxValue, now, Stream.Exchange!.NewCipher)
+        {
+            Credentials = Stream.Exchange.Credentials,
+        };
         Dialer = result with { Protection = seal };
         return true;
     }

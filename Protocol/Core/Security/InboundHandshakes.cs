@@ -71,13 +71,14 @@ internal sealed class InboundHandshakes(
     /// <param name="host">Its host.</param>
     /// <param name="path">The path to it.</param>
     /// <param name="now">The current time.</param>
-    public void OnHello(HelloInfo dialer, ulong host, object path, MonotonicNanos now)
+    /// <param name="mayRenew">Whether a dialer that has finished a handshake may begin another one at once.</param>
+    public void OnHello(HelloInfo dialer, ulong host, object path, MonotonicNanos now, bool mayRenew = false)
     {
         ArgumentNullException.ThrowIfNull(dialer);
         // An attacker may copy the Hello and send it from another address.
         var known = _handshakes.Find(
             known => known.Dialer.ConnectionId == dialer.ConnectionId && known.Dialer.Uid == dialer.Uid
-                && known.Path.Equals(path));
+                && known.Path.Equals(path) && !(mayRenew && known.Dialer.Protection is PacketSeal { IsUsed: true }));
         if (known is null)
             _waiting.OnHello(dialer, host, path, now.Value);
         else

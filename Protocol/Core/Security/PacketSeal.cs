@@ -30,6 +30,7 @@ internal sealed class PacketSeal : PacketProtection
     // acknowledges duplicates.
     private readonly ReceivedPackets? _received;
     private readonly long _datagramsPerKey;
+    private PacketSeal? _offered;
     private SealKeys _sending;
     private SealKeys _receiving;
     private SealKeys? _next;
@@ -68,10 +69,43 @@ internal sealed class PacketSeal : PacketProtection
     /// <summary>How often the keys were replaced.</summary>
     public int Updates { get; private set; }
 
+    /// <summary>Those of the handshake that the keys come from. Any thread may read them.</summary>
+    public Credentials? Credentials { get; set; }
+
+    /// <summary>Whether the other end has used these keys. Any thread may read it.</summary>
+    public bool IsUsed { get; private set; }
+
     // Encryption needs the whole body in one place.
     public override bool AllowsParts => false;
 
+    /// <summary>Listener: changes to the keys of a repeated handshake when the dialer uses them. Any thread.</summary>
+    public void Offer(PacketSeal renewed) => Volatile.Write(ref _offered, renewed);
+
+    /// <summary>Changes to the keys of a repeated handshake. Late datagrams with the previous keys count as lost.</summary>
+    public void Adopt(PacketSeal renewed)
+    {
+        foreach (var keys in (ReadOnlySpan<SealKeys?>)[_sending, _receiving, _next, _previous])
+            keys?.Dispose();
+        (_sending, _receiving, _next, _previous) = (renewed._sending, renewed._receiving, null, null);
+        (_sendingPhase, _receivingPhase, _sent, _isConfirmed) = (0, 0, 0, false);
+        (_firstReceived, _sendingSince, Credentials) = (renewed._firstReceived, renewed._sendingSince, renewed.Credentials);
+    }
+
     public override Verdict Open(ReadOnlySpan<byte> datagram, long now, out PacketHeader header, out ReadOnlySpan<byte> body)
+    {
+        var verdict = Decrypt(datagram, now, out header, out body);
+        if (verdict != Verdict.BadSeal || Volatile.Read(ref _offered) is not { } offered)
+            return verdict;
+        verdict = offered.Decrypt(datagram, now, out header, out body);
+        if (verdict == Verdict.Ok)
+        {
+            Interlocked.CompareExchange(ref _offered, null, offered);
+            Adopt(offered);
+        }
+        return verdict;
+    }
+
+    private Verdict Decrypt(ReadOnlySpan<byte> datagram, long now, out PacketHeader header, out ReadOnlySpan<byte> body)
     {
         body = default;
         var verdict = PacketHeader.Read(datagram, out header);
@@ -82,7 +116,7 @@ internal sealed class PacketSeal : PacketProtection
         if (datagram.Length < PacketHeader.Size + TagSize)
             return Verdict.TooShort;
         var phase = datagram[PacketHeader.FlagsOffset] & PhaseFlag;
-        var keys = FindKeys(phase, header.PacketNumber, now);
+        var keys = Credentials is { IsRevoked: true } ? null : FindKeys(phase, header.PacketNumber, now);
         var length = Math.Min(datagram.Length, Datagram.MaximumSize) - PacketHeader.Size - TagSize;
         var opened = (_opened ??= new byte[Datagram.MaximumSize]).AsSpan(0, length);
         if (keys is null || datagram.Length > Datagram.MaximumSize || !keys.TryOpen(datagram, header.PacketNumber, opened))
@@ -100,6 +134,7 @@ internal sealed class PacketSeal : PacketProtection
         }
         header = header with { Type = PacketType.Data };
         body = opened;
+        IsUsed = true;
         return Verdict.Ok;
     }
 

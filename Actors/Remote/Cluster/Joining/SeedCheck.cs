@@ -21,9 +21,9 @@ internal sealed class SeedCheck(UdpRemoting remoting)
     /// <summary>Whether a seed node has answered, and the handshake has no result yet.</summary>
     public bool IsUndecided => Names.Any(name => remoting.Core.Peers.Find(name)?.Connection.State == OutboundState.Proving);
 
-    /// <summary>Whether the TCP port of a seed node has accepted a connection with TLS, and nothing more is known yet.</summary>
-    public bool IsUndecidedOverTcp =>
-        remoting.Tls is { DialsTls: true } && Names.Any(name => remoting.Core.Peers.Find(name)?.Waits.OnSecondPath is not null);
+    /// <summary>Whether the TCP port of a seed node has accepted a connection, and TLS may still refuse it.</summary>
+    public bool IsUndecidedOverTcp => remoting.Tls is { DialsTls: true } or { Keys: not null }
+        && Names.Any(name => remoting.Core.Peers.Find(name)?.Waits.OnSecondPath is not null);
 
     /// <summary>The causes of all refusals; null if there is none.</summary>
     public string? Problem => Refusals is [_, ..] all ? string.Join("; ", all.Select(refused => refused.Text)) : null;

@@ -13,11 +13,15 @@ internal sealed record Scenario(int Seed, bool IsCluster, IReadOnlyList<NodePlan
     /// <summary>Whether the nodes use TLS, with a chain of certificates.</summary>
     public bool HasTls { get; init; }
 
+    /// <summary>Whether ActorUdp's nodes have a secret, and so their own TCP transport. With odd seeds, they only use TCP.</summary>
+    public bool HasSecret { get; init; }
+
     /// <summary>The steps as a table. Those that begin together have one number.</summary>
     public override string ToString()
     {
         var text = new StringBuilder();
-        var kind = (IsCluster ? "a cluster" : "nodes without a cluster") + (HasTls ? ", with TLS" : "");
+        var kind = (IsCluster ? "a cluster" : "nodes without a cluster") + (HasTls ? ", with TLS" : "")
+            + (HasSecret ? ", with --secret" : "");
         text.AppendLine(CultureInfo.InvariantCulture, $"seed {Seed}: {kind}");
         foreach (var node in Nodes)
             text.AppendLine(CultureInfo.InvariantCulture, $"  {node.Name}: {string.Join("; ", [$"system {node.System}", .. node.Settings])}");

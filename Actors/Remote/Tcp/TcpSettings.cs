@@ -1,0 +1,115 @@
+using System.Net;
+using System.Net.Sockets;
+using ActorUdp.Sockets;
+
+namespace ActorUdp.Remote;
+
+/// <summary>The settings of <c>akka.remote.dot-netty.tcp</c>, with the meaning that they have for DotNetty.</summary>
+internal sealed class TcpSettings(Config config)
+{
+    /// <summary>Akka's lower limit for <c>maximum-frame-size</c>.</summary>
+    public const int SmallestFrameLimit = 32_000;
+
+    public ClassicFrames Frames { get; } = new(
+        SizeOf(config, "maximum-frame-size") ?? 128_000,
+        config.GetString("byte-order", "").Equals("big-endian", StringComparison.OrdinalIgnoreCase));
+
+    public string Scheme => config.GetBoolean("enable-ssl") ? "ssl.tcp" : "tcp";
+
+    /// <summary>The limit for a connection with its handshake.</summary>
+    public TimeSpan Timeout { get; } = config.GetTimeSpan("connection-timeout", TimeSpan.FromSeconds(15));
+
+    private string Hostname => config.GetString("hostname", "")?.Trim() is [_, ..] name ? name : "0.0.0.0";
+
+    /// <exception cref="ConfigurationException">DotNetty wouldn't start with these settings.</exception>
+    public void Validate(string section)
+    {
+        var order = config.GetString("byte-order", "little-endian");
+        if (!Frames.IsBigEndian && !order.Equals("little-endian", StringComparison.OrdinalIgnoreCase))
+            throw new ConfigurationException($"{section}.byte-order = {order}: must be little-endian or big-endian");
+        if (Frames.Maximum < SmallestFrameLimit)
+        {
+            throw new ConfigurationException(
+                $"{section}.maximum-frame-size = {Frames.Maximum}: must be at least {SmallestFrameLimit} bytes");
+        }
+    }
+
+    public static string HostOf(IPAddress address) =>
+        address.AddressFamily == AddressFamily.InterNetworkV6 ? $"[{address}]" : $"{address}";
+
+    /// <summary>The address that other nodes dial.</summary>
+    public Address AddressOf(ActorSystem system, Socket listener)
+    {
+        var host = config.GetString("public-hostname", "") is [_, ..] name ? name : Hostname;
+        var port = config.GetInt("public-port") is > 0 and var mapped ? mapped : ((IPEndPoint)listener.LocalEndPoint!).Port;
+        return new(Scheme, system.Name, IPAddress.TryParse(host, out var literal) ? HostOf(literal) : host, port);
+    }
+
+    /// <exception cref="RemoteTransportException">The port can't be opened.</exception>
+    public async Task<Socket> ListenAsync()
+    {
+        Socket? socket = null;
+        var port = config.GetInt("port", 2552);
+        try
+        {
+            var address = (await ResolveAsync(Hostname).ConfigureAwait(false))[0];
+            socket = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            if (address.AddressFamily == AddressFamily.InterNetworkV6)
+                socket.DualMode = !config.GetBoolean("enforce-ip-family");
+            Apply(socket);
+            socket.Bind(new IPEndPoint(address, port));
+            socket.Listen(config.GetInt("backlog", 4096));
+            return socket;
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException)
+        {
+            socket?.Dispose();
+            throw new RemoteTransportException($"Failed to bind to TCP port {port} of {Hostname}: {e.Message}", e);
+        }
+    }
+
+    /// <exception cref="SocketException">No address of the peer accepts the connection.</exception>
+    public async Task<NetworkStream> ConnectAsync(PeerAddress peer, CancellationToken cancellationToken)
+    {
+        var addresses = Array.ConvertAll(
+            await ResolveAsync(peer.Host).WaitAsync(cancellationToken).ConfigureAwait(false),
+            one => one.Equals(IPAddress.Any) ? IPAddress.Loopback : one.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback : one);
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            await socket.ConnectAsync(addresses, peer.Port, cancellationToken).ConfigureAwait(false);
+            Apply(socket);
+            return new(socket, ownsSocket: true);
+        }
+        catch (Exception)
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    public void Apply(Socket socket)
+    {
+        socket.NoDelay = config.GetBoolean("tcp-nodelay", true);
+        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, config.GetBoolean("tcp-keepalive", true));
+        if (SizeOf(config, "receive-buffer-size") is { } receive)
+            socket.ReceiveBufferSize = receive;
+        if (SizeOf(config, "send-buffer-size") is { } send)
+            socket.SendBufferSize = send;
+    }
+
+    private static int? SizeOf(Config config, string key) =>
+        config.GetByteSize(key, null) is > 0 and var size ? (int)Math.Min(size, int.MaxValue) : null;
+
+    /// <summary>The first address is the one that DotNetty would take.</summary>
+    private async Task<IPAddress[]> ResolveAsync(string host)
+    {
+        if (IPAddress.TryParse(host, out var literal))
+            return [literal];
+        var family = config.GetBoolean("dns-use-ipv6") ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork;
+        var all = await SystemNetwork.Instance.Resolve(host).ConfigureAwait(false);
+        return all is []
+            ? throw new SocketException((int)SocketError.HostNotFound)
+            : [.. all.OrderBy(one => (one.AddressFamily != family, one.IsIPv6LinkLocal || one.GetAddressBytes() is [169, 254, _, _]))];
+    }
+}

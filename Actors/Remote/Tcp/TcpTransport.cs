@@ -1,0 +1,184 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using ActorUdp.Diagnostics;
+using ActorUdp.Security;
+using ActorUdp.Sockets;
+using Akka.Remote.Transport;
+
+namespace ActorUdp.Remote;
+
+/// <summary>
+/// Replaces DotNetty at a node with a secret or a mode. It takes connections with and without TLS at one port, so TLS doesn't
+/// change the node's address. Akka keeps its own handshake, heartbeats and quarantine. Thread-safe.
+/// </summary>
+internal sealed class TcpTransport : Transport, IDisposable
+{
+    private static readonly TimeSpan _pauseAfterError = TimeSpan.FromMilliseconds(100);
+
+    private readonly UdpRemoting _remoting;
+    private readonly TlsContext _tls;
+    private readonly CancellationTokenSource _end = new();
+    private readonly TcpDialers _dialers = new();
+    private readonly HostCounts _inbound = new();
+    private readonly LogLimiter<bool> _logged = new(new(TimeProvider.System));
+    private Socket? _listener;
+
+    /// <summary>Called by Akka.</summary>
+    public TcpTransport(ActorSystem system, Config config)
+    {
+        (System, Config, Settings) = (system, config, new(config));
+        (SchemeIdentifier, MaximumPayloadBytes) = (Settings.Scheme, Settings.Frames.Maximum);
+        _remoting = UdpRemoting.Of(system)!;
+        _tls = _remoting.Tls!;
+        TcpReplacement.OnCreated(_remoting);
+    }
+
+    public TcpSettings Settings { get; }
+
+    public Address Address { get; private set; } = null!;
+
+    public TimeSpan FlushTimeout => _remoting.Provider.RemoteSettings.FlushWait;
+
+    public override bool IsResponsibleFor(Address remote) => true;
+
+    public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
+    {
+        _listener = await Settings.ListenAsync().ConfigureAwait(false);
+        Address = Settings.AddressOf(System, _listener);
+        TaskCompletionSource<IAssociationEventListener> akka = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _ = AcceptAsync(_listener, akka.Task);
+        return (Address, akka);
+    }
+
+    public override async Task<AssociationHandle> Associate(Address remoteAddress)
+    {
+        NetworkStream? network = null;
+        TcpHandshake? handshake = null;
+        using var limit = NewLimit();
+        try
+        {
+            if (!AkkaAddresses.TryToPeer(remoteAddress, out var peer))
+                throw new ArgumentException("it has no valid host and port");
+            network = await Settings.ConnectAsync(peer, limit.Token).ConfigureAwait(false);
+            if (_tls.DialsTls)
+            {
+                handshake = new(_tls, new(network), peer, isDial: true);
+                await handshake.RunAsync(limit.Token).ConfigureAwait(false);
+                if (handshake.Failure is { } failure)
+                    throw new AuthenticationException(failure.Text);
+            }
+            var association = new TcpAssociation(this, remoteAddress, network, handshake, first: null) { Peer = peer };
+            _ = RunAsync(association);
+            return association;
+        }
+        catch (Exception e)
+        {
+            using (network)
+                handshake?.Dispose();
+            var cause = e is OperationCanceledException ? "no answer in time" : e.Message;
+            throw new InvalidAssociationException($"Failed to associate with {remoteAddress}: {cause}");
+        }
+    }
+
+    public override async Task<bool> Shutdown()
+    {
+        Dispose();
+        var own = _tls.Streams.Keys.OfType<TcpAssociation>().Where(association => association.LocalAddress == Address);
+        await Task.WhenAll(own.Select(association => association.CloseAsync())).ConfigureAwait(false);
+        return true;
+    }
+
+    /// <summary>Closes the port, and ends all handshakes.</summary>
+    public void Dispose()
+    {
+        _end.Cancel();
+        _listener?.Dispose();
+    }
+
+    /// <summary>Logs a problem of a connection, once a minute for each host.</summary>
+    public void Warn(PeerAddress peer, string problem)
+    {
+        if (_logged.IsDue(true, peer.Host.GetHashCode(StringComparison.Ordinal)))
+            _remoting.Log.Warning("The TCP connection with {Node} {Problem}", peer.HostAndPort, problem.ReplaceLineEndings(" "));
+    }
+
+    private CancellationTokenSource NewLimit()
+    {
+        var limit = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
+        limit.CancelAfter(Settings.Timeout);
+        return limit;
+    }
+
+    private async Task AcceptAsync(Socket listener, Task<IAssociationEventListener> started)
+    {
+        var akka = await started.ConfigureAwait(false);
+        while (!_end.IsCancellationRequested)
+        {
+            try
+            {
+                _ = AdmitAsync(await Accepting.NextAsync(listener).ConfigureAwait(false), akka);
+            }
+            catch (Exception e) when (e is SocketException or ObjectDisposedException)
+            {
+                // For example, the process has no file descriptor left.
+                await Task.Delay(_pauseAfterError).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task AdmitAsync(Socket socket, IAssociationEventListener akka)
+    {
+        using var owned = socket;
+        try
+        {
+            Settings.Apply(socket);
+            var from = (IPEndPoint)socket.RemoteEndPoint!;
+            var address = from.Address.IsIPv4MappedToIPv6 ? from.Address.MapToIPv4() : from.Address;
+            var (host, source) = (HostCounts.HostOf(from.Serialize()), new PeerAddress($"{address}", from.Port));
+            using var network = new NetworkStream(socket, ownsSocket: true);
+            var (first, handshake, refusal) = await GreetAsync(network, host, source).ConfigureAwait(false);
+            using var encryption = handshake;
+            if (refusal is not null && !_end.IsCancellationRequested)
+                _remoting.Core?.Reports.OnFailedHandshake(source, refusal);
+            if (first is null)
+                return;
+            if (!_inbound.TryAdd(host, _tls.Settings.MaximumInboundConnectionsPerHost, _tls.Settings.MaximumInboundConnections))
+            {
+                Warn(source, "is refused because of actor-udp.maximum-inbound-connections, or the limit for each host.");
+                return;
+            }
+            var remote = Address.WithHost(TcpSettings.HostOf(address)).WithPort(from.Port);
+            var association =
+                new TcpAssociation(this, remote, network, handshake, first) { Peer = PduInternals.OriginIn(first) ?? source };
+            akka.Notify(new InboundAssociation(association));
+            await RunAsync(association).ConfigureAwait(false);
+            _inbound.Remove(host);
+        }
+        catch (Exception e) when (e is SocketException or IOException or AuthenticationException)
+        {
+            // The dialer has ended the connection before its first frame.
+        }
+    }
+
+    private async Task<TcpGreeting> GreetAsync(NetworkStream network, ulong host, PeerAddress source)
+    {
+        using var limit = NewLimit();
+        var displaced = new TaskCompletionSource();
+        _dialers.Add(host, displaced.SetResult);
+        var greeting = TcpGreeting.ReadAsync(network, source, _tls, Settings.Frames, limit.Token);
+        if (await Task.WhenAny(greeting, displaced.Task).ConfigureAwait(false) != greeting)
+            await limit.CancelAsync().ConfigureAwait(false);
+        _dialers.Remove(host, displaced.SetResult);
+        return await greeting.ConfigureAwait(false);
+    }
+
+    private async Task RunAsync(TcpAssociation association)
+    {
+        _tls.Streams[association] = true;
+        if (_end.IsCancellationRequested)
+            association.Abort();
+        await association.RunAsync().ConfigureAwait(false);
+        _tls.Streams.TryRemove(association, out _);
+    }
+}

@@ -1,0 +1,17 @@
+namespace ActorUdp.Configuration;
+
+/// <summary>Which connections use TLS (key <c>tls.mode</c>). Nodes of neighbouring modes work together.</summary>
+public enum TlsMode
+{
+    /// <summary>With a secret, <see cref="Require"/>. Without one, the other TLS settings decide.</summary>
+    Auto,
+
+    /// <summary>Dials without TLS, and accepts connections with and without it.</summary>
+    Accept,
+
+    /// <summary>Dials with TLS, and accepts connections with and without it.</summary>
+    Use,
+
+    /// <summary>Dials with TLS, and refuses connections without it.</summary>
+    Require,
+}

@@ -1,0 +1,35 @@
+using ActorUdp.Configuration;
+using ActorUdp.Security;
+
+namespace ActorUdp.Diagnostics;
+
+/// <summary>The metrics about a node's TLS. Thread-safe.</summary>
+internal sealed class SecurityFigures(TlsContext? tls, Func<ILookup<PeerAddress, string>> issuers)
+{
+    private const int MaximumIssuers = 64;
+
+    // Exporters may repeat the last value of a series that has ended. So former issuers are reported with 0.
+    private readonly HashSet<string> _ofPeers = [Issuer.None], _trusted = [Issuer.None];
+
+    public Expiry? Expiry => tls?.Expiry;
+
+    public IEnumerable<(string, long)> Modes => Enum.GetValues<TlsMode>()
+        .Select(mode => (mode == TlsMode.Auto ? "off" : ModeRules.NameOf(mode), mode == (tls?.Mode ?? TlsMode.Auto) ? 1L : 0));
+
+    public IEnumerable<(string, long)> Peers => Count(_ofPeers, issuers().SelectMany(peer => peer));
+
+    public IEnumerable<(string, long)> Trusted =>
+        Count(_trusted, (tls?.Authorities.Names ?? []).Concat(tls?.AcceptsPlain == false ? [] : [Issuer.None]));
+
+    private static (string, long)[] Count(HashSet<string> known, IEnumerable<string> names)
+    {
+        var counts = names.CountBy(name => name).ToDictionary();
+        lock (known)
+        {
+            if (known.Count >= MaximumIssuers)
+                known.RemoveWhere(name => name != Issuer.None && !counts.ContainsKey(name));
+            known.UnionWith([.. counts.Keys.Except(known).Take(MaximumIssuers - known.Count)]);
+            return [.. known.Select(name => (name, (long)counts.GetValueOrDefault(name)))];
+        }
+    }
+}

@@ -1,0 +1,52 @@
+using ActorUdp.Remote;
+using ActorUdp.Security;
+
+namespace ActorUdp.Specs.Remote.Security;
+
+/// <summary>A spec whose nodes have files with secrets.</summary>
+public abstract class SecretsSpec : NodesSpec, IDisposable
+{
+    protected static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    protected static readonly string Old = Secret.Create(), New = Secret.Create();
+
+    private protected TempFolder Folder { get; } = new();
+
+    public void Dispose()
+    {
+        Folder.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    private protected static TlsContext TlsOf(RemoteNode node) => UdpRemoting.Of(node.System)!.Tls!;
+
+    private protected static IActorRef ActorAt(RemoteNode from, RemoteNode to, TestProbe probe) =>
+        from.Provider.ResolveActorRef(probe.Ref.Path.ToStringWithAddress(to.Address));
+
+    private protected static Task Logs(TestProbe log, string text) =>
+        log.FishForMessageAsync(line => $"{line}".Contains(text, StringComparison.Ordinal), Patience).AsTask();
+
+    /// <summary>Waits until all connections of a node have these issuers.</summary>
+    private protected static Task HasIssuers(RemoteNode node, params string[] names)
+    {
+        IEnumerable<string> Issuers() => UdpRemoting.Of(node.System)!.Core.Security.Issuers().SelectMany(peer => peer);
+        return Eventually.Holds(() => Issuers().ToHashSet().SetEquals(names), () => string.Join(", ", Issuers()));
+    }
+
+    /// <summary>Writes the file of a node, and returns its settings. The node only reads it again in <see cref="Change"/>.</summary>
+    private protected string Write(string node, params string[] secrets)
+    {
+        File.WriteAllLines(Folder[node], secrets);
+        return $"actor-udp.tls {{ secret-file = \"{Folder[node].Replace('\\', '/')}\", refresh-interval = 1 h }}\n";
+    }
+
+    private protected void Change(RemoteNode node, params string[] secrets)
+    {
+        Write(node.System.Name, secrets);
+        TlsOf(node).Refresh();
+        TlsOf(node).Refresh();
+    }
+
+    private protected RemoteNode Start(string name, string settings, params string[] secrets) =>
+        Start(name, Remoting.Udp, Write(name, secrets) + settings);
+}
