@@ -1,5 +1,7 @@
+using ActorUdp.Configuration;
 using ActorUdp.Remote;
 using ActorUdp.Security;
+using Akka.Actor;
 using Akka.Event;
 using Akka.Hosting;
 using Akka.Remote.Transport.DotNetty;
@@ -11,15 +13,36 @@ internal static class TlsHosting
 {
     public static void Add(AkkaConfigurationBuilder builder, ActorUdpOptions options, SettingsSection settings)
     {
-        if ((options.Tls ?? settings.CreateTls()) is { } tls)
+        builder.AddStartup((system, _) => RequireProtection(system));
+        var tls = options.Tls ?? settings.CreateTls();
+        var secret = tls?.Secret ?? settings.Secret;
+        if (secret is not null && !settings.Settings.TlsEnabled)
         {
-            var setup = new TlsSetup(tls);
+            builder.AddSetup(new TlsSetup((tls ?? new()) with { Secret = secret }));
+        }
+        else if (tls is not null)
+        {
+            var setup = new TlsSetup(tls with { Secret = secret });
 
             // The second one is for nodes without TCP.
             builder.AddHocon($"{RemotingInternals.EnableSsl} = on\nactor-udp.tls.enabled = on", HoconAddMode.Prepend)
                 .AddSetup(setup);
             if (tls.HasCertificate)
                 AddForTcp(builder, AkkaTls.ToAkka(setup));
+        }
+    }
+
+    // Another provider would ignore a secret or a mode.
+    private static void RequireProtection(ActorSystem system)
+    {
+        if (UdpRemoting.Of(system) is not null || !((ExtendedActorSystem)system).Provider.DefaultAddress.HasGlobalScope)
+            return;
+        var options = system.Settings.Setup.Get<TlsSetup>() is { HasValue: true } setup ? setup.Value.Options : new();
+        if (ModeRules.ModeOf(SettingsValidator.Read(SettingKeys.SectionOf(system.Settings.Config), []), options) != TlsMode.Auto)
+        {
+            _ = system.Terminate();
+            throw new Akka.Configuration.ConfigurationException(
+                "A secret or actor-udp.tls.mode needs ActorUdp's provider. Call WithActorUdp() after WithActorRefProvider().");
         }
     }
 

@@ -10,6 +10,7 @@ namespace ActorUdp.Workbench.Parity;
 /// <param name="jobs">How many run at the same time.</param>
 /// <param name="prints">Whether to print each scenario with its outcomes.</param>
 /// <param name="interrupted">Ends all scenarios.</param>
+/// <param name="hasSecret">See <see cref="Scenario.HasSecret"/>.</param>
 internal sealed class ParityRun(int jobs, bool prints, CancellationToken interrupted, bool hasSecret = false)
 {
     private const int MaximumListed = 20;

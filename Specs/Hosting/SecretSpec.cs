@@ -1,0 +1,85 @@
+using ActorUdp.Configuration;
+using ActorUdp.Security;
+using ActorUdp.TestKit;
+using Akka.Configuration;
+using Microsoft.Extensions.Configuration;
+
+namespace ActorUdp.Specs.Hosting;
+
+/// <summary>Secrets and modes with Akka.Hosting.</summary>
+public sealed class SecretSpec
+{
+    private readonly string _secret = Secret.Create();
+
+    [Fact]
+    public async Task A_secret_from_the_configuration_keeps_the_address_stays_out_of_HOCON_and_is_read_again()
+    {
+        var section = Section("Tls:Secret", _secret);
+        await using var a = await Start(options => options.Configuration = section);
+        await using var b = await Start(options => options.Tls = TlsOptions.FromSecret(() => _secret));
+        var tls = UdpTransport.Get(a.System).Core.Tls!;
+
+        await a.Reach(b);
+        section["Tls:Secret"] = $"{_secret} {Secret.Create()}";
+        tls.Refresh();
+        tls.Refresh();
+
+        Assert.Equal(("akka.tcp", TlsMode.Require), (a.Address.Protocol, tls.Mode));
+        Assert.False(Secret.IsIn($"{a.System.Settings} {UdpTransport.Get(a.System).Settings}"));
+        await Eventually.Holds(() => tls.Authorities.Keys.Count == 2, () => $"{tls.Keys}");
+    }
+
+    [Theory]
+    [InlineData("Tls:Secret", "", "ActorUdp:Tls:Secret: it is empty")]
+    [InlineData("Tls:SecretFile", null, "Its key is ActorUdp:Tls:Secret")]
+    [InlineData("Secret", null, "Its key is ActorUdp:Tls:Secret")]
+    public async Task A_mistake_does_not_start_a_node_without_TLS(string key, string? value, string cause)
+    {
+        var error = await Assert.ThrowsAsync<ConfigurationException>(
+            () => Start(options => options.Configuration = Section(key, value ?? _secret)));
+
+        Assert.Contains(cause, error.Message, StringComparison.Ordinal);
+        Assert.False(Secret.IsIn($"{error}"));
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task A_cluster_with_TLS_adds_the_mode_require_node_by_node()
+    {
+        using var authority = new CertificateAuthority("root");
+        using var certificate = authority.Issue("node", ["127.0.0.1"]);
+        var tls = new TlsOptions { Certificate = () => certificate, TrustedAuthorities = [authority.Certificate] };
+        await using HostedNode node = await With(TlsMode.Require), dialer = await With(null), dialed = await With(null);
+
+        await Task.WhenAll(dialer.Reach(node), node.Reach(dialed));
+
+        Assert.Equal("akka.ssl.tcp", node.Address.Protocol);
+
+        Task<HostedNode> With(TlsMode? mode) =>
+            Start(options => (options.Tls, options.TlsMode, options.Path) = (tls, mode, PathKind.Tcp));
+    }
+
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData(1, HealthStatus.Healthy, "expires on")]
+    [InlineData(-1, HealthStatus.Degraded, "has expired on")]
+    public async Task The_health_check_knows_when_a_certificate_expires(int days, HealthStatus status, string text)
+    {
+        using var authority = new CertificateAuthority("root");
+        using var certificate = authority.Issue("node", [], DateTimeOffset.Now.AddDays(-9), DateTimeOffset.Now.AddDays(days));
+
+        // Otherwise, a node doesn't start with an expired certificate.
+        await using var node =
+            await Start(options => (options.Tls, options.TlsSuppressValidation) = (new() { Certificate = () => certificate }, true));
+
+        var health = (await node.Health()).Entries["actor-udp"];
+        Assert.Equal(status, health.Status);
+        Assert.Contains(text, health.Description, StringComparison.Ordinal);
+    }
+
+    private static IConfigurationSection Section(string key, string value) =>
+        new ConfigurationBuilder().AddInMemoryCollection([new($"ActorUdp:{key}", value)]).Build().GetSection("ActorUdp");
+
+    private static Task<HostedNode> Start(Action<ActorUdpOptions> configure) =>
+        HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp(configure));
+}
