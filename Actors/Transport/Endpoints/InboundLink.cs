@@ -36,6 +36,10 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     /// <summary>The thumbprint of the peer's certificate; empty if it has sent none; null without TLS.</summary>
     public string? Certificate { get; init; }
 
+    /// <summary>Whether datagrams still arrive. A peer that crashes or dials again leaves a silent connection.</summary>
+    public bool IsActive =>
+        Core.Clock.Now.Value - Math.Max(LastTurn, AcceptedAt) < 2 * MonotonicNanos.ToNanos(Core.Settings.UnreachableTimeout);
+
     /// <summary>Those of the handshake whose keys are in use; null without TLS. Thread-safe.</summary>
     public PeerCredentials? Credentials => (Connection.Peer.Protection as PacketSeal)?.Credentials as PeerCredentials;
 

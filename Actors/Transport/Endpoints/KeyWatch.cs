@@ -20,7 +20,7 @@ internal sealed class KeyWatch(TransportCore core)
     {
         foreach (var link in core.Inbound)
         {
-            if (link.Credentials is { } used && Revokes(keys, used, link.Peer) && IsOverdue(used))
+            if (link.Credentials is { } used && Revokes(keys, used, link.Peer, link.IsActive) && IsOverdue(used))
                 link.Evict();
         }
         foreach (var link in core.Peers)
@@ -49,18 +49,18 @@ internal sealed class KeyWatch(TransportCore core)
         core.Peers.DialersAt(link.Peer),
         dialer => dialer.Credentials is { } later && later.Number > used.Number && later.Peer != used.Peer);
 
-    private bool Revokes(NodeKeys keys, PeerCredentials used, PeerAddress peer)
+    private bool Revokes(NodeKeys keys, PeerCredentials used, PeerAddress peer, bool isActive = true)
     {
         if (used is { IsRevoked: false, Peer.RootKey: { } key } && !keys.Authorities.Keys.Contains(key))
         {
             used.RevokedAt = core.Clock.Now.Value;
             used.Revoke();
-            if (_logged.IsDue(peer, 0))
+            if (isActive && _logged.IsDue(peer, 0))
             {
                 core.Log.Warning(
                     "A connection with {Node} rests on {Issuer}, which this node no longer trusts. It refuses messages until a "
                         + "new TLS handshake succeeds.",
-                    peer, used.Peer.Name);
+                    peer.HostAndPort, used.Peer.Name);
             }
         }
         return used.IsRevoked;
@@ -76,7 +76,7 @@ internal sealed class KeyWatch(TransportCore core)
         {
             core.Log.Warning(
                 "The connection to {Node} keeps its previous keys, because a repeated TLS handshake failed: {Cause}",
-                link.Peer, SettingKind.Quote(failure.Text));
+                link.Peer.HostAndPort, SettingKind.Quote(failure.Text));
         }
         if (used.IsRevoked && (IsOverdue(used) || connection.Renewal is { IsDeclined: true }))
             connection.Redial(now);

@@ -21,12 +21,14 @@ internal sealed class PeerSecurity(TransportCore core) : IDisposable
     private ITimer? _timer;
 
     public static string Describe(IEnumerable<string> issuers) => string.Join(
-        " and ", issuers.Distinct().Order(StringComparer.Ordinal).Select(name => name == Issuer.None ? "no TLS" : $"TLS ({name})"));
+        " and ",
+        issuers.Distinct().Order(StringComparer.Ordinal).Select(name => name == Issuer.None ? "no TLS" : $"TLS ({name})"));
 
     public void Start()
     {
         if (core.Tls is not { } tls)
             return;
+        tls.LogStart();
         tls.Refreshed = Check;
         if (tls.Keys is not null)
             _timer = core.Environment.Time.CreateTimer(_ => Check(), null, _interval, _interval);
@@ -47,10 +49,7 @@ internal sealed class PeerSecurity(TransportCore core) : IDisposable
             if (link.Connection.State == OutboundState.Established && (used is not null || core.Tls?.DialsTls != true))
                 yield return (link.Peer, NameOf(used));
         }
-
-        // A peer that has crashed leaves a connection on which nothing arrives.
-        var recently = core.Clock.Now.Value - (2 * MonotonicNanos.ToNanos(core.Settings.UnreachableTimeout));
-        foreach (var link in core.Inbound.Where(link => Math.Max(link.LastTurn, link.AcceptedAt) >= recently))
+        foreach (var link in core.Inbound.Where(link => link.IsActive))
             yield return (link.Peer, NameOf(link.Credentials));
         if (core.Tls is { Keys: not null } tls)
         {
@@ -73,7 +72,7 @@ internal sealed class PeerSecurity(TransportCore core) : IDisposable
         var named = peers.Where(peer => peers.Count <= MaximumLogged && !peer.Key.IsUnadvertised)
             .ToDictionary(peer => peer.Key, Describe);
         foreach (var (peer, text) in named.Where(peer => _logged.GetValueOrDefault(peer.Key) != peer.Value))
-            core.Log.Info("Connections with {Node} have {Protection}.", peer, text);
+            core.Log.Info("Connections with {Node} have {Protection}.", peer.HostAndPort, text);
         _logged = named;
         string[] issuers = [.. peers.SelectMany(peer => peer).Distinct()];
         if (issuers is [] || Describe(issuers) == _summary)

@@ -24,7 +24,7 @@ internal sealed record Issuer(string Name, string? RootKey)
         if (chain?.ChainElements is not { Count: > 0 } elements)
             return new(Unknown, null);
         var root = elements[^1].Certificate;
-        var isTrusted = chain.ChainPolicy.CustomTrustStore.Contains(root);
+        var isTrusted = chain.ChainStatus is [] || chain.ChainPolicy.CustomTrustStore.Contains(root);
         return new(
             elements.Count > 1 ? NameOf(elements[1].Certificate) : isTrusted ? NameOf(root) : SimpleName(root, forIssuer: true),
             isTrusted ? KeyOf(root.PublicKey) : null);

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Security.Authentication;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using ActorUdp.Configuration;
 using ActorUdp.Protocol;
@@ -35,12 +34,10 @@ internal sealed class TlsContext : IDisposable
         {
             _keys = new(new KeySource(settings, options, options.Source ?? source.Load, time).Load, log);
             Rules.Intermediates = [.. Chain.IntermediateCertificates];
-            log.Info("TLS has the mode {Mode}. This node uses {Keys}.", ModeRules.NameOf(Mode), Keys);
         }
         if (Shared is null)
             _ = Current;
         _ = Authorities;
-        WarnOfExpiry();
 
         // The application may wait while it checks a peer. Other nodes in this process don't wait for it.
         Gate = Rules.CallsApplication ? new(TimeProvider.System, Environment.ProcessorCount) : HandshakeGate.Shared;
@@ -157,6 +154,14 @@ internal sealed class TlsContext : IDisposable
         return refusal;
     }
 
+    /// <summary>Call it when Akka's loggers have started.</summary>
+    public void LogStart()
+    {
+        if (Keys is { } keys)
+            _log.Info("TLS has the mode {Mode}. This node uses {Keys}.", ModeRules.NameOf(Mode), keys);
+        WarnOfExpiry();
+    }
+
     /// <summary>Reads the certificates again.</summary>
     public void Refresh()
     {
@@ -206,14 +211,7 @@ internal sealed class TlsContext : IDisposable
 
     private void WarnOfExpiry()
     {
-        try
-        {
-            if (Expiry is { IsNear: true } expiry && ($"{expiry}", _time.GetUtcNow().Date) is var warning && warning != _warned)
-                _log.Warning("{Problem}", (_warned = warning).Text);
-        }
-        catch (CryptographicException)
-        {
-            // The application has disposed its certificate. Loading it has reported that.
-        }
+        if (Expiry is { IsNear: true } expiry && ($"{expiry}", _time.GetUtcNow().Date) is var warning && warning != _warned)
+            _log.Warning("{Problem}", (_warned = warning).Text);
     }
 }
