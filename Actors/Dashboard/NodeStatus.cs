@@ -37,7 +37,8 @@ internal sealed class NodeStatus(ActorSystem system)
         json.WriteString("address", transport?.Core.LocalAddress?.HostAndPort);
         var tls = transport?.Core.Tls;
         json.WriteString("tls", transport is null ? "" : Describe(tls));
-        json.WriteString("tlsProblem", tls?.Expiry is { IsNear: true } expiry ? $"{expiry}" : tls?.Keys is null ? null : tls.Warning);
+        json.WriteString("tlsProblem",
+            tls?.Expiry is { IsNear: true } expiry ? $"{expiry}" : tls?.Keys is null ? null : tls.Warning);
         json.WriteStartArray("members");
         foreach (var member in (transport?.Core.Remoting?.Members ?? []).Take(MaximumPeers))
             Write(json, member);

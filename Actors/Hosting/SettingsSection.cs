@@ -79,7 +79,8 @@ internal sealed partial class SettingsSection
     }
 
     private static ConfigurationProblem Error(IConfigurationSection item, string? value, string message) =>
-        new(ProblemSeverity.Error, item.Path, value is null ? null : Security.Secret.Mask(value), message, ProblemKind.WrongValue);
+        new(ProblemSeverity.Error, item.Path, value is null ? null : Security.Secret.Mask(value), message,
+            ProblemKind.WrongValue);
 
     private static string Simplify(string name) =>
         name.Replace("-", "", StringComparison.Ordinal).Replace("_", "", StringComparison.Ordinal).ToLowerInvariant();

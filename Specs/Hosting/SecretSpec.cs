@@ -70,7 +70,8 @@ public sealed class SecretSpec
 
         // Otherwise, a node doesn't start with an expired certificate.
         await using var node =
-            await Start(options => (options.Tls, options.TlsSuppressValidation) = (new() { Certificate = () => certificate }, true));
+            await Start(options =>
+                (options.Tls, options.TlsSuppressValidation) = (new() { Certificate = () => certificate }, true));
 
         var health = (await node.Health()).Entries["actor-udp"];
         Assert.Equal(status, health.Status);

@@ -40,7 +40,7 @@ internal readonly record struct PortCheck(
             if (remoting.Tls is not { DialsTls: true } tls)
             {
                 if (mismatch is not null)
-                    (_, socket) = (AskForTlsAsync(remoting, new(socket, ownsSocket: true), peer, mismatch), null);
+                    (_, socket) = (AskForTlsAsync(remoting, new NetworkStream(socket, ownsSocket: true), peer, mismatch), null);
                 return new(Runs: true);
             }
             if (tls.Keys is not null)
@@ -61,7 +61,7 @@ internal readonly record struct PortCheck(
 
     private static TcpSettings SettingsOf(UdpRemoting remoting) => new(remoting.Provider.RemoteSettings.Transports[0].Config);
 
-    private static async Task AskForTlsAsync(UdpRemoting remoting, NetworkStream stream, PeerAddress peer, Action<string> mismatch)
+    private static async Task AskForTlsAsync(UdpRemoting remoting, Stream stream, PeerAddress peer, Action<string> mismatch)
     {
         var frames = SettingsOf(remoting).Frames;
         var (question, answer) = (frames.Of(PduInternals.Disassociate), frames.Of(PduInternals.TlsRequired));

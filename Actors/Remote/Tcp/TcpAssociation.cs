@@ -52,7 +52,7 @@ internal sealed class TcpAssociation(
     [Obsolete("Only for Akka.")]
     public override void Disassociate() => _ = CloseAsync();
 
-    /// <summary>Sends what is left, and waits until the peer closes. Unread bytes would cause a reset, which loses data.</summary>
+    /// <summary>Sends what is left, and waits until the peer closes. Unread bytes cause a reset, which loses data.</summary>
     public async Task CloseAsync()
     {
         _isClosing = true;

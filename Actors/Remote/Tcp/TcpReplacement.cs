@@ -40,7 +40,8 @@ internal static class TcpReplacement
     public static void OnCreated(UdpRemoting remoting) => _created.GetOrCreateValue(remoting).Value++;
 
     /// <summary>Whether Akka's remoting has started without a port that ignores the mode.</summary>
-    public static bool IsComplete(UdpRemoting remoting) => _created.GetOrCreateValue(remoting).Value == Replaced(remoting).Count();
+    public static bool IsComplete(UdpRemoting remoting) =>
+        _created.GetOrCreateValue(remoting).Value == Replaced(remoting).Count();
 
     private static IEnumerable<(string Section, RemoteSettings.TransportSettings Transport)> Replaced(UdpRemoting remoting) =>
         remoting.Provider.RemoteSettings.TransportNames.Zip(remoting.Provider.RemoteSettings.Transports)

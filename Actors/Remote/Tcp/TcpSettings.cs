@@ -110,6 +110,7 @@ internal sealed class TcpSettings(Config config)
         var all = await SystemNetwork.Instance.Resolve(host).ConfigureAwait(false);
         return all is []
             ? throw new SocketException((int)SocketError.HostNotFound)
-            : [.. all.OrderBy(one => (one.AddressFamily != family, one.IsIPv6LinkLocal || one.GetAddressBytes() is [169, 254, _, _]))];
+            : [.. all.OrderBy(one =>
+                (one.AddressFamily != family, one.IsIPv6LinkLocal || one.GetAddressBytes() is [169, 254, _, _]))];
     }
 }

@@ -97,11 +97,14 @@ internal static class TransportMetrics
             ErrorType,
             node => [("send_failed", node.Counters.SendErrors), ("unreachable", node.Counters.NetworkErrors)]);
         Counter("actorudp.network.delayed", "{send}", "Sends that waited for a full send buffer.", node => node.Counters.SendsHeldBack);
-        Gauge("actorudp.tls.mode", "{node}", "1 for the mode of this node.", "actorudp.tls.mode.name", node => node.Security.Modes);
-        Gauge("actorudp.tls.peers", "{peer}", "Connected peers by issuer; none: no TLS.", IssuerName, node => node.Security.Peers);
+        Gauge("actorudp.tls.mode", "{node}", "1 for the mode of this node.", "actorudp.tls.mode.name", node =>
+            node.Security.Modes);
+        Gauge("actorudp.tls.peers", "{peer}", "Connected peers by issuer; none: no TLS.", IssuerName, node =>
+            node.Security.Peers);
         Gauge("actorudp.tls.trusted", "{authority}", "1 for each trusted authority.", IssuerName, node => node.Security.Trusted);
         OfExpiry("actorudp.tls.certificate.remaining", "Time until this node's chain expires.", expiry => expiry.Remaining);
-        OfExpiry("actorudp.tls.certificate.lifetime", "Whole life of the certificate that expires first.", expiry => expiry.Lifetime);
+        OfExpiry("actorudp.tls.certificate.lifetime", "Whole life of the certificate that expires first.", expiry =>
+            expiry.Lifetime);
         Gauge("actorudp.cluster.members", "{member}", "Members that this node knows.", ClusterName, node =>
             [(node.SystemName, node.Members().Count())]);
         Gauge("actorudp.cluster.view", "{hash}", "A hash of their addresses; 0 without members.", ClusterName, node =>

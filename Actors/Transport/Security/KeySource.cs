@@ -57,8 +57,8 @@ internal sealed class KeySource
     }
 
     private string NoCommonKey(NodeKeys keys) =>
-        $"{(keys.AreSecrets ? SecretOrigin : Line(nameof(UdpSettings.TlsTrustedCa)))}: the new content is refused, because it shares "
-        + "no key with those in use. A rotation has three steps, each on all nodes: "
+        $"{(keys.AreSecrets ? SecretOrigin : Line(nameof(UdpSettings.TlsTrustedCa)))}: the new content is refused, because "
+        + "it shares no key with those in use. A rotation has three steps, each on all nodes: "
         + (keys.AreSecrets
             ? "1. add the new secret as the second line; 2. move it to the first line; 3. remove the old one. "
             : "1. add the new authority; 2. replace the certificates; 3. remove the old authority. ")
@@ -73,7 +73,7 @@ internal sealed class KeySource
         }
         catch (Exception e)
         {
-            var cause = Directory.Exists(_settings.TlsSecretFile) ? "it is a folder. Name the file in it" : e.Message.TrimEnd('.');
+            var cause = Directory.Exists(_settings.TlsSecretFile) ? "it is a folder. Name a file in it" : e.Message.TrimEnd('.');
             throw new ConfigurationException(Secret.Mask($"{SecretOrigin}: {cause}"));
         }
         if (_secrets?.Text != text)
@@ -92,7 +92,8 @@ internal sealed class KeySource
         var path = _settings.TlsCertificatePath;
         RequireWhole(nameof(UdpSettings.TlsTrustedCa), _settings.TlsTrustedCa);
         RequireWhole(
-            nameof(UdpSettings.TlsCertificatePath), Directory.Exists(path) ? Path.Combine(path, TlsOptions.CertificateFile) : path);
+            nameof(UdpSettings.TlsCertificatePath),
+            Directory.Exists(path) ? Path.Combine(path, TlsOptions.CertificateFile) : path);
         var (own, warning) = _chain.Complete(certificate);
         using var chain = new X509Chain { ChainPolicy = _rules.ChainPolicy() };
         chain.Build(own.Certificate);
@@ -102,7 +103,7 @@ internal sealed class KeySource
     private void RequireWhole(string property, string file)
     {
         if (File.Exists(file) && PemFile.IsDamaged(PemFile.Read(file)))
-            throw new ConfigurationException($"{Line(property)}: {Path.GetFileName(file)} has an incomplete or damaged certificate");
+            throw new ConfigurationException($"{Line(property)}: {Path.GetFileName(file)} is incomplete or damaged");
     }
 
     private string Line(string property) => SettingKeys.Of(property).LineIn(_settings);

@@ -67,14 +67,15 @@ internal static class ModeRules
         !HasCertificate(settings, options)
             ? $"needs {Key(nameof(UdpSettings.TlsSecretFile))} or {Key(nameof(UdpSettings.TlsCertificatePath))}"
         : AuthoritiesFile(settings, options).Length + options.TrustedAuthorities.Count == 0
-            ? $"needs {Key(nameof(UdpSettings.TlsTrustedCa))}, because a mode never trusts the authorities of the operating system"
+            ? $"needs {Key(nameof(UdpSettings.TlsTrustedCa))}, because a mode never trusts the system's authorities"
         : null;
 
     private static bool HasCertificate(UdpSettings settings, TlsOptions options) => options.HasCertificate
         || options.Source is not null || settings.TlsUseThumbprintOverFile || settings.TlsCertificatePath.Length > 0;
 
     private static string AuthoritiesFile(UdpSettings settings, TlsOptions options) =>
-        settings is { TlsTrustedCa: "", TlsCertificatePath: [_, ..] path } && options.TrustedAuthorities is [] && !File.Exists(path)
+        settings is { TlsTrustedCa: "", TlsCertificatePath: [_, ..] path } && options.TrustedAuthorities is []
+            && !File.Exists(path)
             ? Path.Combine(path, TlsOptions.AuthoritiesFile)
             : settings.TlsTrustedCa;
 

@@ -52,7 +52,7 @@ internal static partial class Secret
         if (!line.StartsWith(Prefix, StringComparison.Ordinal))
         {
             throw new ConfigurationException(
-                $"{place} isn't a secret. Create one with `actorudp secret`. A password isn't allowed, because it can be guessed");
+                $"{place} isn't a secret. Create one with `actorudp secret`. A password isn't allowed: it can be guessed");
         }
         if (line.Length != Prefix.Length + EncodedLength)
         {

@@ -19,7 +19,8 @@ public sealed class ModeSpec : SecretsSpec
     public Task Neighbouring_modes_work_together(string first, string second) =>
         Task.WhenAll(((string[])["", OnlyTcp]).Select(async path =>
         {
-            RemoteNode a = Start("a", Remoting.Udp, Settings(first) + path), b = Start("b", Remoting.Udp, Settings(second) + path);
+            RemoteNode a = Start("a", Remoting.Udp, Settings(first) + path),
+                b = Start("b", Remoting.Udp, Settings(second) + path);
 
             await Task.WhenAll(NumberedMessages.BothWays(a, b).Select(messages => messages.Stop()));
 
@@ -112,7 +113,8 @@ public sealed class ModeSpec : SecretsSpec
 
         await Logs(log, "This node doesn't start a new cluster");
         await Eventually.Holds(
-            () => UdpRemoting.Of(first.System)!.Cluster!.JoinProblem?.Contains(cause, StringComparison.Ordinal) == true, () => cause);
+            () => UdpRemoting.Of(first.System)!.Cluster!.JoinProblem?.Contains(cause, StringComparison.Ordinal) == true,
+            () => cause);
         Assert.Empty(Cluster.Get(first.System).State.Members);
     }
 

@@ -33,7 +33,7 @@ public abstract class SecretsSpec : NodesSpec, IDisposable
         return Eventually.Holds(() => Issuers().ToHashSet().SetEquals(names), () => string.Join(", ", Issuers()));
     }
 
-    /// <summary>Writes the file of a node, and returns its settings. The node only reads it again in <see cref="Change"/>.</summary>
+    /// <summary>Writes a node's file, and returns its settings. The node only reads it again in <see cref="Change"/>.</summary>
     private protected string Write(string node, params string[] secrets)
     {
         File.WriteAllLines(Folder[node], secrets);

@@ -112,6 +112,7 @@ public sealed class ReferenceConfigurationSpec
         TextList => "[a, \"b.example.com\"]",
         StoreLocation => "local-machine",
         SendSocketKind => "shared",
+        TlsMode => "use",
         PathKind => "tcp",
         CongestionControl => "fixed",
         Compression => "lz4",

@@ -19,7 +19,8 @@ internal static class AkkaTcpTarget
     private static TlsContext NewNode(TlsMode mode)
     {
         var (settings, secret) = (new UdpSettings { TlsMode = mode }, Secret.Create());
-        return TlsContext.Create(settings, TlsOptions.FromSecret(() => secret), Akka.Event.NoLogger.Instance, TimeProvider.System)!;
+        return TlsContext.Create(settings, TlsOptions.FromSecret(() => secret), Akka.Event.NoLogger.Instance,
+            TimeProvider.System)!;
     }
 
     private static byte[] Generate(Random random)
@@ -79,6 +80,7 @@ internal static class AkkaTcpTarget
             Must.BeAtMost(payload?.Length ?? 0, _frames.Maximum, "no payload exceeds the limit");
             _frames.Write(written, length, payload is null ? [] : payload.Span);
         }
-        Must.Hold(input.AsSpan(..^(int)bytes.Length).SequenceEqual(written.WrittenSpan), "frames are the same when written again");
+        Must.Hold(input.AsSpan(..^(int)bytes.Length).SequenceEqual(written.WrittenSpan),
+            "frames are the same when written again");
     }
 }

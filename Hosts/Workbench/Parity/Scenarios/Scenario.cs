@@ -13,7 +13,7 @@ internal sealed record Scenario(int Seed, bool IsCluster, IReadOnlyList<NodePlan
     /// <summary>Whether the nodes use TLS, with a chain of certificates.</summary>
     public bool HasTls { get; init; }
 
-    /// <summary>Whether ActorUdp's nodes have a secret, and so their own TCP transport. With odd seeds, they only use TCP.</summary>
+    /// <summary>Whether ActorUdp's nodes have a secret. With odd seeds, they only use TCP.</summary>
     public bool HasSecret { get; init; }
 
     /// <summary>The steps as a table. Those that begin together have one number.</summary>
