@@ -68,10 +68,15 @@ public sealed class SecretSpec
         using var authority = new CertificateAuthority("root");
         using var certificate = authority.Issue("node", [], DateTimeOffset.Now.AddDays(-9), DateTimeOffset.Now.AddDays(days));
 
-        // Otherwise, a node doesn't start with an expired certificate.
-        await using var node =
-            await Start(options =>
-                (options.Tls, options.TlsSuppressValidation) = (new() { Certificate = () => certificate }, true));
+        // With validation or with DotNetty, a node doesn't start with an expired certificate.
+        const string Settings = """
+            actor-udp.tls.suppress-validation = on
+            akka.remote.enabled-transports = [akka.remote.actor-udp]
+            akka.remote.actor-udp.transport-class = "ActorUdp.Remote.UdpAddressTransport, ActorUdp.Remote"
+            akka.remote.actor-udp.hostname = 127.0.0.1
+            """;
+        await using var node = await HostedNode.Start(akka => akka.AddHocon(Settings, HoconAddMode.Prepend)
+            .WithActorUdp(options => options.Tls = new() { Certificate = () => certificate }));
 
         var health = (await node.Health()).Entries["actor-udp"];
         Assert.Equal(status, health.Status);

@@ -10,6 +10,9 @@ internal sealed class NodeCertificate : IEquatable<NodeCertificate>
     private readonly string _origin;
     private readonly string _thumbprints;
 
+    // The application may dispose the certificate later.
+    private readonly string _text;
+
     /// <param name="certificate">The certificate, with its private key.</param>
     /// <param name="others">Certificates that may belong to its chain.</param>
     /// <param name="origin">Where it comes from, for the log.</param>
@@ -18,6 +21,7 @@ internal sealed class NodeCertificate : IEquatable<NodeCertificate>
         Certificate = certificate;
         Context = SslStreamCertificateContext.Create(certificate, others, offline: true);
         _origin = origin;
+        _text = $"the certificate {Describe(certificate)} from {origin}, valid until {certificate.NotAfter.ToUniversalTime():u}";
         _thumbprints =
             string.Join(' ', [certificate.Thumbprint, .. Context.IntermediateCertificates.Select(item => item.Thumbprint)]);
     }
@@ -106,8 +110,7 @@ internal sealed class NodeCertificate : IEquatable<NodeCertificate>
 
     public override int GetHashCode() => _thumbprints.GetHashCode(StringComparison.Ordinal);
 
-    public override string ToString() =>
-        $"the certificate {Describe(Certificate)} from {_origin}, valid until {Certificate.NotAfter.ToUniversalTime():u}";
+    public override string ToString() => _text;
 
     private static class Purpose
     {
