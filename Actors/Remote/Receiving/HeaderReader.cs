@@ -9,8 +9,13 @@ internal readonly record struct MessageParts(InboundPart Recipient, InboundPart?
 /// <summary>Finds the parts that records name, and remembers their numbers. Accepts any bytes. Owned by a lane.</summary>
 internal sealed class HeaderReader
 {
+    private const int MaximumUnnumbered = 1_024;
+
     private readonly InboundNumbers<InboundPart> _headings = new();
     private readonly InboundNumbers<InboundPart> _senders = new();
+
+    // Recent parts without a number, by their hash codes.
+    private InboundPart?[]? _unnumbered;
 
     public InboundNumbers<InboundPart> Headings => _headings;
 
@@ -65,16 +70,25 @@ internal sealed class HeaderReader
     }
 
     /// <summary>Returns the part that a record refers to, and remembers it if the record gives it a number.</summary>
-    private static InboundPart? Find(InboundNumbers<InboundPart> numbers, in InboundReference reference)
+    private InboundPart? Find(InboundNumbers<InboundPart> numbers, in InboundReference reference)
     {
         var known = reference.Number == 0 ? null : numbers.Find(reference.Number);
         if (reference.IsSibling)
             return known?.Sibling(reference.Text);
         if (reference.IsNumberOnly || known?.Is(reference.Text) == true)
             return known;
+        if (reference is { Number: 0, Text.Length: <= Messaging.Envelope.MaximumNumberedLength })
+            return FindUnnumbered(reference.Text);
         var part = new InboundPart(reference.Text.ToArray());
         if (reference.Number != 0)
             numbers.Assign(reference.Number, part);
         return part;
+    }
+
+    /// <summary>A sender that has used up its numbers writes paths in full. Finding their actors each time is slow.</summary>
+    private InboundPart FindUnnumbered(ReadOnlySpan<byte> text)
+    {
+        ref var recent = ref (_unnumbered ??= new InboundPart?[MaximumUnnumbered])[Crc32C.Compute(text) % MaximumUnnumbered];
+        return recent?.Is(text) == true ? recent : recent = new InboundPart(text.ToArray());
     }
 }
