@@ -17,8 +17,6 @@ internal sealed class HeaderReader
     // Recent parts without a number, by their hash codes.
     private InboundPart?[]? _unnumbered;
 
-    public InboundNumbers<InboundPart> Headings => _headings;
-
     /// <summary>Reads an ordinary message whose header has only known numbers and short names, as almost all do.</summary>
     /// <returns>The length of the header; 0 for other records.</returns>
     public int ReadKnown(ReadOnlySpan<byte> bytes, out MessageParts parts)

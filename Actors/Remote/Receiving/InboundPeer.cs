@@ -70,8 +70,6 @@ internal sealed class InboundPeer
             Remoting.Core.Counters.Count(Verdict.BadEnvelope);
             return;
         }
-        if (message.Payload.Length >= SideLanes.LargeMessage)
-            Remoting.Callers.OnLargeMessage(Remoting.Core.Clock.Now);
         var lane = LaneOf(message.Channel).Queue;
         lane.Add(message);
         AddFollowing(lane);
