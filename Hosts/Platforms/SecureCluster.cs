@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using ActorUdp.Cli.Clusters;
 using ActorUdp.Cli.Processes;
 using ActorUdp.Security;
@@ -14,17 +12,19 @@ internal static class SecureCluster
     /// <param name="command">Starts this program there.</param>
     public static async Task<int> RunAsync(string platform, string[] command)
     {
-        // Wine can't create the ECDSA keys of a secret.
-        var hasSecret = platform != "win-x64";
+        if (platform == "win-x64")
+        {
+            Console.WriteLine($"{platform}: the TCP transport is left out, because Wine can't use the keys of certificates");
+            return 0;
+        }
         var folder = Directory.CreateTempSubdirectory("actorudp-platforms-").FullName;
         var (file, old, next) = (Path.Combine(folder, "secret"), Secret.Create(), Secret.Create());
         await File.WriteAllLinesAsync(file, [old, next]);
-        var keys = hasSecret ? $"secret-file = \"{file}\"" : $"mode = accept, certificate.path = \"{WriteCertificate(folder)}\"";
         var options = new MemberOptions(Settings: $$"""
             akka { loglevel = INFO, extensions = ["ActorUdp.Platforms.ClusterNode, ActorUdp.Platforms"] }
             akka { logger-startup-timeout = 60 s, remote { startup-timeout = 60 s, dot-netty.tcp.connection-timeout = 60 s } }
             akka.cluster.failure-detector.acceptable-heartbeat-pause = 60 s
-            actor-udp { path = tcp, handshake-timeout = 30 s, tls { refresh-interval = 500 ms, {{keys}} } }
+            actor-udp { path = tcp, handshake-timeout = 30 s, tls { refresh-interval = 500 ms, secret-file = "{{file}}" } }
             """);
         using var cluster = new ProcessCluster(options, CancellationToken.None);
         var own = new Member("the Linux node", options) { Program = NodeProcess.ProgramOf<ClusterNode>("node") };
@@ -33,15 +33,12 @@ internal static class SecureCluster
         try
         {
             await cluster.StartAsync(own, other);
-            if (hasSecret)
-            {
-                await File.WriteAllLinesAsync(file, [next, old]);
-                await own.SeesAsync("Log", $"All connections now have TLS ({Secret.Read(next, file).Item2.Names[0]})");
-            }
+            await File.WriteAllLinesAsync(file, [next, old]);
+            await own.SeesAsync("Log", $"All connections now have TLS ({Secret.Read(next, file).Item2.Names[0]})");
             var sent = await other.DoAsync("send-large", ("to", own.Address), ("seconds", 0));
             ProcessCluster.Require((int)sent["damaged"]! == 0, "a large message has changed");
             await other.Process.EndAsync();
-            Console.WriteLine($"{platform}: the TCP transport works {(hasSecret ? "while the secret changes" : "without TLS")}");
+            Console.WriteLine($"{platform}: the TCP transport works while the secret changes");
             return 0;
         }
         catch (NodeProcessException e)
@@ -53,16 +50,5 @@ internal static class SecureCluster
         {
             Directory.Delete(folder, recursive: true);
         }
-    }
-
-    private static string WriteCertificate(string folder)
-    {
-        using var key = RSA.Create(2048);
-        using var certificate = new CertificateRequest("CN=node", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
-            .CreateSelfSigned(DateTimeOffset.Now.AddDays(-1), DateTimeOffset.Now.AddDays(1));
-        File.WriteAllText(Path.Combine(folder, "ca.crt"), certificate.ExportCertificatePem());
-        File.WriteAllBytes(
-            Path.Combine(folder, "node.pfx"), certificate.ExportPkcs12(Pkcs12ExportPbeParameters.Pkcs12TripleDesSha1, ""));
-        return folder;
     }
 }
