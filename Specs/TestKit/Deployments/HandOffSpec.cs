@@ -15,6 +15,7 @@ public sealed class HandOffSpec
     private static readonly TimeSpan _slow = TimeSpan.FromMilliseconds(300);
 
     private readonly Placement _placement = new("b");
+    private string _owner = "b";
 
     public static TheoryData<bool> Settings => [true, false];
 
@@ -173,6 +174,9 @@ public sealed class HandOffSpec
     public async Task An_entity_that_does_not_finish_is_named_and_the_shard_moves()
     {
         using var metrics = new CollectedMetrics();
+
+        // Metrics only tell nodes apart by their addresses, and other specs run at the same time.
+        _placement.MoveTo(_owner = "unfinished");
         await using var cluster = await Start("");
         cluster.Database.Delay = TimeSpan.FromMinutes(1);
         cluster.Send("p", 0, EntityKind.Stashing, count: 2);
@@ -182,9 +186,9 @@ public sealed class HandOffSpec
 
         Assert.InRange((cluster.Network.Elapsed - start).TotalSeconds, 3, 6);
         Assert.Contains(
-            "b: orders: Shard 0 must move, but the entities 0-Stashing haven't finished their messages within 3 s.",
+            "unfinished: orders: Shard 0 must move, but the entities 0-Stashing haven't finished their messages within 3 s.",
             Assert.Single(cluster.Warnings));
-        Assert.Equal([1], metrics.Recorded("actorudp.handoff.timeouts", cluster.Network["b"].Address));
+        Assert.Equal([1], metrics.Recorded("actorudp.handoff.timeouts", cluster.Network[_owner].Address));
     }
 
     [Fact]
@@ -249,18 +253,18 @@ public sealed class HandOffSpec
         await Move(cluster);
     });
 
-    private static async Task Warm(DeployedCluster cluster)
+    private async Task Warm(DeployedCluster cluster)
     {
         await cluster.Pass(TimeSpan.FromSeconds(3));
         cluster.Staying.ForEach(node => cluster.Send(node, 0, EntityKind.Plain));
         Assert.Empty(await cluster.Settle());
-        Assert.NotEmpty(cluster.Lives.On(cluster.Network["b"]));
+        Assert.NotEmpty(cluster.Lives.On(cluster.Network[_owner]));
     }
 
     private async Task<DeployedCluster> Start(string settings)
     {
         var cluster = new DeployedCluster(1, settings) { Placement = _placement };
-        await cluster.Start("a", "b", "c", "p");
+        await cluster.Start("a", _owner, "c", "p");
         await Warm(cluster);
         return cluster;
     }
@@ -282,7 +286,8 @@ public sealed class HandOffSpec
     {
         _placement.MoveTo("c");
         Assert.True(
-            await cluster.Pass(TimeSpan.FromSeconds(10), () => cluster.Lives.On(cluster.Network["b"]) is []), "It doesn't move.");
+            await cluster.Pass(TimeSpan.FromSeconds(10), () => cluster.Lives.On(cluster.Network[_owner]) is []),
+            "It doesn't move.");
         await cluster.Pass(TimeSpan.FromSeconds(1));
     }
 }

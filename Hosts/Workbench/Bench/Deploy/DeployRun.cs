@@ -19,7 +19,7 @@ internal sealed record DeployPlan(
 
     public int Shards { get; init; } = DefaultShards;
 
-    /// <summary>Whether shards remember their entities, in Akka's default store.</summary>
+    /// <summary>Whether shards remember their entities.</summary>
     public bool Remembers { get; init; }
 
     public int Entities => Math.Max(DeployRun.Entities, 3 * Shards);
@@ -104,6 +104,7 @@ internal sealed class DeployRun(ProcessCluster cluster, string durable, Cancella
             akka { loglevel = WARNING, cluster.roles = [worker] }
             akka.cluster.sharding { role = worker, rebalance-interval = 2 s, state-store-mode = {{plan.StateStore}} }
             akka.cluster.sharding.remember-entities = {{(plan.Remembers ? "on" : "off")}}
+            akka.cluster.sharding.distributed-data.durable.store-actor-class = "{{typeof(FileDurableStore).AssemblyQualifiedName}}"
             {{store.Settings}}
             {{(isUdp ? plan.Settings : "")}}
             """;
@@ -163,7 +164,7 @@ internal sealed class DeployRun(ProcessCluster cluster, string durable, Cancella
     private Member[] NewWorkers(int count) => [.. Enumerable.Range(cluster.Members.Count, count).Select(number => cluster.Add(
         change: all => all with
         {
-            Settings = $"{all.Settings}\nakka.cluster.sharding.distributed-data.durable.lmdb.dir = \"{durable}/{number}\"",
+            Settings = $"{all.Settings}\nakka.cluster.sharding.distributed-data.durable.folder = \"{durable}/{number}\"",
         }))];
 
     // As with a readiness probe, a new node gets work when its region has registered.

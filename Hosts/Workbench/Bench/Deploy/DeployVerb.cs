@@ -30,7 +30,7 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
         var shards = Verb.Number("--shards", $"For each type of entity. Default: {DeployPlan.DefaultShards}.", "N", 3, 10_000);
         var remembers = new Option<bool>("--remember-entities")
         {
-            Description = "Shards remember their entities. With ddata, each node keeps them in Akka's durable store.",
+            Description = "Shards remember their entities. With ddata, each node also writes them to its disk.",
         };
         var rivals = ListOption.Create(
             "--vs", "The transport to compare with, or none", SubjectNames.NameOf(Subject.Akka), "RIVAL", defaults.Rivals,
