@@ -46,7 +46,7 @@ internal sealed class Pod(string name, PodNetwork network, string networkNamespa
             WorkingDirectory = AppContext.BaseDirectory,
         };
         foreach ((var key, var value) in variables)
-            start.Environment[key] = value;
+            start.Environment[key] = value == $"{container.VolumeMounts?[0].MountPath}/secret" ? network.SecretFile : value;
 
         // Otherwise, ASP.NET Core logs four messages for each request.
         start.Environment["Logging__LogLevel__Microsoft"] = "Warning";

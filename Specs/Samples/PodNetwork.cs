@@ -25,6 +25,7 @@ internal sealed class PodNetwork : IDisposable
     public PodNetwork()
     {
         File.WriteAllText(Hosts, "127.0.0.1 localhost\n");
+        File.WriteAllText(SecretFile, ActorUdp.Security.Secret.Create());
         Create(_bridge).ForEach(tool => tool.Run());
         Ip($"-n {_bridge} link add bridge type bridge").Run();
         Ip($"-n {_bridge} link set bridge up").Run();
@@ -32,6 +33,9 @@ internal sealed class PodNetwork : IDisposable
 
     /// <summary>Takes the place of /etc/hosts.</summary>
     public string Hosts => _folder["hosts"];
+
+    /// <summary>Takes the place of the mounted secret.</summary>
+    public string SecretFile => _folder["secret"];
 
     /// <summary>The processes of all pods, including those that have ended.</summary>
     public ConcurrentBag<Pod> Processes { get; } = [];
