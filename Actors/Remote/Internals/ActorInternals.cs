@@ -66,7 +66,7 @@ internal static class ActorInternals
         var hasTimer = status == Open && HasSingleTimer(instance);
         Interlocked.MemoryBarrier();
         var runs = status != Open || StatusOf(mailbox) != Open || cell.CurrentEnvelopeId != turns;
-        return new(turns, runs, queued, stashed, writes, hasTimer);
+        return new(turns, runs, queued, stashed, writes, hasTimer, IsOwn: actor.Equals(cell.Sender));
     }
 
     private static FieldInfo[] FieldsOf(Type actor) =>

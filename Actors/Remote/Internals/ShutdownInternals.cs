@@ -17,8 +17,7 @@ internal static class ShutdownInternals
     ];
 
     /// <summary>
-    /// Inserts a phase directly before another one. Settings couldn't, because the application may have changed the order. Call it
-    /// before other threads add tasks.
+    /// Inserts a phase directly before another one. Settings couldn't, because the application may have changed the order.
     /// </summary>
     /// <param name="shutdown">The shutdown.</param>
     /// <param name="name">The new phase.</param>
@@ -26,10 +25,18 @@ internal static class ShutdownInternals
     /// <param name="limit">How many nanoseconds its task needs at most.</param>
     public static void AddPhase(CoordinatedShutdown shutdown, string name, string next, long limit)
     {
-        var ordered = HandOffInternals.Read<List<string>>(shutdown, Ordered);
-        HandOffInternals.Read<IDictionary>(shutdown, Phases)[name] = NewPhase(limit);
-        HandOffInternals.Read<HashSet<string>>(shutdown, Known).Add(name);
-        ordered.Insert(ordered.IndexOf(next), name);
+        Change<IDictionary>(Phases, phases => phases[name] = NewPhase(limit));
+        Change<HashSet<string>>(Known, known => known.Add(name));
+        Change<List<string>>(Ordered, ordered => ordered.Insert(ordered.IndexOf(next), name));
+
+        // On a copy, because other threads may be reading.
+        void Change<T>(string member, Action<T> change)
+        {
+            var field = typeof(CoordinatedShutdown).GetField(member, AkkaEntry.Any)!;
+            var copy = (T)Activator.CreateInstance(field.FieldType, field.GetValue(shutdown))!;
+            change(copy);
+            field.SetValue(shutdown, copy);
+        }
     }
 
     private static object? NewPhase(long limit) => Activator.CreateInstance(

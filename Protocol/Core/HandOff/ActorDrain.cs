@@ -7,8 +7,9 @@ namespace ActorUdp.Protocol;
 /// <param name="Stashed">The messages in its stashes.</param>
 /// <param name="Writes">The events that its journal hasn't confirmed.</param>
 /// <param name="HasTimer">Whether it has a timer that doesn't repeat.</param>
+/// <param name="IsOwn">Whether it has sent its latest message to itself.</param>
 internal readonly record struct ActorLoad(
-    int Turns, bool IsRunning = false, int Queued = 0, int Stashed = 0, int Writes = 0, bool HasTimer = false)
+    int Turns, bool IsRunning = false, int Queued = 0, int Stashed = 0, int Writes = 0, bool HasTimer = false, bool IsOwn = false)
 {
     public int Work => Queued + Stashed + Writes;
 }
@@ -130,7 +131,8 @@ internal sealed class ActorDrain<TActor>(
                 _busySince = (now, load);
             BusyPolls = load.IsRunning || load.Work > 0 || (load.HasTimer && now - _turnAt < Grace) ? BusyPolls + 1 : 0;
             Loops = BusyPolls > 0 && now - _busySince.At >= Grace
-                && load.Turns - _busySince.Load.Turns >= _busySince.Load.Work + (_writes ? LoopTurnsOfWriter : LoopTurns);
+                && (load is { IsOwn: true, Work: 0 }
+                    || load.Turns - _busySince.Load.Turns >= _busySince.Load.Work + (_writes ? LoopTurnsOfWriter : LoopTurns));
             Load = load;
         }
 

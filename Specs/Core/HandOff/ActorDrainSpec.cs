@@ -16,6 +16,10 @@ public sealed class ActorDrainSpec
     public void A_loop_is_not_awaited() => Assert.Equal((500, true), Drain(at => new(at / 100, IsRunning: true)));
 
     [Fact]
+    public void A_long_poll_of_a_child_is_not_awaited() =>
+        Assert.Equal((500, true), Drain(_ => default, _ => new(0, IsRunning: true, IsOwn: true)));
+
+    [Fact]
     public void A_loop_of_writes_is_not_awaited() => Assert.Equal((500, true), Drain(at => new(at / 10, Writes: 1)));
 
     [Fact]

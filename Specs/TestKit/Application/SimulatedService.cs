@@ -50,6 +50,7 @@ internal sealed class SimulatedService(int seed, string settings = "") : IAsyncD
             """).System;
         _database.Attach(system);
         Note(name, "starts");
+        system.RegisterOnTermination(() => OnEnded(name));
         var listener = system.ActorOf(Props.Create(() => new Listener(this, name)));
         system.EventStream.Subscribe(listener, typeof(Warning));
         system.EventStream.Subscribe(listener, typeof(Error));
@@ -90,16 +91,7 @@ internal sealed class SimulatedService(int seed, string settings = "") : IAsyncD
 
     public bool IsShuttingDown(string name) => CoordinatedShutdown.Get(Network[name].System).ShutdownReason is not null;
 
-    public Task HasEnded(params string[] names)
-    {
-        var running = names.ToList();
-        return Until(() =>
-        {
-            running.FindAll(name => !Network[name].IsRunning).ForEach(OnEnded);
-            running.RemoveAll(name => !Network[name].IsRunning);
-            return running is [];
-        });
-    }
+    public Task HasEnded(params string[] names) => Until(() => !names.Any(name => Network[name].IsRunning));
 
     public void Note(string node, object text) => Log.Enqueue($"{Network.Elapsed.TotalSeconds:0.00} s, {node}: {text}");
 
@@ -122,7 +114,6 @@ internal sealed class SimulatedService(int seed, string settings = "") : IAsyncD
 
     private void OnEnded(string name)
     {
-        _staying.RemoveAll(service => service.Node == name);
         Note(name, "has ended");
         _entries.Enqueue(new Entry(Step.NodeEnded, Now, name));
     }

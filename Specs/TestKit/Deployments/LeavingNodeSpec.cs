@@ -113,6 +113,47 @@ public sealed class LeavingNodeSpec
         await IsFlawless();
     }
 
+    /// <summary>The proxy of another node stands for an entity there that passes the question on.</summary>
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_singleton_may_wait_for_another_one(bool throughOtherNode)
+    {
+        await using var cluster = await Start();
+        var (inner, outer) = (new Dictionary<string, IActorRef>(), new Dictionary<string, IActorRef>());
+        foreach (var node in cluster.Staying.Select(name => cluster.Network[name]))
+        {
+            var around = cluster.SurroundingsOf("outer", node);
+            var proxy = () => inner[throughOtherNode ? "p" : node.Name];
+            inner[node.Name] = StartSingleton(node, "inner", Props.Create<Akka.TestKit.TestActors.SimpleEchoActor>());
+            outer[node.Name] = StartSingleton(node, "outer", Props.Create(() => new Asking(proxy, around, cluster.Network.Clock)));
+        }
+        await cluster.Pass(TimeSpan.FromSeconds(3));
+        cluster.Send("p", OfSingleton, EntityKind.Plain, count: 5, outer["p"]);
+
+        cluster.Leave("a");
+        await cluster.AllHaveLeft();
+
+        await IsFlawless();
+        Assert.InRange(cluster.LongestWait.TotalSeconds, 0, throughOtherNode ? 3 : 0.7);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task The_last_node_waits_for_nothing()
+    {
+        await using var cluster = _cluster = new DeployedCluster(1, "") { Placement = new("a"), OnNode = StartActors };
+        await cluster.Start("a");
+        cluster.Network["a"].System.ActorOf(Props.Create(() => new Source(this, "a", null)));
+        await cluster.Pass(TimeSpan.FromSeconds(1));
+
+        cluster.Leave("a");
+
+        // Akka's manager stops a singleton without a successor after one second.
+        Assert.True(await cluster.Pass(TimeSpan.FromSeconds(1.3), () => !cluster.Network["a"].IsRunning));
+    }
+
     [Fact]
     [Trait("Category", "Slow")]
     public async Task The_singleton_gets_its_messages_while_the_leave_is_stuck()
@@ -194,6 +235,16 @@ public sealed class LeavingNodeSpec
         Assert.Empty(cluster.Lives.Duplicates);
     }
 
+    private static IActorRef StartSingleton(SimulatedNode node, string name, Props props)
+    {
+        var system = node.System;
+        var settings = ClusterSingletonManagerSettings.Create(system).WithRole("worker");
+        if (node.Name != "p")
+            system.ActorOf(ClusterSingletonManager.Props(props, settings), name);
+        var proxy = ClusterSingletonProxy.Props($"/user/{name}", ClusterSingletonProxySettings.Create(system).WithRole("worker"));
+        return system.ActorOf(proxy, $"{name}-proxy");
+    }
+
     private void TellSingleton(string from, int count = 1) =>
         _cluster.Send(from, OfSingleton, EntityKind.Persistent, count, _proxies[from]);
 
@@ -221,13 +272,10 @@ public sealed class LeavingNodeSpec
     private void StartActors(SimulatedNode node)
     {
         var system = node.System;
-        _proxies[node.Name] = system.ActorOf(
-            ClusterSingletonProxy.Props("/user/one", ClusterSingletonProxySettings.Create(system).WithRole("worker")), "proxy");
+        var singleton = Entities.PropsOf("one-Persistent", _cluster.SurroundingsOf("singleton", node));
+        _proxies[node.Name] = StartSingleton(node, "one", singleton);
         if (node.Name == "p")
             return;
-        var singleton = Entities.PropsOf("one-Persistent", _cluster.SurroundingsOf("singleton", node));
-        system.ActorOf(
-            ClusterSingletonManager.Props(singleton, ClusterSingletonManagerSettings.Create(system).WithRole("worker")), "one");
         ClusterSharding.Get(system).Start(
             Savers, Props.Create(() => new Saver(_saved)), ClusterShardingSettings.Create(system),
             HashCodeMessageExtractor.Create(1, _ => null), _cluster.Placement!, "stop");
@@ -247,6 +295,16 @@ public sealed class LeavingNodeSpec
             spec._cluster.Send(node, 0, EntityKind.Plain, to: region);
             spec.TellSingleton(node);
         }
+    }
+
+    private sealed class Asking(Func<IActorRef> other, Surroundings around, TimeProvider time) : UntypedActor
+    {
+        protected override void OnReceive(object message) => RunTask(async () =>
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(100), time);
+            await other().Ask("question");
+            around.OnProcessed((Command)message);
+        });
     }
 
     /// <summary>Works for 2.5 s, and needs 8.5 of Akka's 9 s to stop.</summary>

@@ -11,6 +11,18 @@ internal sealed class LocalSingletons
 
     public IEnumerable<Manager> Running => Managers.Where(manager => manager.Singleton is not null);
 
+    /// <summary>Whether a singleton or one of its descendants runs on this thread.</summary>
+    public bool IsCalling
+    {
+        get
+        {
+            var path = InternalCurrentActorCellKeeper.Current?.Self.Path.Parent;
+            while (path is not null && !Managers.Any(manager => manager.Actor.Path.Equals(path)))
+                path = path.Parent;
+            return path is not null;
+        }
+    }
+
     /// <summary>A manager is being created.</summary>
     public void Add(IInternalActorRef parent, string name, string? role) => ImmutableInterlocked.Update(
         ref _managers, all => all.RemoveAll(old => old.HasStopped || (old.Name == name && old.Parent.Equals(parent)))

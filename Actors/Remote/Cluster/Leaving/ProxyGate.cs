@@ -10,7 +10,7 @@ namespace ActorUdp.Remote;
 internal sealed class ProxyGate(HandOffContext context, IActorRef proxy, Relay relay) : MailboxGate(context, proxy)
 {
     private const string Search = "actor-udp-successor", Fence = "actor-udp-singleton";
-    private const long SearchInterval = 50 * MonotonicNanos.PerMillisecond;
+    private const long SearchInterval = 50 * MonotonicNanos.PerMillisecond, GossipInterval = 6 * SearchInterval;
 
     private readonly ProxyHold _hold = new();
     private readonly List<Envelope> _held = [];
@@ -19,8 +19,8 @@ internal sealed class ProxyGate(HandOffContext context, IActorRef proxy, Relay r
     // For each node that leaves: whether it still waits for this proxy.
     private readonly Dictionary<Address, bool> _leaving = [];
     private volatile bool _isHolding;
-    private bool _isFencing;
-    private long _searchAt = long.MinValue;
+    private bool _isFencing, _holdsForSingleton;
+    private long _searchAt = long.MinValue, _gossipAt = long.MaxValue;
     private IActorRef? _last;
     private Type? _ordinary;
 
@@ -61,8 +61,21 @@ internal sealed class ProxyGate(HandOffContext context, IActorRef proxy, Relay r
         if (HandOffInternals.OfApplication(message) is not { } content)
             return OnControl(message);
         _ordinary = ReferenceEquals(content, message) ? message.GetType() : null;
-        if (!IsWaiting || (!_isHolding && !_isStale))
+        var isFree = !IsWaiting || (!_isHolding && !_isStale);
+        if (message is OfSingleton)
+        {
+            // The singletons of this node finish together, so they must reach each other.
+            _holdsForSingleton |= !isFree && (State.Singleton is null or RemoteActorRef || !Context.Membership.IsUp);
+            if (!_holdsForSingleton)
+            {
+                Release(new(content, envelope.Sender));
+                return false;
+            }
+        }
+        else if (isFree)
+        {
             return true;
+        }
         _held.Add(new(content, envelope.Sender));
         if (_isStale || _held.Count >= HandOffLimits.Held)
             Poll();
@@ -94,8 +107,16 @@ internal sealed class ProxyGate(HandOffContext context, IActorRef proxy, Relay r
         }
         if (_isHolding && now.Value >= _searchAt)
         {
-            _searchAt = now.Value + SearchInterval;
+            _searchAt = now.Value + MonotonicNanos.PerSecond;
             members.Select(next!, State.Path).Tell(new Identify(Search), Self);
+        }
+
+        // After Cluster.Leave, the shutdown only begins when all members know. Until then, their proxies wait.
+        if (_isHolding && now.Value >= _gossipAt && host == members.Cluster.SelfAddress
+            && !Context.Singletons.Running.Any(one => one.Singleton is { } own && ActorInternals.HasWorkOutsideMailbox(own)))
+        {
+            _gossipAt = now.Value + GossipInterval;
+            members.Gossip();
         }
     }
 
@@ -114,8 +135,11 @@ internal sealed class ProxyGate(HandOffContext context, IActorRef proxy, Relay r
                 _requests.RemoveAll(request => request.Done.TrySetResult());
                 return false;
             case ActorIdentity { MessageId: Search, Subject: var found }:
+                _searchAt = Context.Now.Value + SearchInterval;
                 return found is not null && !found.Equals(State.Singleton);
             case ClusterEvent.IMemberEvent { Member: { Status: MemberStatus.Leaving or MemberStatus.Exiting } member }:
+                if (member.Status == MemberStatus.Leaving && !relay.IsArmed && member.Address == Context.Membership.Cluster.SelfAddress)
+                    _gossipAt = Context.Now.Value + GossipInterval;
                 OnStep(member.Address, waits: false);
                 break;
             case ClusterEvent.MemberRemoved when relay.IsArmed && Context.Membership.Cluster.IsTerminated:
@@ -163,6 +187,7 @@ internal sealed class ProxyGate(HandOffContext context, IActorRef proxy, Relay r
             letters.Tell(new DeadLetter(held.Message, TracedSender.Remove(held.Sender) ?? letters, Self), ActorRefs.NoSender);
         _held[excess..].ForEach(Release);
         _held.Clear();
+        _holdsForSingleton = false;
     }
 
     private void BeginRelay()
@@ -171,6 +196,9 @@ internal sealed class ProxyGate(HandOffContext context, IActorRef proxy, Relay r
         _held.Clear();
         _isHolding = false;
     }
+
+    /// <summary>A message that a singleton of this node sends while it finishes its requests.</summary>
+    public sealed record OfSingleton(object Message) : IWrappedMessage, INoSerializationVerificationNeeded;
 
     /// <summary>A node will hand its singletons over. It is done when this proxy's messages to them have arrived.</summary>
     public sealed record HostLeaves(Address Host, TaskCompletionSource Done) : IGateMessage;

@@ -70,10 +70,13 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
     /// <summary>A message for the actor, once this is armed.</summary>
     public void Tell(object message, IActorRef? sender)
     {
+        var isOfSingleton = !_isRegion && !_context.Departure.IsReadyToExit && _context.Singletons.IsCalling;
         lock (_lock)
         {
-            if (!(_isOn || Actor.Cell.IsTerminated) || HandOffInternals.OfApplication(message) is not { } content)
+            if (HandOffInternals.OfApplication(message) is not { } content)
                 Actor.Cell.SendMessage(sender!, message);
+            else if (!_isOn && !Actor.Cell.IsTerminated)
+                Actor.Cell.SendMessage(sender!, isOfSingleton ? new ProxyGate.OfSingleton(content) : message);
             else
                 _route.Add(new(content, _context.Remoting.Traces is null ? sender : TracedSender.Add(sender, content)), false);
         }
@@ -150,7 +153,7 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
             sender.Tell(new ActorIdentity(fence.MessageId, null), ActorRefs.NoSender);
             return;
         }
-        if (!_hasWarned)
+        if (!_hasWarned && !HandOffInternals.IsStartEntity(message.Message))
         {
             _hasWarned = true;
             _context.Remoting.Log.Warning(
