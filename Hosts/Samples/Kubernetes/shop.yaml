@@ -28,6 +28,28 @@ spec:
       port: 80
       targetPort: http
 ---
+# Only the pods themselves reach Akka's port.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: shop
+spec:
+  podSelector:
+    matchLabels:
+      app: shop
+  policyTypes: [Ingress]
+  ingress:
+    - ports:
+        - port: 8080
+    - from:
+        - podSelector:
+            matchLabels:
+              app: shop
+      ports:
+        - port: 9000
+        - port: 9000
+          protocol: UDP
+---
 # While machines are drained, only one pod stops at a time.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -57,9 +79,36 @@ spec:
         app: shop
     spec:
       terminationGracePeriodSeconds: 90
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1654 # The user app of .NET's images.
+        fsGroup: 1654
+        seccompProfile:
+          type: RuntimeDefault
+      volumes:
+        # Create it first, so that no two clusters have the same one:
+        #   actorudp secret | kubectl create secret generic shop --from-file=secret=/dev/stdin
+        - name: secret
+          secret:
+            secretName: shop
+            defaultMode: 288 # 0440
+        - name: tmp
+          emptyDir: {}
       containers:
         - name: shop
           image: registry.example.com/shop:1
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - name: secret
+              mountPath: /etc/actorudp
+              readOnly: true
+            - name: tmp
+              mountPath: /tmp
           ports:
             - name: http
               containerPort: 8080
@@ -73,6 +122,8 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: ActorUdp__Tls__SecretFile
+              value: /etc/actorudp/secret
             - name: Akka__Remote__PublicHostName
               value: $(POD_NAME).shop
             - name: Akka__Remote__Port
