@@ -18,14 +18,18 @@ public sealed class FirstMessageSpec : TlsNodesSpec
         var log = new AkkaTestKit(busy).CreateTestProbe();
         busy.EventStream.Subscribe(log, typeof(Warning));
 
-        // Akka's own handshake is the second one. It only ends after three more checks of the port.
-        var handshakes = 0;
-        var slow = new DotNettySslSetup(tls.Certificate, false, true, (_, _, _, _, _) =>
+        // Akka's own handshake follows a check of the port, and has another logger. It only ends after three more checks.
+        var (ofChecks, checks, isHeld) = ((ILoggingAdapter?)null, 0, false);
+        var slow = new DotNettySslSetup(tls.Certificate, false, true, (_, _, _, _, logger) =>
         {
-            var number = Interlocked.Increment(ref handshakes);
-            if (number == 5)
+            if ((ofChecks ??= logger) != logger)
+            {
+                Volatile.Write(ref isHeld, true);
+                return isFree.Wait(Patience);
+            }
+            if (Volatile.Read(ref isHeld) && Interlocked.Increment(ref checks) == 3)
                 isFree.Set();
-            return number != 2 || isFree.Wait(Patience);
+            return true;
         });
         var node = Start(Remoting.Udp, "akka.remote.retry-gate-closed-for = 100 ms", slow);
 
@@ -38,6 +42,7 @@ public sealed class FirstMessageSpec : TlsNodesSpec
             isFree.Set();
         }
 
+        Assert.True(isHeld);
         Assert.False(log.HasMessages);
     }
 
