@@ -30,7 +30,8 @@ public class RateBenchSpec(BenchProcesses processes)
     public async Task The_page_has_all_transports_and_its_conditions()
     {
         var tiny = BenchProcesses.TinyRemote;
-        var records = await new RecordBench(tiny, [MessageFormat.Default], [BenchProcesses.Tiny(RecordPart.AskRecord)]).RunAsync(processes.Run);
+        RecordPart[] parts = [BenchProcesses.Tiny(RecordPart.AskRecord), RecordPart.WithEntities[^1]];
+        var records = await new RecordBench(tiny, [MessageFormat.Default], parts).RunAsync(processes.Run);
         var latency = await RateBench.RunAsync(processes.Run, tiny, rates: []);
         var idle = new IdleFigures(TimeSpan.Zero, CoreShare: 0.01, MemoryBytes: 80 << 20);
         TimeSpan[] crashes = [TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(48)];
@@ -38,6 +39,7 @@ public class RateBenchSpec(BenchProcesses processes)
 
         var page = new ComparePage(WebSettings.Describe(), records, latency, [idle, idle], crashes, replacements).ToMarkdown();
 
+        Assert.Matches(@"\| Sharding: 20 callers get lists of 200 records( \|[^|]+ µs){3} \| [\d.]+ × \|", page);
         Assert.Equal([Subject.AkkaUdp, Subject.Akka, Subject.Orleans], latency.Results.Where(r => r.Rate == latency.Half).Select(r => r.Transport));
         Assert.DoesNotContain(latency.Results, r => r.Transport == Subject.Akka && r.Rate > 2 * latency.Half);
         Assert.All(latency.Results, r => Assert.Equal(Math.Max((long)(r.Rate * tiny.Time.TotalSeconds), 1), r.Medians.Count));
