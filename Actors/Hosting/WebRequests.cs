@@ -9,8 +9,8 @@ using Microsoft.Extensions.Options;
 namespace ActorUdp.Hosting;
 
 /// <summary>
-/// Lets the web server finish its open requests before the node leaves. At SIGTERM, Akka would otherwise shut down first, and only
-/// then let .NET's host see the signal.
+/// Lets the web server finish its open requests before the node leaves. At SIGTERM, Akka would otherwise shut down first, and
+/// only then let .NET's host see the signal.
 /// </summary>
 internal static class WebRequests
 {

@@ -40,5 +40,6 @@ internal static class ShutdownInternals
     }
 
     private static object? NewPhase(long limit) => Activator.CreateInstance(
-        AkkaEntry.FindType(Phase)!, [null, TimeSpan.FromTicks(limit / TimeSpan.NanosecondsPerTick) + TimeSpan.FromSeconds(1), true]);
+        AkkaEntry.FindType(Phase)!,
+        [null, TimeSpan.FromTicks(limit / TimeSpan.NanosecondsPerTick) + TimeSpan.FromSeconds(1), true]);
 }

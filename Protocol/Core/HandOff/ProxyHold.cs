@@ -15,8 +15,8 @@ internal enum SingletonHost
 }
 
 /// <summary>
-/// Decides when a singleton's proxy holds messages back: from the news that the host leaves, until the next singleton is found. At
-/// each limit, the proxy gets all of them, and does what it would have done without this class. Pure.
+/// Decides when a singleton's proxy holds messages back: from the news that the host leaves, until the next singleton is found.
+/// At each limit, the proxy gets all of them, and does what it would have done without this class. Pure.
 /// </summary>
 internal sealed class ProxyHold
 {

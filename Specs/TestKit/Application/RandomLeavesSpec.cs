@@ -6,8 +6,8 @@ using Xunit.Abstractions;
 namespace ActorUdp.Specs.TestKit.Application;
 
 /// <summary>
-/// One or two nodes of the ordinary application leave. The seed determines settings, delays, nodes and moments. The seeds are those
-/// of <see cref="RandomDeploymentsSpec"/>.
+/// One or two nodes of the ordinary application leave. The seed determines settings, delays, nodes and moments. The seeds are
+/// those of <see cref="RandomDeploymentsSpec"/>.
 /// </summary>
 [Trait("Category", "Slow")]
 public sealed class RandomLeavesSpec(ITestOutputHelper output)

@@ -50,8 +50,7 @@ internal sealed class SimulatedService(int seed, string settings = "") : IAsyncD
             """).System;
         _database.Attach(system);
         Note(name, "starts");
-        system.RegisterOnTermination(() => OnEnded(name));
-        var listener = system.ActorOf(Props.Create(() => new Listener(this, name)));
+        var listener = ((ExtendedActorSystem)system).SystemActorOf(Props.Create(() => new Listener(this, name)), "listener");
         system.EventStream.Subscribe(listener, typeof(Warning));
         system.EventStream.Subscribe(listener, typeof(Error));
         Cluster.Get(system).Subscribe(listener, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
@@ -126,6 +125,9 @@ internal sealed class SimulatedService(int seed, string settings = "") : IAsyncD
 
     private sealed class Listener(SimulatedService service, string node) : UntypedActor
     {
+        // Not RegisterOnTermination, which runs on the thread pool while virtual time continues.
+        protected override void PostStop() => service.OnEnded(node);
+
         protected override void OnReceive(object message)
         {
             if (message is LogEvent entry)

@@ -127,7 +127,8 @@ public sealed class LeavingNodeSpec
             var around = cluster.SurroundingsOf("outer", node);
             var proxy = () => inner[throughOtherNode ? "p" : node.Name];
             inner[node.Name] = StartSingleton(node, "inner", Props.Create<Akka.TestKit.TestActors.SimpleEchoActor>());
-            outer[node.Name] = StartSingleton(node, "outer", Props.Create(() => new Asking(proxy, around, cluster.Network.Clock)));
+            outer[node.Name] =
+                StartSingleton(node, "outer", Props.Create(() => new Asking(proxy, around, cluster.Network.Clock)));
         }
         await cluster.Pass(TimeSpan.FromSeconds(3));
         cluster.Send("p", OfSingleton, EntityKind.Plain, count: 5, outer["p"]);

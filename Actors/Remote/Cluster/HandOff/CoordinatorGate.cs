@@ -1,6 +1,8 @@
 namespace ActorUdp.Remote;
 
-/// <summary>A coordinator whose node leaves begins no moves. Its successor wouldn't know about a shard that is half moved.</summary>
+/// <summary>
+/// A coordinator whose node leaves begins no moves. Its successor wouldn't know about a shard that is half moved.
+/// </summary>
 internal sealed class CoordinatorGate(HandOffContext context, IActorRef coordinator) : MailboxGate(context, coordinator)
 {
     /// <summary>Whether a shard is moving, or requests wait. Any thread.</summary>

@@ -146,7 +146,8 @@ internal sealed class Departure(HandOffContext context)
         var all = ActorRefs.Nobody;
         var drain = new ActorDrain<IActorRef>(
             actor => actor == all ? own : ActorInternals.ChildrenOf(actor), ActorInternals.LoadOf, context.Now);
-        await WhileUpAsync(() => IsBlocked() || drain.Poll([all], kept: 0, context.Now), start + SingletonLimit - context.Now.Value);
+        await WhileUpAsync(
+            () => IsBlocked() || drain.Poll([all], kept: 0, context.Now), start + SingletonLimit - context.Now.Value);
         foreach (var singleton in own)
         {
             if (drain.Busy.Count > 0 && ActorInternals.HasWorkOutsideMailbox(singleton))
@@ -159,7 +160,8 @@ internal sealed class Departure(HandOffContext context)
         bool IsBlocked() => awaits.Any(own, context.Now) && !own.Any(ActorInternals.HasWorkOutsideMailbox);
 
         void Report(HandOffWait wait, IActorRef singleton, string problem) =>
-            context.OnTimeout(wait, singleton.Path.Parent, null, $"The singleton must move, but {problem}", context.Now.Value - start);
+            context.OnTimeout(
+                wait, singleton.Path.Parent, null, $"The singleton must move, but {problem}", context.Now.Value - start);
     }
 
     /// <summary>Whether an older node is handing over the singletons of a role, or this node is about to start them.</summary>

@@ -20,7 +20,8 @@ internal sealed class Membership(UdpRemoting remoting)
     public bool AreAllReachable => Cluster.State.Unreachable.Count == 0;
 
     /// <summary>Whether an unreachable member keeps the leader from making others Exiting.</summary>
-    public bool IsStuck => Cluster.State.Unreachable.Any(member => member.Status is not (MemberStatus.Down or MemberStatus.Exiting));
+    public bool IsStuck =>
+        Cluster.State.Unreachable.Any(member => member.Status is not (MemberStatus.Down or MemberStatus.Exiting));
 
     /// <summary>
     /// Whether no other node can be counting down to start this node's actors. An exiting node is removed without being downed,

@@ -5,8 +5,8 @@ using Akka.Cluster;
 namespace ActorUdp.Remote;
 
 /// <summary>
-/// Asks the <see cref="NodeGate"/> of other members. A member stays Up while it moves its shards, so only its answer shows that it
-/// leaves, too. Thread-safe.
+/// Asks the <see cref="NodeGate"/> of other members. A member stays Up while it moves its shards, so only its answer shows that
+/// it leaves, too. Thread-safe.
 /// </summary>
 internal sealed class Neighbours(HandOffContext context)
 {

@@ -3,7 +3,9 @@ using Akka.Cluster;
 
 namespace ActorUdp.Remote;
 
-/// <summary>Answers the questions of leaving nodes. They are <c>Identify</c>, so Akka answers for a node without this gate.</summary>
+/// <summary>
+/// Answers the questions of leaving nodes. They are <c>Identify</c>, so Akka answers for a node without this gate.
+/// </summary>
 internal sealed class NodeGate(HandOffContext context, IActorRef self) : MailboxGate(context, self)
 {
     public const string Name = "actor-udp-leave";

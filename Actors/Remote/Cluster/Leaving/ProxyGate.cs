@@ -138,7 +138,8 @@ internal sealed class ProxyGate(HandOffContext context, IActorRef proxy, Relay r
                 _searchAt = Context.Now.Value + SearchInterval;
                 return found is not null && !found.Equals(State.Singleton);
             case ClusterEvent.IMemberEvent { Member: { Status: MemberStatus.Leaving or MemberStatus.Exiting } member }:
-                if (member.Status == MemberStatus.Leaving && !relay.IsArmed && member.Address == Context.Membership.Cluster.SelfAddress)
+                var isSelf = member.Address == Context.Membership.Cluster.SelfAddress;
+                if (isSelf && member.Status == MemberStatus.Leaving && !relay.IsArmed)
                     _gossipAt = Context.Now.Value + GossipInterval;
                 OnStep(member.Address, waits: false);
                 break;
@@ -178,8 +179,8 @@ internal sealed class ProxyGate(HandOffContext context, IActorRef proxy, Relay r
         if (excess > 0)
         {
             Context.Remoting.Log.Warning(
-                "{Recipient} hasn't found the next singleton, so messages may be lost. {Count} don't fit into its buffer, and are "
-                    + "dead letters (docs/deployments.md).",
+                "{Recipient} hasn't found the next singleton, so messages may be lost. {Count} don't fit into its buffer, "
+                    + "and are dead letters (docs/deployments.md).",
                 Self.Path.ToStringWithoutAddress(), excess);
         }
         var letters = Cell.System.DeadLetters;

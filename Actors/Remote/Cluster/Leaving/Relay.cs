@@ -130,7 +130,8 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
     {
         var members = _context.Membership.Others(_isRegion ? Role : null).Where(_context.Departure.Neighbours.Stays).ToArray();
         foreach (var member in members)
-            _context.Membership.Select(member.Address, _targets).Tell(new Identify($"{Question}{number}{_subject}"), _answers.Value);
+            _context.Membership.Select(member.Address, _targets)
+                .Tell(new Identify($"{Question}{number}{_subject}"), _answers.Value);
         return members.Length;
     }
 
@@ -204,7 +205,8 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
             if (_isOn)
                 _route.Add(new(fence, sender), isEarlier: false);
             else
-                sender?.Tell(new ActorIdentity(fence.MessageId, Actor.Cell.IsTerminated && !_isArmed ? null : _inlet.Value), null);
+                sender?.Tell(
+                    new ActorIdentity(fence.MessageId, Actor.Cell.IsTerminated && !_isArmed ? null : _inlet.Value), null);
         }
     }
 

@@ -176,7 +176,8 @@ internal sealed class DeployRun(ProcessCluster cluster, string durable, Cancella
 
     private async Task ReplaceAsync(Member[] old)
     {
-        var names = string.Join(" and ", old.Select(node => node == cluster.Running[1] ? $"{node.Name} (the oldest)" : node.Name));
+        var names = string.Join(
+            " and ", old.Select(node => node == cluster.Running[1] ? $"{node.Name} (the oldest)" : node.Name));
         _timeline.BeginReplacement($"the leave of {names} begins");
 
         // The proxy sends the share of the missing workers, so that the total stays the same.
