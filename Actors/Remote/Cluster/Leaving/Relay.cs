@@ -129,9 +129,9 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
     int IRelayOutput<Envelope, IActorRef>.Search(long number)
     {
         var members = _context.Membership.Others(_isRegion ? Role : null).Where(_context.Departure.Neighbours.Stays).ToArray();
+        var question = new Identify($"{Question}{number}{_subject}");
         foreach (var member in members)
-            _context.Membership.Select(member.Address, _targets)
-                .Tell(new Identify($"{Question}{number}{_subject}"), _answers.Value);
+            _context.Membership.Select(member.Address, _targets).Tell(question, _answers.Value);
         return members.Length;
     }
 
@@ -202,11 +202,11 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
         lock (_lock)
         {
             _fencedAt = _context.Now.Value;
+            var hasEnded = Actor.Cell.IsTerminated && !_isArmed;
             if (_isOn)
                 _route.Add(new(fence, sender), isEarlier: false);
             else
-                sender?.Tell(
-                    new ActorIdentity(fence.MessageId, Actor.Cell.IsTerminated && !_isArmed ? null : _inlet.Value), null);
+                sender?.Tell(new ActorIdentity(fence.MessageId, hasEnded ? null : _inlet.Value), ActorRefs.NoSender);
         }
     }
 
