@@ -82,6 +82,7 @@ public static class ActorUdpHostingExtensions
         return builder
             .WithActorRefProvider(new ProviderSelection.Custom(name, "cluster", hasCluster: true))
             .WithHealthCheck(HealthCheck, new UdpHealthCheck(), tags: ["ready", HealthCheck])
+            .AddStartup((system, _) => TlsHosting.RefuseIgnoredSecret(system))
             .AddStartup((system, _) => WebRequests.FinishFirst(builder, system))
             .AddStartup((system, _) => ClusterHasStartedAsync((ExtendedActorSystem)system));
     }

@@ -2,9 +2,11 @@ using ActorUdp.Configuration;
 using ActorUdp.Remote;
 using ActorUdp.Security;
 using Akka.Actor;
+using Akka.DependencyInjection;
 using Akka.Event;
 using Akka.Hosting;
 using Akka.Remote.Transport.DotNetty;
+using Microsoft.Extensions.Configuration;
 
 namespace ActorUdp.Hosting;
 
@@ -29,6 +31,27 @@ internal static class TlsHosting
                 .AddSetup(setup);
             if (tls.HasCertificate)
                 AddForTcp(builder, AkkaTls.ToAkka(setup));
+        }
+    }
+
+    /// <summary>Ends a node without TLS whose application has a secret in a section that it hasn't passed on.</summary>
+    public static void RefuseIgnoredSecret(ActorSystem system)
+    {
+        if (UdpRemoting.Of(system) is not { Core.Tls: null } remoting
+            || DependencyResolver.For(system).Resolver.GetService<IConfiguration>() is not { } configuration)
+        {
+            return;
+        }
+        foreach (var key in (string[])["ActorUdp:Tls:Secret", "ActorUdp:Tls:SecretFile", "ActorUdp:TlsSecretFile"])
+        {
+            if (configuration[key] is "")
+                remoting.Log.Warning("{Setting} is empty, and this node runs without TLS.", key);
+            if (string.IsNullOrEmpty(configuration[key]))
+                continue;
+            _ = system.Terminate();
+            throw new Akka.Configuration.ConfigurationException(
+                $"{key} is set, but this node would run without TLS. Pass the section ActorUdp to WithActorUdp, with the key "
+                + "Tls:Secret or Tls:SecretFile.");
         }
     }
 

@@ -3,6 +3,7 @@ using ActorUdp.Security;
 using ActorUdp.TestKit;
 using Akka.Configuration;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Hosting;
 
 namespace ActorUdp.Specs.Hosting;
 
@@ -40,6 +41,19 @@ public sealed class SecretSpec
 
         Assert.Contains(cause, error.Message, StringComparison.Ordinal);
         Assert.False(Secret.IsIn($"{error}"));
+    }
+
+    [Fact]
+    public async Task A_secret_in_a_section_that_is_not_passed_on_does_not_start_a_node_without_TLS()
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration.AddInMemoryCollection([new("ActorUdp:Tls:Secret", _secret)]);
+        builder.Services.AddAkka("shop", akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp());
+        using var host = builder.Build();
+
+        var error = await Assert.ThrowsAsync<ConfigurationException>(() => host.StartAsync());
+
+        Assert.StartsWith("ActorUdp:Tls:Secret is set, but", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
