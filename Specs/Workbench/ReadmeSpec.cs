@@ -10,7 +10,8 @@ public sealed class ReadmeSpec
 {
     private static readonly Command[] _verbs =
     [
-        DemoCommand.Create(), NodeCommand.Create(), SendCommand.Create(), PingCommand.Create(), CheckCommand.Create(), .. WorkbenchVerbs.Create(),
+        DemoCommand.Create(), NodeCommand.Create(), SendCommand.Create(), PingCommand.Create(), CheckCommand.Create(),
+        SecretCommand.Create(), .. WorkbenchVerbs.Create(),
     ];
 
     public static TheoryData<string> Commands => [.. Readme.Commands.Distinct()];
