@@ -22,6 +22,7 @@ public sealed class ApplicationCodeSpec(ApplicationCodeSpec.Applications applica
         "ConsensusTransport.SendSnapshotAsync(IProgress`1)",
         "StreamOptions.Progress(IProgress`1)",
         "TlsOptions.Certificate(Func`1 of X509Certificate2)",
+        "TlsOptions.FromSecret(Func`1 of String)",
         "TlsOptions.Validator(TlsValidator)",
         "UdpTransport.ConfigureWebSocket(Func`4 of PeerAddress)",
         "UdpTransport.ReceiveStreams(StreamStore)",
@@ -77,6 +78,7 @@ public sealed class ApplicationCodeSpec(ApplicationCodeSpec.Applications applica
         {
             using var channels = new ChannelApplication();
             await channels.Run();
+            await ChannelApplication.RunWithSecret();
             await ConsensusApplication.Run();
         }
 

@@ -83,6 +83,24 @@ internal sealed class ChannelApplication : IDisposable
         }
     }
 
+    /// <summary>Runs a node until it has read its secret again.</summary>
+    public static async Task RunWithSecret()
+    {
+        var (secret, reads) = (Secret.Create(), 0);
+        var tls = TlsOptions.FromSecret(() =>
+        {
+            Enter("TlsOptions.FromSecret(Func`1 of String)");
+            Interlocked.Increment(ref reads);
+            return secret;
+        });
+        var config = ConfigurationFactory.ParseString("actor-udp { hostname = 127.0.0.1, port = 0, tls.refresh-interval = 1 s }");
+        var system = ActorSystem.Create("secret", BootstrapSetup.Create().WithConfig(config).And(new TlsSetup(tls)));
+        _ = UdpTransport.Get(system);
+        var atStart = Volatile.Read(ref reads);
+        await Eventually.Holds(() => Volatile.Read(ref reads) > atStart, () => "The secret isn't read again.");
+        await system.Terminate().WaitAsync(_timeout);
+    }
+
     public static async IAsyncEnumerable<ReadOnlyMemory<byte>> Blocks(string place)
     {
         Enter(place);
