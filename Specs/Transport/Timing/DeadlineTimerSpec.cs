@@ -18,8 +18,13 @@ public sealed class DeadlineTimerSpec : IDisposable
         using var fired = new BlockingCollection<(string Name, MonotonicNanos At)>();
         var now = _clock.Now;
         (string Name, long Milliseconds)[] wanted = [("late", 30), ("early", 5), ("middle", 15)];
-        foreach ((var name, var milliseconds) in wanted)
-            new DeadlineTimer.Deadline(_timer, new Target(() => fired.Add((name, _clock.Now)))).Set(After(now, milliseconds));
+
+        // On the timer's thread, so that none fires before all are set.
+        new DeadlineTimer.Deadline(_timer, new Target(() =>
+        {
+            foreach ((var name, var milliseconds) in wanted)
+                new DeadlineTimer.Deadline(_timer, new Target(() => fired.Add((name, _clock.Now)))).Set(After(now, milliseconds));
+        })).Set(now);
         foreach ((var name, var milliseconds) in wanted.OrderBy(w => w.Milliseconds))
         {
             (var firedName, var at) = fired.Take();
