@@ -135,8 +135,12 @@ public sealed class ShutdownSpec
         var events = a.Subscribe(typeof(MessagesUndelivered));
         a.System.EventStream.Subscribe(events, typeof(Warning));
 
+        // A message that hasn't been sent when the node ends would wait for its next process.
+        var isSent = false;
+        firewall.OnDropped = datagram => isSent = isSent || datagram.IndexOf("last"u8) >= 0;
         firewall.IsClosed = true;
         a.Provider.ResolveActorRef($"{b.Address}/user/shop").Tell("last");
+        await Eventually.Holds(() => Volatile.Read(ref isSent), () => "The message isn't sent.");
         await b.DisposeAsync();
 
         // The line in the log would precede it. On a busy machine, there is another one before: that the node has stopped answering.

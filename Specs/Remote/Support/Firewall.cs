@@ -29,6 +29,9 @@ internal sealed class Firewall
     /// <summary>The address from which other nodes seem to connect, and where nothing answers; null: their own.</summary>
     public IPAddress? Nat { get; init; }
 
+    /// <summary>Gets the datagrams that are dropped.</summary>
+    public Action<ReadOnlySpan<byte>>? OnDropped { get; set; }
+
     /// <summary>The network of the node.</summary>
     public FaultyNetwork Network => new() { Socket = Wrap, Names = Names };
 
@@ -81,7 +84,10 @@ internal sealed class Firewall
         {
             sent = train.Length;
             if (firewall.IsClosed)
+            {
+                firewall.OnDropped?.Invoke(train);
                 return SocketError.Success;
+            }
             Interlocked.Exchange(ref firewall._beforeDatagram, null)?.Invoke();
             return base.SendTrain(train, segment, to, out sent);
         }

@@ -125,9 +125,12 @@ public sealed class PathSpec
     [Fact]
     public async Task Nobody_listens_on_either_port()
     {
-        await using Node a = Node.Start("a"), b = Node.Start("b", "path = tcp");
-        var closed = b.Address;
-        await b.System.Terminate();
+        await using var a = Node.Start("a");
+
+        // A free TCP port may be the UDP port of another spec's node. A connected socket keeps its port, but refuses others.
+        using var udp = UdpPort.Take(out var port);
+        udp.Connect(udp.LocalEndPoint!);
+        var closed = new PeerAddress("127.0.0.1", port);
 
         var why = await Assert.ThrowsAsync<PeerUnavailableException>(() => a.Udp.ConnectAsync(closed));
 
