@@ -190,7 +190,13 @@ internal sealed class InboundPeer
         }
     }
 
-    private InboundLane LaneOf(int channel) => _lanes[channel] ??= new InboundLane(this, channel == ChannelIds.Control);
+    // This connection may end on one thread while the next one begins on another. A lane that is replaced would wait for ever.
+    private InboundLane LaneOf(int channel)
+    {
+        if (_lanes[channel] is null)
+            Interlocked.CompareExchange(ref _lanes[channel], new InboundLane(this, channel == ChannelIds.Control), null);
+        return _lanes[channel]!;
+    }
 
     /// <summary>Calls an action for each lane when it has delivered what has arrived so far. The argument is whether it is the control lane.</summary>
     private void AfterDelivery(Action<bool> delivered)
