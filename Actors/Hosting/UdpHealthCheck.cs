@@ -53,7 +53,8 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
 
         // Akka still sends some messages to nodes that have just left.
         var gate = (long)remoting.Provider.RemoteSettings.RetryGateClosedFor.TotalNanoseconds;
-        var awaited = remoting.Peers.Where(peer => peer.IsMissing && !remoting.Departed.HasLeft(peer.Name, within: gate));
+        var awaited = remoting.Peers.Where(
+            peer => peer is { IsMissing: true, AwaitsTcp: false } && !remoting.Departed.HasLeft(peer.Name, within: gate));
         HashSet<Address> missing = [.. awaited.Select(peer => peer.Address)];
 
         // Not unhealthy: this node works, and a load balancer must not remove all nodes because one has failed.

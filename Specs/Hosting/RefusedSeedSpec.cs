@@ -94,6 +94,22 @@ public sealed class RefusedSeedSpec : IDisposable
     }
 
     [Fact]
+    public async Task The_health_check_waits_for_TCP_if_the_UDP_port_has_refused_before_the_first_message()
+    {
+        await using HostedNode other = await Start(OnlyTcp, Write("other", _old, _old)), node = await Start();
+        await Assert.ThrowsAsync<PeerUnavailableException>(
+            () => UdpTransport.Get(node.System).ConnectAsync($"127.0.0.1:{other.Address.Port}"));
+        Assert.Equal(HealthStatus.Healthy, Health(node).Status);
+
+        node.System.ActorSelection(new RootActorPath(other.Address.WithProtocol("akka.tcp")) / "user").Tell("hello");
+
+        // Without pauses, to see the first report.
+        HealthReportEntry health = default;
+        Assert.True(SpinWait.SpinUntil(() => (health = Health(node)).Status != HealthStatus.Healthy, TimeSpan.FromMinutes(1)));
+        Assert.Contains("has accepted a connection over TCP", health.Description, StringComparison.Ordinal);
+    }
+
+    [Fact]
     [Trait("Category", "Slow")]
     public async Task The_first_seed_node_starts_a_cluster_once_the_other_one_has_stopped()
     {

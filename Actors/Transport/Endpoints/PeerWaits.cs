@@ -12,12 +12,16 @@ internal sealed class PeerWaits(PeerLink link)
     private List<SpaceWaiter>? _spaceWaiters;
     private volatile PeerUnavailableException? _unavailable;
     private volatile Refusal? _onSecondPath;
+    private volatile bool _hasTriedSecondPath;
 
     /// <summary>Why the peer is unavailable, or null.</summary>
     public PeerUnavailableException? Unavailable => _unavailable;
 
     /// <summary>The <see cref="SecondPath.Problem"/> after the last turn, while no path is found.</summary>
     public Refusal? OnSecondPath => _onSecondPath;
+
+    /// <summary>Whether an attempt on the second path has had a result. <see cref="OnSecondPath"/> is set first.</summary>
+    public bool HasTriedSecondPath => _hasTriedSecondPath;
 
     /// <summary>Whether a task waits until the peer is connected.</summary>
     public bool IsAwaited => Volatile.Read(ref _connected) is not null;
@@ -90,6 +94,7 @@ internal sealed class PeerWaits(PeerLink link)
     {
         var connection = link.Connection;
         _onSecondPath = link.Route.IsUndecided ? link.SecondPath.Problem : null;
+        _hasTriedSecondPath = _onSecondPath is not null || link.Route.WasMissing;
 
         // A connection that rests dials again for the next one who waits.
         if (connection.State == OutboundState.Idle)

@@ -132,6 +132,9 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     /// <summary>Whether datagrams use the second path.</summary>
     public bool UsesSecondPath => _state is RouteState.AskedOnSecondPath or RouteState.SecondPath or RouteState.SecondPathSilent;
 
+    /// <summary>Whether an attempt to find the second path has failed since the peer last answered.</summary>
+    public bool WasMissing => _wasMissing;
+
     /// <summary>What is known about the peer. The owner sets it before it calls a method.</summary>
     public RouteFacts Facts { get; set; }
 
