@@ -35,13 +35,16 @@ internal sealed class Chart(string title, string xLabel)
         return panel;
     }
 
+    /// <inheritdoc cref="Write(string, string)"/>
+    public void Write(string file) => Write(file, ToSvg());
+
     /// <summary>Writes the file of the option <c>--plot</c>.</summary>
     /// <exception cref="CommandException">It can't be written.</exception>
-    public void Write(string file)
+    public static void Write(string file, string svg)
     {
         try
         {
-            File.WriteAllText(file, ToSvg());
+            File.WriteAllText(file, svg);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -48,6 +48,7 @@ internal sealed class BenchNode
             .On("ping-pong", PingPongAsync)
             .On("expect", Timetable.ExpectAsync)
             .On("pace", command => ((RemoteSender)_sending!).PaceAsync(command))
+            .On("exchange", command => ((RemoteSender)_sending!).ExchangeAsync(command))
             .On("runtime", command => new JsonObject { ["text"] = WebSettings.Describe() })
             .On("end", command => EndRun())
             .On("memory", command => Value(MemoryUse.Now()))

@@ -115,6 +115,12 @@ internal sealed record BenchOptions
     /// <summary>The number of sharded entities that are asked in turn. 0: none.</summary>
     public int Entities { get; init; }
 
+    /// <summary>The number of nodes that have those entities.</summary>
+    public int Hosts { get; init; } = 1;
+
+    /// <summary>The first of those nodes, for the others.</summary>
+    public string? Seed { get; init; }
+
     /// <summary>Whether those entities answer with a list.</summary>
     public bool WantsLists { get; init; }
 

@@ -46,13 +46,21 @@ internal sealed class SubjectPair : IAsyncDisposable
 
     /// <summary>Connects the processes for a measurement. This ends the previous one.</summary>
     /// <param name="options">What is measured, with this transport as <see cref="BenchOptions.Main"/>.</param>
+    /// <param name="receivers">How many processes listen. With entities, they form one cluster.</param>
+    /// <returns>Their addresses. The sender is connected to the first one.</returns>
     /// <exception cref="CommandException">The receiver can't listen, or the sender can't connect.</exception>
-    public async Task ConnectAsync(BenchOptions options)
+    public async Task<string[]> ConnectAsync(BenchOptions options, int receivers = 1)
     {
         _options = options;
         await AskBothAsync("disconnect");
-        _address = (string)(await AskAsync(Receiver, "listen", ("options", Json(options))))["address"]!;
-        await AskAsync(Sender, "connect", ("options", Json(options)), ("address", _address));
+        _address = await ListenAsync(Receiver, options);
+        var others = await Task.WhenAll(Enumerable.Range(2, receivers - 1)
+            .Select(number => ListenAsync(Start($"receiver {number}", host: null), options with { Seed = _address })));
+        await AskAsync(Sender, "connect", ("options", Json(options with { Hosts = receivers })), ("address", _address));
+        return [_address, .. others];
+
+        async Task<string> ListenAsync(NodeProcess process, BenchOptions own) =>
+            (string)(await AskAsync(process, "listen", ("options", Json(own))))["address"]!;
     }
 
     /// <summary>Starts a further process that connects to the receiver, in a network namespace or beside this one.</summary>

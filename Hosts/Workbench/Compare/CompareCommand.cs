@@ -32,6 +32,11 @@ internal static class CompareCommand
             minimumPort: 1,
             "Measures the network to the machine that runs --listen with this address, with DotNetty as the only rival. Takes about 2 minutes. "
                 + $"That machine must reach this one at the port after the given one (UDP and TCP), by default {Port + 1}.");
+        var plot = new Option<string?>("--plot")
+        {
+            Description = "Without --listen and --peer: also draws the rates of sharded entities into this file.",
+            HelpName = "FILE.svg",
+        };
         var command = new Command(
             "compare",
             "Compares ActorUdp with DotNetty, Orleans and Proto.Actor on this machine, and prints a page in Markdown. Takes about 12 minutes. "
@@ -39,16 +44,19 @@ internal static class CompareCommand
         {
             listen,
             peer,
+            plot,
         };
         command.Validators.Add(result =>
         {
             if (result.GetResult(listen) is not null && result.GetResult(peer) is not null)
                 result.AddError("--listen and --peer can't be used together; use each on its own machine");
+            else if (result.GetResult(plot) is not null && (result.GetResult(listen) ?? result.GetResult(peer)) is not null)
+                result.AddError("--plot can't be used with --listen or --peer, which measure no sharded entities");
         });
         command.SetAction(parsed => Verb.RunAsync(json: false, async interrupt =>
         {
             WebSettings.Apply();
-            await RunAsync(parsed.GetValue(listen), parsed.GetValue(peer), interrupt.Token).ConfigureAwait(false);
+            await RunAsync(parsed.GetValue(listen), parsed.GetValue(peer), parsed.GetValue(plot), interrupt.Token);
             return ExitCode.Success;
         }));
         return command;
@@ -72,7 +80,7 @@ internal static class CompareCommand
         },
     };
 
-    private static async Task RunAsync(CompareAddress? listen, CompareAddress? peer, CancellationToken cancelled)
+    private static async Task RunAsync(CompareAddress? listen, CompareAddress? peer, string? plot, CancellationToken cancelled)
     {
         if (listen is not null)
         {
@@ -93,7 +101,10 @@ internal static class CompareCommand
         }
         else
         {
-            System.Console.Write((await MeasureAsync(cancelled)).ToMarkdown());
+            var page = await MeasureAsync(cancelled);
+            System.Console.Write(page.ToMarkdown());
+            if (plot is not null)
+                Chart.Write(plot, CompareChart.ToSvg(page.Records));
         }
     }
 
@@ -119,14 +130,15 @@ internal static class CompareCommand
             settings = (string)(await run.AskAnyAsync("runtime").ConfigureAwait(false))["text"]!;
         }
 
-        // DotNetty's crashed cluster mostly waits. The idle clusters run meanwhile, both at once, so it affects them equally.
+        // DotNetty's crashed cluster mostly waits. The idle clusters warm up meanwhile.
         Output.Note("3 of 4: a crash, and idle clusters …");
         var udpCrash = await FailoverBench.MeasureCrashAsync(isUdp: true, new(), cancelled).ConfigureAwait(false);
         var killed = new TaskCompletionSource();
         var tcpCrash = FailoverBench.MeasureCrashAsync(isUdp: false, killed, cancelled);
         await Task.WhenAny(killed.Task, tcpCrash).ConfigureAwait(false);
         var idle = Task.WhenAll(
-            from isUdp in (bool[])[true, false] select IdleCluster.MeasureAsync(ComparePage.IdleNodes, isUdp, ComparePage.IdleTime, cancelled));
+            from isUdp in (bool[])[true, false]
+            select IdleCluster.MeasureAsync(ComparePage.IdleNodes, isUdp, IdleCluster.WarmUp, ComparePage.IdleTime, cancelled));
         await Task.WhenAll(idle, tcpCrash).ConfigureAwait(false);
 
         Output.Note("4 of 4: a node is replaced …");

@@ -95,8 +95,7 @@ internal sealed record ComparePage(
         There are three tests, and each runs once for each transport.
 
         **Idle nodes.** Each transport has an idle cluster of {IdleNodes} nodes. Both clusters are measured at the same time, for {IdleTime.TotalSeconds} s. The measurement begins
-        soon after the nodes have started, so it includes time in which .NET still compiles code. DotNetty's crash test (see below) runs on the same machine at that
-        time, but it mostly waits for timeouts.
+        {IdleCluster.WarmUp.TotalSeconds} s after the nodes have joined. Until then, .NET still compiles code.
 
         **A crash.** One of 4 nodes is killed, but not the oldest. A client asks each of 200 sharded entities every 100 ms. The table shows how
         long it takes until all of them answer again. Requests may be lost until then.
@@ -121,8 +120,7 @@ internal sealed record ComparePage(
 
     private static string[] RowOf(RecordResult[] part, Subject framework, Subject rival) =>
     [
-        part[0].Part.Title[..part[0].Part.Title.LastIndexOf(',')]
-            + (part[0].Format == MessageFormat.Fast.Name ? ", ActorUdp with fast messages" : ""),
+        part[0].Part.Subject + (part[0].Format == MessageFormat.Fast.Name ? ", ActorUdp with fast messages" : ""),
         .. ((Subject[])[Subject.AkkaUdp, Subject.Akka, framework]).Select(transport =>
             Array.Find(part, result => result.Transport == transport)?.Figures is { } of
                 ? $"{Round(of.Value)} ({Round(of.Values.Min())}–{Round(of.Values.Max())}); {Median.Of(of.Processor):0.0} µs"
@@ -130,7 +128,7 @@ internal sealed record ComparePage(
         $"{Ratio(part, rival).ToString(Ratio(part, rival) < 10 ? "0.0" : "0", provider: null)} ×",
     ];
 
-    private static string Round(double rate) => $"{Math.Round(rate / 100) * 100:#,0}";
+    internal static string Round(double rate) => $"{Math.Round(rate / 100) * 100:#,0}";
 
     internal static string Buffers() => File.Exists(BufferLimit)
         ? $" Linux limits a socket's receive buffer to {File.ReadAllText(BufferLimit).Trim()} bytes (`net.core.rmem_max`)."

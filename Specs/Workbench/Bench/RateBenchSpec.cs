@@ -44,6 +44,7 @@ public class RateBenchSpec(BenchProcesses processes)
         Assert.DoesNotContain(latency.Results, r => r.Transport == Subject.Akka && r.Rate > 2 * latency.Half);
         Assert.All(latency.Results, r => Assert.Equal(Math.Max((long)(r.Rate * tiny.Time.TotalSeconds), 1), r.Medians.Count));
         Assert.Contains("<svg", latency.Draw().ToSvg(), StringComparison.Ordinal);
+        Assert.Contains("Orleans: ", CompareChart.ToSvg(records), StringComparison.Ordinal);
         Assert.Matches(@"Akka\.NET 1\.5\.\d+, Orleans [\d.]+\s", page);
         Assert.Contains($"{Environment.ProcessorCount} logical cores", page, StringComparison.Ordinal);
         Assert.Contains("garbage collector", page, StringComparison.Ordinal);

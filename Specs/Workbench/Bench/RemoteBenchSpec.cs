@@ -21,4 +21,18 @@ public class RemoteBenchSpec(BenchProcesses processes)
         Assert.NotNull(json["oneWay"]!["ratios"]!["akka-udp/akka"]);
         Assert.Single((JsonArray)json["pingPong"]!["akka-udp/30"]!);
     }
+
+    [Fact]
+    public async Task A_node_exchanges_records_with_several_peers()
+    {
+        var bench = new ExchangeBench(Peers: 2, Rate: 2_000, Pool: 20);
+
+        var json = (await bench.RunAsync(BenchProcesses.TinyRemote, default)).ToJson();
+
+        Assert.All([json["actors"]!, json["regions"]!], figures =>
+        {
+            Assert.True((double)figures["node"]! > 0, json.ToString());
+            Assert.Equal(OperatingSystem.IsLinux(), (double)figures["busiestTransportThread"]! > 0);
+        });
+    }
 }

@@ -6,19 +6,19 @@ namespace ActorUdp.Workbench.Bench.Nodes;
 /// <summary>Processes with Akka.Cluster's default settings and without actors of an application.</summary>
 internal static class IdleCluster
 {
-    // Until all members have seen the last change, gossip is faster.
-    private static readonly TimeSpan _settling = TimeSpan.FromSeconds(5);
+    /// <summary>After this time, .NET has compiled the code of heartbeats and gossip with optimizations.</summary>
+    public static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(100);
 
     /// <summary>Starts the seed node, then all others at once, and measures them while they are idle.</summary>
     public static async Task<IdleFigures> MeasureAsync(
-        int nodes, bool isUdp, TimeSpan idle, CancellationToken cancelled, bool losesOne = false)
+        int nodes, bool isUdp, TimeSpan warmUp, TimeSpan idle, CancellationToken cancelled, bool losesOne = false)
     {
         using var cluster = new ProcessCluster(new(isUdp), cancelled);
         var clock = Stopwatch.StartNew();
         await cluster.StartAsync(cluster.Add(nodes));
         var forming = clock.Elapsed;
 
-        await Task.Delay(_settling, cancelled);
+        await Task.Delay(warmUp, cancelled);
         var before = await cluster.AllDoAsync("processor");
         await Task.Delay(idle, cancelled);
         var used = before.Zip(await cluster.AllDoAsync("processor"), (a, b) => (double)b["seconds"]! - (double)a["seconds"]!);

@@ -22,13 +22,15 @@ internal sealed class NodesVerb : IBenchReport
 
     public static BenchVerb Create()
     {
-        var defaults = new BenchOptions { Kind = BenchKind.Peers, Runs = 3, Time = TimeSpan.FromSeconds(20) };
+        var defaults =
+            new BenchOptions { Kind = BenchKind.Peers, Runs = 3, Time = TimeSpan.FromSeconds(20), WarmUp = IdleCluster.WarmUp };
         var count = ListOption.Create<int>(
             "--count", "The numbers of nodes", "5,10,20", "COUNTS", [3, 5, 10, 20, 30, 50], nodes => $"{nodes}");
         var seconds = Verb.Duration("--seconds", $"How long each cluster is idle. Default: {defaults.Time.TotalSeconds}s.");
         return new BenchVerb(
-            "nodes", "Compares clusters over ActorUdp and over DotNetty that form, idle, and lose a node. Each takes one to two minutes.",
-            defaults, "--runs") { count, seconds }.Runs(async session =>
+            "nodes",
+            "Compares clusters over ActorUdp and over DotNetty that form, idle, and lose a node. Each takes three minutes.",
+            defaults, "--runs", "--warm-up") { count, seconds }.Runs(async session =>
         {
             var counts = session.Parsed.GetValue(count) ?? [5, 10, 20];
             var report = await session.MeasureAsync(
@@ -66,7 +68,8 @@ internal sealed class NodesVerb : IBenchReport
             for (var i = 0; i < 2 * session.Options.Runs; i++)
             {
                 var isUdp = i % 2 == 0;
-                var idle = await IdleCluster.MeasureAsync(nodes, isUdp, session.Options.Time, session.Cancelled, losesOne: true);
+                var idle = await IdleCluster.MeasureAsync(
+                    nodes, isUdp, session.Options.WarmUp, session.Options.Time, session.Cancelled, losesOne: true);
                 report._runs.Add(new(nodes, isUdp, idle));
                 progress.Report(report._runs.Count);
             }

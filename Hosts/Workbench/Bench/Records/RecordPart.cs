@@ -56,6 +56,9 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
         .. WithProtobuf,
     ];
 
+    /// <summary>The title without its unit.</summary>
+    public string Subject => Title[..Title.LastIndexOf(',')];
+
     /// <summary>The format of the messages if it isn't the record.</summary>
     public MessageFormat? Format { get; private init; }
 

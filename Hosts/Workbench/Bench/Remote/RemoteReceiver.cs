@@ -36,7 +36,7 @@ internal sealed class RemoteReceiver : IReceivingEnd
             return end;
         }
         if (options.Entities > 0)
-            await AnsweringEntity.HostAsync(node.System, end.Arrivals).ConfigureAwait(false);
+            await AnsweringEntity.HostAsync(node.System, end.Arrivals, options.Seed).ConfigureAwait(false);
         node.System.ActorOf(Props.Create<CountingActor>(end.Arrivals, options.Grant), CountingActor.Recipient);
         node.System.ActorOf(Props.Create<TimingActor>(), TimingActor.Recipient);
         node.System.ActorOf(Props.Create<EchoActor>(), PingResponder.Recipient);

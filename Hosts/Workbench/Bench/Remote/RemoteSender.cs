@@ -47,7 +47,7 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
             if (!isRegion)
                 end._timing = await end.FindAsync(TimingActor.Recipient).ConfigureAwait(false);
             if (options.Entities > 0)
-                end._entities = await AnsweringEntity.JoinAsync(system, address, end._queries).ConfigureAwait(false);
+                end._entities = await AnsweringEntity.JoinAsync(system, address, end._queries, options.Hosts);
             return end;
         }
         catch (Exception e) when (e is ActorNotFoundException or ClusterJoinFailedException)
@@ -84,6 +84,15 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
     {
         var create = options.GetFormat().Create;
         return Timetable.SendAsync(timetable, () => _timing.Tell(create(OrderNumber.Of(0)), _teller));
+    }
+
+    /// <inheritdoc cref="ExchangeBench.ExchangeAsync"/>
+    public async Task ExchangeAsync(JsonObject command)
+    {
+        var peers = ((string)command["addresses"]!).Split(' ');
+        var targets = _queries.Length > 0 ? [_entities]
+            : await Task.WhenAll(peers.Select(at => FindAsync(RemoteReceiver.EchoOf(0), at)));
+        await ExchangeBench.ExchangeAsync(node.System, targets, _queries.Length > 0, command);
     }
 
     public async Task<PingResult> PingAsync(CancellationToken cancellationToken) =>
@@ -144,9 +153,9 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
     public ValueTask DisposeAsync() => node.DisposeAsync();
 
     /// <exception cref="ActorNotFoundException">The other node doesn't answer.</exception>
-    public async Task<IActorRef> FindAsync(string name)
+    public async Task<IActorRef> FindAsync(string name, string? at = null)
     {
-        var actor = node.System.ActorSelection($"{address}/user/{name}");
+        var actor = node.System.ActorSelection($"{at ?? address}/user/{name}");
         for (var attempt = 1; ; attempt++)
         {
             try

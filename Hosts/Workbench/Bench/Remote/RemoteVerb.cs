@@ -9,6 +9,7 @@ namespace ActorUdp.Workbench.Bench.Remote;
 internal static class RemoteVerb
 {
     private const string Latency = "latency";
+    private const int PeerRate = 4_000;
 
     public static BenchVerb Create()
     {
@@ -23,15 +24,28 @@ internal static class RemoteVerb
             RateBench.UsualRates, rate => $"{rate}", canBeNone: true);
         var plot = new Option<string?>("--plot") { Description = "Draws the part latency into this file.", HelpName = "FILE.svg" };
         var web = new Option<bool>("--web") { Description = "All processes get the settings of a new web project, as with compare." };
+        var peers = Verb.Number("--peers", "Only measures what a record costs a node that has so many peers.", "N", 1, 64);
+        var peerRate = Verb.Number(
+            "--peer-rate", $"With --peers: the records per second for each. Default: {PeerRate}.", "N", 1, 1 << 20);
+        var pool = Verb.Number("--pool-threads", "With --peers: the node's thread pool starts so many threads.", "N", 1, 4_096);
         return new BenchVerb(
             "remote", "Compares messages between Akka actors over ActorUdp and over DotNetty. First a record with several serializers, also with "
                 + "Orleans: one way, through a shard region, and there and back. Then small Protobuf messages, also with Proto.Actor. "
                 + "Then the record's latency at fixed rates, in Akka's default format. "
                 + "Then byte arrays over UDP and TCP, also beside messages of 10 MB.",
-            RemoteBench.Defaults, "--runs", "--seconds", "--warm-up", "--set", "--tls") { formats, parts, traces, rates, plot, web }.Runs(async session =>
+            RemoteBench.Defaults, "--runs", "--seconds", "--warm-up", "--set", "--tls")
+        {
+            formats, parts, traces, rates, plot, web, peers, peerRate, pool,
+        }.Runs(async session =>
         {
             if (session.Parsed.GetValue(web))
                 WebSettings.Apply();
+            if (session.Parsed.GetValue(peers) is { } count)
+            {
+                var exchange = new ExchangeBench(
+                    count, session.Parsed.GetValue(peerRate) ?? PeerRate, session.Parsed.GetValue(pool) ?? 0);
+                return (await session.MeasureAsync(1, _ => exchange.RunAsync(session.Options, session.Cancelled))).ToJson();
+            }
             (var someFormats, var someParts) = (session.Parsed.GetValue(formats), session.Parsed.GetValue(parts));
             var isAll = someFormats is null && someParts is null;
             var options = session.Options with { SampleEvery = session.Parsed.GetValue(traces) ?? 0 };
