@@ -8,12 +8,11 @@ namespace ActorUdp.Messaging;
 internal sealed class EnvelopePart
 {
     private byte[]? _bytes;
-    private volatile AssignedNumber? _number;
+    private int _hash;
     private bool _isUsed;
 
-    // Announced numbers, each added to the key of its table: the first one, and those of other channels.
-    private long _announced;
-    private long[]? _announcedOn;
+    // The number in the newest table. Other tables look the part up.
+    private volatile AssignedNumber? _number;
 
     /// <param name="bytes">The full encoding. Must not change.</param>
     /// <param name="isLasting">
@@ -35,15 +34,7 @@ internal sealed class EnvelopePart
     public string Name { get; } = "";
 
     /// <summary>Returns the number that the receiver knows this part by; 0 if the part must be written in full.</summary>
-    public int AnnouncedIn(NumberTable table)
-    {
-        var number = Volatile.Read(ref _announced) - table.Key;
-        if ((ulong)number <= Envelope.MaximumNumber)
-            return (int)number;
-        return _announcedOn is { } known && (ulong)(number = Volatile.Read(ref known[table.Slot]) - table.Key) <= Envelope.MaximumNumber
-            ? (int)number
-            : Remember(table);
-    }
+    public int AnnouncedIn(NumberTable table) => _isUsed && NumberIn(table) is { IsAnnounced: true } known ? known.Number : 0;
 
     /// <summary>
     /// Returns the part's number in a table: null on the first use of a part that isn't lasting, 0 if the table is full.
@@ -58,15 +49,11 @@ internal sealed class EnvelopePart
             _isUsed = true;
             return null;
         }
-        return _number = table.NumberOf(Bytes);
-    }
+        if (_hash == 0)
+            _hash = NumberTable.HashOf(Bytes);
+        var number = table.NumberOf(Bytes, _hash);
 
-    private int Remember(NumberTable table)
-    {
-        if (!_isUsed || NumberIn(table) is not { IsAnnounced: true, Number: var number })
-            return 0;
-        if (Interlocked.CompareExchange(ref _announced, table.Key + number, 0) != 0)
-            Volatile.Write(ref (_announcedOn ??= new long[NumberTable.Slots])[table.Slot], table.Key + number);
-        return number;
+        // Only a newer table replaces the remembered one. Otherwise, the threads of all peers would write here in turn.
+        return known?.TableKey > table.Key ? number : _number = number;
     }
 }

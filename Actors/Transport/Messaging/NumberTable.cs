@@ -8,39 +8,42 @@ namespace ActorUdp.Messaging;
 /// </summary>
 internal sealed class NumberTable
 {
-    /// <summary>The number of values of <see cref="Slot"/>.</summary>
-    public const int Slots = 16;
-
     private static long _lastKey;
 
-    private readonly ConcurrentDictionary<byte[], AssignedNumber> _byBytes = new(concurrencyLevel: 1, capacity: 4, ByContent.Instance);
+    private readonly ConcurrentDictionary<Content, AssignedNumber> _byBytes = new(concurrencyLevel: 1, capacity: 4);
     private readonly AssignedNumber _none;
     private int _last;
 
-    public NumberTable(int channel = 0) => (_none, Slot) = (new AssignedNumber(Key, 0), channel % Slots);
+    public NumberTable() => _none = new AssignedNumber(Key, 0);
 
-    /// <summary>Identifies the table in this process. Keys are so far apart that a number can be added to one.</summary>
-    public long Key { get; } = Interlocked.Add(ref _lastKey, Envelope.MaximumNumber + 1);
+    /// <summary>Identifies the table in this process. Newer tables have higher keys.</summary>
+    public long Key { get; } = Interlocked.Increment(ref _lastKey);
 
-    /// <summary>Where a part remembers its number in this table. It differs between the usual lanes of a connection.</summary>
-    public int Slot { get; }
+    public static int HashOf(byte[] part)
+    {
+        var hash = default(HashCode);
+        hash.AddBytes(part);
+        return hash.ToHashCode();
+    }
 
     /// <summary>
     /// Returns the number of a part and assigns one if necessary. It is 0 if the part must always be written in full.
     /// </summary>
     /// <param name="part">The full encoding of the part.</param>
-    public AssignedNumber NumberOf(byte[] part)
+    /// <param name="hash">Its <see cref="HashOf"/>, if the caller knows it.</param>
+    public AssignedNumber NumberOf(byte[] part, int? hash = null)
     {
-        if (_byBytes.TryGetValue(part, out var known))
+        var content = new Content(part, hash ?? HashOf(part));
+        if (_byBytes.TryGetValue(content, out var known))
             return known;
         if (part.Length > Envelope.MaximumNumberedLength || Volatile.Read(ref _last) >= Envelope.MaximumNumber)
             return _none;
         lock (_byBytes)
         {
-            if (!_byBytes.TryGetValue(part, out known) && _last < Envelope.MaximumNumber)
+            if (!_byBytes.TryGetValue(content, out known) && _last < Envelope.MaximumNumber)
             {
                 known = new AssignedNumber(Key, _last + 1);
-                _byBytes[part] = known;
+                _byBytes[content] = known;
                 Volatile.Write(ref _last, _last + 1);
             }
             return known ?? _none;
@@ -48,20 +51,13 @@ internal sealed class NumberTable
     }
 
     /// <summary>All parts with their numbers.</summary>
-    public Dictionary<int, byte[]> ToParts() => _byBytes.ToDictionary(known => known.Value.Number, known => known.Key);
+    public Dictionary<int, byte[]> ToParts() => _byBytes.ToDictionary(known => known.Value.Number, known => known.Key.Bytes);
 
-    private sealed class ByContent : IEqualityComparer<byte[]>
+    private readonly record struct Content(byte[] Bytes, int Hash)
     {
-        public static readonly ByContent Instance = new();
+        public bool Equals(Content other) => Bytes == other.Bytes || Bytes.AsSpan().SequenceEqual(other.Bytes);
 
-        public bool Equals(byte[]? x, byte[]? y) => x.AsSpan().SequenceEqual(y);
-
-        public int GetHashCode(byte[] obj)
-        {
-            var hash = default(HashCode);
-            hash.AddBytes(obj);
-            return hash.ToHashCode();
-        }
+        public override int GetHashCode() => Hash;
     }
 }
 

@@ -9,6 +9,18 @@ public sealed class EnvelopeNumbersSpec
     private readonly NumberTable _table = new();
 
     [Fact]
+    public void A_part_has_its_own_number_in_each_table_that_it_is_used_in_by_turns()
+    {
+        var (part, other) = (Heading("orders"), new NumberTable());
+        Heading("first").NumberIn(other);
+        part.NumberIn(other)!.OnAnnounced();
+        Assert.Equal(0, part.AnnouncedIn(_table));
+        part.NumberIn(_table)!.OnAnnounced();
+
+        Assert.Equal([1, 2, 1, 2], ((NumberTable[])[_table, other, _table, other]).Select(part.AnnouncedIn));
+    }
+
+    [Fact]
     public void Equal_parts_share_a_number()
     {
         var orders = Heading("orders").NumberIn(_table)!;
