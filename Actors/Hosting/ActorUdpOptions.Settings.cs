@@ -99,6 +99,9 @@ public sealed partial class ActorUdpOptions
     /// <inheritdoc cref="UdpSettings.BatchIo"/>
     public bool? BatchIo { get; set; }
 
+    /// <inheritdoc cref="UdpSettings.Threads"/>
+    public int? Threads { get; set; }
+
     /// <inheritdoc cref="UdpSettings.IdleStrategy"/>
     public IdleStrategyKind? IdleStrategy { get; set; }
 

@@ -10,19 +10,24 @@ internal sealed class HandlerContext : SynchronizationContext
     private static readonly HandlerContext _instance = new();
 
     /// <summary>Begins a call. Disposing the result ends it.</summary>
-    public static Call Enter()
+    /// <param name="exclusion">Held during the call; null: none.</param>
+    public static Call Enter(Lock? exclusion = null)
     {
+        exclusion?.Enter();
         var outer = Current;
         SetSynchronizationContext(_instance);
-        return new Call(outer);
+        return new Call(outer, exclusion);
     }
 
     /// <summary>A call of the application's code.</summary>
     /// <param name="outer">The context of the caller.</param>
-    public readonly ref struct Call(SynchronizationContext? outer)
+    /// <param name="exclusion">The lock that it holds, or null.</param>
+    public readonly ref struct Call(SynchronizationContext? outer, Lock? exclusion)
     {
-        private readonly SynchronizationContext? _outer = outer;
-
-        public void Dispose() => SetSynchronizationContext(_outer);
+        public void Dispose()
+        {
+            SetSynchronizationContext(outer);
+            exclusion?.Exit();
+        }
     }
 }

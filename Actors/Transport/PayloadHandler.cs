@@ -6,7 +6,8 @@ namespace ActorUdp;
 
 /// <summary>
 /// Receives the messages for a name without copying or allocating. It runs on the transport's thread, so all peers wait for it:
-/// it must be fast and never block. See <see cref="UdpTransport.Register(string, PayloadHandler)"/>.
+/// it must be fast and never block. Several such threads call handlers one at a time.
+/// See <see cref="UdpTransport.Register(string, PayloadHandler)"/>.
 /// </summary>
 /// <param name="message">The message. It is valid until the handler returns.</param>
 public delegate void PayloadHandler(in ReceivedPayload message);

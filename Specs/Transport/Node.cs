@@ -112,6 +112,7 @@ public sealed class Node : IAsyncDisposable
     private static ActorSystem NewSystem(string name, string settings, PeerAddress at) => ActorSystem.Create(name, ConfigurationFactory.ParseString($$"""
         akka { loglevel = WARNING, loggers = [], stdout-loglevel = OFF }
         actor-udp { hostname = "{{at.Host}}", port = {{at.Port}} }
+        {{Harness.TestThreads.Settings}}
         actor-udp { {{settings}} }
         """));
 }

@@ -158,6 +158,10 @@ public sealed record UdpSettings : ProtocolSettings
     [Setting("batch-io")]
     public bool BatchIo { get; init; } = true;
 
+    /// <summary>The number of threads that run the senders and receivers. Each connection stays on one of them.</summary>
+    [Setting("threads", "1", "64")]
+    public int Threads { get; init; } = 1;
+
     /// <summary>What the transport's thread does when it has no work.</summary>
     [Setting("idle-strategy")]
     public IdleStrategyKind IdleStrategy { get; init; } = IdleStrategyKind.Blocking;

@@ -22,6 +22,9 @@ internal sealed class MeteredNode
     /// <summary>The connections that the node has dialed, and what carries each: "udp", "tcp" or "unix".</summary>
     public required Func<IEnumerable<(OutboundStats Stats, string Transport)>> Peers { get; init; }
 
+    /// <summary>The transport's threads, and for how many nanoseconds each has had work.</summary>
+    public required Func<IEnumerable<(string Name, long Time)>> BusyThreads { get; init; }
+
     public required Func<long> InboundConnections { get; init; }
 
     /// <summary>The size of the messages that wait outside the send queues.</summary>

@@ -79,7 +79,10 @@ internal static class TransportMetrics
         Gauge("actorudp.peer.disconnected", "{peer}", "Peers that don't answer.", node =>
             node.Peers().Count(peer => !IsConnected(peer.Stats)));
         Gauge("actorudp.peer.busy", "{peer}", "Peers whose process answers while their actors don't.", node => node.BusyPeers());
-        _meter.CreateObservableCounter("actorudp.stall.time", Stalls, "s", "Time in which the actors of this node couldn't run.");
+        Seconds("actorudp.stall.time", "Time in which the actors of this node couldn't run.", "actorudp.stall.cause", node =>
+            By<StallCause>(node.Stalled.GetValueOrDefault).Skip(1));
+        Seconds("actorudp.thread.busy.time", "Time in which a thread of the transport had work.", "actorudp.thread.name", node =>
+            node.BusyThreads());
         Gauge("actorudp.connection.inbound", "{connection}", "Connections from peers.", node => node.InboundConnections());
         Counter(
             "actorudp.network.io", "By", "UDP payload.", Direction, node => [("transmit", node.Counters.BytesSent), ("receive", node.Counters.BytesReceived)]);
@@ -179,10 +182,6 @@ internal static class TransportMetrics
         ];
     }
 
-    private static IEnumerable<Measurement<double>> Stalls() =>
-        Measure("actorudp.stall.cause", node => By<StallCause>(node.Stalled.GetValueOrDefault).Skip(1))
-            .Select(nanos => new Measurement<double>((double)nanos.Value / MonotonicNanos.PerSecond, nanos.Tags));
-
     private static IEnumerable<(string, long)> Connected(MeteredNode node)
     {
         var peers = node.Peers().Where(peer => IsConnected(peer.Stats)).ToLookup(peer => peer.Transport);
@@ -207,6 +206,16 @@ internal static class TransportMetrics
     private static void Counter(
         string name, string unit, string description, string attribute, Func<MeteredNode, IEnumerable<(string, long)>> read) =>
         _meter.CreateObservableCounter(name, () => Measure(attribute, read), unit, description);
+
+    /// <summary>A counter of seconds whose values are read as nanoseconds.</summary>
+    private static void Seconds(
+        string name, string description, string attribute, Func<MeteredNode, IEnumerable<(string, long)>> read) =>
+        _meter.CreateObservableCounter(
+            name,
+            () => Measure(attribute, read)
+                .Select(nanos => new Measurement<double>((double)nanos.Value / MonotonicNanos.PerSecond, nanos.Tags)),
+            "s",
+            description);
 
     private static void Gauge(string name, string unit, string description, Func<MeteredNode, long> read) =>
         _meter.CreateObservableUpDownCounter(name, () => Measure(read), unit, description);

@@ -9,6 +9,7 @@ namespace ActorUdp.Endpoints;
 internal sealed class EndpointExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
     : ExecutorServiceConfigurator(config, prerequisites)
 {
+    private const string ThreadKey = "thread";
     private const string DefaultExecutor = "akka.actor.default-dispatcher.executor";
 
     /// <summary>The name of this class in a configuration.</summary>
@@ -18,16 +19,18 @@ internal sealed class EndpointExecutorConfigurator(Config config, IDispatcherPre
     /// The dispatcher's configuration, to be added to the actor system's. In a simulated network there is no thread, and the
     /// actors run like those of the default dispatcher.
     /// </summary>
-    public static Config Reference(ActorSystem system) => Reference(
-        EndpointThread.Of(system) is null ? system.Settings.Config.GetString(DefaultExecutor, "default-executor")! : Name);
+    public static Config Reference(ActorSystem system)
+    {
+        if (EndpointThreads.Of(system) is not { } threads)
+            return Reference(system.Settings.Config.GetString(DefaultExecutor, "default-executor")!);
+        var others = threads.All.Index().Skip(1)
+            .Select(other => DispatcherOf(threads.DispatcherOf(other.Item), Name, other.Index));
+        return Reference(Name).WithFallback(ConfigurationFactory.ParseString(string.Join('\n', others)));
+    }
 
     /// <summary>The dispatcher's configuration with an executor, and that for ActorUdp's other actors.</summary>
     public static Config Reference(string executor) => ConfigurationFactory.ParseString($$"""
-        {{UdpTransport.Dispatcher}} {
-          type = Dispatcher
-          executor = "{{executor}}"
-          throughput = 30
-        }
+        {{DispatcherOf(UdpTransport.Dispatcher, executor, thread: 0)}}
         {{DeliveryExecutor.Dispatcher}} {
           type = Dispatcher
           executor = "{{DeliveryExecutorConfigurator.Name}}"
@@ -35,7 +38,11 @@ internal sealed class EndpointExecutorConfigurator(Config config, IDispatcherPre
         }
         """);
 
-    public override ExecutorService Produce(string id) => new EndpointExecutor(id, EndpointThread.Of(Prerequisites.Settings.System)!);
+    public override ExecutorService Produce(string id) =>
+        new EndpointExecutor(id, EndpointThreads.Of(Prerequisites.Settings.System)!.All[Config.GetInt(ThreadKey)]);
+
+    private static string DispatcherOf(string name, string executor, int thread) =>
+        $$"""{{name}} { type = Dispatcher, executor = "{{executor}}", throughput = 30, {{ThreadKey}} = {{thread}} }""";
 }
 
 /// <summary>

@@ -15,16 +15,20 @@ internal class EndpointLink : IDeadlineTarget, INoSerializationVerificationNeede
     private int _wakePending;
     private volatile IActorRef? _actor;
 
-    public EndpointLink(TransportCore core, PeerAddress peer)
+    public EndpointLink(TransportCore core, PeerAddress peer, EndpointThread? thread)
     {
         Core = core;
+        Thread = thread;
         Peer = peer;
         Inbox = new DatagramInbox((int)core.Settings.ReceiveQueue);
-        Deadline = new DeadlineTimer.Deadline(core.Timer, this);
+        Deadline = new DeadlineTimer.Deadline(thread?.Timer ?? core.Timer, this);
         Restarts = new RestartBudget(core.Settings);
     }
 
     public TransportCore Core { get; }
+
+    /// <summary>Runs the link's actor and fires its deadline. Null in a simulated network.</summary>
+    public EndpointThread? Thread { get; }
 
     /// <summary>The peer's address, or a name made from the connection ID if the peer advertises none.</summary>
     public PeerAddress Peer { get; }

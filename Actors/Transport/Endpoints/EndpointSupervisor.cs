@@ -90,8 +90,10 @@ internal sealed class EndpointSupervisor(TransportCore core) : UntypedActor, IWi
     {
         // The previous actor of the same peer may still be stopping.
         var free = Context.Child(name).Equals(ActorRefs.Nobody) ? name : $"{name}-{++_names}";
-        var actor = Inline(() => Context.ActorOf(props.WithDispatcher(UdpTransport.Dispatcher), free));
-        Inline(() => Context.Watch(actor));
+        var dispatcher = core.Threads?.DispatcherOf(link.Thread) ?? UdpTransport.Dispatcher;
+        IActorRef actor = ActorRefs.Nobody;
+        Inline(link, context => actor = context.ActorOf(props.WithDispatcher(dispatcher), free));
+        Inline(link, context => context.Watch(actor));
         set.Add(actor);
         link.Attach(actor);
         if (_shutdownRequester is not null)
@@ -99,7 +101,13 @@ internal sealed class EndpointSupervisor(TransportCore core) : UntypedActor, IWi
     }
 
     // Akka publishes events about these changes, and the first turns of an actor would otherwise run on the transport's thread.
-    private IActorRef Inline(Func<IActorRef> change) => core.Thread is { } thread ? thread.Inline(change) : change();
+    private static void Inline(EndpointLink link, Action<IActorContext> change)
+    {
+        if (link.Thread is { } thread)
+            thread.Inline(Context, change);
+        else
+            change(Context);
+    }
 
     /// <summary>Closes the senders; if there are none, the receivers; and if there are none either, the listener.</summary>
     private void CloseNext()

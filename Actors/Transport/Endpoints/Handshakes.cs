@@ -34,7 +34,7 @@ internal sealed class Handshakes
         {
             Tls = tls is null ? TlsPolicy.Refused : tls.AcceptsPlain ? TlsPolicy.Allowed : TlsPolicy.Required,
         };
-        Link = new EndpointLink(core, core.LocalAddress);
+        Link = new EndpointLink(core, core.LocalAddress, core.Thread);
         Endpoint = new(core.Protocol, _identity, handshake, core.Connections, core.NewId, path =>
             tls!.Accept(path.ToString()!, Link.Wake))
         {

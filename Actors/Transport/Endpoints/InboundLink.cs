@@ -12,7 +12,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     private InboundEvent? _happened;
 
     public InboundLink(TransportCore core, InboundConnection connection)
-        : base(core, NameOf(connection))
+        : base(core, NameOf(connection), ThreadFor(core, NameOf(connection)))
     {
         var path = (ArrivalPath)connection.ValidatedPath!;
         Connection = connection;
@@ -88,7 +88,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     }
 
     public MessageDecoder NewDecoder() =>
-        new(this, Core.Recipients, Core.Counters, Core.Reports, Core.Protocol.MaximumMessageSize);
+        new(this, Core.Recipients, Core.Counters, Core.Reports, Core.Protocol.MaximumMessageSize, Core.HandlerLock);
 
     /// <summary>
     /// A channel back to the dialer. It is limited like all peers that only received messages name. Thread-safe.
@@ -125,6 +125,10 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
         PeerAddress.TryParseReceived(hello.AdvertisedAddress, out var advertised) && advertised.CanBeDialed
             ? advertised
             : PeerAddress.Unadvertised(connectionId);
+
+    // A dialer's next connection continues where the last one has ended, so their turns must not overlap.
+    private static EndpointThread? ThreadFor(TransportCore core, PeerAddress peer) =>
+        core.Threads?.Take(EndpointKind.Receiver, core.Peers.DialersAt(peer) is [var last, ..] ? last.Thread : null);
 
     // A client of a gateway can't claim the address of a node.
     private static PeerAddress NameOf(InboundConnection connection) => connection.ValidatedPath switch

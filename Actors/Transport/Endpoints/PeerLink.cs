@@ -23,7 +23,7 @@ internal sealed class PeerLink : EndpointLink
     private long _portClosedAt = long.MinValue;
 
     public PeerLink(TransportCore core, PeerAddress peer)
-        : base(core, peer)
+        : base(core, peer, core.Threads?.Take(EndpointKind.Sender))
     {
         _numbered = NewConnection();
         Introductions = new Introductions(peer);
@@ -144,7 +144,7 @@ internal sealed class PeerLink : EndpointLink
     /// <summary>Wakes the sender after messages were queued. It may send them on the calling thread.</summary>
     public void WakeToSend()
     {
-        if (Core.Thread is { } thread)
+        if (Thread is { } thread)
             thread.WakeInline(this);
         else
             Wake();

@@ -241,7 +241,9 @@ internal sealed class PeerSocket(PeerLink link) : IDisposable
         }
         try
         {
-            var own = _core.Environment.Network.Connect(endPoint, _core.Buffers, _core.MaximumDatagram);
+            // The link's own thread receives the acknowledgements.
+            var buffers = _core.Buffers.Poller is null ? _core.Buffers : _core.Buffers with { Poller = link.Thread!.Poller };
+            var own = _core.Environment.Network.Connect(endPoint, buffers, _core.MaximumDatagram);
             _socket = _own = own;
             link.Connection.IsSameMachine = PeerLocation.IsSameMachine(endPoint, own.LocalEndPoint);
             if (endPoint is UnixEndPoint)

@@ -47,6 +47,8 @@ internal sealed class PeerTable(TransportCore core) : IReadOnlyCollection<PeerLi
     {
         PeerLink? created = null;
         var link = Find(peer) ?? _peers.GetOrAdd(peer, created = new PeerLink(core, peer));
+        if (created is not null && created != link)
+            core.Threads?.Release(EndpointKind.Sender, created.Thread!);
         if (introducer is null)
             link.Request(keeps);
         var isAllowed = introducer is null || link.Introductions.TryAdd(introducer);
@@ -78,6 +80,7 @@ internal sealed class PeerTable(TransportCore core) : IReadOnlyCollection<PeerLi
     {
         if (!_peers.TryRemove(new(link.Peer, link)))
             return;
+        core.Threads?.Release(EndpointKind.Sender, link.Thread!);
         link.RoutedIds = core.Connections.Route(link, null, link.RoutedIds);
         link.OnRemoved(core.IsShuttingDown
             ? new(link.Peer, UnavailableReason.ShuttingDown, ReasonText.Of(UnavailableReason.ShuttingDown, ""))
@@ -120,6 +123,7 @@ internal sealed class PeerTable(TransportCore core) : IReadOnlyCollection<PeerLi
     {
         if (!core.Connections.Remove(link))
             return;
+        core.Threads?.Release(EndpointKind.Receiver, link.Thread!);
         lock (_dialers)
         {
             if (Array.FindAll(DialersAt(link.Peer), other => other != link) is [_, ..] others)

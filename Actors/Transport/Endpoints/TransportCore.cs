@@ -30,10 +30,8 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
         Clock = new TransportClock(Environment.Time);
         Reports = new NodeLog(Clock, Counters, Events, Log);
         if (!Environment.Network.IsSimulated)
-        {
-            Thread = new EndpointThread(Clock, settings.IdleStrategy, "actor-udp", prefersBatches: remoting is not null);
-            Thread.AttachTo(system);
-        }
+            Threads = new EndpointThreads(system, Clock, settings, prefersBatches: remoting is not null);
+        HandlerLock = Threads?.All.Count > 1 ? new() : null;
         system.Settings.InjectTopLevelFallback(EndpointExecutorConfigurator.Reference(system));
         Timer = Thread?.Timer ?? new DeadlineTimer(Clock, "actor-udp-timer");
         Uid = remoting?.UidFrom(NewId()) ?? NewId();
@@ -92,9 +90,15 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
     public TransportClock Clock { get; }
 
     /// <summary>
-    /// Receives datagrams and runs the endpoint actors. Null in a simulated network, where they run on the default dispatcher.
+    /// They receive datagrams and run the endpoint actors. Null in a simulated network, where the default dispatcher does that.
     /// </summary>
-    public EndpointThread? Thread { get; }
+    public EndpointThreads? Threads { get; }
+
+    /// <summary>The first of the <see cref="Threads"/>. It has the listener's socket, and all work without a link.</summary>
+    public EndpointThread? Thread => Threads?.All[0];
+
+    /// <summary>Lets only one of several <see cref="Threads"/> run a handler at a time. Null if there is one thread.</summary>
+    public Lock? HandlerLock { get; }
 
     public DeadlineTimer Timer { get; }
 
@@ -190,6 +194,7 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
             Log = Log,
             Peers = () => Peers.Where(link => !link.IsResting)
                 .Select(link => (link.Connection.Stats, link.UsesTcp ? "tcp" : link.UsesUnixSocket ? "unix" : "udp")),
+            BusyThreads = () => (Threads?.All ?? []).Select(thread => (thread.Name, thread.BusyTime)),
             InboundConnections = () => Connections.InboundCount,
             WaitingBytes = () => Remoting?.WaitingBytes ?? 0,
             BusyPeers = () => Remoting?.BusyPeers ?? 0,
@@ -198,6 +203,7 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
             Members = () => Remoting?.Members.Select(member => member.Address) ?? [],
         });
         Supervisor = System.SystemActorOf(EndpointSupervisor.Props(this), name);
+        ThreadWatch.Start(this, Threads?.All ?? []);
         Ports.Start();
         Security.Start();
         return Supervisor;
@@ -208,7 +214,7 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
         Security.Dispose();
         Listener.Dispose();
         Ports.Dispose();
-        Thread?.Dispose();
+        Threads?.Dispose();
         Timer.Dispose();
         if (Metered is not null)
             TransportMetrics.Remove(Metered);

@@ -13,7 +13,8 @@ namespace ActorUdp.Messaging;
 /// assigns. Owned by the receiver actor of the link.
 /// </summary>
 internal sealed class MessageDecoder(
-    InboundLink link, RecipientRegistry recipients, TransportCounters counters, NodeLog reports, int maximumMessage)
+    InboundLink link, RecipientRegistry recipients, TransportCounters counters, NodeLog reports, int maximumMessage,
+    Lock? handlerLock)
 {
     // Usually, only unreliable messages have headings without a number.
     private const int MaximumRecentHeadings = 16;
@@ -215,7 +216,7 @@ internal sealed class MessageDecoder(
     {
         var progress = new BatchProgress();
         var following = envelope == 0 || recipient.MayPostpone ? default : link.Connection.Following;
-        using (HandlerContext.Enter())
+        using (HandlerContext.Enter(handlerLock))
         {
             try
             {

@@ -155,6 +155,7 @@ internal sealed class ScenarioRun
             akka.loggers = ["{{typeof(WarningLogger).FullName}}, {{typeof(WarningLogger).Assembly.GetName().Name}}"]
             akka.remote.dot-netty.tcp.port = {{port}}
             {{Workers.Settings}}
+            {{Harness.TestThreads.Settings}}
             {{Security()}}
             {{string.Join('\n', plan.Settings)}}
             """;

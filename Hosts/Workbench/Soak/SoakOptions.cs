@@ -23,6 +23,7 @@ internal sealed record SoakOptions
 
     /// <summary>Settings of the nodes. They forget killed clients soon, but no peer during a fault.</summary>
     public string NodeSettings => $$"""
+        {{Harness.TestThreads.Settings}}
         actor-udp {
           give-up-timeout = {{(IsShort ? 8 : 30)}} s
           idle-timeout = {{IdleTimeout.TotalSeconds}} s

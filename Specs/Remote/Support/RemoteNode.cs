@@ -55,6 +55,7 @@ internal sealed class RemoteNode : IAsyncDisposable
             _ => $"ActorUdp.Remote.Udp{(isClustered ? "Cluster" : "Remote")}ActorRefProvider, ActorUdp.Remote",
         };
         return ConfigurationFactory.ParseString($$"""
+            {{(remoting == Remoting.Udp ? Harness.TestThreads.Settings : "")}}
             akka {
               loglevel = INFO
               stdout-loglevel = OFF
