@@ -11,7 +11,8 @@ public static class ActorUdpEndpointRouteBuilderExtensions
     /// <summary>
     /// Maps a web page about the nodes that this one is connected to: state, round-trip time, loss, throughput and recent events. The
     /// page changes nothing. It shows addresses and names of nodes, so restrict who may see it: with
-    /// <c>RequireAuthorization()</c> if the application signs users in, and otherwise to a private port (docs/monitoring.md).
+    /// <c>RequireAuthorization()</c> if the application signs users in, and otherwise to a private port
+    /// (docs/guide/monitoring.md).
     /// </summary>
     /// <remarks>
     /// The type parameter prevents that calls are ambiguous in programs that import <c>ActorUdp.Dashboard</c>, too.

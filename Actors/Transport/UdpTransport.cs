@@ -40,8 +40,8 @@ public sealed class UdpTransport : IExtension
         if (Settings.Compression != _core.Compression)
         {
             TransportLog.Of(system).Warning(
-                "actor-udp.compression = {Compression} has no effect on connections with TLS. Read docs/security.md, then "
-                    + "set actor-udp.tls.allow-compression = on, "
+                "actor-udp.compression = {Compression} has no effect on connections with TLS. Read "
+                    + "docs/reference/tls.md#compression, then set actor-udp.tls.allow-compression = on, "
                 + "or actor-udp.compression = off.",
                 Settings.Compression);
         }

@@ -1,6 +1,6 @@
 namespace ActorUdp.Specs.Consensus;
 
-/// <summary>The format of a batch (docs/wire.md).</summary>
+/// <summary>The format of a batch (docs/internals/wire.md).</summary>
 public class BatchFormatSpec
 {
     [Theory]

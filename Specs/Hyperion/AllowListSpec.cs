@@ -33,7 +33,7 @@ public sealed record Typical(
 
 public sealed record Anything(object Value);
 
-/// <summary>Hyperion with a list of types, as docs/akka.md recommends it.</summary>
+/// <summary>Hyperion with a list of types, as docs/reference/serializers.md recommends it.</summary>
 public sealed class AllowListSpec : IAsyncDisposable
 {
     private const string Restricted = "ActorUdp.Hyperion.AllowListHyperionSerializer, ActorUdp.Hyperion";

@@ -1,6 +1,6 @@
 namespace ActorUdp;
 
-/// <summary>The known bug that is active in this process (docs/simulation.md, "Mutations").</summary>
+/// <summary>The known bug that is active in this process (docs/internals/simulation.md#mutations).</summary>
 internal static class Mutation
 {
     /// <summary>The names of all mutations. Only special builds contain any: Mutations.targets inserts them here.</summary>

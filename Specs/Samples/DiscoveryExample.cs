@@ -7,7 +7,9 @@ using Microsoft.AspNetCore.Builder;
 
 namespace ActorUdp.Specs.Samples;
 
-/// <summary>The second example of docs/kubernetes.md, which is compiled here. KubernetesSpec compares the two.</summary>
+/// <summary>
+/// The example of docs/reference/kubernetes-variants.md, which is compiled here. KubernetesSpec compares the two.
+/// </summary>
 internal static class DiscoveryExample
 {
     public static void Configure(AkkaConfigurationBuilder akka, WebApplicationBuilder builder)

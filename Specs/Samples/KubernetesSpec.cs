@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace ActorUdp.Specs.Samples;
 
-/// <summary>The program and the manifest of docs/kubernetes.md.</summary>
+/// <summary>The program and the manifest of docs/guide/kubernetes.md.</summary>
 public sealed class KubernetesSpec(ITestOutputHelper output)
 {
     private static readonly string _folder = Path.Combine(Readme.Repository, "Hosts", "Samples", "Kubernetes");

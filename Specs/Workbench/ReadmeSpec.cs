@@ -51,7 +51,7 @@ public sealed class ReadmeSpec
     [Theory]
     [InlineData("README.md")]
     [InlineData("Actors/README.md")]
-    [InlineData("docs/comparison.md")]
+    [InlineData("docs/reference/comparison.md")]
     public void The_demo_quotes_the_same_measurement(string file) =>
         Assert.Contains(DemoComparison.Headline, File.ReadAllText(Path.Combine(Readme.Repository, file)), StringComparison.Ordinal);
 

@@ -3,7 +3,10 @@ using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Consensus;
 
-/// <summary>The metadata of a snapshot's stream (docs/wire.md). The content of the stream is that of the files, one after another.</summary>
+/// <summary>
+/// The metadata of a snapshot's stream (docs/internals/wire.md). The content of the stream is that of the files, one after
+/// another.
+/// </summary>
 internal static class SnapshotFormat
 {
     public const int MaximumData = 2_048;

@@ -5,7 +5,7 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote;
 
 /// <summary>
-/// Says why heartbeats are late. docs/busy-nodes.md quotes the lines. Guarded by the lock of <see cref="Liveness"/>.
+/// Says why heartbeats are late. docs/troubleshooting.md quotes the lines. Guarded by the lock of <see cref="Liveness"/>.
 /// </summary>
 internal sealed class LivenessLog(UdpRemoting remoting)
 {

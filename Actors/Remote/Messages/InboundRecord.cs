@@ -4,7 +4,7 @@ using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Remote;
 
-/// <summary>The first byte of a record. docs/wire.md describes the formats.</summary>
+/// <summary>The first byte of a record. docs/internals/wire.md describes the formats.</summary>
 internal enum RecordKind : byte
 {
     /// <summary>A message to an actor.</summary>

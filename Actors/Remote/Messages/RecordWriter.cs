@@ -7,7 +7,9 @@ using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Remote;
 
-/// <summary>Writes the records that <see cref="InboundRecord"/> reads. docs/wire.md describes the format. Thread-safe.</summary>
+/// <summary>
+/// Writes the records that <see cref="InboundRecord"/> reads. docs/internals/wire.md describes the format. Thread-safe.
+/// </summary>
 internal static class RecordWriter
 {
     private const int StackLimit = 1_024;

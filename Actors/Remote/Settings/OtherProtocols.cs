@@ -22,7 +22,7 @@ internal sealed class OtherProtocols(UdpRemoting remoting)
         }
         var problem =
             $"This node can't reach {node}: {(node.Protocol == Plain ? "only this node uses" : "only that node uses")} TLS. "
-            + "Use TLS on all nodes or on none (docs/security.md).";
+            + "Use TLS on all nodes or on none (docs/guide/security.md).";
         if (Interlocked.CompareExchange(ref _problem, problem, null) is null)
             remoting.Log.Error("{Problem}", problem);
         return node;

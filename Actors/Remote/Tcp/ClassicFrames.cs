@@ -4,7 +4,7 @@ using Google.Protobuf;
 
 namespace ActorUdp.Remote;
 
-/// <summary>The frames of Akka's TCP transport: a length of four bytes, and a payload (docs/wire.md).</summary>
+/// <summary>The frames of Akka's TCP transport: a length of four bytes, and a payload (docs/internals/wire.md).</summary>
 /// <param name="Maximum">The longest payload in bytes.</param>
 /// <param name="IsBigEndian">The byte order of the length.</param>
 internal sealed record ClassicFrames(int Maximum, bool IsBigEndian)

@@ -4,7 +4,7 @@ using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Remote;
 
-/// <summary>The trace that precedes the record of a message. docs/wire.md describes the format.</summary>
+/// <summary>The trace that precedes the record of a message. docs/internals/wire.md describes the format.</summary>
 internal static class TraceFormat
 {
     /// <summary>

@@ -10,9 +10,9 @@ using Tag = System.Collections.Generic.KeyValuePair<string, object?>;
 namespace ActorUdp.Diagnostics;
 
 /// <summary>
-/// The metrics of all transports in this process, on the meter <c>ActorUdp</c>. docs/monitoring.md describes them. They read
-/// existing counters when they are collected, and cost nothing otherwise. Attributes contain no peers, because their number is
-/// unlimited. The exceptions are members that have crashed, and shards that didn't move in time.
+/// The metrics of all transports in this process, on the meter <c>ActorUdp</c>. docs/reference/metrics.md describes them. They
+/// read existing counters when they are collected, and cost nothing otherwise. Attributes contain no peers, because their number
+/// is unlimited. The exceptions are members that have crashed, and shards that didn't move in time.
 /// </summary>
 internal static class TransportMetrics
 {

@@ -5,7 +5,8 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp;
 
 /// <summary>
-/// The words for what can be wrong with a peer, for log lines, exceptions, health checks and the dashboard. Alerts and docs/lost-messages.md quote them.
+/// The words for what can be wrong with a peer, for log lines, exceptions, health checks and the dashboard. Alerts and
+/// docs/troubleshooting.md quote them.
 /// </summary>
 internal static class ReasonText
 {

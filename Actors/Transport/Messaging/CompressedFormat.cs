@@ -4,8 +4,8 @@ using K4os.Compression.LZ4;
 namespace ActorUdp.Messaging;
 
 /// <summary>
-/// The format of messages with a compressed payload: a mark, the length of the payload, and the message. docs/wire.md describes
-/// it. The only place that knows how each <see cref="Compression"/> works. Thread-safe.
+/// The format of messages with a compressed payload: a mark, the length of the payload, and the message. docs/internals/wire.md
+/// describes it. The only place that knows how each <see cref="Compression"/> works. Thread-safe.
 /// </summary>
 internal static class CompressedFormat
 {

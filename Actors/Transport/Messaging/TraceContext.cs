@@ -4,8 +4,8 @@ using ActorUdp.Diagnostics;
 namespace ActorUdp.Messaging;
 
 /// <summary>
-/// The trace context of a message, which precedes its envelope while the sender traces. docs/wire.md describes it. Allocates
-/// nothing unless somebody traces. Thread-safe.
+/// The trace context of a message, which precedes its envelope while the sender traces. docs/internals/wire.md describes it.
+/// Allocates nothing unless somebody traces. Thread-safe.
 /// </summary>
 internal static class TraceContext
 {

@@ -8,8 +8,9 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Sockets;
 
 /// <summary>
-/// A "socket" whose datagrams travel over a TCP connection or a WebSocket, each after its length (docs/wire.md). Loss recovery and congestion
-/// control work as over UDP, so a connection can change its path at any time. Sending is thread-safe and never waits.
+/// A "socket" whose datagrams travel over a TCP connection or a WebSocket, each after its length (docs/internals/wire.md). Loss
+/// recovery and congestion control work as over UDP, so a connection can change its path at any time. Sending is thread-safe and
+/// never waits.
 /// </summary>
 internal sealed class StreamSocket : IDatagramSocket
 {

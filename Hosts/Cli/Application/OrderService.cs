@@ -13,8 +13,8 @@ namespace ActorUdp.Cli.Application;
 internal sealed record ServicePlan(Traffic[] Kinds, int Entities, int Shards, bool HasSingleton = false);
 
 /// <summary>
-/// One node of an ordinary application. On purpose, it follows none of the rules in docs/deployments.md, and knows nothing about
-/// the transport. All delays use Akka's scheduler, so it also runs in virtual time. Thread-safe.
+/// One node of an ordinary application. On purpose, it follows none of the rules in docs/guide/deployments.md, and knows nothing
+/// about the transport. All delays use Akka's scheduler, so it also runs in virtual time. Thread-safe.
 /// </summary>
 /// <param name="system">A member of a cluster. Without the role in <c>akka.cluster.sharding.role</c>, it only sends.</param>
 /// <param name="node">The name of the node.</param>

@@ -45,7 +45,7 @@ internal enum Traffic
 
 internal static class TrafficRules
 {
-    /// <summary>Whether a kind breaks a rule of docs/deployments.md, so that a deployment may lose its requests.</summary>
+    /// <summary>Whether a kind breaks a rule of docs/guide/deployments.md, so that a deployment may lose its requests.</summary>
     public static bool HasRule(this Traffic kind) => kind is Traffic.Tasks or Traffic.Waiting;
 }
 

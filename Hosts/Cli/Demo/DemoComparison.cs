@@ -16,7 +16,7 @@ internal sealed class DemoComparison(CancellationToken cancelled) : IDisposable
         100 bytes. ActorUdp uses UDP, DotNetty TCP. No TLS.
         """;
 
-    /// <summary>The result of docs/comparison.md, which README quotes, too.</summary>
+    /// <summary>The result of docs/reference/comparison.md, which README quotes, too.</summary>
     public const string Headline = "13 to 21 times as many records per second as DotNetty on 2 cores";
 
     /// <summary>Requests per second while a node is replaced.</summary>

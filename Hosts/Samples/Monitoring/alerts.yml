@@ -1,4 +1,4 @@
-# Alerts for nodes with ActorUdp. "Alerts" in docs/monitoring.md says what to do. Adjust the limits to your network.
+# Alerts for nodes with ActorUdp. docs/guide/monitoring.md#alerts says what to do. Adjust the limits to your network.
 groups:
   - name: actorudp
     rules:
@@ -118,4 +118,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.actorudp_node_address }} receives more datagrams than it can process ({{ $labels.error_type }})."
-          description: "No message is lost, but they arrive late. Give the node more processor time or larger buffers: see 'Metrics' in docs/monitoring.md."
+          description: "No message is lost, but they arrive late. Give the node more processor time or larger buffers: see docs/reference/metrics.md#dropped-datagrams."

@@ -1,4 +1,4 @@
-# Collects the metrics of nodes that run as in docs/monitoring.md, "Prometheus and Grafana".
+# Collects the metrics of nodes that run as in docs/guide/monitoring.md#prometheus-and-grafana.
 #   prometheus --config.file=prometheus.yml
 global:
   scrape_interval: 15s

@@ -2,7 +2,7 @@ using ActorUdp.Workbench.Parity.Scenarios;
 
 namespace ActorUdp.Workbench.Parity;
 
-/// <summary>Intended differences between ActorUdp and DotNetty. docs/workbench.md has the reasons.</summary>
+/// <summary>Intended differences between ActorUdp and DotNetty. docs/internals/workbench.md has the reasons.</summary>
 internal static class IntendedDifferences
 {
     private const string Lost = "has restarted. Messages that may be lost";

@@ -43,7 +43,7 @@ internal sealed class ListenerHandshake
     /// <summary>Whether dialers must, may or must not use TLS.</summary>
     public TlsPolicy Tls { get; init; }
 
-    /// <summary>Derives a reset key that doesn't change when the node restarts (docs/wire.md, "Reset").</summary>
+    /// <summary>Derives a reset key that doesn't change when the node restarts (docs/internals/wire.md#reset).</summary>
     /// <param name="secret">The configured secret, or the cluster ID if there is none.</param>
     /// <param name="address">
     /// The node's advertised address. It gives each node a different key. Otherwise a datagram that is replayed to another node

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace ActorUdp.Protocol;
 
 /// <summary>
-/// The question why a node's heartbeats are late, or the answer of its transport. Both have the same fields (docs/wire.md), so
-/// that an answer is hardly longer than its question.
+/// The question why a node's heartbeats are late, or the answer of its transport. Both have the same fields
+/// (docs/internals/wire.md), so that an answer is hardly longer than its question.
 /// </summary>
 /// <param name="IsAnswer">Whether it is the answer.</param>
 /// <param name="Secret">A random number that the asker sends only to this process. The answer repeats it.</param>

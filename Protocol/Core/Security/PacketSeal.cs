@@ -4,7 +4,7 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Protocol;
 
 /// <summary>
-/// Encrypts the datagrams of one connection with AES-GCM, and verifies them (docs/wire.md, "Sealed datagrams"). The dialer
+/// Encrypts the datagrams of one connection with AES-GCM, and verifies them (docs/internals/wire.md#sealed-datagrams). The dialer
 /// changes the keys from time to time, and the listener follows. A datagram that fails changes nothing. Nanoseconds.
 /// </summary>
 internal sealed class PacketSeal : PacketProtection

@@ -3,8 +3,8 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Protocol;
 
 /// <summary>
-/// One attempt to repeat the TLS handshake of an established connection (docs/wire.md, "Repeated handshakes"). Messages flow
-/// meanwhile, and a failure changes nothing. The owner of the connection calls it. Nanoseconds.
+/// One attempt to repeat the TLS handshake of an established connection (docs/internals/wire.md#repeated-handshakes). Messages
+/// flow meanwhile, and a failure changes nothing. The owner of the connection calls it. Nanoseconds.
 /// </summary>
 internal sealed class Renewal : IDisposable
 {

@@ -1,8 +1,8 @@
 namespace ActorUdp.Protocol.Wire;
 
 /// <summary>
-/// What a listener understands beyond version 1 of the wire. Its Welcome has the lowest eight bits (docs/wire.md), and dialers
-/// use a feature only on connections that have it.
+/// What a listener understands beyond version 1 of the wire. Its Welcome has the lowest eight bits (docs/internals/wire.md), and
+/// dialers use a feature only on connections that have it.
 /// </summary>
 [Flags]
 internal enum Features

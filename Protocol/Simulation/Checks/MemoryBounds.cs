@@ -5,7 +5,7 @@ using ActorUdp.Simulation.Nodes;
 
 namespace ActorUdp.Simulation.Checks;
 
-/// <summary>Checks the memory limits of connections in docs/wire.md.</summary>
+/// <summary>Checks the memory limits of connections in docs/internals/wire.md.</summary>
 internal static class MemoryBounds
 {
     /// <summary>Actor turns between two checks.</summary>

@@ -1,6 +1,6 @@
 namespace ActorUdp.Simulation.Scoring;
 
-/// <summary>Something that a <see cref="Trial"/> measures. docs/simulation.md explains the names.</summary>
+/// <summary>Something that a <see cref="Trial"/> measures. docs/internals/simulation.md explains the names.</summary>
 internal sealed record Figure(string Name, bool IsCost = false)
 {
     public static Figure Rate { get; } = new("rate");

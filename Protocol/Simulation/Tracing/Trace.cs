@@ -110,7 +110,7 @@ internal static class DatagramText
         return text.ToString();
     }
 
-    /// <summary>The name of a frame type in docs/wire.md, such as PATH_CHALLENGE.</summary>
+    /// <summary>The name of a frame type in docs/internals/wire.md, such as PATH_CHALLENGE.</summary>
     public static string NameOf(FrameType type) =>
         _names.GetOrAdd(type, known => Regex.Replace($"{known}", "(?<=[a-z])(?=[A-Z])", "_").ToUpperInvariant());
 

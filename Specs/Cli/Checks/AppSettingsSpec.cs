@@ -97,7 +97,7 @@ public sealed class AppSettingsSpec : IDisposable
         Assert.Equal(_folder["appsettings.json"], Assert.Single(Check("appsettings.Production.json", "{}")).Key);
     }
 
-    // As in docs/kubernetes.md. With the names of HOCON, the program would no longer find these settings.
+    // As in docs/guide/kubernetes.md. With the names of HOCON, the program would no longer find these settings.
     [Fact]
     public void Settings_for_the_classes_of_a_program_get_no_advice()
     {

@@ -4,7 +4,7 @@ using Akka.Actor;
 
 namespace ActorUdp.Compatibility;
 
-/// <summary>Bytes between nodes, as docs/channels.md describes it.</summary>
+/// <summary>Bytes between nodes, as docs/reference/channels.md describes it.</summary>
 internal static class Channels
 {
     private const int Large = 10_000_000;

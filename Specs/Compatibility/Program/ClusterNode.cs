@@ -13,7 +13,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace ActorUdp.Compatibility;
 
-/// <summary>A member of an Akka cluster with Akka.Hosting, as README.md and docs/akka.md describe it.</summary>
+/// <summary>A member of an Akka cluster with Akka.Hosting, as README.md and docs/guide/switch.md describe it.</summary>
 internal sealed class ClusterNode : INode
 {
     // Busy machines delay heartbeats.

@@ -5,7 +5,7 @@ using Akka.Actor;
 
 namespace ActorUdp.Compatibility;
 
-/// <summary>Messages and snapshots between replicas, as docs/consensus.md describes it.</summary>
+/// <summary>Messages and snapshots between replicas, as docs/reference/consensus.md describes it.</summary>
 internal sealed class Consensus : IConsensusHandler
 {
     private const ulong Shard = 7;

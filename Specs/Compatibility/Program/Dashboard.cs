@@ -9,7 +9,9 @@ using Microsoft.Extensions.Logging;
 
 namespace ActorUdp.Compatibility;
 
-/// <summary>A web application with the page about peers and the health check, as docs/monitoring.md describes them.</summary>
+/// <summary>
+/// A web application with the page about peers and the health check, as docs/guide/monitoring.md describes them.
+/// </summary>
 internal static class Dashboard
 {
     public static async Task ShowAsync()

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace ActorUdp.Compatibility;
 
-/// <summary>A web application through which peers reach a node, as docs/channels.md describes it.</summary>
+/// <summary>A web application through which peers reach a node, as docs/reference/channels.md describes it.</summary>
 internal sealed class Gateway(WebApplication application)
 {
     public string Address { get; } = $"{application.Urls.Single().Replace("http:", "ws:", StringComparison.Ordinal)}/cluster";

@@ -3,7 +3,7 @@ using Akka.Cluster;
 
 namespace ActorUdp.Compatibility;
 
-/// <summary>Tests of an application on a simulated network, as docs/testkit.md describes it.</summary>
+/// <summary>Tests of an application on a simulated network, as docs/reference/testkit.md describes it.</summary>
 internal static class Simulation
 {
     private const string Settings = """

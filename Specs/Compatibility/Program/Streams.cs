@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace ActorUdp.Compatibility;
 
-/// <summary>Files and other content of any length, as docs/channels.md describes it.</summary>
+/// <summary>Files and other content of any length, as docs/reference/channels.md describes it.</summary>
 internal static class Streams
 {
     /// <summary>Receives streams as files in a folder, and those for the name "hashes" in a store of its own.</summary>

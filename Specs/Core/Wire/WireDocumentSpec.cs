@@ -7,7 +7,7 @@ using ActorUdp.Simulation.Tracing;
 
 namespace ActorUdp.Specs.Core.Wire;
 
-/// <summary>The tables of docs/wire.md match the code, and are complete.</summary>
+/// <summary>The tables of docs/internals/wire.md match the code, and are complete.</summary>
 public class WireDocumentSpec
 {
     private readonly DocumentTables _document = DocumentTables.Load();

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace ActorUdp.Specs.Remote;
 
-/// <summary>The rules about folders in docs/architecture.md.</summary>
+/// <summary>The rules about folders in docs/internals/architecture.md.</summary>
 public sealed partial class LayersSpec
 {
     [Fact]

@@ -3,7 +3,7 @@ using ActorUdp.Remote;
 
 namespace ActorUdp.Specs.Remote;
 
-/// <summary>The table about Akka's messages in docs/wire.md matches the code.</summary>
+/// <summary>The table about Akka's messages in docs/internals/wire.md matches the code.</summary>
 public sealed class RecordDocumentSpec
 {
     [Fact]

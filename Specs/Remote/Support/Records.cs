@@ -5,7 +5,7 @@ using ActorUdp.Specs.Transport;
 
 namespace ActorUdp.Specs.Remote;
 
-/// <summary>Writes records as in docs/wire.md, also such that no node would send.</summary>
+/// <summary>Writes records as in docs/internals/wire.md, also such that no node would send.</summary>
 internal static class Records
 {
     /// <summary>The ID of Akka's serializer for byte arrays.</summary>

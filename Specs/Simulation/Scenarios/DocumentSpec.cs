@@ -3,7 +3,7 @@ using ActorUdp.Simulation.Network;
 
 namespace ActorUdp.Specs.Simulation.Scenarios;
 
-/// <summary>The example of docs/simulation.md is identical to the code that is run here.</summary>
+/// <summary>The example of docs/internals/simulation.md is identical to the code that is run here.</summary>
 public sealed class DocumentSpec
 {
     [Fact]

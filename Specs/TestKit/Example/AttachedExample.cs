@@ -1,4 +1,4 @@
-// The second example of docs/testkit.md: the system of the TestKit itself as a node. DocumentSpec compares the two.
+// The second example of docs/reference/testkit.md: the system of the TestKit itself as a node. DocumentSpec compares the two.
 namespace Shop.Specs;
 
 // <example>

@@ -1,4 +1,4 @@
-// The third example of docs/testkit.md: a cluster. DocumentSpec compares the two.
+// The third example of docs/reference/testkit.md: a cluster. DocumentSpec compares the two.
 using Akka.Cluster;
 
 namespace Shop.Specs;

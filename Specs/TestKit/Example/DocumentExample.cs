@@ -1,4 +1,4 @@
-// The example of docs/testkit.md, in a namespace of its user. DocumentSpec compares the two.
+// The example of docs/reference/testkit.md, in a namespace of its user. DocumentSpec compares the two.
 namespace Shop.Specs;
 
 // <example>

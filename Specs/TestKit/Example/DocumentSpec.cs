@@ -1,6 +1,6 @@
 namespace ActorUdp.Specs.TestKit.Example;
 
-/// <summary>The examples of docs/testkit.md are identical to the code that is compiled and run here.</summary>
+/// <summary>The examples of docs/reference/testkit.md are identical to the code that is compiled and run here.</summary>
 public sealed class DocumentSpec
 {
     [Theory]

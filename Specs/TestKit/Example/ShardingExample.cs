@@ -1,4 +1,4 @@
-// The example of docs/testkit.md with sharding. DocumentSpec compares the two.
+// The example of docs/reference/testkit.md with sharding. DocumentSpec compares the two.
 using Akka.Cluster.Sharding;
 
 namespace Shop.Specs;

@@ -1,6 +1,8 @@
 namespace ActorUdp.Specs.Transport.Example;
 
-/// <summary>The example of a stream in docs/channels.md is the code that is compiled and run here, to the letter.</summary>
+/// <summary>
+/// The example of a stream in docs/reference/channels.md is the code that is compiled and run here, to the letter.
+/// </summary>
 public sealed class DocumentSpec
 {
     [Fact]

@@ -3,7 +3,7 @@ using Envelope = ActorUdp.Messaging.Envelope;
 
 namespace ActorUdp.Specs.Transport.Messaging;
 
-/// <summary>The table about envelopes in docs/wire.md matches the code.</summary>
+/// <summary>The table about envelopes in docs/internals/wire.md matches the code.</summary>
 public sealed class EnvelopeDocumentSpec
 {
     [Fact]

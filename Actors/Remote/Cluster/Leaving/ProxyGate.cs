@@ -180,7 +180,7 @@ internal sealed class ProxyGate(HandOffContext context, IActorRef proxy, Relay r
         {
             Context.Remoting.Log.Warning(
                 "{Recipient} hasn't found the next singleton, so messages may be lost. {Count} don't fit into its buffer, "
-                    + "and are dead letters (docs/deployments.md).",
+                    + "and are dead letters (docs/troubleshooting.md#a-deployment-loses-messages).",
                 Self.Path.ToStringWithoutAddress(), excess);
         }
         var letters = Cell.System.DeadLetters;

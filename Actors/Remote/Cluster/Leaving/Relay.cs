@@ -159,7 +159,7 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
             _hasWarned = true;
             _context.Remoting.Log.Warning(
                 "{Recipient} has stopped, and {Problem}. Messages to it may be lost, and are then dead letters. The first is a "
-                    + "{MessageType} (docs/deployments.md).",
+                    + "{MessageType} (docs/guide/deployments.md#what-is-guaranteed).",
                 Actor.Path.ToStringWithoutAddress(),
                 isFull ? $"{HandOffLimits.Held} messages already wait for another node" : "no other node has taken over",
                 WrappedMessage.Unwrap(message.Message)?.GetType());
@@ -169,7 +169,7 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
 
     void IRelayOutput<Envelope, IActorRef>.OnUnconfirmed(IActorRef target) => _context.Remoting.Log.Warning(
         "{Recipient} has stopped, and {Node} hasn't confirmed the last messages that it got instead. They may be lost "
-            + "(docs/deployments.md).",
+            + "(docs/guide/deployments.md#what-is-guaranteed).",
         Actor.Path.ToStringWithoutAddress(), target.Path.Address);
 
     private static (long Value, bool IsSearch)? NumberOf(string id) => id.StartsWith(Question, StringComparison.Ordinal)

@@ -85,7 +85,7 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
                 + $"of pairs: {Time(result.LongestLeaveSeconds(ofPairs: true))}");
         }
         System.Console.WriteLine(
-            $"{string.Join(" and ", plan.Kinds.Where(TrafficRules.HasRule))} break the rules of docs/deployments.md. "
+            $"{string.Join(" and ", plan.Kinds.Where(TrafficRules.HasRule))} break the rules of docs/guide/deployments.md. "
             + "Their losses don't change the exit code.");
         ResultTable.Print(
             ["", "sent", .. _actorUdp.Verdict.Harms.Select(harm => harm.Name), "longest wait", "with pairs"],
