@@ -16,7 +16,7 @@ internal static class DocumentExample
     }
 
     /// <summary>Fails if a document doesn't contain the code as the end of a block.</summary>
-    /// <param name="document">The name of the file in docs.</param>
+    /// <param name="document">The path of the file below the folder docs.</param>
     /// <param name="code">The code.</param>
     /// <param name="before">What precedes it. By default, it is the whole block.</param>
     public static void AssertIn(string document, string code, string before = "```csharp\n") => Assert.Contains(

@@ -29,14 +29,14 @@ internal sealed class DocumentTables
             return;
         string[] changes = [.. written.Except(required).Select(row => $"- {row}"), .. required.Except(written).Select(row => $"+ {row}")];
         Assert.Fail(changes.Length > 0
-            ? $"The table \"{name}\" in docs/{_document} doesn't match the code. Remove (-) and add (+):\n{string.Join('\n', changes)}"
-            : $"The table \"{name}\" in docs/{_document} needs these rows in this order:\n{string.Join('\n', required)}");
+            ? $"The table \"{name}\" in {_document} doesn't match the code. Remove (-) and add (+):\n{string.Join('\n', changes)}"
+            : $"The table \"{name}\" in {_document} needs these rows in this order:\n{string.Join('\n', required)}");
     }
 
     public static DocumentTables Load(string name = "wire.md")
     {
         using var stream = typeof(DocumentTables).Assembly.GetManifestResourceStream(name)
-            ?? throw new InvalidOperationException($"docs/{name} is not embedded.");
+            ?? throw new InvalidOperationException($"{name} is not embedded.");
         using var reader = new StreamReader(stream);
         var document = new DocumentTables(name);
         List<string[]>? table = null;

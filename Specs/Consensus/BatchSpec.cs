@@ -81,7 +81,7 @@ public sealed class BatchSpec : IDisposable
 
     [Fact]
     public void The_example_is_the_compiled_one() =>
-        DocumentExample.AssertIn("consensus.md", DocumentExample.Read("Consensus/BatchExample.cs", "example-batch"));
+        DocumentExample.AssertIn("reference/consensus.md", DocumentExample.Read("Consensus/BatchExample.cs", "example-batch"));
 
     private static OutgoingMessage Message(ulong to, int size) => new(new MessageHeader(1, 1, to, TrafficClass.Replication), new byte[size]);
 

@@ -16,8 +16,8 @@ public sealed class DocumentCodeSpec
     ];
 
     [Theory]
-    [InlineData("channels.md", "Hello Paris")]
-    [InlineData("consensus.md", "1 -> 2: term 5")]
+    [InlineData("reference/channels.md", "Hello Paris")]
+    [InlineData("reference/consensus.md", "1 -> 2: term 5")]
     public async Task A_program_runs_and_ends(string document, string output)
     {
         var program = Compile($"{Block(document, 0)}\n{Block(document, 1)}");
@@ -41,13 +41,13 @@ public sealed class DocumentCodeSpec
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void A_test_of_the_TestKit_compiles(int block) => Compile(Block("testkit.md", block), isProgram: false);
+    public void A_test_of_the_TestKit_compiles(int block) => Compile(Block("reference/testkit.md", block), isProgram: false);
 
     [Fact]
-    public void The_dashboard_needs_no_using() => Compile($"{WebApplication}{Block("monitoring.md", 0)}");
+    public void The_dashboard_needs_no_using() => Compile($"{WebApplication}{Block("guide/monitoring.md", 0)}");
 
     [Fact]
-    public void The_export_of_metrics_has_its_usings() => Compile(Block("monitoring.md", 1), surroundings: """
+    public void The_export_of_metrics_has_its_usings() => Compile(Block("guide/monitoring.md", 1), surroundings: """
         global using Microsoft.AspNetCore.Builder;
         global using Microsoft.AspNetCore.Http;
         global using Microsoft.Extensions.Configuration;
@@ -58,7 +58,8 @@ public sealed class DocumentCodeSpec
     [Fact]
     public void Each_example_with_a_shard_region_uses_Distributed_Data()
     {
-        var examples = Directory.GetFiles(Path.Combine(Readme.Repository, "docs"), "*.md").Append("README.md").SelectMany(Blocks)
+        var examples = Directory.GetFiles(Path.Combine(Readme.Repository, "docs"), "*.md", SearchOption.AllDirectories)
+            .Append("README.md").SelectMany(Blocks)
             .Concat(Directory.GetFiles(Path.Combine(Readme.Repository, "Hosts", "Samples"), "*.cs", SearchOption.AllDirectories)
                 .Select(File.ReadAllText))
             .Where(code => code.Contains("WithShardRegion<", StringComparison.Ordinal)
@@ -70,19 +71,19 @@ public sealed class DocumentCodeSpec
     }
 
     [Fact]
-    public void The_gateway_needs_no_using() => Compile($"{WebApplication}{Block("channels.md", 4)}");
+    public void The_gateway_needs_no_using() => Compile($"{WebApplication}{Block("reference/channels.md", 4)}");
 
     [Fact]
-    public void A_client_of_a_gateway_compiles() => Compile(Block("channels.md", 5));
+    public void A_client_of_a_gateway_compiles() => Compile(Block("reference/channels.md", 5));
 
     /// <summary>Lines for a program that uses Akka.Hosting. It has the names of <see cref="Surroundings"/>.</summary>
     [Theory]
-    [InlineData("docs/akka.md", 0)]
-    [InlineData("docs/akka.md", 1)]
-    [InlineData("docs/lost-messages.md", 0)]
-    [InlineData("docs/security.md", 0)]
-    [InlineData("docs/security.md", 1)]
-    [InlineData("docs/security.md", 2)]
+    [InlineData("docs/guide/switch.md", 0)]
+    [InlineData("docs/reference/serializers.md", 0)]
+    [InlineData("docs/troubleshooting.md", 0)]
+    [InlineData("docs/reference/tls.md", 0)]
+    [InlineData("docs/reference/tls.md", 1)]
+    [InlineData("docs/reference/tls.md", 2)]
     [InlineData("Hosts/Samples/RollingUpgrade/README.md", 0)]
     [InlineData("Hosts/Samples/Shop/README.md", 0)]
     public void Lines_for_a_program_compile(string document, int block) => Compile(Blocks(document)[block], surroundings: Surroundings);
@@ -97,9 +98,11 @@ public sealed class DocumentCodeSpec
             .Select(file => Path.GetRelativePath(Readme.Repository, file).Replace('\\', '/'));
         Assert.Equal(
             [
-                "Hosts/Samples/RollingUpgrade/README.md: 1", "Hosts/Samples/Shop/README.md: 1", "README.md: 1", "docs/akka.md: 2", "docs/channels.md: 6",
-                "docs/consensus.md: 3", "docs/kubernetes.md: 2", "docs/lost-messages.md: 1", "docs/monitoring.md: 2",
-                "docs/security.md: 3", "docs/simulation.md: 1", "docs/testkit.md: 4",
+                "Hosts/Samples/RollingUpgrade/README.md: 1", "Hosts/Samples/Shop/README.md: 1", "README.md: 1",
+                "docs/guide/kubernetes.md: 1", "docs/guide/monitoring.md: 2", "docs/guide/switch.md: 1",
+                "docs/internals/simulation.md: 1", "docs/reference/channels.md: 6", "docs/reference/consensus.md: 3",
+                "docs/reference/kubernetes-variants.md: 1", "docs/reference/serializers.md: 1", "docs/reference/testkit.md: 4",
+                "docs/reference/tls.md: 3", "docs/troubleshooting.md: 1",
             ],
             documents.Select(document => (document, Blocks(document).Length)).Where(entry => entry.Length > 0)
                 .Select(entry => $"{entry.document}: {entry.Length}").Order(StringComparer.Ordinal));

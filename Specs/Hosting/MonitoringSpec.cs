@@ -37,7 +37,8 @@ public sealed partial class MonitoringSpec
     public void The_document_has_the_code_that_exports_them()
     {
         var code = File.ReadAllText(Path.Combine(Readme.Repository, "Specs", "Hosting", "MonitoringSpec.cs")).ReplaceLineEndings("\n");
-        var document = File.ReadAllText(Path.Combine(Readme.Repository, "docs", "monitoring.md")).ReplaceLineEndings("\n");
+        var document = File.ReadAllText(Path.Combine(Readme.Repository, "docs", "guide", "monitoring.md"))
+            .ReplaceLineEndings("\n");
         var example = Assert.Single(document.Split("```csharp\n")[1..], block => block.Contains("AddOpenTelemetry", StringComparison.Ordinal)).Split("```")[0];
 
         Assert.All(example.Split('\n'), line => Assert.Contains(line.Trim(), code, StringComparison.Ordinal));

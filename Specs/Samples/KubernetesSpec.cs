@@ -16,7 +16,7 @@ public sealed class KubernetesSpec(ITestOutputHelper output)
 
     private static V1Container Container => Set.Spec.Template.Spec.Containers.Single();
 
-    private static readonly string _document = File.ReadAllText(Path.Combine(Readme.Repository, "docs", "kubernetes.md")).ReplaceLineEndings("\n");
+    private static readonly string _document = Read("docs/guide/kubernetes.md") + Read("docs/reference/kubernetes-variants.md");
 
     [Theory]
     [InlineData("csharp", "Program.cs")]
@@ -129,6 +129,8 @@ public sealed class KubernetesSpec(ITestOutputHelper output)
         // On a busy machine, nodes answer late and log that.
         output.WriteLine(string.Join('\n', network.Warnings));
     }
+
+    private static string Read(string file) => File.ReadAllText(Path.Combine(Readme.Repository, file)).ReplaceLineEndings("\n");
 
     private static string[] Blocks(string language) => [.. _document.Split($"```{language}\n")[1..].Select(block => block.Split("```")[0])];
 }

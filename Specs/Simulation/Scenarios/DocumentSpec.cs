@@ -15,6 +15,7 @@ public sealed class DocumentSpec
         nodes.Await(() => nodes.Delivered == 1_000, TimeSpan.FromSeconds(2));
         nodes.Settle();
         // </example>
-        DocumentExample.AssertIn("simulation.md", DocumentExample.Read("Simulation/Scenarios/DocumentSpec.cs", "example"));
+        DocumentExample.AssertIn(
+            "internals/simulation.md", DocumentExample.Read("Simulation/Scenarios/DocumentSpec.cs", "example"));
     }
 }

@@ -15,6 +15,6 @@ public sealed class DocumentSpec
         Assert.Contains("[Fact]", code, StringComparison.Ordinal);
 
         // Usings precede it. DocumentCodeSpec checks them.
-        Specs.DocumentExample.AssertIn("testkit.md", code, before: "\n\n");
+        Specs.DocumentExample.AssertIn("reference/testkit.md", code, before: "\n\n");
     }
 }

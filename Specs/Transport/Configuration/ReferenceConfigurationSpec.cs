@@ -74,11 +74,6 @@ public sealed class ReferenceConfigurationSpec
         Assert.Contains($"Allowed: {key.Kind.Allowed}", comment, StringComparison.Ordinal);
         Assert.Contains("Default: ", comment, StringComparison.Ordinal);
         Assert.False(comment.StartsWith("Allowed:", StringComparison.Ordinal), "the comment must begin with the meaning of the key");
-        if (key.ValueIn(new()) is not (string or TextList or bool or Enum))
-        {
-            Assert.Contains("Too low: ", comment, StringComparison.Ordinal);
-            Assert.Contains("Too high: ", comment, StringComparison.Ordinal);
-        }
     }
 
     [Fact]

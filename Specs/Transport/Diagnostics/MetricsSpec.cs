@@ -19,7 +19,7 @@ public sealed class MetricsSpec : IDisposable
 
         Assert.Equal(
             _metrics.Instruments.Select(i => $"`{i.Name}`, {TypeOf(i)}, {i.Unit}, {string.Join(' ', _metrics.AttributesOf(i.Name).Select(name => $"`{name}`"))}").Order(),
-            DocumentTables.Load("monitoring.md")["metrics"].Select(row => string.Join(", ", row[..4])).Order());
+            DocumentTables.Load("metrics.md")["metrics"].Select(row => string.Join(", ", row[..4])).Order());
         Assert.All(_metrics.Instruments, instrument => Assert.False(string.IsNullOrEmpty(instrument.Description)));
     }
 

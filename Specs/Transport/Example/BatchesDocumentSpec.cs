@@ -16,5 +16,6 @@ public sealed class BatchesDocumentSpec
 
     [Fact]
     public void The_example_is_the_compiled_one() =>
-        DocumentExample.AssertIn("channels.md", DocumentExample.Read("Transport/Example/BatchesExample.cs", "example-batches"));
+        DocumentExample.AssertIn(
+            "reference/channels.md", DocumentExample.Read("Transport/Example/BatchesExample.cs", "example-batches"));
 }

@@ -27,5 +27,6 @@ public sealed class DocumentSpec
 
     [Fact]
     public void The_example_is_the_compiled_one() =>
-        DocumentExample.AssertIn("channels.md", DocumentExample.Read("Transport/Example/StreamsExample.cs", "example-stream"));
+        DocumentExample.AssertIn(
+            "reference/channels.md", DocumentExample.Read("Transport/Example/StreamsExample.cs", "example-stream"));
 }
