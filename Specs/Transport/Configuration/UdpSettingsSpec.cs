@@ -107,7 +107,7 @@ public sealed class UdpSettingsSpec
             () => UdpSettings.Create("port = 70000\nordinary-lanes = 3\nheartbeat-interval = 2 s\nunreachable-timeout = 5 s")).Message;
 
         Assert.Equal(
-            ["actor-udp.port", "actor-udp.ordinary-lanes", "actor-udp.unreachable-timeout"],
+            ["actor-udp.ordinary-lanes", "actor-udp.port", "actor-udp.unreachable-timeout"],
             message.Split(Environment.NewLine).Select(line => line[..line.IndexOf(' ', StringComparison.Ordinal)]));
     }
 
