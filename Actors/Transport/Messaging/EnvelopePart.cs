@@ -5,14 +5,20 @@ namespace ActorUdp.Messaging;
 /// <summary>
 /// The encoded form of a heading or sender, with its numbers on the channels that it was sent on. Thread-safe.
 /// </summary>
+/// <remarks>
+/// Only a newer table replaces a remembered number, and older ones look the part up. Otherwise, the threads of all peers would
+/// write to the same fields in turn.
+/// </remarks>
 internal sealed class EnvelopePart
 {
     private byte[]? _bytes;
+    private volatile AssignedNumber? _number;
     private int _hash;
     private bool _isUsed;
 
-    // The number in the newest table. Other tables look the part up.
-    private volatile AssignedNumber? _number;
+    // Announced numbers, each added to the key of its table: the first one, and those of other channels.
+    private long _announced;
+    private long[]? _announcedOn;
 
     /// <param name="bytes">The full encoding. Must not change.</param>
     /// <param name="isLasting">
@@ -34,7 +40,15 @@ internal sealed class EnvelopePart
     public string Name { get; } = "";
 
     /// <summary>Returns the number that the receiver knows this part by; 0 if the part must be written in full.</summary>
-    public int AnnouncedIn(NumberTable table) => _isUsed && NumberIn(table) is { IsAnnounced: true } known ? known.Number : 0;
+    public int AnnouncedIn(NumberTable table)
+    {
+        var number = Volatile.Read(ref _announced) - table.Key;
+        if ((ulong)number <= Envelope.MaximumNumber)
+            return (int)number;
+        return _announcedOn is { } known && (ulong)(number = Volatile.Read(ref known[table.Slot]) - table.Key) <= Envelope.MaximumNumber
+            ? (int)number
+            : Remember(table);
+    }
 
     /// <summary>
     /// Returns the part's number in a table: null on the first use of a part that isn't lasting, 0 if the table is full.
@@ -52,8 +66,18 @@ internal sealed class EnvelopePart
         if (_hash == 0)
             _hash = NumberTable.HashOf(Bytes);
         var number = table.NumberOf(Bytes, _hash);
-
-        // Only a newer table replaces the remembered one. Otherwise, the threads of all peers would write here in turn.
         return known?.TableKey > table.Key ? number : _number = number;
+    }
+
+    private int Remember(NumberTable table)
+    {
+        if (!_isUsed || NumberIn(table) is not { IsAnnounced: true, Number: var number })
+            return 0;
+        ref var place = ref Volatile.Read(ref _announced) == 0
+            ? ref _announced
+            : ref (_announcedOn ??= new long[NumberTable.Slots])[table.Slot];
+        if (Volatile.Read(ref place) < table.Key)
+            Volatile.Write(ref place, table.Key + number);
+        return number;
     }
 }

@@ -8,16 +8,24 @@ namespace ActorUdp.Messaging;
 /// </summary>
 internal sealed class NumberTable
 {
+    /// <summary>The number of values of <see cref="Slot"/>.</summary>
+    public const int Slots = 16;
+
     private static long _lastKey;
 
     private readonly ConcurrentDictionary<Content, AssignedNumber> _byBytes = new(concurrencyLevel: 1, capacity: 4);
     private readonly AssignedNumber _none;
     private int _last;
 
-    public NumberTable() => _none = new AssignedNumber(Key, 0);
+    public NumberTable(int channel = 0) => (_none, Slot) = (new AssignedNumber(Key, 0), channel % Slots);
 
-    /// <summary>Identifies the table in this process. Newer tables have higher keys.</summary>
-    public long Key { get; } = Interlocked.Increment(ref _lastKey);
+    /// <summary>
+    /// Identifies the table in this process. Newer tables have higher keys, so far apart that a number can be added to one.
+    /// </summary>
+    public long Key { get; } = Interlocked.Add(ref _lastKey, Envelope.MaximumNumber + 1);
+
+    /// <summary>Where a part remembers its number in this table. It differs between the usual lanes of a connection.</summary>
+    public int Slot { get; }
 
     public static int HashOf(byte[] part)
     {

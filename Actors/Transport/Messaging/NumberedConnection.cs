@@ -35,7 +35,7 @@ internal sealed class NumberedConnection(OutboundConnection connection, int chan
             var epoch = connection.Epoch;
             var known = _byChannel[channel];
             if (epoch != 0 && known?.Epoch != epoch)
-                Volatile.Write(ref _byChannel[channel], known = new ChannelNumbers(epoch));
+                Volatile.Write(ref _byChannel[channel], known = new ChannelNumbers(epoch, channel));
             return epoch == 0 ? null : known;
         }
     }
@@ -43,11 +43,12 @@ internal sealed class NumberedConnection(OutboundConnection connection, int chan
 
 /// <summary>The numbers of one channel of one connection.</summary>
 /// <param name="epoch">The connection's epoch.</param>
-internal sealed class ChannelNumbers(ulong epoch)
+/// <param name="channel">The channel.</param>
+internal sealed class ChannelNumbers(ulong epoch, int channel)
 {
     public ulong Epoch => epoch;
 
-    public NumberTable Headings { get; } = new();
+    public NumberTable Headings { get; } = new(channel);
 
-    public NumberTable Senders { get; } = new();
+    public NumberTable Senders { get; } = new(channel);
 }
