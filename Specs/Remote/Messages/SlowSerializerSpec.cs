@@ -15,6 +15,7 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
     private RemoteNode _client = null!;
     private TestProbe _entities = null!;
     private IActorRef _proxy = null!;
+    private IActorRef _otherProxy = null!;
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -51,6 +52,29 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
         await observer.ExpectTerminatedAsync(remote, _timeout);
         var received = _entities.ReceiveN(3, _timeout).Cast<Numbered>();
         Assert.Equal([1, 2], received.Where(message => message.Entity == _slow.Entity).Select(message => message.Number));
+    }
+
+    [Fact]
+    public async Task The_shard_with_the_same_name_in_another_region_does_not_wait()
+    {
+        await BeginAsync();
+
+        _otherProxy.Tell(_slow with { Number = 2 });
+
+        await _entities.ExpectMsgAsync(_slow with { Number = 2 }, _timeout);
+    }
+
+    [Fact]
+    public async Task A_watch_of_the_region_does_not_make_other_shards_wait()
+    {
+        await BeginAsync();
+        var region = ClusterSharding.Get(_host.System).ShardRegion("entities").Path;
+
+        await _client.Probe().WatchAsync(_client.Provider.ResolveActorRef(region.ToStringWithAddress(_host.Address)));
+        await _client.Provider.RemoteWatcher.Ask(new Identify(0), _timeout);
+        _proxy.Tell(new Numbered("other", 1));
+
+        await _entities.ExpectMsgAsync(new Numbered("other", 1), _timeout);
     }
 
     [Fact]
@@ -115,15 +139,20 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
         (_client, _entities) = (Start("client", settings), _host.Probe());
         var extractor = HashCodeMessageExtractor.Create(1_000, message => (message as Numbered)?.Entity);
         await Cluster.Get(_host.System).JoinAsync(_host.Address).WaitAsync(_timeout);
-        var region = await ClusterSharding.Get(_host.System).StartAsync(
-            "entities", Props.Create(() => new Entity(_entities)), ClusterShardingSettings.Create(_host.System), extractor);
-        region.Tell(_slow);
-        await _entities.ExpectMsgAsync(_slow, _timeout);
+        foreach (var name in (string[])["entities", "others"])
+        {
+            var region = await ClusterSharding.Get(_host.System).StartAsync(
+                name, Props.Create(() => new Entity(_entities)), ClusterShardingSettings.Create(_host.System), extractor);
+            region.Tell(_slow);
+            await _entities.ExpectMsgAsync(_slow, _timeout);
+        }
         await Cluster.Get(_client.System).JoinAsync(_host.Address).WaitAsync(_timeout);
         _proxy = await ClusterSharding.Get(_client.System).StartProxyAsync("entities", "host", extractor);
+        _otherProxy = await ClusterSharding.Get(_client.System).StartProxyAsync("others", "host", extractor);
         _proxy.Tell(_slow with { Number = 0 });
         _proxy.Tell(new Numbered("other", 0));
-        _entities.ReceiveN(2, _timeout);
+        _otherProxy.Tell(_slow with { Number = 0 });
+        _entities.ReceiveN(3, _timeout);
         ObservedSerializer.Observer.Of(_client.System).Serializing = message => _mayEnd.Task.Wait(message == _slow ? -1 : 0);
         _proxy.Tell(_slow);
         await RegionAnswers();
