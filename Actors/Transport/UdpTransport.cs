@@ -17,6 +17,7 @@ public sealed class UdpTransport : IExtension
     /// <summary>
     /// The dispatcher that runs actors on the transport's thread. With <c>Props.WithDispatcher</c>, an actor receives and answers
     /// messages from peers without a thread switch. Such an actor must be fast and never block, because all peers wait for it.
+    /// With <see cref="UdpSettings.Threads"/> above 1, it runs on the first thread, while others receive and run handlers.
     /// </summary>
     public const string Dispatcher = "actor-udp-dispatcher";
 

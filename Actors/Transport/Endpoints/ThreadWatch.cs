@@ -73,8 +73,8 @@ internal sealed class ThreadWatch : IDeadlineTarget
             return;
         _loggedAt = now;
         _core.Log.Info(
-            "The transport's thread {Thread} had work for {Percent} % of the last {Seconds} s. If this machine has idle cores, "
-                + "and the node exchanges messages with several peers, raise {Setting} (now {Threads}).",
+            "The transport's thread {Thread} had work for {Percent} % of the last {Seconds} s. If no handler is slow, the "
+                + "machine has idle cores, and the node has several busy peers, raise {Setting} (now {Threads}).",
             _thread.Name, percent, (now - before.At) / MonotonicNanos.PerSecond, $"{SettingKeys.Section}.threads",
             _core.Settings.Threads);
     }

@@ -29,6 +29,11 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
         Environment = TransportEnvironment.Of(system);
         Clock = new TransportClock(Environment.Time);
         Reports = new NodeLog(Clock, Counters, Events, Log);
+
+        // Before any thread starts, because invalid files make it throw.
+        Tls = remoting is null
+            ? TlsContext.Create(settings, TlsOptionsOf(system), Events.Wrap(TransportLog.Of(system)), Environment.Time)
+            : remoting.Tls;
         if (!Environment.Network.IsSimulated)
             Threads = new EndpointThreads(system, Clock, settings, prefersBatches: remoting is not null);
         HandlerLock = Threads?.All.Count > 1 ? new() : null;
@@ -49,9 +54,6 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
 
         // So that `actorudp ping` works with every node. An application may use the name for itself.
         Recipients.Register("ping", new Recipient((in ReceivedPayload ping) => ping.ReplyTo?.TrySend(ping.Payload)));
-        Tls = remoting is null
-            ? TlsContext.Create(settings, TlsOptionsOf(system), Events.Wrap(TransportLog.Of(system)), Environment.Time)
-            : remoting.Tls;
         Security = new PeerSecurity(this);
         Reports.NamesEachDialer = Tls?.Keys is not null;
         if (remoting is null && Tls?.Keys is not null && system.Provider.DefaultAddress.HasGlobalScope)

@@ -57,6 +57,17 @@ public sealed class ThreadsSpec
         Assert.NotSame(freed, hub.Udp.Core.Peers.Find(a.Address)!.Thread);
     }
 
+    [Fact]
+    public async Task A_start_that_fails_because_of_a_file_starts_no_thread()
+    {
+        var system = ActorSystem.Create("node", "actor-udp { threads = 4, tls.secret-file = missing.secret }");
+
+        Assert.Contains("missing.secret", $"{Record.Exception(() => UdpTransport.Get(system))}", StringComparison.Ordinal);
+
+        Assert.Null(EndpointThreads.Of(system));
+        await system.Terminate();
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(1)]

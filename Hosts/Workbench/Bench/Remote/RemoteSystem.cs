@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Cli.Certificates;
+using ActorUdp.Cli.Console;
 using ActorUdp.Configuration;
 using ActorUdp.Remote;
 using ActorUdp.Workbench.Bench.Subjects;
@@ -91,7 +92,14 @@ internal sealed class RemoteSystem : IAsyncDisposable
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
         if (certificate is not null)
             setup = setup.And(new DotNettySslSetup(certificate, false, true, CertificateValidation.PinnedCertificate(certificate.Thumbprint)));
-        System = ActorSystem.Create(place.Name, place.Serializers is null ? setup : setup.And(place.Serializers));
+        try
+        {
+            System = ActorSystem.Create(place.Name, place.Serializers is null ? setup : setup.And(place.Serializers));
+        }
+        catch (ConfigurationException e)
+        {
+            throw new CommandException(e.Message, ExitCode.Failure, e);
+        }
     }
 
     public ActorSystem System { get; }

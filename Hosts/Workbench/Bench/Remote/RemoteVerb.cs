@@ -1,4 +1,5 @@
 using System.CommandLine;
+using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench.Rates;
 using ActorUdp.Workbench.Bench.Records;
 using ActorUdp.Workbench.Compare;
@@ -42,6 +43,8 @@ internal static class RemoteVerb
                 WebSettings.Apply();
             if (session.Parsed.GetValue(peers) is { } count)
             {
+                if (((Option[])[formats, parts, traces, rates, plot]).Any(other => session.Parsed.GetResult(other) is not null))
+                    throw new CommandException("--peers can't be used with --format, --part, --trace-every, --rate or --plot");
                 var exchange = new ExchangeBench(
                     count, session.Parsed.GetValue(peerRate) ?? PeerRate, session.Parsed.GetValue(pool) ?? 0);
                 return (await session.MeasureAsync(1, _ => exchange.RunAsync(session.Options, session.Cancelled))).ToJson();

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Runtime;
 using System.Text.Json.Nodes;
-using ActorUdp.Cli.Console;
 using ActorUdp.Cli.Processes;
 using ActorUdp.Remote;
 using ActorUdp.Workbench.Bench;
@@ -39,14 +38,7 @@ internal sealed class LoadNode : IAsyncDisposable
     private LoadNode(BenchOptions options, bool isReceiver)
     {
         _options = options;
-        try
-        {
-            _node = new RemoteSystem(options, new NodePlace(isReceiver ? LabPlan.ServerAddress : LabPlan.ClientAddress));
-        }
-        catch (ConfigurationException e)
-        {
-            throw new CommandException(e.Message, ExitCode.Failure, e);
-        }
+        _node = new RemoteSystem(options, new NodePlace(isReceiver ? LabPlan.ServerAddress : LabPlan.ClientAddress));
         _arrivals = [.. Enumerable.Range(0, AkkaScenario.MaximumSenders)
             .Select(sender => isReceiver ? _node.AddCounter(CounterOf(sender), options) : new ArrivalTally())];
         for (var echo = 0; isReceiver && echo < Echoes; echo++)
