@@ -108,7 +108,8 @@ internal sealed class DemoRun : IDisposable
         var time = _report.StepTime;
         var check = await CheckAsync(_a, _b);
         await HasPathAsync("Udp", "C uses ActorUdp, but messages to it use");
-        var repeated = check.Repeated == 0 ? "" : $" {Human.Count(check.Repeated)} had to be repeated.";
+        var repeated = check.Repeated == 0 ? ""
+            : $" {Human.Count(check.Repeated)} had to be repeated. A node without ActorUdp can lose requests when it leaves.";
         return $"After {time}, it was back. "
             + $"A and B got answers to all of their {Human.Count(check.Answered)} requests meanwhile.{repeated}";
     }

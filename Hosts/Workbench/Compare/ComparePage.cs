@@ -45,7 +45,7 @@ internal sealed record ComparePage(
 
         **ActorUdp carried {RecordRatios.Min():0} to {RecordRatios.Max():0} times as many records per second as DotNetty on {Environment.ProcessorCount} cores.**
         A *record* is a C# record that is sent as one message. DotNetty is Akka's default transport, over TCP.
-        Measured with `./actorudp compare`.
+        Measured with `./actorudp compare`; the option `--plot` draws the chart in README.
 
         - Machine: {Processor()}, {Environment.ProcessorCount} logical cores for all processes together, {RuntimeInformation.OSDescription}, {RuntimeInformation.OSArchitecture}.
           All traffic uses loopback, without TLS. Loopback allows larger datagrams than Ethernet.{Buffers()}
@@ -65,6 +65,7 @@ internal sealed record ComparePage(
         time for one message, in both processes together. The last column divides ActorUdp's median by the median of the transport
         named in that column's heading.
         The rows "one way" use `Tell`, without an answer. There, the sender pauses while too many of its messages haven't arrived yet.
+        In the rows "Ask", each client has 50 requests open at a time.
 
         {Table(["", "ActorUdp", "DotNetty", "Orleans", "ActorUdp : DotNetty"], Parts.Where(part => !IsProtobuf(part)).Select(part => RowOf(part, Subject.Orleans, Subject.Akka)))}
 
