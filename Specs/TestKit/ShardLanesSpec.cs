@@ -91,6 +91,39 @@ public sealed class ShardLanesSpec : IAsyncLifetime
         Assert.All(Enumerable.Range(0, Shards), shard => Assert.Equal(Enumerable.Range(1, sent[shard]), numbers[shard]));
     }
 
+    [Fact]
+    public async Task A_shard_does_not_move_before_messages_that_wait_for_the_first_connection_to_its_node()
+    {
+        await StartAsync(seed: 1);
+        StartHost("second");
+        await _network.Advance(TimeSpan.FromSeconds(10));
+        await AskAsync(Enumerable.Range(0, Shards));
+        var late = ClusterSharding.Get(StartNode("late", "")).StartProxy("parcels", "host", _extractor);
+        var link = _network.Between("late", "second");
+        link.Blackhole();
+        _received.Clear();
+
+        await SendAsync(1);
+        await _network.Until(() => !_received.IsEmpty, _limit);
+        await _network.Advance(TimeSpan.FromMilliseconds(100));
+        Assert.InRange(_received.Count, 1, Shards - 1);
+        _ = CoordinatedShutdown.Get(_network["second"].System).Run(CoordinatedShutdown.ClrExitReason.Instance);
+        await _network.Advance(TimeSpan.FromMilliseconds(300));
+        await SendAsync(2);
+        await _network.Advance(TimeSpan.FromMilliseconds(300));
+        link.Heal();
+        await _network.Advance(TimeSpan.FromSeconds(10));
+
+        var numbers = _received.ToLookup(parcel => parcel.Shard, parcel => parcel.Number);
+        Assert.All(Enumerable.Range(0, Shards), shard => Assert.Equal([1, 2], numbers[shard]));
+
+        Task SendAsync(int number) => _network.AtOnce(() =>
+        {
+            for (var shard = 0; shard < Shards; shard++)
+                late.Tell(new Parcel(shard, number));
+        });
+    }
+
     private async Task StartAsync(int seed, string settings = "")
     {
         _network = new SimulatedNetwork(seed, SimulatedTime.Virtual);
