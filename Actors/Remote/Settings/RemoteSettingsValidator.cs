@@ -35,6 +35,12 @@ internal static class RemoteSettingsValidator
             var problem = $"is not allowed with Akka.Remote, which uses the address of {section}. Remove the setting.";
             yield return Wrong(key, config.GetString(key), problem);
         }
+
+        // Before Akka opens its port without TLS.
+        UdpSettings Own() =>
+            SettingsValidator.Read(SettingKeys.SectionOf(config), [], AkkaTls.Add(RemoteDefaults.Settings, config, section));
+        foreach (var problem in MisspeltSecrets.BesideSection(config, Own))
+            yield return problem;
         var transport = config.GetConfig(section);
         var isEnabled = transport.GetBoolean("enable-ssl", false);
         if (RemoteDefaults.IsTcp(transport)

@@ -24,7 +24,10 @@ public enum ProblemKind
     /// <summary>Two values conflict. Error.</summary>
     Relation,
 
-    /// <summary>The key doesn't exist, and is probably misspelt: warning. Or a section is in the wrong place: error.</summary>
+    /// <summary>
+    /// The key doesn't exist, and is probably misspelt: warning. Or it looks like that of the secret or the mode, or a section is
+    /// in the wrong place: error.
+    /// </summary>
     UnknownKey,
 
     /// <summary>The files of section <c>actor-udp.tls</c> are missing here, or contain no valid certificate. Error.</summary>

@@ -19,7 +19,8 @@ public static class SettingsValidator
         ArgumentNullException.ThrowIfNull(config);
         List<ConfigurationProblem> problems = [];
         var settings = ReadRoot(config, problems, defaults, out var warnings);
-        problems.AddRange(warnings.OrderByDescending(problem => problem.Severity));
+        var explained = problems.Where(problem => problem.Kind == ProblemKind.UnknownKey).Select(KeyOf).ToHashSet();
+        problems.AddRange(warnings.Where(one => !explained.Contains(one.Key)).OrderByDescending(problem => problem.Severity));
         problems.AddRange(MachineLimits.Check(settings));
         return problems;
     }
@@ -36,6 +37,7 @@ public static class SettingsValidator
     {
         var section = SettingKeys.SectionOf(root);
         var settings = Read(section, problems, defaults);
+        problems.AddRange(MisspeltSecrets.BesideSection(root, () => settings));
         warnings = root.IsEmpty
             ? []
             : [.. Oversights.Find(root).Concat(UnknownKeys.InPlaceOfSection(root)).Concat(UnknownKeys.InSection(section)).DistinctBy(problem => problem.Key)];
@@ -151,6 +153,7 @@ public static class SettingsValidator
             found.Add(key);
         }
         SettingRelations.AdaptDefaults(settings, found.Contains);
+        problems.AddRange([.. MisspeltSecrets.InSection(section, settings).ExceptBy(problems.Select(KeyOf), KeyOf)]);
         AddRelations(settings, problems);
         return settings;
     }
@@ -179,6 +182,8 @@ public static class SettingsValidator
             ? [new(ProblemSeverity.Error, path, null, Message, ProblemKind.WrongValue)]
             : value.GetObject()?.Items.SelectMany(item => FindSecrets(item.Value, $"{path}.{item.Key}")) ?? [];
     }
+
+    private static string KeyOf(ConfigurationProblem problem) => problem.Key;
 
     private static ConfigurationProblem Include(string path, int line)
     {

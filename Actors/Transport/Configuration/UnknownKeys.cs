@@ -62,7 +62,7 @@ internal static class UnknownKeys
         ProblemKind.UnknownKey);
 
     // Without an equals sign, the parser treats the value as a part of the key. It may be a secret.
-    private static string Shortened(string key)
+    public static string Shortened(string key)
     {
         var end = key.AsSpan().IndexOfAny(" \t\r\n");
         key = end < 0 ? key : key[..end] + " …";
