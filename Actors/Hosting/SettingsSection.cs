@@ -27,6 +27,7 @@ internal sealed partial class SettingsSection
     private readonly Dictionary<UdpSettingKey, (string Path, string Hocon)> _found = [];
     private readonly List<ConfigurationProblem> _problems = [];
     private readonly List<ConfigurationProblem> _warnings = [];
+    private readonly List<(string Path, string Meant)> _misspelt = [];
     private IConfigurationSection? _secret;
 
     /// <param name="section">The section. It may be absent.</param>
@@ -43,6 +44,9 @@ internal sealed partial class SettingsSection
         var found = ConfigurationFactory.ParseString(string.Join('\n', _found.Select(item => $"{item.Key.Name} = {item.Value.Hocon}")));
         List<ConfigurationProblem> problems = [];
         Settings = SettingsValidator.Read(found, problems, RemoteDefaults.Settings);
+        var inForce = _secret is null ? Settings : Settings with { TlsSecretFile = _secret.Path };
+        _problems.AddRange(_misspelt.Where(key => MisspeltSecrets.IsMissing(key.Meant, inForce))
+            .Select(key => MisspeltSecrets.Problem(key.Path, $"{_path}:{ToPascalCase(key.Meant)}")));
         Problems = [.. _problems, .. problems.Select(Translate)];
     }
 
@@ -119,6 +123,11 @@ internal sealed partial class SettingsSection
         }
         else
         {
+            foreach (var (entry, value) in item.AsEnumerable().Where(entry => entry.Value is not null))
+            {
+                if (MisspeltSecrets.Meant(name + entry[item.Path.Length..].Replace(':', '.'), value) is { } meant)
+                    _misspelt.Add((entry, meant));
+            }
             var path = string.Join('.', name.Split('.').Select(part => SettingKind.Quote(ToKebabCase(part))));
             _warnings.AddRange(UnknownKeys.InSection(ConfigurationFactory.ParseString($"{path} = 0")).Select(problem => Translate(problem) with { Key = item.Path }));
         }

@@ -42,12 +42,19 @@ internal static class TlsHosting
         {
             return;
         }
-        foreach (var key in (string[])["ActorUdp:Tls:Secret", "ActorUdp:Tls:SecretFile", "ActorUdp:TlsSecretFile"])
+        var keys = from section in configuration.GetChildren()
+                   where MisspeltSecrets.NameInSection(section.Key) is not null
+                   from entry in section.AsEnumerable()
+                   let name = MisspeltSecrets.NameInSection(entry.Key.Replace(':', '.'))
+                   where entry.Value is not null && name is not null && MisspeltSecrets.Meant(name, entry.Value) is not null
+                   select entry;
+        foreach (var (key, value) in keys)
         {
-            if (configuration[key] is "")
+            if (value is "")
+            {
                 remoting.Log.Warning("{Setting} is empty, and this node runs without TLS.", key);
-            if (string.IsNullOrEmpty(configuration[key]))
                 continue;
+            }
             _ = system.Terminate();
             throw new Akka.Configuration.ConfigurationException(
                 $"{key} is set, but this node would run without TLS. Pass the section ActorUdp to WithActorUdp, with the key "

@@ -33,6 +33,10 @@ public sealed class SecretSpec
     [Theory]
     [InlineData("Tls:Secret", "", "ActorUdp:Tls:Secret: it is empty")]
     [InlineData("Tls:SecretFile", null, "Its key is ActorUdp:Tls:Secret")]
+    [InlineData("Tls:SecretFil", "shop.secret", "Did you mean ActorUdp:Tls:SecretFile?")]
+    [InlineData("SecretFile", "shop.secret", "Did you mean ActorUdp:Tls:SecretFile?")]
+    [InlineData("Tsl:SecretFile", "shop.secret", "Did you mean ActorUdp:Tls:SecretFile?")]
+    [InlineData("TlsMode", "Require", "Did you mean ActorUdp:Tls:Mode?")]
     [InlineData("Secret", null, "Its key is ActorUdp:Tls:Secret")]
     public async Task A_mistake_does_not_start_a_node_without_TLS(string key, string? value, string cause)
     {
@@ -43,17 +47,19 @@ public sealed class SecretSpec
         Assert.False(Secret.IsIn($"{error}"));
     }
 
-    [Fact]
-    public async Task A_secret_in_a_section_that_is_not_passed_on_does_not_start_a_node_without_TLS()
+    [Theory]
+    [InlineData("ActorUdp:Tls:Secret")]
+    [InlineData("Actor-Udp:Tls:Secrets:0")]
+    public async Task A_secret_in_a_section_that_is_not_passed_on_does_not_start_a_node_without_TLS(string key)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Configuration.AddInMemoryCollection([new("ActorUdp:Tls:Secret", _secret)]);
+        builder.Configuration.AddInMemoryCollection([new(key, _secret)]);
         builder.Services.AddAkka("shop", akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp());
         using var host = builder.Build();
 
         var error = await Assert.ThrowsAsync<ConfigurationException>(() => host.StartAsync());
 
-        Assert.StartsWith("ActorUdp:Tls:Secret is set, but", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"{key} is set, but", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
