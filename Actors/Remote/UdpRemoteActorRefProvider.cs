@@ -35,7 +35,8 @@ public sealed class UdpRemoteActorRefProvider : RemoteActorRefProvider, IRemoteA
     IInternalActorRef IActorRefProvider.ActorOf(
         ActorSystemImpl system, Props props, IInternalActorRef supervisor, ActorPath path, bool systemService, Deploy deploy,
         bool lookupDeploy, bool async) =>
-        ActorOf(system, TcpReplacement.Apply(_remoting!, props, path), supervisor, path, systemService, deploy, lookupDeploy,
+        RemotingTerminatorRef.TryCreate(_remoting!, system, props, supervisor, path)
+        ?? ActorOf(system, TcpReplacement.Apply(_remoting!, props, path), supervisor, path, systemService, deploy, lookupDeploy,
             _remoting!.Traces?.Prepare(props, path, deploy, lookupDeploy) != false && async);
 
     FutureActorRef<T> IActorRefProvider.CreateFutureRef<T>(TaskCompletionSource<T> tcs) => _remoting!.Callers.Create(tcs);

@@ -25,6 +25,7 @@ internal static class RemotingInternals
 
     private const string Tcp = "akka.remote.dot-netty.tcp";
     private const string EndpointManagerName = "endpointManager";
+    private const string TerminatorName = "remoting-terminator", Terminator = $"/system/{TerminatorName}";
     private const string Watcher = "/system/remote-watcher";
     private const string ClusterName = "cluster";
     private const string HasClusterField = $"<{nameof(Settings.HasCluster)}>k__BackingField";
@@ -39,6 +40,8 @@ internal static class RemotingInternals
 
     public static bool IsEndpointManager(ActorPath path) =>
         path.Name == EndpointManagerName && path.ToStringWithoutAddress() == EndpointManager;
+
+    public static bool IsTerminator(ActorPath path) => path.Name == TerminatorName && path.ToStringWithoutAddress() == Terminator;
 
     /// <summary>Overrides settings for the endpoint manager, which gets the configuration as its first argument.</summary>
     public static Props WithSettings(Props manager, Config settings) => manager.Arguments is [Config config, .. var others]
@@ -71,6 +74,7 @@ internal static class RemotingInternals
         var (system, log) = (remoting.System, remoting.Log);
         Heartbeats(system).CheckOrWarn(log, "Heartbeats may wait behind other messages.");
         Quarantines(system).CheckOrWarn(log, "QuarantinedEvent may be published twice.");
+        EndOverTcp(system).CheckOrWarn(log, "The last messages of this node may be lost if they use TCP.");
         Asks(system).CheckOrWarn(log, "Ask works, but is slower.");
         if (system.Provider is UdpClusterActorRefProvider)
             ClusterFlag(system).CheckOrWarn(log, "Settings.HasCluster is false, although this node has Akka.Cluster.");
@@ -137,6 +141,13 @@ internal static class RemotingInternals
     public static AkkaFeature Quarantines(ActorSystem system) => new(
         "The report of quarantines",
         AkkaEntry.That($"the actor {EndpointManager}", () => HasSystemActor(system, EndpointManagerName)));
+
+    public static AkkaFeature EndOverTcp(ActorSystem system) => new(
+        "The orderly end of connections over TCP",
+        AkkaEntry.That($"the actor {Terminator}", () => HasSystemActor(system, TerminatorName)),
+
+        // ShutdownSpec checks it.
+        AkkaEntry.Later($"the message TerminationHookDone to {Terminator}, before Akka's remoting shuts down"));
 
     public static AkkaFeature Asks(ActorSystem system) => new(
         "The optimization of Ask",

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ActorUdp.Protocol;
 
 namespace ActorUdp.Remote;
 
@@ -10,20 +11,28 @@ internal sealed class DepartedNodes(UdpRemoting remoting)
 {
     private const int Maximum = 1_000;
 
-    private readonly ConcurrentDictionary<PeerAddress, long> _left = new();
+    private readonly ConcurrentDictionary<PeerAddress, (long At, bool UsedTcp)> _left = new();
 
-    public void Add(PeerAddress node)
+    public void Add(PeerAddress node, bool usedTcp = false)
     {
         if (_left.Count >= Maximum)
             _left.Clear();
-        _left[node] = remoting.Core.Clock.Now.Value;
+        _left[node] = (remoting.Core.Clock.Now.Value, usedTcp);
     }
 
     /// <summary>A process at the address answers again.</summary>
     public void Remove(PeerAddress node) => _left.TryRemove(node, out _);
 
     /// <summary>When the node has left, on the transport's clock; null if it hasn't.</summary>
-    public long? LeftAt(PeerAddress node) => _left.TryGetValue(node, out var left) ? left : null;
+    public long? LeftAt(PeerAddress node) => _left.TryGetValue(node, out var left) ? left.At : null;
+
+    /// <summary>
+    /// Until when the node isn't tried over TCP, because Akka would log that it can't connect. Messages are given up before that.
+    /// A node that returns is reached over UDP at once, so the pause is short for one that needs TCP.
+    /// </summary>
+    public long? PausedUntil(PeerAddress node) => _left.TryGetValue(node, out var left)
+        ? left.At + (left.UsedTcp ? PeerRoute.AttemptInterval : 2 * remoting.Patience.Gate)
+        : null;
 
     /// <summary>Whether the node has left within a time in nanoseconds.</summary>
     public bool HasLeft(PeerAddress node, long within) => remoting.Core.Clock.Now.Value - LeftAt(node) < within;

@@ -1,12 +1,14 @@
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
+using ActorUdp.Protocol.Wire;
 using Akka.Dispatch.SysMsg;
+using static System.Threading.Tasks.TaskContinuationOptions;
 
 namespace ActorUdp.Remote;
 
 /// <summary>
-/// Follows Akka's own remoting: its quarantines and the ends of its connections apply here too. Shuts the transport down after it, because
-/// stopping actors that were deployed at other nodes needs messages until then.
+/// Follows Akka's own remoting: its quarantines and its connections apply here too. Shuts the transport down when the remotely
+/// deployed actors have stopped: after Akka's remoting, or directly before it if connections use TCP.
 /// </summary>
 internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
 {
@@ -20,22 +22,19 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
     // The incarnations for which QuarantinedEvent was published.
     private readonly BlockedIncarnations _announced = new();
     private IActorRef? _guardian;
+    private Task<Done>? _shutDown;
     private bool _isRemotingShutDown;
 
     public static Props Props(UdpRemoting remoting) => OrdinaryDispatcher.For(AkkaProps.Create(() => new RemotingLifecycle(remoting)));
 
     protected override void PreStart()
     {
-        foreach (var happened in (Type[])[typeof(RemotingShutdownEvent), typeof(QuarantinedEvent), typeof(DisassociatedEvent), typeof(AssociationErrorEvent)])
+        foreach (var happened in (Type[])[typeof(RemotingShutdownEvent), typeof(QuarantinedEvent), typeof(AssociationEvent)])
             Context.System.EventStream.Subscribe(Self, happened);
 
         // The guardian waits for this actor when the system terminates.
         remoting.Provider.SystemGuardian.Tell(RegisterTerminationHook.Instance, Self);
         remoting.System.RegisterOnTermination(remoting.Core.Dispose);
-
-        // Akka's own remoting shuts down before the transport, and with it the path over TCP.
-        CoordinatedShutdown.Get(remoting.System).AddTask(
-            CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "actor-udp-flush-tcp", () => FlushAsync(link => link.UsesTcp));
     }
 
     protected override void OnReceive(object message)
@@ -57,10 +56,13 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
                     remoting.Events.Publish(new QuarantinedEvent(request.Address, request.Uid.Value));
                 remoting.Events.EndQuarantine();
                 break;
-            case AssociationEvent ended and (DisassociatedEvent or AssociationErrorEvent):
+            case AssociationEvent happened:
                 // The event may also be about a connection of this transport.
-                if (remoting.Peers.Find(ended.RemoteAddress) is { } peer && !remoting.Events.IsOwn(ended))
-                    peer.Post((node, now) => node.OnDisassociated(peer.Address, now));
+                if (!remoting.Events.IsOwn(happened))
+                    OnAssociation(happened);
+                break;
+            case TcpEnds ends:
+                LeaveTcpAsync().ContinueWith(_ => ends.Continue(), default, ExecuteSynchronously, TaskScheduler.Default);
                 break;
             case TerminationHook:
                 _guardian = Sender;
@@ -82,21 +84,44 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
     private bool IsNew(Address address, AkkaUid uid) =>
         AkkaAddresses.TryToPeer(address, out var peer) && _announced.Add(peer, uid);
 
+    private void OnAssociation(AssociationEvent happened)
+    {
+        var system = happened.RemoteAddress;
+        var peer = remoting.Peers.Find(system)
+            ?? (AkkaAddresses.TryToPeer(system, out var name) ? remoting.Peers.At(name).FirstOrDefault() : null);
+        if (happened is not AssociatedEvent)
+            peer?.Post((node, now) => node.OnDisassociated(system, now));
+        else if (happened.IsInbound)
+            peer?.Post((node, now) => node.OnAssociated(system, now));
+    }
+
+    /// <summary>Nodes only learn that this one has ended in order if it closes its connections while TCP carries that.</summary>
+    private Task<Done> LeaveTcpAsync()
+    {
+        var core = remoting.Core;
+
+        // Releases before barriers would then not use TCP for 10 s. A seed node that returns sooner would start a second cluster.
+        var closes = (core.Peers.Any(link => link.UsesTcp) || core.Inbound.Any(link => link.Path.IsTcp))
+            && !remoting.Peers.Any(peer => peer.Snapshot is { Link.UsesTcp: true, Incarnation: { } process }
+                && !process.Features.HasFlag(Features.Barriers));
+        return closes ? _shutDown ??= ShutDownAsync(hasTcp: true) : FlushAsync(link => link.UsesTcp);
+    }
+
     private void ShutDownIfReady()
     {
         if (_guardian is not null && _isRemotingShutDown)
-            ShutDownAsync().PipeTo(Self);
+            (_shutDown ??= ShutDownAsync(hasTcp: false)).PipeTo(Self);
     }
 
-    private async Task<Done> ShutDownAsync()
+    private async Task<Done> ShutDownAsync(bool hasTcp)
     {
         var core = remoting.Core;
-        await FlushAsync(link => !link.UsesTcp).ConfigureAwait(false);
+        await FlushAsync(HasPath).ConfigureAwait(false);
         remoting.IsShutDown = true;
         foreach (var peer in remoting.Peers)
             peer.Forwarded.GiveUp(Rejection.ShuttingDown);
         core.IsShuttingDown = true;
-        foreach (var link in core.Peers.Where(link => link.Connection.State != OutboundState.Established || link.UsesTcp))
+        foreach (var link in core.Peers.Where(link => link.Connection.State != OutboundState.Established || !HasPath(link)))
             link.Drop(UndeliveredReason.Closed);
         try
         {
@@ -116,6 +141,8 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
                 : "The transport's last events, log lines and dead letters aren't published yet. Check whether a subscriber blocks.");
         }
         return Done.Instance;
+
+        bool HasPath(PeerLink link) => hasTcp || !link.UsesTcp;
     }
 
     /// <summary>Waits until the nodes that respond have confirmed what was sent to them.</summary>
@@ -137,6 +164,9 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
         }
         return Done.Instance;
     }
+
+    /// <summary>Akka's own remoting shuts down when the action is called.</summary>
+    public sealed record TcpEnds(Action Continue) : INoSerializationVerificationNeeded;
 
     /// <summary>Akka's own remoting was told to quarantine an incarnation.</summary>
     public sealed record Quarantining(Address Address, AkkaUid Uid, bool IsProcessed = false)

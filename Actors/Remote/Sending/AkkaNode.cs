@@ -20,8 +20,17 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
     private Address? _plain;
     private ulong _barriers;
 
+    // The system that is connected to Akka's own remoting from this address, and the peers that had other names by then.
+    private (Address? System, RemotePeer[] Others) _dialer = (null, []);
+
     /// <summary>Any thread.</summary>
     public RemotePeer[] Peers => _peers;
+
+    /// <summary>
+    /// The peers that may be asked through Akka's own remoting. Akka opens a connection for each name. The system that gets one
+    /// for another name stops reading the connection that it has opened, so no message would reach it any more.
+    /// </summary>
+    public IEnumerable<RemotePeer> Candidates => _peers.Except(_dialer.Others);
 
     public bool IsExpected => Array.Exists(_peers, peer => peer.Backlog.IsUsed);
 
@@ -95,9 +104,19 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
         LeavePlain();
     }
 
+    /// <summary>A system has connected to Akka's own remoting.</summary>
+    public void OnAssociated(Address system, MonotonicNanos now)
+    {
+        _dialer = (system, Array.FindAll(_peers, peer => !peer.Address.Equals(system)));
+        if (!Candidates.Any())
+            link.Route.Fire(RouteInput.SecondPathFailed, now);
+    }
+
     /// <summary>Akka's own connection to a system has ended. No message that travelled through it can arrive any more.</summary>
     public void OnDisassociated(Address system, MonotonicNanos now)
     {
+        if (system.Equals(_dialer.System))
+            _dialer = (null, []);
         if (system.Equals(_plain))
             link.Route.Fire(RouteInput.PlainEnded, now);
         LeavePlain();
@@ -183,8 +202,8 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
                 remoting.Quarantines.OnSystemMessageLost(link.Peer, Uid);
                 break;
             case ConnectionEventKind.ClosedByPeer when happened.Close == CloseReason.Shutdown:
-                // Akka would log that it can't connect. If the node returns, it is reached over UDP at once.
-                remoting.Departed.Add(link.Peer);
+                remoting.Departed.Add(link.Peer, link.UsesTcp);
+                link.Route.Fire(RouteInput.SecondPathFailed, link.Core.Clock.Now);
                 OnVacant(link.Core.Clock.Now);
                 break;
         }

@@ -31,9 +31,7 @@ internal sealed class AkkaSecondPath(
     public override RouteFacts Facts => Node is not { Peers: [_, ..] } node ? default : new()
     {
         AllowsSecondPath = node.IsAwaited && remoting.HasTcp,
-
-        // Akka would log that it can't connect. Messages are given up before this time is over.
-        PausedUntil = remoting.Departed.LeftAt(Link.Peer) + (2 * remoting.Patience.Gate),
+        PausedUntil = remoting.Departed.PausedUntil(Link.Peer),
         IsRefused = Link.Waits.Unavailable?.IsRefusal == true && !MayAnswer,
         IsUnknown = Link.Connection.RemoteUid == 0,
         IsRemoved = node.IsRemovedMember,
@@ -121,7 +119,7 @@ internal sealed class AkkaSecondPath(
 
         // While Akka doesn't connect to a node, its dead letters answer that no actor exists there. The system guardian exists at
         // each node, so the answer about it shows who answers.
-        foreach (var peer in Node.Peers)
+        foreach (var peer in Node.Candidates)
         {
             using var behindMessages = peer.PlainLock.EnterScope();
             var guardian = UdpActorRef.At(remoting, peer.Address, RemotingInternals.Guardian);

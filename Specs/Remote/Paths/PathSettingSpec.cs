@@ -66,6 +66,34 @@ public sealed class PathSettingSpec : TwoPathsSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
+    public async Task With_tcp_a_message_that_waits_for_a_crashed_system_does_not_disturb_one_with_another_name()
+    {
+        using var proxy = new TcpProxy();
+        proxy.Stop();
+        var a = Start("a", Tcp + "akka.remote { retry-gate-closed-for = 10 m, dot-netty.tcp.connection-timeout = 10 m }");
+        var (events, old) = (a.Subscribe(typeof(AssociatedEvent)), Address.Parse($"akka.tcp://old@127.0.0.1:{proxy.Port}"));
+        a.Echo("echo");
+        a.Provider.ResolveActorRef($"{old}/user").Tell("waits");
+        var next = Start("next", Tcp + proxy.Settings);
+        var echo = next.Provider.ResolveActorRef($"{a.Address}/user/echo");
+        var first = echo.Ask<int>(0, _timeout);
+        await events.ExpectMsgAsync<AssociatedEvent>(_timeout);
+
+        proxy.Start();
+
+        await first;
+        for (var i = 1; i < 100; i++)
+            Assert.Equal(i, await echo.Ask<int>(i, _timeout));
+        var remoting = UdpRemoting.Of(a.System)!;
+        while (events.HasMessages)
+        {
+            var happened = await events.ExpectMsgAsync<AssociatedEvent>(_timeout);
+            Assert.True(remoting.Events.IsOwn(happened) || !old.Equals(happened.RemoteAddress), "Akka has dialed the old name.");
+        }
+    }
+
+    [Fact]
     public async Task A_node_offers_no_idle_connection_while_its_UDP_port_is_taken()
     {
         using var other = UdpPort.Take(out var number);

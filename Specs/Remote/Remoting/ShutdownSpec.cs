@@ -120,6 +120,27 @@ public sealed class ShutdownSpec
     }
 
     [Fact]
+    public async Task Over_TCP_a_node_says_that_it_shuts_down_and_is_reached_when_it_returns()
+    {
+        const string Tcp = "actor-udp.path = tcp\n";
+
+        // Only a pause that doesn't depend on the gate lets the message arrive in time.
+        await using var a = RemoteNode.Start("a", settings: Tcp + "akka.remote.retry-gate-closed-for = 10 m");
+        var b = RemoteNode.Start("b", settings: Tcp);
+        await a.Reaches(b);
+        var events = a.Subscribe(typeof(PeerLeft));
+
+        await b.DisposeAsync();
+
+        await events.ExpectMsgAsync<PeerLeft>(_timeout);
+        await Eventually.Holds(
+            () => UdpRemoting.Of(a.System)!.Departed.LeftAt(new("127.0.0.1", b.Address.Port!.Value)) is not null,
+            () => "The node doesn't count as ended.");
+        await using var next = RemoteNode.Start("b", settings: Tcp, port: b.Address.Port!.Value);
+        await next.Reaches(a);
+    }
+
+    [Fact]
     public async Task Messages_that_a_node_has_not_confirmed_when_it_shuts_down_are_not_logged()
     {
         const string WithoutTcp = """
