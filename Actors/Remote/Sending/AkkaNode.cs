@@ -107,7 +107,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
     /// <summary>A system has connected to Akka's own remoting.</summary>
     public void OnAssociated(Address system, MonotonicNanos now)
     {
-        _dialer = (system, Array.FindAll(_peers, peer => !peer.Address.Equals(system)));
+        _dialer = (system, Array.FindAll(_peers, peer => peer.Address.System != system.System));
         if (!Candidates.Any())
             link.Route.Fire(RouteInput.SecondPathFailed, now);
     }
