@@ -35,7 +35,9 @@ internal static partial class Secret
     /// <exception cref="ConfigurationException">The text is invalid. The message contains no part of it.</exception>
     public static (NodeCertificate, TrustedAuthorities) Read(string text, string origin)
     {
-        var lines = text.Replace('\uFEFF', ' ').Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+        // A secret may have been appended to a file that didn't end with a line break.
+        var lines = text.Replace('\uFEFF', ' ').Replace(Prefix, $" {Prefix}", StringComparison.Ordinal)
+            .Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
         if (lines.Length is 0 or > MaximumCount)
         {
             var problem = lines.Length == 0 ? "it is empty" : $"it has more than {MaximumCount} entries";

@@ -28,6 +28,10 @@ public sealed class CertificateKeysSpec : IDisposable
     }
 
     [Fact]
+    public void A_secret_can_be_appended_to_a_file_without_a_line_break() =>
+        Assert.Equal(2, Secret.Read($"{Secret.Create()}{Secret.Create()}\n", "file").Item2.Keys.Count);
+
+    [Fact]
     public void An_invalid_file_prevents_the_start_and_later_keeps_the_keys()
     {
         Write(_old);
