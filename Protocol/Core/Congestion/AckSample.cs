@@ -11,9 +11,6 @@ internal readonly ref struct AckSample
     /// <summary>The part of <see cref="Bytes"/> sent after the last congestion event. Only this may grow the window.</summary>
     public required long GrowthBytes { get; init; }
 
-    /// <summary>Bytes in flight after this acknowledgement.</summary>
-    public required long InFlight { get; init; }
-
     /// <summary>Bytes delivered since the connection began.</summary>
     public required long TotalDelivered { get; init; }
 
@@ -26,7 +23,11 @@ internal readonly ref struct AckSample
     /// <summary>Whether the window or pacing, rather than a lack of data, limited sending.</summary>
     public required bool IsWindowLimited { get; init; }
 
-    public required DeliverySample Delivery { get; init; }
+    /// <summary>When the packet <see cref="LargestNumber"/> was sent.</summary>
+    public required long SentAt { get; init; }
+
+    /// <summary>The number of newly acknowledged packets with <see cref="SentPacket.IsFollower"/>.</summary>
+    public required int Followers { get; init; }
 
     /// <summary>Whether this acknowledgement added a sample to <see cref="Rtt"/>. Otherwise its latest sample is old.</summary>
     public required bool HasRtt { get; init; }

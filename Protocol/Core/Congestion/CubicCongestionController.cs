@@ -27,21 +27,6 @@ internal sealed class CubicCongestionController(int datagramSize, long maximum) 
     public double PacingRate(RttEstimator rtt) =>
         IsInSlowStart ? CongestionWindow.SlowStartPacingRate(Window, rtt) : CongestionWindow.PacingRate(Window, rtt);
 
-    /// <summary>Begins congestion avoidance with a window in bytes that another controller has reached.</summary>
-    public void Begin(long window, long now)
-    {
-        _state.Window = _state.Threshold = _state.LastMaximum = (double)window / _segment;
-        StartEpoch(now);
-    }
-
-    /// <summary>Raises the window, and the curves that it follows, by a number of segments.</summary>
-    public void Add(double segments)
-    {
-        _state.Window += segments;
-        _state.RenoEstimate += segments;
-        _state.LastMaximum += segments;
-    }
-
     public void OnDatagramSize(int size)
     {
         var scale = (double)_segment / size;

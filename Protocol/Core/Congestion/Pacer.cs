@@ -21,11 +21,6 @@ internal sealed class Pacer(int datagramSize)
     /// <summary>The weight of a new lateness is 1/8.</summary>
     private const int LatenessWeight = 8;
 
-    private const long CoarseLateness = 2 * MonotonicNanos.PerMillisecond;
-
-    /// <summary>A new lateness changes the median by at most this factor.</summary>
-    private const double MedianStep = 1.1;
-
     private double _tokens = CongestionWindow.InitialDatagrams * datagramSize;
     private double _rate;
     private double _burst;
@@ -34,9 +29,6 @@ internal sealed class Pacer(int datagramSize)
 
     // How late the owner usually is after NextTime.
     private double _lateness;
-
-    // The same without rare long pauses.
-    private double _medianLateness;
 
     /// <summary>The size of a full datagram.</summary>
     public int DatagramSize { get; set; } = datagramSize;
@@ -52,10 +44,7 @@ internal sealed class Pacer(int datagramSize)
 
         // Afterwards, because a single late wake-up may come from a pause, and not from coarse timers.
         if (lateness >= 0)
-        {
             _lateness += (Math.Min(lateness, MaximumLateness) - _lateness) / LatenessWeight;
-            _medianLateness = Math.Clamp(lateness, _medianLateness / MedianStep, (_medianLateness + 1_000) * MedianStep);
-        }
         // Wait until a whole burst may go, even if something else woke the owner: small bursts cost more than they help.
         if (_tokens >= _burst - 1)
             _isEmpty = false;
@@ -81,8 +70,7 @@ internal sealed class Pacer(int datagramSize)
         {
             _burst = Math.Max(MinimumBurstDatagrams * (double)DatagramSize, _rate * Quantum / 4);
             // A late wake-up must not cause a burst, unless the timers are so coarse that the rate would suffer.
-            var usual = longest > 0 || _lateness > CoarseLateness ? _lateness : _medianLateness;
-            capacity = _burst + Math.Max(_burst, Math.Max(longest, 2 * usual) * _rate);
+            capacity = _burst + Math.Max(_burst, Math.Max(longest, 2 * _lateness) * _rate);
             _tokens = Math.Min(_tokens, capacity);
         }
         // Forget control data sent ahead of the pace more than one round trip ago; it has left the network.

@@ -96,8 +96,7 @@ internal sealed class SendSession
         _rtt = new RttEstimator(MonotonicNanos.ToNanos(settings.InitialRtt));
         if (terms.RttSample > 0)
             _rtt.OnSample(terms.RttSample, 0);
-        _congestion = ICongestionController.Create(
-            settings, _datagramSize, terms.MaximumAckDelay, terms.ConnectionId, terms.IsSameMachine);
+        _congestion = ICongestionController.Create(settings, _datagramSize, terms.IsSameMachine);
         _loss = new LossDetector(_rtt, _congestion, settings.MaximumPacketsInFlight, terms.MaximumAckDelay, channels, _mtu);
         _pacer = new Pacer(_datagramSize);
         _blocked = new BlockedChannels(channels, _loss);
@@ -297,9 +296,6 @@ internal sealed class SendSession
         // Data that looked sendable may not fit, and a probe must elicit an acknowledgement anyway.
         if (!writer.IsAckEliciting)
             writer.TryPing();
-        // A small datagram alone doesn't measure the path, even if more data is waiting for pacing.
-        if (writer.Remaining > FullTolerance && _loss.BytesInFlight == 0)
-            _loss.OnApplicationLimited();
         packet.Size = writer.Finish();
         OnSent(ref packet, now);
         if (isTail)
@@ -397,10 +393,7 @@ internal sealed class SendSession
         var isProbe = _loss.ProbesWanted > 0;
         Admission = Admission.Anything;
         if (IsSuspended)
-        {
-            _loss.OnApplicationLimited();
             return isProbe || _isPingRequested || _pathToken is not null ? Mode.Data : Mode.Nothing;
-        }
         if (_channels.HasSendable)
         {
             if (isProbe)
@@ -416,17 +409,13 @@ internal sealed class SendSession
                 _pacedUntil = _pacer.NextTime;
             }
             _loss.OnWindowLimited();
-            if (_channels.HasControl && HasWindow(_congestion.ControlWindow + ControlReserveDatagrams * _datagramSize))
+            if (_channels.HasControl && HasWindow(_congestion.Window + ControlReserveDatagrams * _datagramSize))
             {
                 _pacedUntil = Deadline.Never;
                 return Mode.Control;
             }
         }
-        else if (HasWindow(_congestion.Window))
-        {
-            _loss.OnApplicationLimited();
-        }
-        else
+        else if (!HasWindow(_congestion.Window))
         {
             Admission = Admission.Control;
         }

@@ -40,10 +40,10 @@ internal struct SentPacket
     /// <summary>Whether it is a path MTU probe. Congestion control ignores those.</summary>
     public bool IsPathProbe;
 
-    public SentRanges Ranges;
+    /// <summary>Whether it was sent together with the packet before it, and is at least as large.</summary>
+    public bool IsFollower;
 
-    /// <summary>The delivery state when the packet was sent.</summary>
-    public PacketDelivery Delivery;
+    public SentRanges Ranges;
 
     public void Add(int channel, long offset, int length) =>
         Ranges[RangeCount++] = new SentRange(channel, offset, length);

@@ -182,38 +182,16 @@ public class LossDetectorSpec
     }
 
     [Fact]
-    public void The_delivery_rate_uses_the_longer_of_the_send_and_acknowledgement_intervals()
+    public void A_loss_is_isolated_if_the_packet_that_was_sent_together_with_it_arrives()
     {
-        Send(1);
+        Send(4);
+        _now += Millisecond;
+        Send(4);
         _now += Rtt;
-        Ack((1, 1));
-        // Ten packets are sent at intervals of 1 ms and acknowledged over 20 ms.
-        for (var i = 0; i < 10; i++)
-        {
-            Send(1);
-            _now += Millisecond;
-        }
-        _now += Rtt;
-        Ack((1, 2));
-        _now += 20 * Millisecond;
-        Ack((1, 11));
-        // 10 ms of sending, a round trip of 40 ms, and 20 ms until the last acknowledgement.
-        Assert.Equal(10 * 1_200.0 / (70 * Millisecond), _congestion.Rates[^1], 9);
-        Assert.False(_congestion.AppLimited[^1]);
-    }
-
-    [Fact]
-    public void Samples_are_application_limited_until_the_packets_in_flight_are_delivered()
-    {
-        Send(2);
-        _loss.OnApplicationLimited();
-        Send(1);
-        _now += Rtt;
-        Ack((1, 3));
-        Send(1);
-        _now += Rtt;
-        Ack((1, 4));
-        Assert.Equal([true, false], _congestion.AppLimited);
+        Ack((5, 8), (3, 3));
+        // Packet 2 is lost like packet 1, and packet 5 was sent later than packet 4.
+        Assert.Equal([false, true, false], _congestion.Isolated);
+        Assert.Equal(4, _congestion.Followers);
     }
 
     [Fact]
@@ -353,21 +331,21 @@ public class LossDetectorSpec
 
         public long Window => 1 << 20;
 
-        public List<double> Rates { get; } = [];
+        public List<bool> Isolated { get; } = [];
 
-        public List<bool> AppLimited { get; } = [];
+        public int Followers { get; private set; }
 
         public long BytesLost { get; private set; }
 
         public double PacingRate(RttEstimator rtt) => 1;
 
-        public void OnAcknowledged(in AckSample sample)
-        {
-            Rates.Add(sample.Delivery.Rate);
-            AppLimited.Add(sample.Delivery.AtSend.IsAppLimited);
-        }
+        public void OnAcknowledged(in AckSample sample) => Followers += sample.Followers;
 
-        public void OnLost(in SentPacket packet, long totalLost) => BytesLost += packet.Size;
+        public void OnLost(in SentPacket packet, bool isIsolated)
+        {
+            BytesLost += packet.Size;
+            Isolated.Add(isIsolated);
+        }
 
         public void OnCongestion(long now, long minimumRtt) => Events++;
 

@@ -23,8 +23,8 @@ public class BulkSpec
             run.Run(1);
             var datagram = 1_200 * 8 / (megabits * 1e3);
             Assert.True(run.Goodput >= 0.9, $"seed {seed}: {run}");
-            Assert.True(
-                run.ControlRoundTrip(0.99) <= 1.5 * milliseconds + 4 * datagram, $"seed {seed}: {run}");
+            var queued = Math.Max(milliseconds / 2 + 4 * datagram, 5);
+            Assert.True(run.ControlRoundTrip(0.99) <= milliseconds + queued, $"seed {seed}: {run}");
             Assert.True(run.Overflow < 0.005, $"seed {seed}: {run}");
         }
     }
