@@ -45,14 +45,18 @@ internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMa
     /// <summary>After a longer pause of the receiver, losses come from its socket (gc).</summary>
     private const long Pause = 5 * MonotonicNanos.PerMillisecond;
 
-    /// <summary>The largest window in bytes within one machine. Urgent messages wait behind it in the receiver's socket.</summary>
-    private const long LocalWindow = 1 << 20;
+    /// <summary>A flow that hasn't needed its window for so long may send as much as a new one (incast).</summary>
+    private const long RestTime = 100 * MonotonicNanos.PerMillisecond;
+
+    /// <summary>The most bytes in flight on a short path. Urgent messages wait behind them in a busy receiver's socket.</summary>
+    private const long ShortPathWindow = 1 << 20;
 
     private readonly QueueBound _queue = new(isSameMachine);
     private State _state = new();
     private State? _undo;
     private int _size = datagramSize;
     private long _now;
+    private long _limitedAt;
     private long _pausedAt = long.MinValue;
     private bool _isUsed = true;
 
@@ -60,13 +64,15 @@ internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMa
     private double _restart = double.PositiveInfinity;
 
     public long Window =>
-        Math.Min(maximum, (long)(Math.Max(Math.Min(_state.Window, _restart), CongestionWindow.MinimumDatagrams) * _size));
+        Math.Min(Largest, (long)(Math.Max(Math.Min(_state.Window, _restart), CongestionWindow.MinimumDatagrams) * _size));
 
-    public long? CatchUp => IsWary ? (long)Math.Min(QueueBound.ShortestRound / 2, WaryBurst * _queue.Round / Window) : null;
+    public long? CatchUp => IsWary ? (long)Math.Min(QueueBound.ShortestRound / 2, WaryBurst * _queue.Round / (_state.Window * _size)) : null;
+
+    private long Largest => _queue.IsShort ? Math.Min(maximum, ShortPathWindow) : maximum;
 
     private bool IsWary => !_queue.IsLocal && _now - _state.ReducedAt < WaryTime;
 
-    // On a short path, this is less than the minimum window. It then only lowers the pacing rate.
+    // On a short path, this is less than the minimum window. It then lowers only the pacing rate (pol-senders).
     private double Least => CongestionWindow.MinimumDatagrams * Math.Min(1, _queue.Round / PolicedRtt);
 
     public double PacingRate(RttEstimator rtt)
@@ -93,6 +99,10 @@ internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMa
         if (_queue.TryEndDip(sample, _state.Window * _size) is var (excess, isShared))
             OnDip(excess / _size, isShared);
         _restart += packets;
+        if (sample.SentAt - _limitedAt > RestTime && _state.Window < CongestionWindow.InitialDatagrams)
+            _state.Begin(CongestionWindow.InitialDatagrams, _state.Peak);
+        if (sample.IsWindowLimited)
+            _limitedAt = _now;
         _state.Allowance.OnDelivered(Math.Max(1, packets), sample.Followers, _queue.IsDelayed);
         if (sample.SentAt > _state.ReducedAt && sample.IsWindowLimited && _isUsed && rtt <= _queue.Allowed)
             Grow(packets, sample.Rtt);
@@ -157,7 +167,8 @@ internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMa
         var target = CubicFunction.Target(_state.Seconds, ahead, _state.K, _state.Peak, window);
         var boost = rtt.LatestAdjusted < _queue.Empty && !_queue.IsDipping ? _state.Boost * packets : 0;
         window = Math.Max(_state.Reno, window + (target - window) * packets / window);
-        _state.Window = Math.Min(window + boost, (double)(_queue.IsLocal ? Math.Min(maximum, LocalWindow) : maximum) / _size);
+        // For a wary flow, a window that isn't all in flight still raises the pacing rate.
+        _state.Window = Math.Min(window + boost, (double)(IsWary ? maximum : Largest) / _size);
         _state.Reno += boost;
         _state.Peak += boost;
     }
@@ -177,7 +188,7 @@ internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMa
         // On a short path, the reduction needs a whole round to take effect.
         _state.ReducedAt = _now + (long)(_queue.Round - _queue.Standing);
         // Only the part above the least window shrinks, so that the slowest of many flows doesn't starve (pol-senders).
-        _state.Begin(Least + beta * Math.Max(0, window - Least), window < _state.Peak ? window * (1 + beta) / 2 : window);
+        _state.Begin(Math.Min(window, Least + beta * (window - Least)), window < _state.Peak ? window * (1 + beta) / 2 : window);
     }
 
     /// <summary>What a spurious congestion event restores.</summary>

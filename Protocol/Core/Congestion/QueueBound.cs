@@ -53,8 +53,11 @@ internal sealed class QueueBound(bool isSameMachine)
 
     public double Round => Math.Max(Standing, ShortestRound);
 
+    /// <summary>Whether the path is at most a local network.</summary>
+    public bool IsShort => Base < RttEstimator.LocalPath;
+
     /// <summary>Whether there is no network between the processes.</summary>
-    public bool IsLocal => isSameMachine && Base < RttEstimator.LocalPath;
+    public bool IsLocal => isSameMachine && IsShort;
 
     /// <summary>Whether the last acknowledgement has met a queue, or a busy host.</summary>
     public bool IsDelayed { get; private set; }
@@ -89,8 +92,9 @@ internal sealed class QueueBound(bool isSameMachine)
         var (now, rtt) = (sample.Now, (double)sample.Rtt.LatestAdjusted);
         _round.Lowest = Math.Min(_round.Lowest, rtt);
         _base.Current = Math.Min(_base.Current, rtt);
-        if (_dip is { } dip && rtt < dip.Lowest)
-            _dip = dip with { Lowest = rtt };
+        // The queue may have grown until the dip began.
+        if (_dip is { } dip)
+            _dip = dip with { Lowest = Math.Min(dip.Lowest, rtt), From = Math.Max(dip.From, Standing) };
         var gap = Math.Min(now - HeardAt, rtt);
         _silence += (Math.Min(gap, rtt - Base) - _silence) * Math.Min(gap / SilenceMemory, LargestGapWeight);
         (HeardAt, IsDelayed) = (now, rtt > Base + Noise);
@@ -125,8 +129,9 @@ internal sealed class QueueBound(bool isSameMachine)
             return null;
         (_floor, _dip) = (dip.Lowest, null);
         var isShared = _floor < (_lastDip.Lowest ?? dip.Base) - Noise - _silence;
-        // If the base was too high, more of the queue may be the flow's own.
-        _lastDip = (sample.Now + (_floor < dip.Base - Noise ? 0 : (long)Math.Max(DipInterval, DipRounds * dip.From)), _floor);
+        // If the base was too high, or the queue far too long, the dip may have been too short.
+        var isDoubtful = _floor < dip.Base - Noise || dip.From > Allowed + Slack;
+        _lastDip = (sample.Now + (isDoubtful ? 0 : (long)Math.Max(DipInterval, DipRounds * dip.From)), _floor);
         return (Math.Max(0, dip.From - Allowed) * Math.Min(window / dip.From, 2 * dip.Rate), isShared);
     }
 }

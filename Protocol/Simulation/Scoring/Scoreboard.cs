@@ -49,6 +49,7 @@ internal static class Scoreboard
         new("pol-slow", [], t => t.Policed(t.Draw(0.05, 1), 400e3, 3e6).Alone(3, 10)),
         new("pol-loss", [], t => t.Policed(t.Draw(0.005, 1)).With(Losing(0.01)).Alone(3, 5)),
         new("pol-senders", [Wait.Worst(100), Dropped.Median(most: 5)], t => t.Policed(t.Draw(0.005, 1)).Senders()),
+        new("pol-senders-busy", [], t => t.Starved().Policed(t.Draw(0.005, 1)).Senders()),
         new("starved-pol", [], t => t.Starved().Policed(0.005).Alone(3, 5)),
 
         new("tcp-64k", _fair, t => t.Link(t.Draw(50e3, 80e3)).BesideTcp(afterwards: true)),
