@@ -99,7 +99,7 @@ public record ProtocolSettings
 
     /// <summary>The congestion control algorithm.</summary>
     [Setting("congestion-control")]
-    public CongestionControl CongestionControl { get; init; } = CongestionControl.Bbr;
+    public CongestionControl CongestionControl { get; init; } = CongestionControl.Bounded;
 
     /// <summary>The congestion window of <see cref="CongestionControl.Fixed"/>.</summary>
     [Setting("fixed-window", "16 KiB", "16 MiB")]

@@ -18,7 +18,7 @@ internal static class FuzzTargets
         AkkaTcpTarget.Target,
         OutboundSession.Target("dialing", isEstablished: false, CongestionControl.Cubic),
         OutboundSession.Target("outbound", isEstablished: true, CongestionControl.Cubic),
-        OutboundSession.Target("outbound-bbr", isEstablished: true, CongestionControl.Bbr),
+        OutboundSession.Target("outbound-bbr", isEstablished: true, CongestionControl.Bounded),
         InboundSession.Target,
         HolesTarget.Target,
         StreamFrameTarget.Target,

@@ -36,11 +36,11 @@ internal static class SimulateCommand
             Arity = ArgumentArity.ZeroOrMore,
             AllowMultipleArgumentsPerToken = true,
         }.AcceptOnlyFromAmong([.. Scoreboard.Scenarios.Select(scenario => scenario.Name)]);
-        var congestion = new Option<CongestionControl>("--congestion")
+        var congestion = new Option<CongestionControl?>("--congestion")
         {
-            Description = "The congestion control for --scoreboard. Default: bbr.",
+            Description = "The congestion control for --scoreboard. Default: bounded.",
             HelpName = "NAME",
-        }.AcceptOnlyFromAmong("bbr", "cubic", "fixed");
+        }.AcceptOnlyFromAmong("bounded", "bbr", "cubic", "fixed");
         var json = Verb.Json();
         var command = new Command(
             "simulate", "Simulates nodes in virtual time, with random faults. The seed determines everything in a run. "
@@ -67,7 +67,7 @@ internal static class SimulateCommand
             if (parsed.GetResult(scoreboard) is not null)
             {
                 var run = new ScoreboardRun(
-                    parsed.GetValue(congestion),
+                    parsed.GetValue(congestion) ?? CongestionControl.Bounded,
                     alone ?? parsed.GetValue(first) ?? 0,
                     alone is null ? parsed.GetValue(seeds) ?? ScoreboardRun.DefaultSeeds : 1,
                     parsed.GetValue(jobs) ?? Environment.ProcessorCount);

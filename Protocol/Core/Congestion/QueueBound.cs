@@ -129,8 +129,8 @@ internal sealed class QueueBound(bool isSameMachine)
             return null;
         (_floor, _dip) = (dip.Lowest, null);
         var isShared = _floor < (_lastDip.Lowest ?? dip.Base) - Noise - _silence;
-        // If the base was too high, or the queue far too long, the dip may have been too short.
-        var isDoubtful = _floor < dip.Base - Noise || dip.From > Allowed + Slack;
+        // The dip may have been too short if it follows slow start, or the base was too high, or the queue far too long.
+        var isDoubtful = _lastDip.Lowest is null || _floor < dip.Base - Noise || dip.From > Allowed + Slack;
         _lastDip = (sample.Now + (isDoubtful ? 0 : (long)Math.Max(DipInterval, DipRounds * dip.From)), _floor);
         return (Math.Max(0, dip.From - Allowed) * Math.Min(window / dip.From, 2 * dip.Rate), isShared);
     }

@@ -9,7 +9,8 @@ namespace ActorUdp.Simulation.Runs;
 /// </summary>
 internal static class ScenarioDraw
 {
-    private static readonly CongestionControl[] _controls = Enum.GetValues<CongestionControl>();
+    private static readonly CongestionControl[] _controls =
+        [CongestionControl.Bounded, CongestionControl.Cubic, CongestionControl.Fixed];
 
     public static Scenario Draw(Random random)
     {

@@ -14,9 +14,9 @@ public class AllocationSpec
     [InlineData(CongestionControl.Cubic, ChannelIds.Control, 1_500, 5_000)]
     [InlineData(CongestionControl.Cubic, ChannelIds.Bulk, 60_000, 500)]
     [InlineData(CongestionControl.Cubic, ChannelIds.Bulk, 65_536, 500)]
-    [InlineData(CongestionControl.Bbr, ChannelIds.FirstOrdinary, 100, 20_000)]
-    [InlineData(CongestionControl.Bbr, ChannelIds.Bulk, 60_000, 500)]
-    [InlineData(CongestionControl.Bbr, ChannelIds.FirstOrdinary, 65_536, 500)]
+    [InlineData(CongestionControl.Bounded, ChannelIds.FirstOrdinary, 100, 20_000)]
+    [InlineData(CongestionControl.Bounded, ChannelIds.Bulk, 60_000, 500)]
+    [InlineData(CongestionControl.Bounded, ChannelIds.FirstOrdinary, 65_536, 500)]
     public void Sending_and_receiving_allocates_nothing_after_a_warm_up(CongestionControl control, int channel, int size, int messages) =>
         AssertAllocatesNothing(new Loop(Established(control), channel, size), messages);
 
@@ -44,8 +44,8 @@ public class AllocationSpec
     [Theory]
     [InlineData(CongestionControl.Fixed, ChannelIds.FirstOrdinary, 100, 20_000, 1_200)]
     [InlineData(CongestionControl.Cubic, ChannelIds.FirstOrdinary, 100, 20_000, 1_200)]
-    [InlineData(CongestionControl.Bbr, ChannelIds.Bulk, 60_000, 500, 1_200)]
-    [InlineData(CongestionControl.Bbr, ChannelIds.FirstOrdinary, 65_536, 500, 1_200)]
+    [InlineData(CongestionControl.Bounded, ChannelIds.Bulk, 60_000, 500, 1_200)]
+    [InlineData(CongestionControl.Bounded, ChannelIds.FirstOrdinary, 65_536, 500, 1_200)]
     [InlineData(CongestionControl.Fixed, ChannelIds.Bulk, 65_536, 1_000, Datagram.MaximumSize)]
     public void Retransmission_allocates_nothing(CongestionControl control, int channel, int size, int messages, int datagram)
     {

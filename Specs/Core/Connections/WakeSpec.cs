@@ -14,7 +14,7 @@ public class WakeSpec
     [Theory]
     [InlineData(CongestionControl.Fixed)]
     [InlineData(CongestionControl.Cubic)]
-    [InlineData(CongestionControl.Bbr)]
+    [InlineData(CongestionControl.Bounded)]
     public void Data_that_waits_for_the_window_or_pacing_does_not_wake_the_owner(CongestionControl control)
     {
         var wired = Connect(control);
@@ -114,8 +114,8 @@ public class WakeSpec
     [InlineData(CongestionControl.Fixed, 1)]
     [InlineData(CongestionControl.Fixed, 2)]
     [InlineData(CongestionControl.Cubic, 3)]
-    [InlineData(CongestionControl.Bbr, 4)]
-    [InlineData(CongestionControl.Bbr, 5)]
+    [InlineData(CongestionControl.Bounded, 4)]
+    [InlineData(CongestionControl.Bounded, 5)]
     public void No_wake_up_is_missed(CongestionControl control, int seed)
     {
         var random = new Random(seed);

@@ -50,17 +50,17 @@ public class BulkSpec
     [InlineData(3)]
     public void One_percent_loss_at_fifty_milliseconds_costs_little_goodput_and_far_less_than_with_CUBIC(int seed)
     {
-        var bbr = new BulkRun(100, 50, 0.01, 1, seed).Run(2).Mark().Run(4);
-        AssertLossCostsLittle(bbr, 0.85, seed);
-        Assert.True(bbr.GoodputIncludingStart >= 0.7, $"{bbr.GoodputIncludingStart:p1} including the start; {bbr}");
+        var bounded = new BulkRun(100, 50, 0.01, 1, seed).Run(2).Mark().Run(4);
+        AssertLossCostsLittle(bounded, 0.85, seed);
+        Assert.True(bounded.GoodputIncludingStart >= 0.7, $"{bounded.GoodputIncludingStart:p1} including the start; {bounded}");
         if (seed > 1)
             return;
 
-        bbr.Run(2);
+        bounded.Run(2);
         var cubic = new BulkRun(100, 50, 0.01, 1, seed, CongestionControl.Cubic).Run(2).Mark().Run(6);
         // Like Reno it has an average window of about 1.2/√p packets at a loss rate p: here 12, while the path holds 520.
         Assert.InRange(cubic.Goodput, 0.01, 0.1);
-        Assert.True(bbr.Goodput >= 5 * cubic.Goodput, $"{bbr}; {cubic}");
+        Assert.True(bounded.Goodput >= 5 * cubic.Goodput, $"{bounded}; {cubic}");
     }
 
     [Theory]

@@ -2,7 +2,7 @@ using ActorUdp.Simulation.Network;
 
 namespace ActorUdp.Specs.Simulation.Efficiency;
 
-/// <summary>A transfer alone on a path that changes or isn't perfect. Each spec needs a difference from the BBR draft.</summary>
+/// <summary>A transfer alone on a path that changes or isn't perfect.</summary>
 public class ChangingPathSpec
 {
     private const double Rate = 10e6;

@@ -105,9 +105,9 @@ public class TransferSpec
     }
 
     [Theory]
-    [InlineData(50_000_000, CongestionControl.Bbr)]
+    [InlineData(50_000_000, CongestionControl.Bounded)]
     [InlineData(50_000_000, CongestionControl.Cubic)]
-    [InlineData(250_000_000, CongestionControl.Bbr)]
+    [InlineData(250_000_000, CongestionControl.Bounded)]
     [InlineData(250_000_000, CongestionControl.Cubic)]
     public void The_sender_adapts_to_reordering_and_avoids_spurious_retransmissions(long bandwidth, CongestionControl control)
     {
