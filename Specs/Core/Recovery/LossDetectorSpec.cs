@@ -188,7 +188,7 @@ public class LossDetectorSpec
         _now += Millisecond;
         Send(4);
         _now += Rtt;
-        Ack((5, 8), (3, 3));
+        Ack((3, 3), (5, 8));
         // Packet 2 is lost like packet 1, and packet 5 was sent later than packet 4.
         Assert.Equal([false, true, false], _congestion.Isolated);
         Assert.Equal(4, _congestion.Followers);
