@@ -50,7 +50,8 @@ internal static class LabCommand
             "--cut", "How long the path is interrupted during the transfer, in seconds; 0: never. Default: 5.",
             "SECONDS", 0, MaximumCutSeconds);
         var congestion = Parsed(
-            "--congestion", "The congestion control of ActorUdp. Default: as configured.", "NAME", name => name, "bounded, cubic");
+            "--congestion", "The congestion control of ActorUdp. Default: as configured.", "NAME", name => name,
+            "bounded, cubic");
         var markdown = MarkdownOption();
         var verb = new BenchVerb(
             "lab", "Compares ActorUdp with kernel TCP over an emulated path. Needs Linux and root. "

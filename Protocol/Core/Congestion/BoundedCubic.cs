@@ -10,7 +10,7 @@ namespace ActorUdp.Protocol;
 /// <param name="isSameMachine">Whether the peer is on this machine.</param>
 internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMachine) : ICongestionController
 {
-    /// <summary>Above 1, so that the window limits the rate (RFC 9002 section 7.7). Close to 1 for policers (pol-shallow).</summary>
+    /// <summary>Above 1, so that the window limits the rate (RFC 9002 section 7.7), but only just (pol-shallow).</summary>
     private const double PacingGain = 1.1;
 
     /// <summary>The reduction if no queue keeps the path busy afterwards. It is β of RFC 8511 (pol-shallow).</summary>
@@ -25,7 +25,7 @@ internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMa
     /// <summary>The most bytes that a wary flow sends at once after a pause (fast).</summary>
     private const double WaryBurst = 128_000;
 
-    /// <summary>After so many rounds or this time without a reduction, a flow without a queue grows exponentially (route).</summary>
+    /// <summary>After so many rounds or this time without a reduction or queue, the window grows exponentially (route).</summary>
     private const int QuietRounds = 64;
     private const long QuietTime = 2 * MonotonicNanos.PerSecond;
 
@@ -66,7 +66,8 @@ internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMa
     public long Window =>
         Math.Min(Largest, (long)(Math.Max(Math.Min(_state.Window, _restart), CongestionWindow.MinimumDatagrams) * _size));
 
-    public long? CatchUp => IsWary ? (long)Math.Min(QueueBound.ShortestRound / 2, WaryBurst * _queue.Round / (_state.Window * _size)) : null;
+    public long? CatchUp =>
+        IsWary ? (long)Math.Min(QueueBound.ShortestRound / 2, WaryBurst * _queue.Round / (_state.Window * _size)) : null;
 
     private long Largest => _queue.IsShort ? Math.Min(maximum, ShortPathWindow) : maximum;
 

@@ -1,14 +1,14 @@
 namespace ActorUdp.Protocol;
 
 /// <summary>
-/// Lets random loss pass without a reduction of the window. An allowance is granted if reductions don't end the loss, and no queue
-/// explains it. It then only falls, to twice the measured loss. Windows are in datagrams. Loss is in lost packets per delivered
-/// packet.
+/// Lets random loss pass without a reduction of the window. An allowance is granted if reductions don't end the loss, and no
+/// queue explains it. It then only falls, to twice the measured loss. Windows are in datagrams. Loss is in lost packets per
+/// delivered packet.
 /// </summary>
 /// <remarks>
 /// One of many flows behind a policer can't end the loss either. But a bottleneck that has no room for a packet also drops its
-/// follower, which is sent at the same moment. A loss is <i>isolated</i> if the follower arrives. Only isolated losses justify more
-/// than a light allowance.
+/// follower, which is sent at the same moment. A loss is <i>isolated</i> if the follower arrives. Only isolated losses justify
+/// more than a light allowance.
 /// </remarks>
 internal struct LossAllowance()
 {
@@ -24,7 +24,7 @@ internal struct LossAllowance()
     /// <summary>A queue that drops early loses less. So only a larger allowance outlasts signs of a queue (red).</summary>
     private const double Heavy = 0.15;
 
-    /// <summary>A smaller allowance doesn't outlast any reduction. It would only let bursts of losses pass (pol-deep-tcp).</summary>
+    /// <summary>A smaller allowance doesn't outlast a reduction. It would only let bursts of loss pass (pol-deep-tcp).</summary>
     private const double LeastKept = 0.01;
 
     /// <summary>The losses of so many packets may come at once, within the next two limits (loss-bursts).</summary>

@@ -2,8 +2,8 @@ namespace ActorUdp.Protocol;
 
 /// <summary>
 /// Finds how long the RTT may be: the flow may queue as much as others do, plus some slack. To measure the part of the others, it
-/// sends at half its rate for a moment (a dip). Delays of the hosts count as that part, so they raise the bound. A round is a round
-/// trip, or <see cref="ShortestRound"/> if that is longer. Bytes and nanoseconds.
+/// sends at half its rate for a moment (a dip). Delays of the hosts count as that part, so they raise the bound. A round is a
+/// round trip, or <see cref="ShortestRound"/> if that is longer. Bytes and nanoseconds.
 /// </summary>
 /// <param name="isSameMachine">Whether the peer is on this machine.</param>
 internal sealed class QueueBound(bool isSameMachine)

@@ -33,7 +33,8 @@ internal sealed class BulkRun
     /// <param name="seed">Determines the losses.</param>
     /// <param name="control">The congestion controller.</param>
     public BulkRun(
-        double megabits, double milliseconds, double loss, double queue, int seed, CongestionControl control = CongestionControl.Bounded)
+        double megabits, double milliseconds, double loss, double queue, int seed,
+        CongestionControl control = CongestionControl.Bounded)
     {
         var bandwidth = (long)(megabits * 1e6 / 8);
         _conditions = new LinkConditions

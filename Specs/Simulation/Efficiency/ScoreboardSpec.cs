@@ -2,7 +2,7 @@ using ActorUdp.Simulation.Scoring;
 
 namespace ActorUdp.Specs.Simulation.Efficiency;
 
-/// <summary>The scenarios of the scoreboard in which a controller can collapse: busy hosts, incast, and a crowded policer.</summary>
+/// <summary>The scenarios in which a controller can collapse: busy hosts, incast, and a crowded policer.</summary>
 [Trait("Category", "Slow")]
 public class ScoreboardSpec
 {
