@@ -72,6 +72,9 @@ public sealed class FullSendBufferSpec
 
         public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
         {
+            // On a busy machine, a repeated Hello can arrive late. The listener keeps nothing for it, so it can't answer again.
+            if (PacketHeader.TypeOf(train) == PacketType.Retry)
+                return base.SendTrain(train, segment, to, out sent);
             lock (_lock)
             {
                 if (!train.StartsWith(_refused))
