@@ -95,8 +95,11 @@ public sealed class Node : IAsyncDisposable
     public async Task AssertNothingHeld()
     {
         var pool = Udp.Core.Buffers.Pool;
-        await Task.Run(() => SpinWait.SpinUntil(() => pool.Outstanding == 0, TimeSpan.FromSeconds(20)));
-        Assert.Equal(0, pool.Outstanding);
+
+        // Not read again for the assertion: each receive takes a buffer for a moment.
+        var held = -1;
+        await Task.Run(() => SpinWait.SpinUntil(() => (held = pool.Outstanding) == 0, TimeSpan.FromSeconds(20)));
+        Assert.Equal(0, held);
     }
 
     private async Task TakeTurn()

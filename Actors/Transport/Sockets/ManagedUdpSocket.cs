@@ -152,6 +152,8 @@ internal class ManagedUdpSocket : UdpSocket
                 OnReceiveWorked();
             }
             var error = await peek.ConfigureAwait(false);
+            if (IsDisposed)
+                return;
 
             // Windows reports datagrams that are longer than the buffer.
             if (error == SocketError.MessageSize)

@@ -179,6 +179,20 @@ public sealed class UdpSocketSpec : IDisposable
         }
     }
 
+    [Fact]
+    public async Task A_portable_socket_that_is_closed_while_it_waits_receives_no_more()
+    {
+        var group = new PortableSockets();
+        using var socket = new LikeWindows(null) { Group = group };
+        Recorder.On(socket);
+        await socket.Waits.Task.WaitAsync(TimeSpan.FromSeconds(30));
+
+        socket.Dispose();
+
+        Assert.True(await Task.Run(() => SpinWait.SpinUntil(() => group.IsEmpty, TimeSpan.FromSeconds(30))));
+        Assert.Equal(0, socket.Receives);
+    }
+
     [Theory]
     [InlineData(SocketError.ConnectionReset, true)]
     [InlineData(SocketError.ConnectionReset, false)]
@@ -397,9 +411,17 @@ public sealed class UdpSocketSpec : IDisposable
         /// <summary>Whether the error stays for ever.</summary>
         public bool IsBroken { get; init; }
 
+        public TaskCompletionSource Waits { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public int Receives { get; private set; }
+
         protected override async ValueTask<SocketError> PeekAsync(Arrival arrival)
         {
-            if (Error == SocketError.Success && await base.PeekAsync(arrival) is not SocketError.MessageSize and var error)
+            if (Error != SocketError.Success)
+                return Error;
+            var peek = base.PeekAsync(arrival);
+            Waits.TrySetResult();
+            if (await peek is not SocketError.MessageSize and var error)
                 Error = error;
             return Error;
         }
@@ -407,6 +429,7 @@ public sealed class UdpSocketSpec : IDisposable
         protected override SocketError Take(Span<byte> buffer, SocketAddress source, out int length)
         {
             (var error, length) = (Error, 0);
+            Receives++;
             Error = IsBroken ? error : SocketError.Success;
             return error == SocketError.Success ? base.Take(buffer, source, out length) : error;
         }
