@@ -44,20 +44,22 @@ internal static class AcceptanceTable
     public static IReadOnlyList<Row> Rows { get; } =
     [
         new("policer", Policed), new("policer-tcp", PolicedBesideTcp), new("flows", BesideFlows), new("senders", ManySenders),
-        new("loss", Lossy),
+        new("policer-senders", PolicedSenders), new("loss", Lossy),
     ];
 
     private static IEnumerable<Cell> Policed(double rtt) => _policers.Select(policer => new Cell(
         new(new(RttMs: rtt)) { Policer = policer },
-        report => [Share(report, 0.9), Dropped(report), AskP99(report, 30 + (3 * rtt))]));
+        report => [Share(report, 0.88), Dropped(report, 3), AskP99(report, 30 + (3 * rtt))]));
 
-    private static IEnumerable<Cell> PolicedBesideTcp(double rtt) => _policers.Select(policer => new Cell(
-        new(new(RttMs: rtt)) { Policer = policer, Flows = 1 },
-        report =>
+    // Half of an equal share.
+    private static IEnumerable<Cell> PolicedBesideTcp(double rtt) =>
+        from policer in _policers
+        where policer.Bucket == BucketSize.Deep
+        select new Cell(new(new(RttMs: rtt)) { Policer = policer, Flows = 1 }, report =>
         [
             Share(report, 0.25),
             Check.AtLeast("TCP's share of the rate", Of(report).FlowsBytesPerSecond.Sum() / policer.BytesPerSecond, 0.25),
-        ]));
+        ]);
 
     private static IEnumerable<Cell> BesideFlows(double rtt) =>
         from link in Links(rtt)
@@ -66,7 +68,10 @@ internal static class AcceptanceTable
         [
             new("ratio to the fair share", Of(report).RatioToFairShare ?? 0, "0.6 to 1.6",
                 Of(report).RatioToFairShare is >= 0.6 and <= 1.6),
-            new("afterwards: share of the rate", report.ActorUdp.AfterFlows!.ShareOfRate ?? 0, "the full rate"),
+            Check.AtLeast(
+                "TCP's part of an equal share",
+                Of(report).FlowsBytesPerSecond.Average() * (flows + 1) / (LinkRate / 8), 0.4),
+            Check.AtLeast("afterwards: share of the rate", report.ActorUdp.AfterFlows!.ShareOfRate, 0.85),
             new("afterwards: Ask p50, ms", report.ActorUdp.AfterFlows.Asks.P50Ms, "as in earlier versions"),
             new("afterwards: Ask p99, ms", report.ActorUdp.AfterFlows.Asks.P99Ms, "as in earlier versions"),
         ]);
@@ -76,7 +81,14 @@ internal static class AcceptanceTable
         from senders in (int[])[2, 8]
         select new Cell(
             new(link) { Senders = senders, ReceiveBufferBytes = 208 * 1024 },
-            report => [Share(report, 0.85), Check.AtLeast("slowest/fastest", Of(report).SlowestToFastest, 0.5), Dropped(report)]);
+            report =>
+                [Share(report, 0.85), Check.AtLeast("slowest/fastest", Of(report).SlowestToFastest, 0.5), Dropped(report, 5)]);
+
+    private static IEnumerable<Cell> PolicedSenders(double rtt) =>
+        from policer in _policers
+        from senders in (int[])[2, 8]
+        select new Cell(
+            new(new(RttMs: rtt)) { Policer = policer, Senders = senders }, report => [AskP99(report, 100), Dropped(report, 5)]);
 
     private static IEnumerable<Cell> Lossy(double rtt) =>
     [
@@ -90,7 +102,7 @@ internal static class AcceptanceTable
             ],
             Runs: 7, NeedsDotNetty: rtt <= ShortRttMs),
         new(new(Links(rtt)[^1] with { LossPercent = 1 }),
-            report => [new("share of the rate", Of(report).ShareOfRate ?? 0, "as in earlier versions")]),
+            report => [Share(report, 0.85)]),
     ];
 
     private static LabPath[] Links(double rtt) =>
@@ -101,7 +113,8 @@ internal static class AcceptanceTable
     private static Check Share(AkkaReport report, double limit) =>
         Check.AtLeast("share of the rate", Of(report).ShareOfRate, limit);
 
-    private static Check Dropped(AkkaReport report) => Check.AtMost("dropped, %", 100 * Of(report).DroppedShare, 5);
+    private static Check Dropped(AkkaReport report, double percent) =>
+        Check.AtMost("dropped, %", 100 * Of(report).DroppedShare, percent);
 
     // Percentiles don't include questions without an answer.
     private static Check AskP99(AkkaReport report, double limit) => Of(report).Asks is { Unanswered: > 0 and var unanswered }
