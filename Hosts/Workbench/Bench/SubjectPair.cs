@@ -21,6 +21,7 @@ internal sealed class SubjectPair : IAsyncDisposable
     private readonly CancellationToken _cancelled;
     private readonly List<NodeProcess> _processes = [];
     private readonly bool _compilesOnce;
+    private readonly bool _growsPool;
     private string _address = "";
     private BenchOptions _options;
 
@@ -31,9 +32,11 @@ internal sealed class SubjectPair : IAsyncDisposable
     /// <param name="compilesOnce">
     /// Code is optimized before its first call, so a short warm-up is enough. The highest rates are lower then.
     /// </param>
-    public SubjectPair(Subject subject, CancellationToken cancelled, LabPlan? lab = null, bool compilesOnce = false)
+    /// <param name="growsPool">The processes may raise their minimum of threads, which runtimeconfig.json would fix.</param>
+    public SubjectPair(
+        Subject subject, CancellationToken cancelled, LabPlan? lab = null, bool compilesOnce = false, bool growsPool = false)
     {
-        _compilesOnce = compilesOnce;
+        (_compilesOnce, _growsPool) = (compilesOnce, growsPool);
         (_options, _cancelled) = (new() { Kind = BenchKind.Throughput, Main = subject }, cancelled);
         (Receiver, Sender) = (Start("receiver", lab?.HostB), Start("sender", lab?.HostA));
     }
@@ -169,6 +172,8 @@ internal sealed class SubjectPair : IAsyncDisposable
             : LabNetwork.ProgramOn(host, BenchNode.VerbName);
         if (_compilesOnce)
             program.Environment["DOTNET_TieredCompilation"] = "0";
+        if (_growsPool)
+            program.Environment["DOTNET_ThreadPool_ForceMinWorkerThreads"] = "0";
         _processes.Add(NodeProcess.Start($"the {name} of {SubjectNames.NameOf(Subject)}", program));
         return _processes[^1];
     }

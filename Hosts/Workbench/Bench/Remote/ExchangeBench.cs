@@ -46,7 +46,8 @@ internal sealed record ExchangeBench(int Peers, int Rate, int Pool)
         if (ThreadPool.ThreadCount >= threads)
             return;
         ThreadPool.GetMinThreads(out var before, out var ports);
-        ThreadPool.SetMinThreads(threads + 1, ports);
+        if (!ThreadPool.SetMinThreads(threads + 1, ports))
+            throw new InvalidOperationException($"The thread pool refuses a minimum of {threads + 1} threads.");
         using var all = new Barrier(threads);
         Task.WaitAll([.. Enumerable.Range(0, threads).Select(_ => Task.Run(all.SignalAndWait))]);
         ThreadPool.SetMinThreads(before, ports);
@@ -54,7 +55,7 @@ internal sealed record ExchangeBench(int Peers, int Rate, int Pool)
 
     private async Task<object> MeasureAsync(BenchOptions options, CancellationToken cancelled)
     {
-        await using var pair = new SubjectPair(options.Main, cancelled);
+        await using var pair = new SubjectPair(options.Main, cancelled, growsPool: Pool > 0);
         var addresses = await pair.ConnectAsync(options, Peers);
         var perTick = Peers * Math.Max(1, Rate / TicksPerSecond);
         List<ProcessUse> runs = [];
