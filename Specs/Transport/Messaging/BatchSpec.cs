@@ -9,7 +9,12 @@ public sealed class BatchSpec : IAsyncLifetime
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
 
-    private readonly Node _a = Node.Start("a", "compression = lz4, maximum-message-size = 64 KiB, control-maximum-message-size = 64 KiB, send-queue.ordinary = 64 KiB");
+    // SendTogether needs handlers and senders on one thread.
+    private readonly Node _a = Node.Start("a", """
+        threads = 1, compression = lz4, send-queue.ordinary = 64 KiB
+        maximum-message-size = 64 KiB, control-maximum-message-size = 64 KiB
+        """);
+
     private readonly Node _b = Node.Start("b", "compression = lz4");
     private readonly Channel<string> _seen = Channel.CreateUnbounded<string>();
 
