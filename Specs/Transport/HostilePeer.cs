@@ -47,7 +47,11 @@ internal sealed class HostilePeer : IDisposable
             _socket.Bind(new IPEndPoint(IPAddress.Parse(local), 0));
         }
         uid = uid == 0 ? NewId() : uid;
-        Connection = new OutboundConnection(new ProtocolSettings(), new LocalIdentity(uid, cluster, "hostile", advertised), () => id == 0 ? NewId() : id, 1, Now, tls);
+
+        // A node needs the thread pool to start a receiver, and other specs can block the pool for seconds.
+        var settings = new ProtocolSettings { HandshakeTimeout = _patience };
+        var identity = new LocalIdentity(uid, cluster, "hostile", advertised);
+        Connection = new OutboundConnection(settings, identity, () => id == 0 ? NewId() : id, 1, Now, tls);
         Connection.Open(Now);
     }
 
