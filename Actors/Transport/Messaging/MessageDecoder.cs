@@ -119,7 +119,7 @@ internal sealed class MessageDecoder(
         }
         var numbers = _numbers[message.Channel] ??= new InboundNumbers<InboundHeading>();
         if (!full.IsEmpty)
-            numbers.Assign(number, new InboundHeading(full.ToArray(), ReplyKind(message.Kind), recipients, link));
+            numbers.Assign(number, FindRecent(full, ReplyKind(message.Kind)));
         return numbers.Find(number);
     }
 

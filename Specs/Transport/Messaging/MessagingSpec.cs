@@ -59,7 +59,12 @@ public abstract class MessagingSpec(bool isUnix) : IAsyncLifetime
         channel.TrySend([1]);
         channel.TrySend([2]);
 
-        Assert.Same((await inbox.Next()).ReplyTo, (await inbox.Next()).ReplyTo);
+        var first = (await inbox.Next()).ReplyTo;
+        Assert.Same(first, (await inbox.Next()).ReplyTo);
+
+        // Now there is a connection, so the names get a number.
+        channel.TrySend([3]);
+        Assert.Same(first, (await inbox.Next()).ReplyTo);
     }
 
     [Fact]
