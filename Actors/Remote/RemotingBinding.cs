@@ -127,5 +127,5 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
     /// The dialer of a connection. The host is part of it, because others may claim to be the same incarnation.
     /// </summary>
     private static (ulong Host, PeerAddress Peer, ulong Uid) DialerOf(InboundLink link) =>
-        (link.Host, link.Peer, link.Connection.Peer.Uid);
+        (link.Machine, link.Peer, link.Connection.Peer.Uid);
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using ActorUdp.Messaging;
 using ActorUdp.Protocol;
 using ActorUdp.Security;
@@ -19,6 +20,9 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
         connection.Owner = Owner;
         AcceptedAt = core.Clock.Now.Value;
         Host = HostCounts.HostOf(path.Source);
+        Machine = path.Source is ActorAddress node && IPAddress.TryParse(node.Actor.Path.Address.Host, out var ip)
+            ? HostCounts.HostOf(new IPEndPoint(ip, 0).Serialize())
+            : Host;
         Introducer = new Introducer(Host, Peer, core);
         Path = path;
         IsWebSocket = path.Socket is StreamSocket { IsWebSocket: true };
@@ -54,6 +58,12 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
 
     /// <summary>The dialer's host, as in <see cref="HostCounts"/>.</summary>
     public ulong Host { get; }
+
+    /// <summary>
+    /// Like <see cref="Host"/>, but the same over UDP and over Akka's TCP if the dialer's address is an IP address. Answers over
+    /// TCP go to that address.
+    /// </summary>
+    public ulong Machine { get; }
 
     /// <summary>Limits what this node sends to peers that messages of this connection name. Thread-safe.</summary>
     public Introducer Introducer { get; }

@@ -112,9 +112,10 @@ public sealed class PeerTableSpec : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Messages_stay_in_order_when_a_new_connection_replaces_one(bool isClosed)
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    public async Task Messages_stay_in_order_when_a_new_connection_replaces_one(bool isClosed, bool endsOnTcp)
     {
         await using var other = RemoteNode.Start("other");
         var probe = other.Probe("probe");
@@ -128,6 +129,7 @@ public sealed class PeerTableSpec : IAsyncLifetime
             for (var j = 0; j < 100; j++)
                 target.Tell(++sent);
             await AllConfirmed(other);
+            _firewall.IsClosed = endsOnTcp && i >= 2;
             var link = Remoting.Peers.Of(other.Address).Link();
             if (isClosed)
             {
