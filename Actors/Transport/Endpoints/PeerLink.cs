@@ -218,13 +218,15 @@ internal sealed class PeerLink : EndpointLink
         Core.SendTotals.Remove(old);
     }
 
+    /// <summary>Sets <see cref="IsRemoved"/>. Returns true for the first caller, who must call <see cref="OnRemoved"/>.</summary>
+    public bool TryMarkRemoved() => !Interlocked.Exchange(ref _isRemoved, true);
+
     /// <summary>The table has removed the link, and no actor uses it.</summary>
     /// <param name="why">The reason for those who wait for it.</param>
     /// <param name="isRefused">Whether it was never dialed, because of a limit or its address.</param>
     public void OnRemoved(PeerUnavailableException why, bool isRefused)
     {
         using var owned = Owner.Enter();
-        Interlocked.Exchange(ref _isRemoved, true);
         Inbox.Close();
         Introductions.End();
         SecondPath.OnRemoved();

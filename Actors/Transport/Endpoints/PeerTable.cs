@@ -49,6 +49,12 @@ internal sealed class PeerTable(TransportCore core) : IReadOnlyCollection<PeerLi
         var link = Find(peer) ?? _peers.GetOrAdd(peer, created = new PeerLink(core, peer));
         if (created is not null && created != link)
             core.Threads?.Release(EndpointKind.Sender, created.Thread!);
+        if (link != created && link.IsRemoved)
+        {
+            // Another thread is about to take it out of the table.
+            _peers.TryRemove(new(peer, link));
+            return Dial(peer, introducer, keeps, input);
+        }
         if (introducer is null)
             link.Request(keeps);
         var isAllowed = introducer is null || link.Introductions.TryAdd(introducer);
@@ -78,8 +84,10 @@ internal sealed class PeerTable(TransportCore core) : IReadOnlyCollection<PeerLi
     /// <param name="problem">Why it has never had an actor.</param>
     public void Remove(PeerLink link, string? problem = null)
     {
-        if (!_peers.TryRemove(new(link.Peer, link)))
+        // First, because channels keep their link. It would accept messages although the peer is no longer listed.
+        if (!link.TryMarkRemoved())
             return;
+        _peers.TryRemove(new(link.Peer, link));
         core.Threads?.Release(EndpointKind.Sender, link.Thread!);
         link.RoutedIds = core.Connections.Route(link, null, link.RoutedIds);
         link.OnRemoved(core.IsShuttingDown

@@ -145,6 +145,25 @@ public abstract class SupervisionSpec(bool isUnix) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_channel_dials_again_as_soon_as_its_peer_is_no_longer_listed()
+    {
+        var inbox = _b.Named("inbox");
+        var remote = _a.Open(_b, "inbox");
+        remote.TrySend("before");
+        Assert.Equal("before", await inbox.NextText());
+
+        // The removal of a link needs this lock, so it stops halfway.
+        lock (_a.Udp.Core.Threads!.All)
+        {
+            _a.System.ActorSelection("/system/actor-udp/sender-*").Tell(EndLink.Instance);
+            Assert.True(SpinWait.SpinUntil(() => _a.Udp.Core.Peers.Count == 0, TimeSpan.FromSeconds(60)));
+            Assert.Equal(SendResult.Accepted, remote.TrySend("after"));
+        }
+
+        Assert.Equal("after", await inbox.NextText());
+    }
+
+    [Fact]
     public async Task Messages_are_accepted_while_the_supervisor_restarts()
     {
         var inbox = _b.Named("inbox");
