@@ -269,15 +269,23 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
     /// <summary>What is known about the start of the process that has just answered for the first time.</summary>
     private Lifetime LifetimeOf(RemotePeer peer)
     {
-        var (uid, heard) = (link.Connection.RemoteUid, link.Connection.Heard);
+        var uid = link.Connection.RemoteUid;
         var (after, closedAt) = (peer.Vacancy.OnAllPaths, peer.Vacancy.OnTcp);
-        if (peer.Snapshot.Incarnation is { } last)
-            after = Math.Max(after, heard.Uid == last.Uid ? heard.At.Value : last.Lifetime.AnsweredAt);
+        if ((LastProcessOf(peer) ?? remoting.Peers.RememberedAt(peer.Address)) is { } last)
+            after = Math.Max(after, last.Uid == uid ? last.StartedAfter : last.HeardAt);
 
         // It may have run while this node couldn't reach it.
         foreach (var dialer in link.Core.Peers.DialersAt(link.Peer).Where(dialer => dialer.Connection.Peer.Uid == uid))
             (after, closedAt) = (Math.Min(after, dialer.AcceptedAt), Math.Min(closedAt, dialer.AcceptedAt));
         return new(uid, after, link.Core.Clock.Now.Value) { Tcp = (closedAt, new(() => CheckPort(peer))) };
+    }
+
+    private LastProcess? LastProcessOf(RemotePeer peer)
+    {
+        var heard = link.Connection.Heard;
+        return peer.Snapshot.Incarnation is { Lifetime: var lifetime, Uid: var uid }
+            ? new(uid, lifetime.StartedAfter, heard.Uid == uid ? heard.At.Value : lifetime.AnsweredAt)
+            : null;
     }
 
     // Not on the transport's thread, because sockets call listeners.
@@ -310,6 +318,9 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
 
     private bool TryRetire(RemotePeer peer)
     {
+        // First, because another sender may connect to the address as soon as the peer is closed.
+        if (LastProcessOf(peer) is { } last)
+            remoting.Peers.Remember(peer.Address, last);
         if (peer.Backlog.IsUsed || !peer.Forwarded.TryClose())
             return false;
         peer.Snapshot = new() { Link = link };

@@ -29,6 +29,8 @@ internal sealed class Lifetime(ulong uid, long startedAfter, long answeredAt)
 {
     private long _newestQuestion = long.MinValue;
 
+    public long StartedAfter => startedAfter;
+
     public long AnsweredAt => answeredAt;
 
     /// <summary>
@@ -60,6 +62,12 @@ internal sealed class Lifetime(ulong uid, long startedAfter, long answeredAt)
         return true;
     }
 }
+
+/// <summary>The last process that has answered at an address.</summary>
+/// <param name="Uid">The process.</param>
+/// <param name="StartedAfter">A time at which it didn't run there yet.</param>
+/// <param name="HeardAt">A time at which it still ran there, so that no later process did.</param>
+internal sealed record LastProcess(ulong Uid, long StartedAfter, long HeardAt);
 
 /// <summary>
 /// The last times at which no process ran at a peer's address. Whoever has asked before has ended. Only the sender's turn sets

@@ -7,7 +7,10 @@ namespace ActorUdp.Remote;
 /// <summary>The actor systems that this one sends to, by their addresses, and what they have in common. Thread-safe.</summary>
 internal sealed class RemotePeers(UdpRemoting remoting) : IReadOnlyCollection<RemotePeer>
 {
+    private const int MaximumRemembered = 1_000;
+
     private readonly ConcurrentDictionary<Address, RemotePeer> _peers = new();
+    private readonly ConcurrentDictionary<Address, LastProcess> _remembered = new();
     private ulong _checkpoints;
 
     public int Count => _peers.Count;
@@ -42,6 +45,17 @@ internal sealed class RemotePeers(UdpRemoting remoting) : IReadOnlyCollection<Re
 
     /// <summary>Removes a retired peer.</summary>
     public void Remove(RemotePeer peer) => _peers.TryRemove(new(peer.Address, peer));
+
+    /// <summary>Keeps the process of a peer that retires, because actors may still have answers for its callers.</summary>
+    public void Remember(Address address, LastProcess process)
+    {
+        if (_remembered.Count >= MaximumRemembered)
+            _remembered.Clear();
+        _remembered[address] = process;
+    }
+
+    /// <returns>Null if no process was passed to <see cref="Remember"/>, or if too many have followed.</returns>
+    public LastProcess? RememberedAt(Address address) => _remembered.GetValueOrDefault(address);
 
     /// <summary>
     /// The next number for a <see cref="Checkpoint"/>. It is shared, because two addresses may mean the same node.

@@ -66,9 +66,11 @@ public sealed class RestartedCallerSpec : NodesSpec
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_late_answer_for_a_numbered_caller_that_has_crashed_does_not_reach_its_successor(bool isForwarded)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task A_late_answer_for_a_numbered_caller_that_has_crashed_does_not_reach_its_successor(
+        bool isForwarded, bool isForgotten)
     {
         RemoteNode server = Start("server", Remoting.Udp), first = Start("client", Remoting.Udp);
         var proxy = isForwarded ? Start("proxy", Remoting.Udp) : null;
@@ -76,6 +78,8 @@ public sealed class RestartedCallerSpec : NodesSpec
         var (old, _) = await Ask(first, proxy, server, accounts, "old");
         await server.Reaches(first);
         await first.Vanish();
+        if (isForgotten)
+            await Forget(server, first);
         var next = Start("client", Remoting.Udp, port: first.Address.Port!.Value);
         var (caller, answer) = await Ask(next, proxy, server, accounts, "new");
         await server.Reaches(next);
@@ -84,6 +88,19 @@ public sealed class RestartedCallerSpec : NodesSpec
         caller.Tell("new");
 
         Assert.Equal("new", await answer);
+    }
+
+    [Fact]
+    public async Task A_numbered_caller_gets_its_answer_although_its_node_was_forgotten_meanwhile()
+    {
+        RemoteNode server = Start("server", Remoting.Udp), client = Start("client", Remoting.Udp);
+        var (caller, answer) = await Ask(client, Start("proxy", Remoting.Udp), server, server.Probe(), "question");
+        await server.Reaches(client);
+        await Forget(server, client);
+
+        caller.Tell("answer");
+
+        Assert.Equal("answer", await answer);
     }
 
     [Fact]
@@ -123,6 +140,16 @@ public sealed class RestartedCallerSpec : NodesSpec
     private static Task FindsNobody(RemoteNode server, UdpActorRef caller) => Eventually.Holds(
         () => caller.Peer.Snapshot.HeldAt is > PeerSnapshot.Never and var told && caller.Peer.Vacancy.OnTcp >= told,
         () => $"{server.Address} doesn't try to connect.");
+
+    /// <summary>Ends the link, as happens when a port is closed and no message waits for it.</summary>
+    private static Task Forget(RemoteNode server, RemoteNode client) => Eventually.Holds(
+        () =>
+        {
+            var peer = UdpRemoting.Of(server.System)!.Peers.Find(client.Address);
+            peer?.Snapshot.Link?.Drop(UndeliveredReason.GaveUp);
+            return peer is null;
+        },
+        () => $"{server.Address} still knows {client.Address}.");
 
     private static async Task<IActorRef> Caller(TestProbe asked, string question)
     {
