@@ -48,6 +48,7 @@ public sealed class SecretSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("ActorUdp:Tls:Secret")]
     [InlineData("Actor-Udp:Tls:Secrets:0")]
     public async Task A_secret_in_a_section_that_is_not_passed_on_does_not_start_a_node_without_TLS(string key)

@@ -10,6 +10,7 @@ namespace ActorUdp.Specs.TestKit;
 public sealed class PastMembersSpec : NetworkSpec
 {
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("leaves", "off")]
     [InlineData("crashes", "off")]
     [InlineData("crashes", "on")]

@@ -50,6 +50,7 @@ public sealed class ChangedSettingsSpec(DefaultFormatSpec.Shared shared) : IClas
     public static TheoryData<string> Changes => [.. _changes.Keys];
 
     [Theory]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(Changes))]
     public void A_change_has_the_same_effect_before_the_first_message_and_later(string change)
     {

@@ -64,6 +64,7 @@ public class BulkSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(1)]
     [InlineData(20)]
     [InlineData(100)]
@@ -74,6 +75,7 @@ public class BulkSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(10)]
     [InlineData(20)]
     [InlineData(50)]

@@ -11,6 +11,7 @@ public class BusyMachineSpec
     private const int Size = 100_000;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void The_window_does_not_shrink_while_both_processes_wait_for_a_processor()
     {
         for (var seed = 1; seed <= 10; seed++)

@@ -20,6 +20,7 @@ public class ChangingPathSpec
         });
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_transfer_adapts_when_a_lossy_path_becomes_longer() =>
         AssertShare(0.6, seed =>
         {
@@ -42,6 +43,7 @@ public class ChangingPathSpec
         AssertShare(0.45 * 0.8, seed => Start(_link with { Loss = LossModel.Random(0.2) }, 50, seed, seconds: 0).Run(3));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Measuring_the_minimum_round_trip_time_costs_little_on_a_path_with_jitter() =>
         AssertShare(0.935, seed =>
             Start(_link with { Jitter = TimeSpan.FromMilliseconds(0.5), KeepsOrder = true }, 20, seed, seconds: 4).Run(8));

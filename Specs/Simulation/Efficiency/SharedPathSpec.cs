@@ -106,6 +106,7 @@ public class SharedPathSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(0.01)]
     [InlineData(0.05)]
     public void Jitter_and_random_loss_are_not_taken_for_other_flows(double loss)
@@ -124,6 +125,7 @@ public class SharedPathSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Bursts_of_losses_are_not_taken_for_a_policer()
     {
         var path = new LinkConditions { Bandwidth = 25_000_000, Queue = 256 << 10, Loss = LossModel.Bursts(0.01, 0.3, 0.8) };
@@ -158,6 +160,7 @@ public class SharedPathSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_node_uses_the_link_again_when_the_policer_is_removed()
     {
         var path = new LinkConditions { Policer = new Policer(2e6, 100e3), Bandwidth = 25_000_000, Queue = 256 << 10 };

@@ -17,6 +17,7 @@ public class TraceSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Parallel_runs_do_not_affect_a_trace()
     {
         var alone = Enumerable.Range(20, 8).Select(Trace).ToArray();
@@ -26,6 +27,7 @@ public class TraceSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Tracing_does_not_affect_a_run()
     {
         for (var seed = 40; seed < 60; seed++)
@@ -42,6 +44,7 @@ public class TraceSpec
     public void Different_seeds_give_different_traces() => Assert.NotEqual(Trace(1), Trace(2));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void The_number_of_threads_does_not_affect_the_counters()
     {
         var one = SimulationBatch.Run(100, 40, 1);

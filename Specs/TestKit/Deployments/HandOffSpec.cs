@@ -25,6 +25,7 @@ public sealed class HandOffSpec
         select (object[])[isOn, kind];
 
     [Theory]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(Settings))]
     public Task The_owner_sends_while_another_region_acknowledges_late(bool isOn) => Check(isOn, "", async cluster =>
     {
@@ -57,6 +58,7 @@ public sealed class HandOffSpec
     });
 
     [Theory]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(Settings))]
     public Task A_shard_is_still_starting(bool isOn) => Check(isOn, Remembers, async cluster =>
     {
@@ -68,6 +70,7 @@ public sealed class HandOffSpec
     });
 
     [Theory]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(Settings))]
     public Task A_node_gets_a_shard_while_its_request_to_leave_is_on_its_way(bool isOn) => Check(isOn, "", async cluster =>
     {
@@ -79,6 +82,7 @@ public sealed class HandOffSpec
     });
 
     [Theory]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(Settings))]
     public Task A_node_without_shards_gets_one_while_it_leaves(bool isOn) => Check(isOn, "", async cluster =>
     {
@@ -116,6 +120,7 @@ public sealed class HandOffSpec
     });
 
     [Theory]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(Settings))]
     public Task An_old_home_arrives_while_the_shard_stops(bool isOn) => Check(isOn, "", async cluster =>
     {
@@ -192,6 +197,7 @@ public sealed class HandOffSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_region_does_not_wait_until_the_coordinator_has_stored_the_moves_of_all_its_shards()
     {
         await using var cluster = await Start("");

@@ -24,6 +24,7 @@ public sealed class LeavingNodeSpec
         select (object[])[byOther, seconds];
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("b", "", true)]
     [InlineData("p", "actor-udp.traces = on", true)]
     [InlineData("p", "akka.actor.serialize-messages = on", true)]

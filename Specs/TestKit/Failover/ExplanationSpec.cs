@@ -10,6 +10,7 @@ public sealed class ExplanationSpec : NetworkSpec
     private const string Line = "Fast failover can't";
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(2, "ab", "crash", "the cluster has too few members: 2 with it")]
     [InlineData(4, "abd", "crash", "too few members have a proof of its end: 2 of 4")]
     [InlineData(3, "ab", "crash", "it doesn't have actor-udp.fast-failover")]

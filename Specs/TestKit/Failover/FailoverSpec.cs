@@ -61,6 +61,7 @@ public sealed class FailoverSpec : NetworkSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("a")]
     [InlineData("c")]
     public async Task A_node_that_restarts_at_once_is_replaced_and_joins_again(string victim)
@@ -153,6 +154,7 @@ public sealed class FailoverSpec : NetworkSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("abcd", "")]
     [InlineData("abc", "abc")]
     public async Task A_node_that_anybody_hears_stays_despite_false_proofs(string misled, string unreachable)
@@ -183,6 +185,7 @@ public sealed class FailoverSpec : NetworkSpec
 
     /// <summary>A new coordinator would at once move the shards of the node that was removed without a proof.</summary>
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Singletons_wait_while_a_node_that_was_removed_on_suspicion_may_still_run(bool restarts)

@@ -11,6 +11,7 @@ public sealed class LeavingSpec : NetworkSpec
     /// After 10 s, the phase <c>cluster-exiting</c> times out, and Akka confirms the exit. The singleton still runs.
     /// </summary>
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(4, 19)]
     [InlineData(14, 22)]
     [InlineData(14, 40)]
@@ -30,6 +31,7 @@ public sealed class LeavingSpec : NetworkSpec
 
     /// <summary>The first node with a role starts its singletons without asking anybody.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Nor_is_it_started_by_a_new_node_that_replaces_the_last_one_with_its_role()
     {
         const string Role = "akka.cluster.roles = [billing]";
@@ -47,6 +49,7 @@ public sealed class LeavingSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_singleton_with_a_longer_margin_than_the_cluster_keeps_it()
     {
         await using var shop = new ShopCluster(seed: 1, ShopCluster.On + AkkasTimes.Settings) { SingletonMargin = S(90) };
@@ -121,6 +124,7 @@ public sealed class LeavingSpec : NetworkSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("a", "b")]
     [InlineData("a", "c")]
     [InlineData("d", "a")]
@@ -137,6 +141,7 @@ public sealed class LeavingSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_without_the_setting_that_has_left_keeps_its_margin()
     {
         await using var shop = new ShopCluster(seed: 1, "");
@@ -167,6 +172,7 @@ public sealed class LeavingSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task So_does_one_that_is_cut_off_before_it_has_registered_with_the_new_coordinator()
     {
         await using var shop = await ShopCluster.Start(5, ShopCluster.On + AkkasTimes.Settings);
