@@ -75,6 +75,7 @@ internal sealed class DemoRun : IDisposable
 
             All steps succeeded, in {Human.Duration(_report.Time)}. What you gain with ActorUdp:
             - Speed: we measured {DemoComparison.Headline}, with `./actorudp compare`.
+              Requests to sharded entities, as in this demo, gain less.
               This short test on {Environment.ProcessorCount} cores counts requests with an answer, before .NET has optimized all code. With DotNetty,
               a record took {_comparison.RecordRatio:0.0} times as much processor time, and a byte array {_comparison.BytesRatio:0.0} times.
             - Large messages don't hold up small ones. Heartbeats arrive in time.
