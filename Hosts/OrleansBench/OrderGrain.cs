@@ -24,19 +24,11 @@ public interface IOrderGrain : IGrainWithIntegerKey
 /// <inheritdoc cref="IOrderGrain"/>
 public sealed class OrderGrain : Grain, IOrderGrain
 {
-    // As ArrivalTally.SampleInterval.
-    private const int SampleInterval = 1_024;
-
-    private static volatile string? _problem;
-    private int _received;
-
-    /// <summary>What is wrong with an order that a grain of this process has received; null: nothing.</summary>
-    public static string? Problem => _problem;
+    private long _received;
 
     public ValueTask<Order> ReturnAsync(Order order)
     {
-        if (_received++ % SampleInterval == 0)
-            _problem ??= OrderNumber.Check(order);
+        OrderNumber.Sample(order, _received++);
         return ValueTask.FromResult(order);
     }
 

@@ -25,7 +25,7 @@ await new ProcessCommands()
     .On("ping-pong", PingPongAsync)
     .On("expect", Timetable.ExpectAsync)
     .On("pace", PaceAsync)
-    .On("end", command => OrderGrain.Problem is { } problem ? throw new InvalidDataException(problem) : (JsonObject)JsonSerializer.SerializeToNode(ProcessUse.Now(null) - begun)!)
+    .On("end", command => OrderNumber.Problem is { } problem ? throw new InvalidDataException(problem) : (JsonObject)JsonSerializer.SerializeToNode(ProcessUse.Now(null) - begun)!)
     .RunAsync();
 await StopAsync();
 
@@ -45,19 +45,17 @@ Task AskEntityAsync(int entity)
     return query.WantsList ? grain.ListAsync(query).AsTask() : grain.ReturnAsync(query).AsTask();
 }
 
-async Task<JsonObject> PingPongAsync(JsonObject command)
+Task<JsonObject> PingPongAsync(JsonObject command)
 {
     var factory = host!.Services.GetRequiredService<IGrainFactory>();
     IOrderGrain[] grains = [.. Enumerable.Range(0, (int)command["clients"]!).Select(client => factory.GetGrain<IOrderGrain>(client))];
     var order = Order.Create(OrderNumber.Of(0));
     var text = (string)command["text"]!;
-    (var answered, var time) = await Questions.AskAsync(
-        (int)command["clients"]!, (int)command["underWay"]!, TimeSpan.FromSeconds((double)command["seconds"]!),
+    return new Questions(command).AskAsync(
         entities.Length > 0 ? AskEntityAsync
             : text.Length == 0 ? client => grains[client].ReturnAsync(order).AsTask()
             : client => grains[client].ReturnAsync(text).AsTask(),
         entities.Length);
-    return new JsonObject { ["answered"] = answered, ["seconds"] = time.TotalSeconds };
 }
 
 Task PaceAsync(JsonObject command)

@@ -2,12 +2,15 @@ using System.Diagnostics;
 using ActorUdp.Cli.Application;
 using ActorUdp.Cli.Clusters;
 using ActorUdp.Cli.Processes;
+using ActorUdp.Security;
 using static ActorUdp.Cli.Clusters.ProcessCluster;
 
 namespace ActorUdp.Platforms;
 
-/// <summary>Runs two nodes of another system in one cluster with a node of this one.</summary>
-internal static class MixedCluster
+/// <summary>Runs nodes of another system in one cluster with a node of this one.</summary>
+/// <param name="platform">The runtime identifier of the other system.</param>
+/// <param name="command">Starts this program there.</param>
+internal sealed class MixedCluster(string platform, string[] command)
 {
     // An emulated process pauses for seconds while it compiles.
     private static readonly MemberOptions _options = new(Service: new([Traffic.Queries], Entities: 30, Shards: 30), Settings: """
@@ -21,52 +24,76 @@ internal static class MixedCluster
         }
         """);
 
-    /// <param name="platform">The runtime identifier of the other system.</param>
-    /// <param name="command">Starts this program there.</param>
-    public static async Task<int> RunAsync(string platform, string[] command)
+    public Task<int> CheckUdpAsync() => RunAsync("the cluster", async cluster =>
     {
-        using var cluster = new ProcessCluster(_options, CancellationToken.None);
-        var own = new Member("the Linux node", _options) { Program = NodeProcess.ProgramOf<ClusterNode>("node") };
-        Member first = Emulated("first"), second = Emulated("second");
-        cluster.Members.AddRange(own, first, second);
-        try
-        {
-            await cluster.StartAsync(own, first, second);
-            await first.SeesAsync("System", platform);
-            await cluster.AllDoAsync("regions", ("count", 3));
-            string[] places = [.. (await cluster.AllDoAsync("check")).Select(check => $"{check["entities"]}").Distinct()];
-            Require(places.Length == 1, $"the nodes get different answers: {string.Concat(places)}");
-            Report($"{_options.Service!.Entities} entities answer at each of 3 nodes");
-            await AllUseUdpAsync(own, first, second);
-            Report($"{await SendLargeAsync(first, second)} between its nodes");
-            Report($"{await SendLargeAsync(own, first)} from the Linux node");
+        Member own = AddOwn(cluster), first = AddEmulated(cluster, "first"), second = AddEmulated(cluster, "second");
+        await cluster.StartAsync(own, first, second);
+        await first.SeesAsync("System", platform);
+        await cluster.AllDoAsync("regions", ("count", 3));
+        string[] places = [.. (await cluster.AllDoAsync("check")).Select(check => $"{check["entities"]}").Distinct()];
+        Require(places.Length == 1, $"the nodes get different answers: {string.Concat(places)}");
+        Report($"{_options.Service!.Entities} entities answer at each of 3 nodes");
+        await AllUseUdpAsync(own, first, second);
+        Report($"{await SendLargeAsync(first, second)} between its nodes");
+        Report($"{await SendLargeAsync(own, first)} from the Linux node");
 
-            // Its closed port causes ICMP errors, which each system reports in its own way.
-            await second.Process.EndAsync();
-            await Task.WhenAll(own.SeesAsync("Ended", second.Address), first.SeesAsync("Ended", second.Address));
-            await SendLargeAsync(first, own);
-            await AllUseUdpAsync(own, first);
-            Report("all messages use UDP, also after a crash");
-            return 0;
-        }
-        catch (NodeProcessException e)
-        {
-            var logs = cluster.Running.Select(node => $"\n{node.Name}: {node.Process.Errors}");
-            Report($"the cluster has failed: {e.Message}{string.Concat(logs)}");
-            return 1;
-        }
-
-        Member Emulated(string name) =>
-            new(name, _options) { Program = new ProcessStartInfo(command[0], [.. command[1..], "node"]) };
-
-        void Report(string line) => Console.WriteLine($"{platform}: {line}");
+        // Its closed port causes ICMP errors, which each system reports in its own way.
+        await second.Process.EndAsync();
+        await Task.WhenAll(own.SeesAsync("Ended", second.Address), first.SeesAsync("Ended", second.Address));
+        await SendLargeAsync(first, own);
+        await AllUseUdpAsync(own, first);
+        return "all messages use UDP, also after a crash";
 
         Task AllUseUdpAsync(params Member[] nodes) => Task.WhenAll(nodes.Select(node => cluster.UntilAsync(
             async () => await node.DoAsync("paths") is var paths
                 && nodes.All(other => other == node || (string?)paths[other.Address] == "Udp"),
             _options.Limit,
             () => $"{node.Name} doesn't use UDP")));
+    });
+
+    public Task<int> CheckTcpAsync() => RunAsync("the TCP transport", async cluster =>
+    {
+        if (platform == "win-x64")
+            return "the TCP transport is left out, because Wine can't use the keys of certificates";
+        var (file, old, next) = ($"{cluster.FolderFor("tls")}/secret", Secret.Create(), Secret.Create());
+        await File.WriteAllLinesAsync(file, [old, next]);
+        cluster.Options = new(Settings: $$"""
+            {{_options.Settings}}
+            akka { loglevel = INFO, remote.startup-timeout = 60 s }
+            actor-udp { path = tcp, handshake-timeout = 30 s, tls { refresh-interval = 500 ms, secret-file = "{{file}}" } }
+            """);
+        Member own = AddOwn(cluster), other = AddEmulated(cluster, platform);
+        await cluster.StartAsync(own, other);
+        await File.WriteAllLinesAsync(file, [next, old]);
+        await own.SeesAsync("Log", $"All connections now have TLS ({Secret.Read(next, file).Item2.Names[0]})");
+        await SendLargeAsync(other, own);
+        await other.Process.EndAsync();
+        return "the TCP transport works while the secret changes";
+    });
+
+    private async Task<int> RunAsync(string subject, Func<ProcessCluster, Task<string>> check)
+    {
+        using var cluster = new ProcessCluster(_options, CancellationToken.None);
+        try
+        {
+            Report(await check(cluster));
+            return 0;
+        }
+        catch (NodeProcessException e)
+        {
+            var logs = cluster.Running.Select(node => $"\n{node.Name}: {node.Process.Errors}");
+            Report($"{subject} has failed: {e.Message}{string.Concat(logs)}");
+            return 1;
+        }
     }
+
+    private void Report(string line) => Console.WriteLine($"{platform}: {line}");
+
+    private Member AddEmulated(ProcessCluster cluster, string name) =>
+        cluster.Add(name, program: new ProcessStartInfo(command[0], [.. command[1..], "node"]));
+
+    private static Member AddOwn(ProcessCluster cluster) =>
+        cluster.Add("the Linux node", program: NodeProcess.ProgramOf<ClusterNode>("node"));
 
     private static async Task<string> SendLargeAsync(Member from, Member to)
     {

@@ -19,8 +19,9 @@ const int BetweenLooks = 64;
 var system = new ActorSystem().WithRemote(RemoteConfig.BindToLocalhost()
     .WithProtoMessages(WrappersReflection.Descriptor, EmptyReflection.Descriptor));
 await system.Remote().StartAsync();
+var root = system.Root;
 List<PID> spawned = [];
-var arrivals = new Arrivals();
+var arrivals = new ArrivalTally();
 PID[] targets = [];
 PID? teller = null;
 ProcessUse begun = default;
@@ -35,15 +36,15 @@ await new ProcessCommands()
     })
     .On("ping-pong", PingPongAsync)
     .On("send", SendAsync)
-    .On("count", CountAsync)
+    .On("count", command => arrivals.CountAsync((long)command["sent"]!))
     .On("end", command => (JsonObject)JsonSerializer.SerializeToNode(ProcessUse.Now(null) - begun)!)
     .RunAsync();
 
 JsonObject Listen(JsonObject command)
 {
-    var (counted, grant) = (arrivals = new Arrivals(), Option(command, "Grant"));
+    var (counted, grant) = (arrivals = new ArrivalTally(), Option(command, "Grant"));
     var props = Props.FromProducer(() => new Recipient(counted, grant));
-    spawned.AddRange(Enumerable.Range(0, Option(command, "Recipients")).Select(number => system.Root.SpawnNamed(props, $"actor{number}")));
+    spawned.AddRange(Enumerable.Range(0, Option(command, "Recipients")).Select(number => root.SpawnNamed(props, $"actor{number}")));
     return new JsonObject { ["address"] = system.Address };
 }
 
@@ -52,36 +53,23 @@ async Task ConnectAsync(JsonObject command)
     var address = (string)command["address"]!;
     targets = [.. Enumerable.Range(0, Option(command, "Recipients")).Select(number => PID.FromAddress(address, $"actor{number}"))];
     var run = new OneWayRun(Option(command, "MaximumUncounted"), Option(command, "Grant"), targets.Length, BetweenLooks);
-    spawned.Add(teller = system.Root.Spawn(Props.FromProducer(() => new Teller(targets, run))));
-    await system.Root.RequestAsync<PID>(targets[0], teller, ProtobufMessages.Timeout);
+    spawned.Add(teller = root.Spawn(Props.FromProducer(() => new Teller(targets, run))));
+    await root.RequestAsync<PID>(targets[0], teller, ProtobufMessages.Timeout);
 }
 
-async Task<JsonObject> PingPongAsync(JsonObject command)
-{
-    var root = system.Root;
-    (var answered, var time) = await Questions.AskAsync(
-        (int)command["clients"]!, (int)command["underWay"]!, TimeOf(command),
-        recipient => root.RequestAsync<Int64Value>(targets[recipient], ProtobufMessages.Request, ProtobufMessages.Timeout), targets.Length);
-    return new JsonObject { ["answered"] = answered, ["seconds"] = time.TotalSeconds };
-}
+Task<JsonObject> PingPongAsync(JsonObject command) => new Questions(command).AskAsync(
+    actor => root.RequestAsync<Int64Value>(targets[actor], ProtobufMessages.Request, ProtobufMessages.Timeout), targets.Length);
 
 async Task<JsonObject> SendAsync(JsonObject command)
 {
     var (started, start) = (Stopwatch.GetTimestamp(), new OneWayRun.Start(TimeOf(command)));
-    system.Root.Send(teller!, start);
+    root.Send(teller!, start);
     return new JsonObject { ["messages"] = await start.Sent.Task, ["startedAt"] = started };
-}
-
-async Task<JsonObject> CountAsync(JsonObject command)
-{
-    while (arrivals.Messages < (long)command["sent"]!)
-        await Task.Delay(1);
-    return new JsonObject { ["messages"] = arrivals.Messages, ["lastAt"] = arrivals.LastAt };
 }
 
 async Task StopAsync()
 {
-    await Task.WhenAll(spawned.Select(system.Root.StopAsync));
+    await Task.WhenAll(spawned.Select(root.StopAsync));
     spawned.Clear();
 }
 

@@ -27,12 +27,7 @@ internal sealed class LedgerFolder(string path) : IDisposable
     public List<Entry> Read() =>
         [.. EachFile(file => new StreamReader(file).ReadToEnd()).SelectMany(text => text.Split('\n')[..^1]).Select(Entry.Parse)];
 
-    /// <summary>Deletes the entries of all processes.</summary>
-    public void Dispose()
-    {
-        _own.Dispose();
-        Directory.Delete(path, recursive: true);
-    }
+    public void Dispose() => _own.Dispose();
 
     private IEnumerable<T> EachFile<T>(Func<FileStream, T> read)
     {

@@ -37,6 +37,19 @@ internal sealed class MemberNode
         return verb;
     }
 
+    /// <summary>Begins to report events and to join. Returns the result of the command <c>start</c>.</summary>
+    public static JsonObject Join(ActorSystem system, string seed)
+    {
+        MemberEvents.Start(system);
+        var cluster = Cluster.Get(system);
+        if (cluster.Settings.SeedNodes.Count == 0)
+            cluster.JoinSeedNodes([seed == "" ? cluster.SelfAddress : Address.Parse(seed)]);
+        return new JsonObject { ["address"] = $"{cluster.SelfAddress}", ["uid"] = cluster.SelfUniqueAddress.Uid };
+    }
+
+    public static JsonObject PathsOf(ActorSystem system) =>
+        new(RemotePeerStatus.Of(system).Select(peer => KeyValuePair.Create($"{peer.Address}", (JsonNode?)$"{peer.Path}")));
+
     private async Task<int> RunAsync()
     {
         await _commands
@@ -50,8 +63,7 @@ internal sealed class MemberNode
             .On("measure", command => _probes.MeasureAsync(
                 _system, (string?)command["message"] == nameof(Order) ? Order.Example : new byte[100], TimeOf(command)))
             .On("send-large", command => LargeMessage.SendAsync(_system, (string)command["to"]!, TimeOf(command)))
-            .On("paths", _ => new JsonObject(
-                RemotePeerStatus.Of(_system).Select(peer => KeyValuePair.Create($"{peer.Address}", (JsonNode?)$"{peer.Path}"))))
+            .On("paths", _ => PathsOf(_system))
             .On("certificates", _ => DemoHost.CertificatesOf(_system))
             .On("processor", _ => new JsonObject { ["seconds"] = Environment.CpuUsage.TotalTime.TotalSeconds })
             .On("monitors", _ => MonitorsAsync())
@@ -85,13 +97,10 @@ internal sealed class MemberNode
             (_system, _stop) = await DemoHost.StartAsync(options, seed, settings);
         else
             _system = ActorSystem.Create("shop", $"akka.actor.provider = \"{provider}\"\n{settings}");
-        MemberEvents.Start(_system);
-        var cluster = Cluster.Get(_system);
-        if (cluster.Settings.SeedNodes.Count == 0)
-            cluster.JoinSeedNodes([seed == "" ? cluster.SelfAddress : Address.Parse(seed)]);
+        var joining = Join(_system, seed);
         if (options.Service is not null)
             StartService((string)command["name"]!, options);
-        return new JsonObject { ["address"] = $"{cluster.SelfAddress}", ["uid"] = cluster.SelfUniqueAddress.Uid };
+        return joining;
     }
 
     private void StartService(string name, MemberOptions options)

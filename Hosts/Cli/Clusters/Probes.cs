@@ -77,13 +77,9 @@ internal sealed class Probes(OrderService service, CancellationToken cancelled)
             .. service.EntityIds.Where((_, i) => _places[i] != service.Node).Select(id => new ShardingEnvelope(id, content)),
         ];
         var client = system.ActorOf(Props.Create(() => new PingPongClient(Region, requests)));
-        var started = Stopwatch.GetTimestamp();
-        var run = new PingPongClient.Run(UnderWay, started + (long)(time.TotalSeconds * Stopwatch.Frequency));
-        client.Tell(run, ActorRefs.NoSender);
-        var answered = await run.Answered.Task.WaitAsync(cancelled);
-        var taken = Stopwatch.GetElapsedTime(started);
+        var result = await PingPongClient.MeasureAsync([client], UnderWay, time);
         system.Stop(client);
-        return new JsonObject { ["answered"] = answered, ["seconds"] = taken.TotalSeconds };
+        return result;
     }
 
     private async Task<string> AskAsync(string id, TimeSpan repeatAfter)

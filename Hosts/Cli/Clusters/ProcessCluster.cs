@@ -6,24 +6,31 @@ using ActorUdp.Cli.Processes;
 namespace ActorUdp.Cli.Clusters;
 
 /// <summary>Drives a cluster of processes on this machine, for the demo and the benches. Disposing kills them.</summary>
-/// <param name="options">Those of new members.</param>
+/// <param name="options">The first <see cref="Options"/>.</param>
 /// <param name="cancelled">Cancels all waiting.</param>
 /// <param name="hasLedger">Whether the members keep their entries for <see cref="SettleAsync"/>.</param>
 internal sealed class ProcessCluster(MemberOptions options, CancellationToken cancelled, bool hasLedger = false) : IDisposable
 {
-    private readonly LedgerFolder? _ledger =
-        hasLedger ? new(Directory.CreateTempSubdirectory("actorudp-ledger-").FullName) : null;
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actorudp-cluster-");
+    private LedgerFolder? _ledger;
+
+    /// <summary>Those of new members.</summary>
+    public MemberOptions Options { get; set; } = options;
 
     /// <summary>In the order in which they were added, including those that have ended.</summary>
     public List<Member> Members { get; } = [];
 
     public Member[] Running => [.. Members.Where(member => member.IsStarted)];
 
+    /// <summary>Creates a folder that is deleted with the cluster. Its path can be quoted in HOCON.</summary>
+    public string FolderFor(string name) => _folder.CreateSubdirectory(name).FullName.Replace('\\', '/');
+
     /// <summary>Adds a member without starting it.</summary>
-    public Member Add(string? name = null, Func<MemberOptions, MemberOptions>? change = null)
+    public Member Add(string? name = null, Func<MemberOptions, MemberOptions>? change = null, ProcessStartInfo? program = null)
     {
-        var own = (change?.Invoke(options) ?? options) with { Ledger = _ledger?.FullName };
-        Members.Add(new Member(name ?? $"node {Members.Count}", own, cancelled));
+        _ledger ??= hasLedger ? new(FolderFor("ledger")) : null;
+        var own = (change?.Invoke(Options) ?? Options) with { Ledger = _ledger?.FullName };
+        Members.Add(new Member(name ?? $"node {Members.Count}", own, cancelled) { Program = program ?? MemberNode.Program() });
         return Members[^1];
     }
 
@@ -86,5 +93,7 @@ internal sealed class ProcessCluster(MemberOptions options, CancellationToken ca
     {
         Members.ForEach(member => member.Dispose());
         _ledger?.Dispose();
+        if (Directory.Exists(_folder.FullName))
+            _folder.Delete(recursive: true);
     }
 }

@@ -20,7 +20,6 @@ internal sealed class TlsDemo : IDisposable
     private static readonly TimeSpan _checkLimit = TimeSpan.FromSeconds(30);
     private static readonly string[] _hosts = [DemoHost.CertificateName, "127.0.0.1"];
 
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actorudp-demo-");
     private readonly DemoReport _report;
     private readonly CancellationToken _cancelled;
     private readonly CertificateFolder _certificates;
@@ -33,8 +32,8 @@ internal sealed class TlsDemo : IDisposable
     {
         _report = report;
         _cancelled = cancelled;
-        _certificates = new CertificateFolder(PathOf("nodes"));
         _cluster = new ProcessCluster(DemoHost.Options(), cancelled);
+        _certificates = new CertificateFolder(_cluster.FolderFor("nodes"));
     }
 
     /// <exception cref="CommandException">A step failed. The message says why.</exception>
@@ -64,7 +63,6 @@ internal sealed class TlsDemo : IDisposable
     {
         _cluster.Dispose();
         _firstAuthority?.Dispose();
-        _folder.Delete(recursive: true);
     }
 
     /// <summary>Issues certificates for new nodes, starts them, and waits until all actors answer.</summary>
@@ -175,16 +173,14 @@ internal sealed class TlsDemo : IDisposable
 
     private string WriteFolder(X509Certificate2 certificate)
     {
-        var folder = new NodeFolder(PathOf("other"));
+        var folder = new NodeFolder(_cluster.FolderFor("other"));
         folder.WriteAuthorities(File.ReadAllText(FolderOf(_cluster.Members[0].Name).Authorities));
         folder.Write(certificate);
         certificate.Dispose();
         return folder.Path;
     }
 
-    private string PathOf(string name) => Path.Combine(_folder.FullName, name);
-
-    private NodeFolder FolderOf(string member) => new(Path.Combine(PathOf("nodes"), member));
+    private NodeFolder FolderOf(string member) => new(Path.Combine(_cluster.FolderFor("nodes"), member));
 
     /// <summary>
     /// A clock that is 30 minutes slow. Without it, the node wouldn't start with the expired certificate. Certificates are valid

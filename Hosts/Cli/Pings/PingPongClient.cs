@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.Json.Nodes;
 
 namespace ActorUdp.Cli.Pings;
 
@@ -8,16 +9,25 @@ namespace ActorUdp.Cli.Pings;
 internal sealed class PingPongClient(IActorRef recipient, object[] messages) : UntypedActor
 {
     private Run? _run;
+    private IActorRef? _caller;
     private long _answered;
     private int _open;
     private int _next;
+
+    /// <summary>Runs some clients together. Returns the number of answers, and the time.</summary>
+    public static async Task<JsonObject> MeasureAsync(IEnumerable<IActorRef> clients, int underWay, TimeSpan time)
+    {
+        var started = Stopwatch.GetTimestamp();
+        var run = new Run(underWay, started + (long)(time.TotalSeconds * Stopwatch.Frequency));
+        var answered = await Task.WhenAll(clients.Select(client => client.Ask<long>(run)));
+        return new JsonObject { ["answered"] = answered.Sum(), ["seconds"] = Stopwatch.GetElapsedTime(started).TotalSeconds };
+    }
 
     protected override void OnReceive(object message)
     {
         if (message is Run run)
         {
-            _run = run;
-            _answered = 0;
+            (_run, _caller, _answered) = (run, Sender, 0);
             while (_open < run.UnderWay)
                 Send();
             return;
@@ -29,7 +39,7 @@ internal sealed class PingPongClient(IActorRef recipient, object[] messages) : U
         if (Stopwatch.GetTimestamp() < _run!.Until)
             Send();
         else if (_open == 0)
-            _run.Answered.SetResult(_answered);
+            _caller!.Tell(_answered, Self);
     }
 
     private void Send()
@@ -41,9 +51,5 @@ internal sealed class PingPongClient(IActorRef recipient, object[] messages) : U
 
     /// <param name="UnderWay">The number of messages that wait for an answer at the same time.</param>
     /// <param name="Until">When to stop sending, by <see cref="Stopwatch"/>.</param>
-    public sealed record Run(int UnderWay, long Until)
-    {
-        /// <summary>Receives the number of answers at the end of the run.</summary>
-        public TaskCompletionSource<long> Answered { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    }
+    private sealed record Run(int UnderWay, long Until) : INoSerializationVerificationNeeded;
 }

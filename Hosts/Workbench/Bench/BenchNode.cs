@@ -7,6 +7,7 @@ using ActorUdp.Cli.Processes;
 using ActorUdp.Workbench.Bench.Figures;
 using ActorUdp.Workbench.Bench.Flood;
 using ActorUdp.Workbench.Bench.Rates;
+using ActorUdp.Workbench.Bench.Records;
 using ActorUdp.Workbench.Bench.Remote;
 using ActorUdp.Workbench.Bench.Subjects;
 using ActorUdp.Workbench.Bench.Subjects.Actors;
@@ -44,8 +45,8 @@ internal sealed class BenchNode
             .On("send", SendAsync)
             .On("stop", command => _stop.Cancel())
             .On("ping", async command => Value(await _sending!.PingAsync(_commands.Ended)))
-            .On("count", CountAsync)
-            .On("ping-pong", PingPongAsync)
+            .On("count", command => _receiving!.CountAsync((long)command["sent"]!))
+            .On("ping-pong", command => ((RemoteSender)_sending!).PingPongAsync(new Questions(command), _commands.Ended))
             .On("expect", Timetable.ExpectAsync)
             .On("pace", command => ((RemoteSender)_sending!).PaceAsync(command))
             .On("exchange", command => ((RemoteSender)_sending!).ExchangeAsync(command))
@@ -87,7 +88,7 @@ internal sealed class BenchNode
                 new UdpReceiver(await HostSystem.StartAsync(options.GetHostOptions(isSender: false)), options),
             Subject.Raw => new RawReceiver(options),
             Subject.Tcp or Subject.TcpTls => new TcpReceiver(options),
-            _ => await RemoteReceiver.StartAsync(options),
+            _ => await RemoteReceiver.StartAsync(options, new NodePlace()),
         };
         return new JsonObject { ["address"] = _receiving.Address };
     }
@@ -133,23 +134,6 @@ internal sealed class BenchNode
         var started = Stopwatch.GetTimestamp();
         var sent = await _sending!.SendAsync(TimeOf(command), _stop.Token);
         return new JsonObject { ["messages"] = sent, ["startedAt"] = started };
-    }
-
-    private async Task<JsonObject> CountAsync(JsonObject command)
-    {
-        await _receiving!.WhenArrivedAsync(_commands.Ended);
-
-        // Messages to other recipients than the last one may still be on their way.
-        while (_receiving.Arrivals.Messages < (long)command["sent"]! && _receiving is not RawReceiver)
-            await Task.Delay(1, _commands.Ended);
-        return new JsonObject { ["messages"] = _receiving.Arrivals.Messages, ["lastAt"] = _receiving.Arrivals.LastAt };
-    }
-
-    private async Task<JsonObject> PingPongAsync(JsonObject command)
-    {
-        (var answered, var time) = await ((RemoteSender)_sending!).PingPongAsync(
-            (int)command["clients"]!, (int)command["underWay"]!, TimeOf(command), _commands.Ended);
-        return new JsonObject { ["answered"] = answered, ["seconds"] = time.TotalSeconds };
     }
 
     private Task CopyAsync(string file, long rate) => _sending is UdpSender streams

@@ -166,6 +166,9 @@ internal sealed record BenchOptions
     /// <summary>After this number of messages, the receiver tells the sender that it has counted them. 0: never.</summary>
     public int Grant => MaximumUncounted == 0 ? 0 : Math.Max(1, MaximumUncounted / 4);
 
+    /// <summary>Creates a byte array that isn't the last message of a run.</summary>
+    public byte[] CreateMessage() => [Bench.Subjects.ArrivalTally.More, .. MessageContent.Create(Content, Size).AsSpan(1)];
+
     public MessageFormat GetFormat() => Format is null ? MessageFormat.Bytes(Size) : MessageFormat.Of(Format);
 
     /// <summary>Returns the options of a node with ActorUdp.</summary>

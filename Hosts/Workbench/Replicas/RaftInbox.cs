@@ -48,7 +48,7 @@ internal sealed class RaftInbox(BenchOptions options, ArrivalTally arrivals)
     /// <summary>The messages that arrived together are complete.</summary>
     public void EndBatch()
     {
-        arrivals.AddBatch(_messages);
+        arrivals.AddShared(isLast: true, _messages);
         _messages = 0;
     }
 

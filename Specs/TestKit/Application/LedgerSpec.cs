@@ -91,7 +91,8 @@ public sealed class LedgerSpec
 
     private static TrafficVerdict Finds(string expected, Request[] sent, params Entry[] later)
     {
-        using var folder = new LedgerFolder(Directory.CreateTempSubdirectory().FullName);
+        using var temporary = new TempFolder();
+        using var folder = new LedgerFolder(temporary.Path);
         var entries = sent.Select(request => new Entry(Step.Sent, 0, request.Node, request.From, request)).Concat(later);
         foreach (var (index, entry) in entries.Index().Reverse())
             folder.Add(entry with { At = index * Stopwatch.Frequency * 6 / 10 });

@@ -54,9 +54,9 @@ public class RecordBenchSpec(BenchProcesses processes)
     public void The_total_of_arrivals_includes_earlier_runs()
     {
         var arrivals = new ArrivalTally();
-        arrivals.Add(Order.Create(OrderNumber.Of(0)));
+        arrivals.AddShared(isLast: false);
         arrivals.Reset();
-        arrivals.Add(Order.Create(OrderNumber.Of(0)));
+        arrivals.AddShared(isLast: false);
 
         Assert.Equal((1, 2), (arrivals.Messages, arrivals.Total));
     }

@@ -12,11 +12,12 @@ internal sealed class ShopCluster(MemberOptions options, CancellationToken cance
 {
     private const int OrdersPerServer = 1_000_000;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("shop-").FullName;
     private readonly ProcessCluster _cluster = new(options, cancelled);
     private readonly DemoReport _report = new(Console.Out);
     private readonly HashSet<int> _doubledShards = [];
     private (int Shard, string Node)[] _places = [];
+
+    private string Folder => _cluster.FolderFor("orders");
 
     private Member Web => this["web"];
 
@@ -103,19 +104,14 @@ internal sealed class ShopCluster(MemberOptions options, CancellationToken cance
             string.Join(", ", pairs.Select(pair => $"{pair.A.Name}-{pair.B.Name}").DefaultIfEmpty("none"));
     }
 
-    public void Dispose()
-    {
-        _cluster.Dispose();
-        Directory.Delete(_folder, recursive: true);
-    }
+    public void Dispose() => _cluster.Dispose();
 
     private Member Add(string name, string role, bool actorUdp)
     {
         var program = NodeProcess.Dotnet(
-            typeof(TourNode).Assembly.Location, TourNode.VerbName, $"--role={role}", $"--orders={_folder}",
+            typeof(TourNode).Assembly.Location, TourNode.VerbName, $"--role={role}", $"--orders={Folder}",
             "--Logging:LogLevel:Default=None");
-        _cluster.Members.Add(new Member(name, options with { UsesActorUdp = actorUdp }, cancelled) { Program = program });
-        return this[name];
+        return _cluster.Add(name, all => all with { UsesActorUdp = actorUdp }, program);
     }
 
     private async Task VisitAsync()
@@ -131,7 +127,7 @@ internal sealed class ShopCluster(MemberOptions options, CancellationToken cance
         for (var look = 0; look < 2; look++)
             await AllAnswerAsync();
         var confirmed = Orders.ToLookup(order => order.Text("customer"), order => order.Number("number"));
-        var stored = confirmed.ToDictionary(customer => customer.Key, customer => new OrderStore(_folder).Load(customer.Key));
+        var stored = confirmed.ToDictionary(customer => customer.Key, customer => new OrderStore(Folder).Load(customer.Key));
         var lost = confirmed.Sum(customer => customer.Except(stored[customer.Key]).Count());
         var doubled = stored.Values.Sum(numbers => numbers.Length - numbers.Distinct().Count());
         Console.WriteLine($"In total, {Visitors.Describe([.. Orders])}");

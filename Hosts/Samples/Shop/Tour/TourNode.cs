@@ -3,9 +3,7 @@ using System.Text.Json.Nodes;
 using ActorUdp.Cli.Clusters;
 using ActorUdp.Cli.Node;
 using ActorUdp.Cli.Processes;
-using ActorUdp.Remote;
 using Akka.Actor;
-using Akka.Cluster;
 using Akka.Cluster.Sharding;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -37,7 +35,7 @@ internal static class TourNode
             .On("close", _ => Task.WhenAll(closing.CancelAsync(), visits))
             .On("trace", command => TraceTour.OrderAsync(Region, (int)command["number"]!))
             .On("shards", _ => ShardsAsync())
-            .On("paths", _ => ToJson(RemotePeerStatus.Of(System).ToDictionary(peer => $"{peer.Address}", peer => $"{peer.Path}")))
+            .On("paths", _ => MemberNode.PathsOf(System))
             .RunAsync();
         await _host.StopAsync();
         return 0;
@@ -64,19 +62,14 @@ internal static class TourNode
         builder.AddShopNode($"{StderrLogger.Settings}akka.loglevel = ERROR\n{options.Settings}");
         _host = builder.Build();
         await _host.StartAsync();
-        MemberEvents.Start(System);
-        var cluster = Cluster.Get(System);
-        if (cluster.Settings.SeedNodes.Count == 0)
-            cluster.Join(cluster.SelfAddress);
-        return new JsonObject { ["address"] = $"{cluster.SelfAddress}", ["uid"] = cluster.SelfUniqueAddress.Uid };
+        return MemberNode.Join(System, (string)command["seed"]!);
     }
 
     /// <summary>Asks Akka for the shards at each address. The result is empty if a node doesn't answer.</summary>
     private static async Task<JsonObject> ShardsAsync()
     {
         var stats = await TryAskAsync<ClusterShardingStats>(Region, new GetClusterShardingStats(_answerLimit), _answerLimit);
-        return ToJson(stats?.Regions.ToDictionary(at => $"{at.Key}", at => at.Value.Stats.Keys.Select(int.Parse).Order()) ?? []);
+        var shards = stats?.Regions.ToDictionary(at => $"{at.Key}", at => at.Value.Stats.Keys.Select(int.Parse).Order());
+        return JsonSerializer.SerializeToNode(shards)?.AsObject() ?? [];
     }
-
-    private static JsonObject ToJson<T>(Dictionary<string, T> result) => JsonSerializer.SerializeToNode(result)!.AsObject();
 }

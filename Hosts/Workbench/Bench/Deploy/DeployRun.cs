@@ -63,7 +63,7 @@ internal sealed record DeployResult(
 }
 
 /// <summary>A cluster with one transport, whose workers are replaced while all nodes send commands.</summary>
-internal sealed class DeployRun(ProcessCluster cluster, string durable, CancellationToken cancelled)
+internal sealed class DeployRun(ProcessCluster cluster, CancellationToken cancelled)
 {
     public const int Workers = 3;
 
@@ -95,8 +95,9 @@ internal sealed class DeployRun(ProcessCluster cluster, string durable, Cancella
     /// <param name="cancelled">Ends the run early.</param>
     public static async Task<DeployResult> MeasureAsync(DeployPlan plan, bool isUdp, Action replaced, CancellationToken cancelled)
     {
+        using var cluster = new ProcessCluster(new(), cancelled, hasLedger: true);
         await using var store = plan.Postgres is null
-            ? new FileStore()
+            ? new FileStore(cluster.FolderFor("store"))
             : await PostgresStore.CreateAsync(plan.Postgres, cancelled).ConfigureAwait(false);
 
         // With Akka's interval of 10 s, a new node would often have no shard before the next replacement.
@@ -108,10 +109,8 @@ internal sealed class DeployRun(ProcessCluster cluster, string durable, Cancella
             {{store.Settings}}
             {{(isUdp ? plan.Settings : "")}}
             """;
-        var service = new ServicePlan(plan.Kinds, plan.Entities, plan.Shards);
-        var durable = Directory.CreateTempSubdirectory("actorudp-durable-");
-        var cluster = new ProcessCluster(new(isUdp, settings, service), cancelled, hasLedger: true);
-        var run = new DeployRun(cluster, durable.FullName.Replace('\\', '/'), cancelled);
+        cluster.Options = new(isUdp, settings, new ServicePlan(plan.Kinds, plan.Entities, plan.Shards));
+        var run = new DeployRun(cluster, cancelled);
         try
         {
             return await run.MeasureAsync(plan.Replacements, store, replaced).ConfigureAwait(false);
@@ -125,8 +124,7 @@ internal sealed class DeployRun(ProcessCluster cluster, string durable, Cancella
         }
         finally
         {
-            cluster.Dispose();
-            durable.Delete(recursive: true);
+            cluster.Dispose(); // before the store is removed
         }
     }
 
@@ -164,7 +162,7 @@ internal sealed class DeployRun(ProcessCluster cluster, string durable, Cancella
     private Member[] NewWorkers(int count) => [.. Enumerable.Range(cluster.Members.Count, count).Select(number => cluster.Add(
         change: all => all with
         {
-            Settings = $"{all.Settings}\nakka.cluster.sharding.distributed-data.durable.folder = \"{durable}/{number}\"",
+            Settings = $"{all.Settings}\nakka.cluster.sharding.distributed-data.durable.folder = \"{cluster.FolderFor($"{number}")}\"",
         }))];
 
     // As with a readiness probe, a new node gets work when its region has registered.

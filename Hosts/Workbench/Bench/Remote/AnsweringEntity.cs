@@ -1,5 +1,4 @@
 using ActorUdp.Workbench.Bench.Subjects;
-using Akka.Cluster;
 using Akka.Cluster.Sharding;
 using Shop;
 
@@ -11,31 +10,8 @@ internal sealed class AnsweringEntity(ArrivalTally transfers) : UntypedActor
 {
     public const int Shards = 50;
 
-    private const string Region = "carts";
-
     public static IMessageExtractor Extractor { get; } =
         HashCodeMessageExtractor.Create(Shards, message => message is Query query ? query.Entity : Transfer.Entity);
-
-    /// <summary>Starts a cluster whose nodes have the entities, or joins its seed node.</summary>
-    public static async Task HostAsync(ActorSystem system, ArrivalTally transfers, string? seed = null)
-    {
-        await Cluster.Get(system).JoinAsync(seed is null ? Cluster.Get(system).SelfAddress : Address.Parse(seed));
-        await ClusterSharding.Get(system).StartAsync(
-            Region, Props.Create<AnsweringEntity>(transfers), ClusterShardingSettings.Create(system), Extractor);
-    }
-
-    /// <summary>Joins that cluster, and starts the entities of some requests.</summary>
-    /// <returns>The proxy.</returns>
-    public static async Task<IActorRef> JoinAsync(ActorSystem system, string address, Query[] queries, int hosts = 1)
-    {
-        await Cluster.Get(system).JoinAsync(Address.Parse(address));
-        var proxy = await ClusterSharding.Get(system).StartProxyAsync(Region, "", Extractor);
-        while (hosts > 1 && (await proxy.Ask<CurrentRegions>(GetCurrentRegions.Instance)).Regions.Count < hosts)
-            await Task.Delay(100);
-        foreach (var some in queries.Chunk(1_000))
-            await Task.WhenAll(some.Select(query => proxy.Ask(query with { WantsList = false })));
-        return proxy;
-    }
 
     protected override void OnReceive(object message)
     {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json.Nodes;
 using ActorUdp.Cli.Console;
 using ActorUdp.Cli.Pings;
@@ -23,8 +22,7 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
 {
     private readonly List<IActorRef> _clients = [];
     private readonly Query[] _queries = Query.ForAll(options.Entities, options.WantsLists);
-    private IActorRef _entities = ActorRefs.Nobody;
-    private IActorRef[] _recipients = [];
+    private IActorRef[] _targets = [];
     private IActorRef _timing = ActorRefs.Nobody;
     private IActorRef _teller = ActorRefs.Nobody;
 
@@ -33,21 +31,16 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
     {
         var node = new RemoteSystem(options, new NodePlace());
         var end = new RemoteSender(node, address, options, options.Main is Subject.Akka or Subject.AkkaTcp ? (6, 10) : (1, 60));
-        var system = node.System;
-        var isRegion = options.Kind == BenchKind.Region;
         var format = options.GetFormat();
         try
         {
-            var target = isRegion ? await JoinAsync().ConfigureAwait(false) : await end.FindAsync(CountingActor.Recipient).ConfigureAwait(false);
-            var create = options.InEnvelopes ? number => CountingEntity.Envelop(format.Create(number)) : format.Create;
-            end._recipients = await Task.WhenAll(
-                Enumerable.Range(0, options.Recipients).Select(recipient => end.FindAsync(ProtobufRecipient.NameOf(recipient)))).ConfigureAwait(false);
-            var targets = options.Recipients > 0 ? end._recipients : [target];
-            end._teller = system.ActorOf(Props.Create<TellingActor>(targets, create, isRegion ? CountingEntity.Count : 1, options));
-            if (!isRegion)
-                end._timing = await end.FindAsync(TimingActor.Recipient).ConfigureAwait(false);
-            if (options.Entities > 0)
-                end._entities = await AnsweringEntity.JoinAsync(system, address, end._queries, options.Hosts);
+            var target = await (RemoteReceiver.ExtractorOf(options) is null ? end.FindAsync(CountingActor.Recipient) : end.JoinAsync());
+            var create = options.InEnvelopes ? number => CountingRegion.Envelop(format.Create(number)) : format.Create;
+            end._targets = options.Recipients == 0 ? [target] : await Task.WhenAll(
+                Enumerable.Range(0, options.Recipients).Select(recipient => end.FindAsync(RemoteReceiver.RecipientOf(recipient))));
+            var entities = options.Kind == BenchKind.Region ? CountingRegion.Entities : 1;
+            end._teller = node.System.ActorOf(Props.Create<TellingActor>(end._targets, create, entities, options));
+            end._timing = await end.FindAsync(TimingActor.Recipient);
             return end;
         }
         catch (Exception e) when (e is ActorNotFoundException or ClusterJoinFailedException)
@@ -55,12 +48,19 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
             await end.DisposeAsync().ConfigureAwait(false);
             throw new CommandException($"the actors at {address} were not found: {e.Message}", ExitCode.Failure, e);
         }
+    }
 
-        async Task<IActorRef> JoinAsync()
-        {
-            await Cluster.Get(system).JoinAsync(Address.Parse(address)).ConfigureAwait(false);
-            return await ClusterSharding.Get(system).StartProxyAsync(CountingEntity.Region, "", new CountingEntity.Extractor()).ConfigureAwait(false);
-        }
+    /// <summary>Joins the receiver's cluster, and starts the entities that will be asked.</summary>
+    /// <returns>The proxy.</returns>
+    public async Task<IActorRef> JoinAsync()
+    {
+        await Cluster.Get(node.System).JoinAsync(Address.Parse(address));
+        var proxy = await ClusterSharding.Get(node.System).StartProxyAsync(RemoteReceiver.Region, "", RemoteReceiver.ExtractorOf(options)!);
+        while (options.Hosts > 1 && (await proxy.Ask<CurrentRegions>(GetCurrentRegions.Instance)).Regions.Count < options.Hosts)
+            await Task.Delay(100);
+        foreach (var some in _queries.Chunk(1_000))
+            await Task.WhenAll(some.Select(query => proxy.Ask(query with { WantsList = false })));
+        return proxy;
     }
 
     /// <summary>Finds the <see cref="CountingActor"/> to which <see cref="SendAsync"/> sends.</summary>
@@ -69,7 +69,7 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
     public async Task<IActorRef> ChooseCounterAsync(string name, Func<long, object>? create = null)
     {
         var counter = await FindAsync(name);
-        var bytes = ArrivalTally.CreateMessage(options);
+        var bytes = options.CreateMessage();
         _teller = node.System.ActorOf(Props.Create<TellingActor>(new[] { counter }, create ?? (_ => bytes), 1, options));
         return counter;
     }
@@ -90,7 +90,7 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
     public async Task ExchangeAsync(JsonObject command)
     {
         var peers = ((string)command["addresses"]!).Split(' ');
-        var targets = _queries.Length > 0 ? [_entities]
+        var targets = _queries.Length > 0 ? _targets
             : await Task.WhenAll(peers.Select(at => FindAsync(RemoteReceiver.EchoOf(0), at)));
         await ExchangeBench.ExchangeAsync(node.System, targets, _queries.Length > 0, command);
     }
@@ -115,35 +115,22 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
 
     /// <summary>Clients send messages back and forth for some time, each to another actor.</summary>
     /// <returns>The number of answered messages, and the time.</returns>
-    public async Task<(long Answered, TimeSpan Time)> PingPongAsync(int clients, int underWay, TimeSpan time, CancellationToken cancellationToken)
+    public async Task<JsonObject> PingPongAsync(Questions questions, CancellationToken cancellationToken)
     {
+        var limit = ProtobufMessages.Timeout;
         if (_queries.Length > 0)
-        {
-            return await Questions.AskAsync(
-                clients, underWay, time, entity => _entities.Ask<object>(_queries[entity], ProtobufMessages.Timeout),
-                _queries.Length).ConfigureAwait(false);
-        }
-        if (_recipients.Length > 0)
-        {
-            return await Questions.AskAsync(
-                clients, underWay, time, recipient => _recipients[recipient].Ask<Int64Value>(ProtobufMessages.Request, ProtobufMessages.Timeout),
-                _recipients.Length).ConfigureAwait(false);
-        }
+            return await questions.AskAsync(entity => _targets[0].Ask<object>(_queries[entity], limit), _queries.Length);
+        if (options.Recipients > 0)
+            return await questions.AskAsync(actor => _targets[actor].Ask<Int64Value>(ProtobufMessages.Request, limit), _targets.Length);
         object[] messages = [options.Format is null ? "hi" : options.GetFormat().Create(OrderNumber.Of(0))];
-        while (_clients.Count < clients)
+        while (_clients.Count < questions.Clients)
         {
             var echo = await FindAsync(RemoteReceiver.EchoOf(_clients.Count)).ConfigureAwait(false);
             _clients.Add(options.Asks ? echo : node.System.ActorOf(Props.Create(() => new PingPongClient(echo, messages))));
         }
-        if (options.Asks)
-            return await Questions.AskAsync(clients, underWay, time, client => _clients[client].Ask<object>(messages[0], cancellationToken)).ConfigureAwait(false);
-        var started = Stopwatch.GetTimestamp();
-        var until = started + (long)(time.TotalSeconds * Stopwatch.Frequency);
-        PingPongClient.Run[] runs = [.. Enumerable.Range(0, clients).Select(_ => new PingPongClient.Run(underWay, until))];
-        foreach ((var client, var run) in _clients.Zip(runs))
-            client.Tell(run, ActorRefs.NoSender);
-        var answered = await Task.WhenAll(runs.Select(run => run.Answered.Task)).WaitAsync(cancellationToken).ConfigureAwait(false);
-        return (answered.Sum(), Stopwatch.GetElapsedTime(started));
+        return options.Asks
+            ? await questions.AskAsync(client => _clients[client].Ask<object>(messages[0], cancellationToken))
+            : await PingPongClient.MeasureAsync(_clients[..questions.Clients], questions.UnderWay, questions.Time);
     }
 
     public Task WhenOnPathAsync(CancellationToken cancellationToken) => node.WhenOnPathAsync(cancellationToken);

@@ -5,6 +5,7 @@ using ActorUdp.Cli.Certificates;
 using ActorUdp.Cli.Console;
 using ActorUdp.Configuration;
 using ActorUdp.Remote;
+using ActorUdp.Workbench.Bench.Records;
 using ActorUdp.Workbench.Bench.Subjects;
 using ActorUdp.Workbench.Bench.Subjects.Actors;
 using Akka.Actor.Setup;
@@ -23,7 +24,7 @@ internal sealed record NodePlace(
     string Host = "127.0.0.1", int Port = 0, string Name = "bench", string Hocon = "", SerializationSetup? Serializers = null);
 
 /// <summary>An actor system whose remote messages take the path that is measured.</summary>
-internal sealed class RemoteSystem : IAsyncDisposable
+internal class RemoteSystem : IEnd
 {
     private const int FrameMargin = 64 * 1024;
     private const int DefaultFrame = 128_000;
@@ -46,7 +47,7 @@ internal sealed class RemoteSystem : IAsyncDisposable
         }
         var port = (_occupied?.LocalEndPoint as IPEndPoint)?.Port ?? place.Port;
         var frame = _path is null ? Math.Max(DefaultFrame, options.Size + FrameMargin) : DefaultFrame;
-        var isClustered = options.Kind == BenchKind.Region || options.Entities > 0;
+        var isClustered = RemoteReceiver.ExtractorOf(options) is not null;
         var provider = isClustered ? "cluster" : "remote";
         if (_path is not null)
             provider = $"{(isClustered ? typeof(UdpClusterActorRefProvider) : typeof(UdpRemoteActorRefProvider)).FullName}, ActorUdp.Remote";
@@ -125,16 +126,16 @@ internal sealed class RemoteSystem : IAsyncDisposable
             await Task.Delay(_pathCheckInterval, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Checks that since the last call all messages have taken the path that is measured.</summary>
+    /// <summary>Checks that since the last call all messages have taken the path that is measured, and were intact.</summary>
     /// <returns>The problem, or null.</returns>
     public string? CheckPath()
     {
         if (_path is null)
-            return null;
+            return OrderNumber.Problem;
         var overTcp = NewDatagramsOverTcp();
         return FindStray() is { } stray ? $"messages to {stray.Address} took {stray.Path}, not {_path}"
             : _path == RemotePath.Udp && overTcp != 0 ? $"{overTcp} datagrams took TCP"
-            : null;
+            : OrderNumber.Problem;
     }
 
     /// <summary>Returns whether the node has sent anything over TCP since the last call.</summary>

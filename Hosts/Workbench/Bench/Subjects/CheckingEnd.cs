@@ -26,10 +26,6 @@ internal abstract class CheckingEnd(BenchOptions options) : IReceivingEnd
         Stopwatch.GetTimestamp(), Arrivals.Messages, _inboxes.Sum(inbox => inbox.OfThirdHost),
         _inboxes.Sum(inbox => inbox.Doubled), _inboxes.Sum(inbox => inbox.Disordered), _inboxes.Sum(inbox => inbox.Damaged));
 
-    // The last of the numbered messages has no mark.
-    public Task WhenArrivedAsync(CancellationToken cancellationToken) =>
-        options.IsNumbered ? Task.CompletedTask : Arrivals.WhenComplete.WaitAsync(cancellationToken);
-
     public string? CheckPath() => Arrived() is not { Doubled: 0, Disordered: 0, Damaged: 0 } and var wrong
         ? $"{wrong.Doubled} messages were doubled, {wrong.Disordered} out of order, and {wrong.Damaged} damaged"
         : null;

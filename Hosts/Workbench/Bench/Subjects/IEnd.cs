@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace ActorUdp.Workbench.Bench.Subjects;
 
 /// <summary>The end that listens. It counts messages, and answers pings.</summary>
@@ -8,8 +10,8 @@ internal interface IReceivingEnd : IEnd
 
     ArrivalTally Arrivals { get; }
 
-    /// <summary>Completes when all messages of a run are counted. Call this when they have been sent.</summary>
-    Task WhenArrivedAsync(CancellationToken cancellationToken) => Arrivals.WhenComplete.WaitAsync(cancellationToken);
+    /// <summary>Waits until all messages of a run are counted. Call this when they have been sent.</summary>
+    Task<JsonObject> CountAsync(long sent) => Arrivals.CountAsync(sent);
 }
 
 /// <summary>The end that connects. Most of them can send messages and pings.</summary>

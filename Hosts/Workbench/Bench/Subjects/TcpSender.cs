@@ -26,7 +26,7 @@ internal sealed class TcpSender : PingingEnd
 
     public override Task<long> SendAsync(TimeSpan time, CancellationToken cancellationToken)
     {
-        var frame = TcpConnection.Frame(ArrivalTally.CreateMessage(Options));
+        var frame = TcpConnection.Frame(Options.CreateMessage());
         return _load?.SendAsync(_replicas is [] ? SendNumbered : SendInBatch, time, cancellationToken)
             ?? Background.RunAsync(() => Send(frame, time, cancellationToken));
 

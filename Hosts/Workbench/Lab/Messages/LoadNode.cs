@@ -22,28 +22,15 @@ namespace ActorUdp.Workbench.Lab.Messages;
 internal sealed record NodeLook(long At, long[] Arrived, double CompilingMs, JsonObject? Statistics, string? Problem);
 
 /// <summary>The actor system in a process of <c>lab akka</c>: the receiver or a sender. Each run has a new one.</summary>
-internal sealed class LoadNode : IAsyncDisposable
+internal sealed class LoadNode(BenchOptions options, RemoteSystem node, ArrivalTally[] arrivals) : IAsyncDisposable
 {
-    private const int Echoes = 8;
-
     private readonly CancellationTokenSource _stopped = new();
-    private readonly ArrivalTally[] _arrivals;
-    private readonly BenchOptions _options;
-    private readonly RemoteSystem _node;
     private RemoteSender? _sender;
     private IActorRef _echo = ActorRefs.Nobody;
     private object[] _questions = [MessageFormat.Default.Create(OrderNumber.Of(0))];
     private PingSeries? _asks;
 
-    private LoadNode(BenchOptions options, bool isReceiver)
-    {
-        _options = options;
-        _node = new RemoteSystem(options, new NodePlace(isReceiver ? LabPlan.ServerAddress : LabPlan.ClientAddress));
-        _arrivals = [.. Enumerable.Range(0, AkkaScenario.MaximumSenders)
-            .Select(sender => isReceiver ? _node.AddCounter(CounterOf(sender), options) : new ArrivalTally())];
-        for (var echo = 0; isReceiver && echo < Echoes; echo++)
-            _node.System.ActorOf(Props.Create<OrderEcho>(_arrivals[0]), RemoteReceiver.EchoOf(echo));
-    }
+    private string Address => node.Address;
 
     /// <summary>Adds the commands that <see cref="AkkaMeasurement"/> sends.</summary>
     public static void AddTo(ProcessCommands commands)
@@ -52,10 +39,8 @@ internal sealed class LoadNode : IAsyncDisposable
         commands
             .On("akka-start", async command =>
             {
-                node = new LoadNode(BenchNode.OptionsOf(command), (bool)command["isReceiver"]!);
-                if (node._options.Entities > 0 && (bool)command["isReceiver"]!)
-                    await AnsweringEntity.HostAsync(node._node.System, node._arrivals[0]);
-                return BenchNode.Value(node._node.Address);
+                node = await StartAsync(BenchNode.OptionsOf(command), (bool)command["isReceiver"]!);
+                return BenchNode.Value(node.Address);
             })
             .On("akka-connect", command => node.ConnectAsync((string)command["address"]!, (int)command["sender"]!))
             .On("akka-tell", command => { _ = node.SendLargeAsync((string)command["sharded"]!); })
@@ -68,29 +53,38 @@ internal sealed class LoadNode : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _node.DisposeAsync();
+        await node.DisposeAsync();
         _stopped.Dispose();
     }
 
-    private static string CounterOf(int sender) => $"{CountingActor.Recipient}{sender}";
+    private static async Task<LoadNode> StartAsync(BenchOptions options, bool isReceiver)
+    {
+        if (!isReceiver)
+            return new(options, new RemoteSystem(options, new NodePlace(LabPlan.ClientAddress)), []);
+        var end = await RemoteReceiver.StartAsync(options, new NodePlace(LabPlan.ServerAddress));
+        var others = Enumerable.Range(1, AkkaScenario.MaximumSenders - 1).Select(sender => end.AddCounter(CounterOf(sender), options));
+        return new(options, end, [end.Arrivals, .. others]);
+    }
+
+    private static string CounterOf(int sender) => sender == 0 ? CountingActor.Recipient : $"{CountingActor.Recipient}{sender}";
 
     private async Task ConnectAsync(string address, int sender)
     {
-        _sender = new RemoteSender(_node, address, _options, lookups: (Count: 1, Seconds: 60));
+        _sender = new RemoteSender(node, address, options, lookups: (Count: 1, Seconds: 60));
         await _sender.ChooseCounterAsync(CounterOf(sender));
 
         // On the lane of the large messages, a question would wait for all of them, whatever the path does.
-        string[] echoes = [.. Enumerable.Range(0, Echoes).Select(RemoteReceiver.EchoOf)];
+        string[] echoes = [.. Enumerable.Range(0, RemoteReceiver.MaximumClients).Select(RemoteReceiver.EchoOf)];
         _echo = await _sender.FindAsync(echoes.FirstOrDefault(echo => LaneOf(echo) != LaneOf(CounterOf(sender)), echoes[0]));
-        if (_options.Entities > 0)
+        if (options.Entities > 0)
         {
-            var (shards, all) = (AnsweringEntity.Extractor, Query.ForAll(_options.Entities, wantsList: false));
-            _echo = await AnsweringEntity.JoinAsync(_node.System, address, all);
+            var (shards, all) = (AnsweringEntity.Extractor, Query.ForAll(options.Entities, wantsList: false));
+            _echo = await _sender.JoinAsync();
             _questions = [.. all.Where(query => shards.ShardId(query.Entity, query) != shards.ShardId(Transfer.Entity, null))];
         }
-        await _node.WhenOnPathAsync(_stopped.Token);
+        await node.WhenOnPathAsync(_stopped.Token);
 
-        int? LaneOf(string name) => UdpRemoting.Of(_node.System) is { } udp ? UdpActorRef.ChannelOf(udp, $"/user/{name}") : null;
+        int? LaneOf(string name) => UdpRemoting.Of(node.System) is { } udp ? UdpActorRef.ChannelOf(udp, $"/user/{name}") : null;
     }
 
     private async Task SendLargeAsync(string sharded)
@@ -115,12 +109,12 @@ internal sealed class LoadNode : IAsyncDisposable
     }
 
     private NodeLook Look() => new(
-        Stopwatch.GetTimestamp(), [.. _arrivals.Select(arrivals => arrivals.Messages)],
+        Stopwatch.GetTimestamp(), [.. arrivals.Select(tally => tally.Messages)],
         JitInfo.GetCompilationTime().TotalMilliseconds,
-        _options.Main == Subject.AkkaUdp && UdpTransport.Get(_node.System).Peers() is [var peer]
+        options.Main == Subject.AkkaUdp && UdpTransport.Get(node.System).Peers() is [var peer]
             ? JsonResult.Of(peer.Statistics)
             : null,
-        _node.CheckPath() ?? _arrivals[0].Problem);
+        node.CheckPath());
 
     private Task StopAsync()
     {

@@ -1,9 +1,10 @@
 using ActorUdp.Workbench.Bench.Records;
+using Google.Protobuf.WellKnownTypes;
 
 namespace ActorUdp.Workbench.Bench.Subjects.Actors;
 
-/// <summary>An actor that counts messages, and grants their sender more.</summary>
-/// <param name="arrivals">Counts the messages.</param>
+/// <summary>An actor or an entity that counts messages, and grants their sender more.</summary>
+/// <param name="arrivals">Counts the messages. Several actors may share it.</param>
 /// <param name="grant">After this number of messages, the sender may send as many again; 0: there is no limit.</param>
 internal sealed class CountingActor(ArrivalTally arrivals, int grant) : UntypedActor
 {
@@ -13,31 +14,19 @@ internal sealed class CountingActor(ArrivalTally arrivals, int grant) : UntypedA
     /// <summary>The message that grants more.</summary>
     public static readonly byte[] Granted = [0];
 
-    private int _since;
-
     protected override void OnReceive(object message)
     {
-        switch (message)
+        // Counts all runs. Otherwise, the sender would never get the rest of a run granted.
+        var total = arrivals.AddShared(message switch
         {
-            case PeerMessage received:
-                arrivals.Add(received.Payload);
-                break;
-            case byte[] bytes:
-                arrivals.Add(bytes);
-                break;
-            case IOrder order:
-                arrivals.Add(order);
-                break;
-            case string text:
-                arrivals.Add([(byte)text[0]]);
-                break;
-            default:
-                Unhandled(message);
-                return;
-        }
-        if (grant == 0 || ++_since < grant)
+            PeerMessage received => received.Payload[0] == ArrivalTally.Last,
+            byte[] bytes => bytes[0] == ArrivalTally.Last,
+            IOrder order => OrderNumber.IsLast(order.Number),
+            _ => message is StringValue text && ProtobufMessages.IsLast(text),
+        });
+        OrderNumber.Sample(message, total - 1);
+        if (grant == 0 || total % grant != 0)
             return;
-        _since = 0;
         if (message is PeerMessage { ReplyTo: { } sender })
             sender.TrySend(Granted);
         else

@@ -54,7 +54,7 @@ internal sealed class UdpSender : PingingEnd
 
     public override Task<long> SendAsync(TimeSpan time, CancellationToken cancellationToken)
     {
-        var bytes = ArrivalTally.CreateMessage(Options);
+        var bytes = Options.CreateMessage();
         return _load?.SendAsync(_replicas is null ? SendNumbered : _replicas.Send, time, cancellationToken)
             ?? Task.Run(() => SendBytesAsync(bytes, time, cancellationToken), cancellationToken);
 

@@ -1,12 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text.Json.Nodes;
 
 namespace ActorUdp.Workbench.Bench.Subjects.Raw;
 
 /// <summary>
 /// Receives plain datagrams as fast as possible, and counts or returns them. Datagrams that don't fit into the socket's buffer
-/// are
-/// lost.
+/// are lost.
 /// </summary>
 internal sealed class RawReceiver : IReceivingEnd
 {
@@ -31,17 +31,17 @@ internal sealed class RawReceiver : IReceivingEnd
     /// On loopback, sent datagrams are already in the socket's buffer, or lost. So an empty datagram that is sent now arrives
     /// after all of them.
     /// </summary>
-    public async Task WhenArrivedAsync(CancellationToken cancellationToken)
+    public async Task<JsonObject> CountAsync(long sent)
     {
         var marked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Volatile.Write(ref _marked, marked);
         using var socket = RawLayout.NewSocket();
         while (!marked.Task.IsCompleted)
         {
-            cancellationToken.ThrowIfCancellationRequested();
             socket.SendTo([], _socket.LocalEndPoint!);
-            await Task.WhenAny(marked.Task, Task.Delay(_markerInterval, cancellationToken));
+            await Task.WhenAny(marked.Task, Task.Delay(_markerInterval));
         }
+        return await Arrivals.CountAsync(sent: 0);
     }
 
     public async ValueTask DisposeAsync() => _socket.Dispose();
@@ -61,7 +61,7 @@ internal sealed class RawReceiver : IReceivingEnd
         {
             // If messages follow a marker, it is a repeated one of an earlier run.
             if (length > 0)
-                Arrivals.AddBatch(isPacked ? RawLayout.Count(_buffer.AsSpan(0, length)) : (bytes += length) / size);
+                Arrivals.AddShared(isLast: true, isPacked ? RawLayout.Count(_buffer.AsSpan(0, length)) : (bytes += length) / size);
             else if (_socket.Available == 0)
                 Volatile.Read(ref _marked).TrySetResult();
         }
