@@ -35,8 +35,8 @@ public sealed class ShardRegionSpec : IAsyncLifetime
             "entities", Props.Create(() => new Entity(finished)), ClusterShardingSettings.Create(_host.System), extractor);
         var region = await ClusterSharding.Get(_client.System).StartProxyAsync("entities", "host", extractor);
         using var haveArrived = new ManualResetEventSlim();
-        using var meeting = new Barrier(2);
-        int met = 0, unknown = 0;
+        using var haveMet = new ManualResetEventSlim();
+        int inside = 0, unknown = 0;
         ObservedSerializer.Observer.Of(_host.System).Deserializing = _ =>
         {
             // References in messages are attributed to the connection, on each thread.
@@ -44,8 +44,11 @@ public sealed class ShardRegionSpec : IAsyncLifetime
             haveArrived.Wait(_timeout);
 
             // A message that has arrived alone gets no second thread. So each one waits briefly, until two have met.
-            if (Volatile.Read(ref met) == 0 && meeting.SignalAndWait(TimeSpan.FromMilliseconds(100)))
-                Volatile.Write(ref met, 1);
+            // A Barrier would throw if a third thread came.
+            if (Interlocked.Increment(ref inside) > 1)
+                haveMet.Set();
+            haveMet.Wait(TimeSpan.FromMilliseconds(100));
+            Interlocked.Decrement(ref inside);
         };
 
         var counters = UdpTransport.Get(_host.System).Counters;
@@ -57,7 +60,7 @@ public sealed class ShardRegionSpec : IAsyncLifetime
 
         for (var i = 0; i < Entities; i++)
             Assert.Equal(Enumerable.Range(0, Messages), await finished.ExpectMsgAsync<int[]>(_timeout));
-        Assert.Equal((1, 0), (met, unknown));
+        Assert.Equal((true, 0), (haveMet.IsSet, unknown));
     }
 
     private static RemoteNode Start(string role) => RemoteNode.Start(
