@@ -66,8 +66,9 @@ set DOTNET_TieredPGO=0
 set DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 set DOTNET_TC_CallCountThreshold=3E8
 set DOTNET_EnableWriteXorExecute=0
+if not defined ACTORUDP_HANG_SECONDS set ACTORUDP_HANG_SECONDS=300
 echo running them; each project prints a line when it ends ... 1>&2
-dotnet test "%root%ActorUdp.sln" -c Release -nologo -v quiet --no-build "-p:SpecResults=%results%" --blame-hang-timeout 5m --blame-hang-dump-type none %arguments:*test=%
+dotnet test "%root%ActorUdp.sln" -c Release -nologo -v quiet --no-build "-p:SpecResults=%results%" %arguments:*test=%
 set status=%errorlevel%
 rem A run that was aborted, or failed without a failed spec, counts as a failure.
 powershell -NoProfile -Command "$t=$p=$f=0; $files=@(Get-ChildItem $env:results -Filter *.trx); foreach ($file in $files) { $c=([xml](Get-Content $file.FullName)).TestRun.ResultSummary.Counters; $t+=[int]$c.total; $p+=[int]$c.passed; $f+=[int]$c.failed }; if (($files | Select-String -List -SimpleMatch 'The active test run was aborted') -or ($env:status -ne 0 -and -not $f)) { $f++; $t++ }; '{0} passed, {1} failed, {2} skipped' -f $p, $f, ($t-$p-$f)"
