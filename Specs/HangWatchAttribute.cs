@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using Xunit.Sdk;
 
 [assembly: ActorUdp.Specs.HangWatch]
@@ -15,11 +16,19 @@ internal sealed class HangWatchAttribute : BeforeAfterTestAttribute
     private static readonly List<MethodInfo> _running = [];
     private static readonly SemaphoreSlim _progress = new(0);
 
-    // A thread of its own, because a spec may have blocked the pool.
-    static HangWatchAttribute()
+    /// <summary>Runs before the first fixture. It starts a thread, because a spec may block the pool.</summary>
+    [ModuleInitializer]
+    public static void Start()
     {
-        if (int.TryParse(Environment.GetEnvironmentVariable("ACTORUDP_HANG_SECONDS"), out var seconds) && seconds > 0)
+        const string Variable = "ACTORUDP_HANG_SECONDS";
+        var text = Environment.GetEnvironmentVariable(Variable) ?? "0";
+        if (!int.TryParse(text, out var seconds) || seconds < 0)
+            Environment.FailFast($"{Variable} is '{text}'. Write a number of seconds, or 0 for no limit.");
+        if (seconds > 0)
             new Thread(() => Watch(seconds)) { IsBackground = true }.Start();
+
+        // Child processes may load this assembly, but run no specs.
+        Environment.SetEnvironmentVariable(Variable, null);
     }
 
     public override void Before(MethodInfo methodUnderTest)
