@@ -19,7 +19,7 @@ internal sealed class PingPongClient(IActorRef recipient, object[] messages) : U
     {
         var started = Stopwatch.GetTimestamp();
         var run = new Run(underWay, started + (long)(time.TotalSeconds * Stopwatch.Frequency));
-        var answered = await Task.WhenAll(clients.Select(client => client.Ask<long>(run)));
+        var answered = await Task.WhenAll(clients.Select(client => client.Ask<long>(run, Timeout.InfiniteTimeSpan)));
         return new JsonObject { ["answered"] = answered.Sum(), ["seconds"] = Stopwatch.GetElapsedTime(started).TotalSeconds };
     }
 

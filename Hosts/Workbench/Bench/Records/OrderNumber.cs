@@ -11,7 +11,7 @@ internal static class OrderNumber
     private const int SampleInterval = 1_024;
 
     /// <summary>What is wrong with an order that this process has received; null: nothing.</summary>
-    public static string? Problem { get; private set; }
+    public static string? Problem { get; set; }
 
     public static long Of(int entity, bool isLast = false) => isLast ? Last : First + entity;
 

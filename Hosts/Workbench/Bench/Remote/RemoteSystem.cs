@@ -176,5 +176,6 @@ internal class RemoteSystem : IEnd
         await System.Terminate().ConfigureAwait(false);
         _occupied?.Dispose();
         _spans?.Dispose();
+        OrderNumber.Problem = null;
     }
 }
