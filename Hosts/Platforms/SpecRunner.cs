@@ -23,8 +23,14 @@ internal static class SpecRunner
         using var xunit = new XunitTestFramework(new NullMessageSink());
         xunit.GetDiscoverer(Reflector.Wrap(assembly)).Find(includeSourceInformation: false, results, options);
         results.Completed.Wait();
+        var names = filters is [] ? _namespaces : filters;
+        if (Array.Find(names, name => !results.Found.Exists(spec => spec.DisplayName.Contains(name, StringComparison.Ordinal))) is { } unknown)
+        {
+            Console.WriteLine($"{platform}: no spec has '{unknown}' in its name");
+            return 1;
+        }
         var specs = results.Found
-            .Where(spec => (filters is [] ? _namespaces : filters).Any(spec.DisplayName.Contains))
+            .Where(spec => names.Any(spec.DisplayName.Contains))
             .ToLookup(spec => filters is [] ? EmulatorLimits.Of(platform, spec.DisplayName) : null);
 
         SynchronizationContext.SetSynchronizationContext(new PoolContext());

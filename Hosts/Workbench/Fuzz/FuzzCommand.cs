@@ -72,7 +72,10 @@ internal static class FuzzCommand
 
     private static int Replay(FuzzTarget[] targets, string file, bool json)
     {
-        var inputs = Corpus.Read(file).Join(targets, input => input.Target, target => target.Name, (input, target) =>
+        var stored = Corpus.Read(file);
+        if (stored.Select(input => input.Target).Except(FuzzTargets.All.Select(t => t.Name)).FirstOrDefault() is { } unknown)
+            throw new CommandException($"--replay {file}: there is no target '{unknown}', so its inputs can't run");
+        var inputs = stored.Join(targets, input => input.Target, target => target.Name, (input, target) =>
         {
             var trail = new FuzzTrail();
             var finding = target.Check(input.Bytes, trail);

@@ -38,10 +38,9 @@ internal sealed record FuzzRun(ulong Seed, TimeSpan Duration, IReadOnlyList<Fuzz
             t => new FuzzStream(t, new Random(Seed.GetHashCode() ^ (worker << 24)), [.. corpus[t.Name]])).ToArray())];
         FuzzStream[] streams = [.. workers.SelectMany(worker => worker)];
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
-        stop.CancelAfter(Duration);
         var clock = Stopwatch.StartNew();
         var running = Task.WhenAll(workers.Select(worker => Task.Factory.StartNew(
-            () => Work(worker, stop), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
+            () => Work(worker, clock, stop), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
         FuzzStream? hanging = null;
         while (hanging is null && await Task.WhenAny(running, Task.Delay(_look, CancellationToken.None)) != running)
         {
@@ -58,9 +57,11 @@ internal sealed record FuzzRun(ulong Seed, TimeSpan Duration, IReadOnlyList<Fuzz
         return new FuzzResult(Seed, Workers, seconds, interrupted.IsCancellationRequested, targets, failure);
     }
 
-    private void Work(FuzzStream[] streams, CancellationTokenSource stop)
+    private void Work(FuzzStream[] streams, Stopwatch clock, CancellationTokenSource stop)
     {
-        for (var turn = 0; !stop.IsCancellationRequested && streams.Any(stream => stream.Cases < CasesEach); turn++)
+        // However short the time is, a run only counts if each target has had the corpus and a new input.
+        bool IsOver() => streams.All(stream => stream.Cases >= CasesEach || (stream.HasInvented && clock.Elapsed >= Duration));
+        for (var turn = 0; !stop.IsCancellationRequested && !IsOver(); turn++)
         {
             var stream = streams[turn % streams.Length];
             stream.Run(_slice, CasesEach);

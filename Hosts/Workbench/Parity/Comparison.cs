@@ -14,6 +14,10 @@ internal static class Comparison
     private const double SlowFactor = 10;
     private const double SlowSeconds = 3;
 
+    /// <summary>Whether a run has taken each step. Only then can it show what is right.</summary>
+    public static bool IsFinished(IReadOnlyList<Outcome> run) =>
+        run.All(outcome => outcome != Outcome.NotReached && outcome.Text != Outcome.ProcessFailed.Text);
+
     /// <summary>Whether an outcome is worse than over DotNetty, or another one.</summary>
     public static bool Differs(Outcome actorUdp, Outcome dotNetty) =>
         actorUdp != Outcome.NotReached && dotNetty != Outcome.NotReached

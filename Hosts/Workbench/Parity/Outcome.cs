@@ -10,6 +10,9 @@ internal sealed record Outcome(string Text, bool IsBest, double Seconds = 0, str
     /// <summary>The scenario ended before the step.</summary>
     public static readonly Outcome NotReached = Other("not reached");
 
+    /// <summary>The node's process has ended, or hasn't said what it saw.</summary>
+    public static readonly Outcome ProcessFailed = Other("the process failed");
+
     /// <summary>No answer arrived.</summary>
     public static readonly Outcome NotAnswered = Other("not answered");
 

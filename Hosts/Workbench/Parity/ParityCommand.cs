@@ -13,7 +13,8 @@ internal static class ParityCommand
     public static Command Create()
     {
         var minutes = Verb.Number(
-            "--minutes", $"How long to run. Default: {DefaultMinutes}, or until all seeds have run.", "N", 0.01, MaximumMinutes, "-m");
+            "--minutes", $"How long to begin random scenarios; default: {DefaultMinutes}. With given seeds, a limit: those that haven't "
+                + "finished by then have failed.", "N", 0.01, MaximumMinutes, "-m");
         var seeds = new Option<int[]>("--seeds")
         {
             Description = "The seeds, for example 1-50,77. Default: random ones.",
@@ -31,7 +32,7 @@ internal static class ParityCommand
         var json = Verb.Json();
         var command = new Command(
             "parity", "Runs the same random scenarios over ActorUdp and over DotNetty, Akka's TCP transport, and compares what programs see. "
-                + "The exit code is 1 if ActorUdp differs repeatedly, and DotNetty always does the same.")
+                + "The exit code is 1 if ActorUdp differs repeatedly, and DotNetty always does the same, or if a scenario doesn't finish.")
         {
             minutes, seeds, seed, isFixed, secret, jobs, json,
         };

@@ -13,26 +13,29 @@ namespace ActorUdp.Workbench.Parity;
 /// <param name="hasSecret">See <see cref="Scenario.HasSecret"/>.</param>
 internal sealed class ParityRun(int jobs, bool prints, CancellationToken interrupted, bool hasSecret = false)
 {
-    private const int MaximumListed = 20;
+    private const int MaximumListed = 100;
 
+    private readonly List<int> _drawn = [];
     private readonly List<int> _passed = [];
     private readonly List<(int Seed, IReadOnlyList<Difference> Differences)> _failed = [];
 
     /// <param name="seeds">Null: random ones.</param>
-    /// <param name="duration">When scenarios that still run are given up. Null: never.</param>
+    /// <param name="duration">
+    /// The time after which seeds that haven't finished are given up. With random seeds, no further one begins instead. Null: never.
+    /// </param>
     /// <param name="json">Prints the result as JSON.</param>
     /// <returns>The exit code.</returns>
     public async Task<int> RunAsync(int[]? seeds, TimeSpan? duration, bool json)
     {
         var started = Stopwatch.GetTimestamp();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
-        if (duration is { } some)
+        if (seeds is not null && duration is { } some)
             limit.CancelAfter(some);
         using var trials = new Trials(jobs, limit.Token);
         var options = new ParallelOptions { MaxDegreeOfParallelism = jobs, CancellationToken = limit.Token };
         try
         {
-            await Parallel.ForEachAsync(seeds ?? Random(), options, (seed, _) => RunAsync(trials, seed, json)).ConfigureAwait(false);
+            await Parallel.ForEachAsync(seeds ?? Draw(duration), options, (seed, _) => RunAsync(trials, seed, json)).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
@@ -40,9 +43,9 @@ internal sealed class ParityRun(int jobs, bool prints, CancellationToken interru
         }
         var taken = Stopwatch.GetElapsedTime(started);
         var finished = _passed.Count + _failed.Count;
-        int[] unfinished = [.. (seeds ?? []).Except(_passed).Except(_failed.Select(trial => trial.Seed))];
+        int[] unfinished = [.. (seeds ?? [.. _drawn]).Except(_passed).Except(_failed.Select(trial => trial.Seed))];
         (var status, var exitCode) = interrupted.IsCancellationRequested && _failed.Count == 0 ? ("Interrupted", ExitCode.Interrupted)
-            : _failed.Count > 0 || finished == 0 ? ("Failed", ExitCode.Failure)
+            : _failed.Count > 0 || unfinished.Length > 0 ? ("Failed", ExitCode.Failure)
             : ("Ok", ExitCode.Success);
         if (json)
         {
@@ -56,7 +59,8 @@ internal sealed class ParityRun(int jobs, bool prints, CancellationToken interru
             if (unfinished.Length > 0)
             {
                 var more = unfinished.Length > MaximumListed ? ", …" : "";
-                Output.Line($"not finished: {string.Join(", ", unfinished.Take(MaximumListed))}{more}");
+                var verdict = exitCode == ExitCode.Failure ? "FAILED: " : "";
+                Output.Line($"{verdict}not finished: {string.Join(", ", unfinished.Take(MaximumListed))}{more}");
             }
         }
         return exitCode;
@@ -75,10 +79,15 @@ internal sealed class ParityRun(int jobs, bool prints, CancellationToken interru
         })]),
     };
 
-    private static IEnumerable<int> Random()
+    private IEnumerable<int> Draw(TimeSpan? duration)
     {
-        while (true)
-            yield return System.Random.Shared.Next();
+        var started = Stopwatch.GetTimestamp();
+        do
+        {
+            _drawn.Add(Random.Shared.Next());
+            yield return _drawn[^1];
+        }
+        while (duration is null || Stopwatch.GetElapsedTime(started) < duration);
     }
 
     private async ValueTask RunAsync(Trials trials, int seed, bool json)
@@ -89,6 +98,11 @@ internal sealed class ParityRun(int jobs, bool prints, CancellationToken interru
             Output.Line($"{scenario}");
         var differences = await trials.RunAsync(
             scenario, printsAll ? (remoting, outcomes) => Print(scenario, remoting, outcomes) : null).ConfigureAwait(false);
+        if (differences is null)
+        {
+            Output.Note($"seed {seed}: no run over DotNetty has finished, so the transports weren't compared");
+            return;
+        }
         lock (_passed)
         {
             if (differences.Count == 0)

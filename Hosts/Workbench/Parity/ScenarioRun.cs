@@ -79,7 +79,7 @@ internal sealed class ScenarioRun
         catch (NodeProcessException e)
         {
             _hasFailedStart |= step.Act is Act.Start or Act.Restart or Act.Rename or Act.Copy;
-            outcome = Outcome.Other("the process failed", e.Message);
+            outcome = Outcome.ProcessFailed with { Note = e.Message };
         }
         return outcome with { Seconds = Stopwatch.GetElapsedTime(started).TotalSeconds };
     }

@@ -14,9 +14,16 @@ internal sealed class Trials(int jobs, CancellationToken cancelled) : IDisposabl
     /// <summary>Runs a scenario over both transports. If they differ, repeats it to find out whether that is chance.</summary>
     /// <param name="scenario">The scenario.</param>
     /// <param name="onRun">Gets the outcomes of each run.</param>
-    public async Task<IReadOnlyList<Difference>> RunAsync(Scenario scenario, Action<Remoting, IReadOnlyList<Outcome>>? onRun = null)
+    /// <returns>The differences. Null: the scenario doesn't finish over DotNetty.</returns>
+    public async Task<IReadOnlyList<Difference>?> RunAsync(Scenario scenario, Action<Remoting, IReadOnlyList<Outcome>>? onRun = null)
     {
         var first = await RunBothAsync().ConfigureAwait(false);
+        for (var attempts = 1; !Comparison.IsFinished(first.DotNetty); attempts++)
+        {
+            if (attempts == Comparison.Repeats)
+                return null;
+            first = await RunBothAsync().ConfigureAwait(false);
+        }
         List<Pair> repeats = [];
         while (Comparison.IsSuspicious(scenario, first.ActorUdp, DotNetty())
             && Comparison.CountMissing(scenario, ActorUdp(), DotNetty()) is > 0 and int missing)

@@ -37,7 +37,7 @@ internal sealed record SoakResult(
         foreach (var growth in Growth.Where(g => g.Excessive || Growth.Length <= 20))
             Output.Line($"{growth}{(growth.Excessive ? " — grows too much" : "")}");
         if (Growth.Length == 0)
-            Output.Line("growth: not judged, because the run was shorter than two minutes");
+            Output.Line("growth: not judged; that needs the samples of two minutes");
         foreach (var problem in Problems)
             Output.Line($"PROBLEM: {problem}");
         var ended = !IsClean ? "NOT clean" : IsInterrupted ? "interrupted, clean so far" : "clean";

@@ -24,7 +24,7 @@ internal sealed class SoakRun : IDisposable
     private static readonly TimeSpan _drainLimit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan _sampleInterval = TimeSpan.FromSeconds(1);
 
-    // A short run on a busy machine may take longer, until it has had enough messages, clients and kinds of faults.
+    // A short run on a busy machine may take longer, until it has had enough messages, clients, faults and samples.
     private static readonly TimeSpan _longestExtension = TimeSpan.FromMinutes(2);
     private const long FewestMessages = 2_000;
     private const int FewestClients = 20;
@@ -240,12 +240,12 @@ internal sealed class SoakRun : IDisposable
     {
         var plan = new FaultPlan(_options.Seed, _names.Length, _options.Pace, _options.UsesTls);
         var self = _record.Begin(_names.Length, 0);
-        var nextSample = DateTime.UtcNow;
+        var (nextSample, isComplete) = (DateTime.UtcNow, false);
         while (!IsOver())
         {
             await PassAsync(plan.NextPause());
             if (IsOver())
-                return;
+                break;
             var fault = plan.Next();
             await _clients.BeginFaultAsync();
             var from = _record.EndQuiet();
@@ -253,16 +253,21 @@ internal sealed class SoakRun : IDisposable
             _record.EndFault(fault, from);
             _clients.EndFault();
         }
+        if (!isComplete && !_interrupted.IsCancellationRequested)
+            _problems.Add($"the run hasn't finished: after {Human.Duration(_longestExtension)} more, it still lacks {Missing()}");
 
         bool IsOver()
         {
             var beyond = Stopwatch.GetElapsedTime(started) - _options.Duration;
-            return _interrupted.IsCancellationRequested || beyond >= _longestExtension || (beyond >= TimeSpan.Zero && HasSeenEnough());
+            isComplete = isComplete || (beyond >= TimeSpan.Zero && Missing() is null);
+            return isComplete || _interrupted.IsCancellationRequested || beyond >= _longestExtension;
         }
 
-        bool HasSeenEnough() => _record.Marks.Any(mark => mark.Kind == FaultKind.Kill)
-            && _clients.Counts.Started >= FewestClients
-            && _record.Histories.Sum(h => h.Last?.Messages ?? 0) >= FewestMessages;
+        string? Missing() => !_record.Marks.Any(mark => mark.Kind == FaultKind.Kill) ? "a killed node"
+            : _clients.Counts.Started < FewestClients ? $"{FewestClients} clients"
+            : _record.Histories.Sum(h => h.Last?.Messages ?? 0) < FewestMessages ? $"{Human.Count(FewestMessages)} messages"
+            : !_options.IsShort && GrowthOf(self, _bounds[0]) is null ? "the samples to judge growth"
+            : null;
 
         // Waits, and samples this process meanwhile.
         async Task PassAsync(TimeSpan time)
@@ -390,15 +395,18 @@ internal sealed class SoakRun : IDisposable
         return result;
     }
 
+    private static Growth? GrowthOf(SampleHistory history, (GrowthBound Bound, Func<SoakSample, double> Value) quantity) =>
+        GrowthRule.Judge(quantity.Bound, [.. history.Samples.Select(s => (s.Seconds, quantity.Value(s), s.IsQuiet))]);
+
     private IEnumerable<Growth> Judge()
     {
         var run = _record.Histories.Max(Lived);
         foreach (var history in _record.Histories.Where(h => GrowthRule.IsLongEnough(Lived(h), run)))
         {
             var name = history.Node < _names.Length ? $"{_names[history.Node]} {history.Incarnation}" : "soak";
-            foreach ((var bound, var value) in _bounds)
+            foreach (var quantity in _bounds)
             {
-                if (GrowthRule.Judge(bound, [.. history.Samples.Select(s => (s.Seconds, value(s), s.IsQuiet))]) is { Median: > 0 } growth)
+                if (GrowthOf(history, quantity) is { Median: > 0 } growth)
                     yield return growth with { Process = name };
             }
         }

@@ -151,7 +151,8 @@ internal sealed class ControlledNode : IAsyncDisposable
     public async Task End() => Assert.True(await _process.EndAsync(), $"{_name} did not end in time with exit code 0: {_process.Errors}");
 
     /// <summary>Ends a process with a <see cref="FakeClock"/>, whose exit code means nothing: libfaketime releases memory that other threads still use.</summary>
-    public async Task EndWithFakeClock() => await _process.EndAsync();
+    public async Task EndWithFakeClock() =>
+        Assert.True(await _process.EndAsync() || _process.HasEnded, $"{_name} did not end in time: {_process.Errors}");
 
     public async ValueTask DisposeAsync()
     {

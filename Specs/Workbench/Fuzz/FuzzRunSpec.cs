@@ -29,6 +29,16 @@ public sealed class FuzzRunSpec : IDisposable
     }
 
     [Fact]
+    public async Task Each_target_gets_inputs_however_short_the_time_is()
+    {
+        FuzzTarget[] targets = [.. FuzzTargets.All.Select(target => target with { TimeBound = TimeSpan.MaxValue })];
+
+        var result = await Run(Fuzzing(targets) with { Duration = TimeSpan.FromMilliseconds(1) });
+
+        Assert.All(result.Targets, t => Assert.True(t.Cases > 0, $"{t.Name} got no input"));
+    }
+
+    [Fact]
     public async Task A_bug_is_found_minimized_and_written_to_a_file_in_the_same_way_for_a_seed()
     {
         var run = Fuzzing(Broken(() => Must.Hold(false, Invariant))) with { Workers = 1 };

@@ -39,6 +39,14 @@ public sealed class ComparisonSpec
     }
 
     [Fact]
+    public void A_run_that_lacks_a_step_is_not_finished()
+    {
+        Assert.True(Comparison.IsFinished([_answered, _notAnswered]));
+        Assert.False(Comparison.IsFinished([_answered, Outcome.NotReached]));
+        Assert.False(Comparison.IsFinished([Outcome.ProcessFailed with { Note = "it has ended", Seconds = 1 }, _answered]));
+    }
+
+    [Fact]
     public void Messages_to_a_killed_node_may_wait()
     {
         Assert.False(IsCompared(Act.Kill, Act.Identify));

@@ -21,6 +21,9 @@ internal sealed class FuzzStream(FuzzTarget target, Random random, byte[][] corp
 
     public long Cases { get; private set; }
 
+    /// <summary>Whether the corpus and a new input have run.</summary>
+    public bool HasInvented => Cases > corpus.Length;
+
     /// <summary>The input that is running, or has failed. Any thread may read it.</summary>
     public byte[]? Current => _current;
 
