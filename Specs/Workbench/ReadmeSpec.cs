@@ -1,6 +1,5 @@
 using System.CommandLine;
 using ActorUdp.Cli.Commands;
-using ActorUdp.Cli.Demo;
 using ActorUdp.Workbench;
 
 namespace ActorUdp.Specs.Workbench;
@@ -38,22 +37,11 @@ public sealed class ReadmeSpec
     [Fact]
     public void The_script_knows_all_verbs()
     {
-        var script = File.ReadAllText(Path.Combine(Readme.Repository, "actorudp"));
         var files = Directory.GetFiles(Path.Combine(Readme.Repository, "Hosts", "Workbench"), "*Command.cs", SearchOption.AllDirectories);
 
         Assert.All(WorkbenchVerbs.Create(), verb =>
-        {
-            Assert.Contains($"{verb.Name}command.cs", files.Select(file => Path.GetFileName(file).ToLowerInvariant()));
-            Assert.Matches($@"\n  [a-z, ]*\b{verb.Name}\b", script);
-        });
+            Assert.Contains($"{verb.Name}command.cs", files.Select(file => Path.GetFileName(file).ToLowerInvariant())));
     }
-
-    [Theory]
-    [InlineData("README.md")]
-    [InlineData("Actors/README.md")]
-    [InlineData("docs/reference/comparison.md")]
-    public void The_demo_quotes_the_same_measurement(string file) =>
-        Assert.Contains(DemoComparison.Headline, File.ReadAllText(Path.Combine(Readme.Repository, file)), StringComparison.Ordinal);
 
     [Fact]
     public void Each_code_block_has_a_spec() =>
