@@ -30,6 +30,8 @@ public sealed record ToolCall(string Program, params string[] Arguments)
         return exitCode == 0 ? output : throw new ToolException($"`{this}` failed: {errors.Trim()}");
     }
 
-    public BufferedCommandResult TryRun() => new Command(Program)
-        .WithArguments(Arguments).WithValidation(CommandResultValidation.None).ExecuteBufferedAsync().GetAwaiter().GetResult();
+    public BufferedCommandResult TryRun() => TryRunAsync().GetAwaiter().GetResult();
+
+    public Task<BufferedCommandResult> TryRunAsync(CancellationToken cancelled = default) => new Command(Program)
+        .WithArguments(Arguments).WithValidation(CommandResultValidation.None).ExecuteBufferedAsync(cancelled);
 }

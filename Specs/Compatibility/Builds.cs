@@ -1,4 +1,7 @@
 using System.IO.Compression;
+using System.Security.Cryptography;
+using System.Text;
+using ActorUdp.Harness;
 using CliWrap;
 using CliWrap.Buffered;
 
@@ -14,29 +17,37 @@ internal sealed record Build(string Version, string Source, string Packages, str
 {
     public const string ProgramName = "ActorUdp.Compatibility.Program.dll";
 
+    /// <summary>A file that lists the assemblies with which the program was compiled.</summary>
+    public string References => Path.Combine(Program, "references.txt");
+
     public override string ToString() => Version;
 }
 
-/// <summary>Builds each release from the repository's history, once, and today's product in each run.</summary>
+/// <summary>Builds the releases and today's product, unless an earlier run has built the same.</summary>
 internal static class Builds
 {
     private static readonly string _artifacts = Path.Combine(Readme.Repository, "artifacts", "compatibility");
+    private static readonly string _program = Path.Combine(Readme.Repository, "Specs", "Compatibility", "Program");
+    private static readonly TimeSpan _programsKept = TimeSpan.FromDays(7);
     private static readonly SemaphoreSlim _oneAtATime = new(1);
-    private static readonly Lazy<Task<Build>> _today = new(BuildTodayAsync);
-    private static readonly Dictionary<string, Lazy<Task<Build>>> _releases = File
-        .ReadLines(Path.Combine(Readme.Repository, "Specs", "Compatibility", "releases.txt"))
-        .Where(line => line.Length > 0 && line[0] != '#')
-        .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-        .ToDictionary(line => line[0], line => new Lazy<Task<Build>>(() => BuildReleaseAsync(line[0], line[1])));
+    private static readonly Lazy<Task<Build>> _today = Once(BuildTodayAsync);
+    private static readonly Dictionary<string, Lazy<Task<Build>>> _releases =
+        Harness.Release.All.ToDictionary(release => release.Version, release => Once(() => BuildAsync(release)));
+
+    /// <summary>The repository's script for this system.</summary>
+    public static string Script => Path.Combine(Readme.Repository, OperatingSystem.IsWindows() ? "actorudp.cmd" : "actorudp");
 
     /// <summary>The versions of all releases, the oldest first.</summary>
     public static IEnumerable<string> Versions => _releases.Keys;
 
-    /// <summary>The same for a theory.</summary>
+    /// <summary>The same for a theory. The version in the names of its cases lets a filter select one release.</summary>
     public static TheoryData<string> Releases => [.. Versions];
 
     /// <summary>Today's product, with a program that was compiled with its packages.</summary>
     public static Task<Build> Today => _today.Value;
+
+    /// <summary>A release and all later ones, for a theory.</summary>
+    public static TheoryData<string> Since(string first) => [.. Versions.SkipWhile(version => version != first)];
 
     public static Task<Build> Release(string version) => _releases[version].Value;
 
@@ -60,101 +71,86 @@ internal static class Builds
         return (exitCode, output + errors);
     }
 
-    /// <summary>The arguments of <c>dotnet</c> that compile the program with the packages of a build.</summary>
-    public static IEnumerable<string> ProgramArguments(Build build, string artifacts) =>
-    [
-        "build", Path.Combine(Readme.Repository, "Specs", "Compatibility", "Program"), "-c", "Release", "-nologo", "-v", "quiet", "-p:RunAnalyzers=false",
-        $"-p:ActorUdpVersion={build.Version}", $"-p:ActorUdpPackages={build.Packages}", $"-p:ArtifactsPath={artifacts}",
-    ];
-
     /// <summary>A program that was compiled with a release, and runs with today's assemblies.</summary>
     public static async Task<Build> ReplaceAssembliesAsync(string version)
     {
         var old = await Release(version);
         var today = await Today;
         var program = Path.Combine(_artifacts, "replaced", version);
-        Clear(program);
-        foreach (var file in Directory.GetFiles(today.Program, "*", SearchOption.AllDirectories))
-        {
-            var copy = Path.Combine(program, Path.GetRelativePath(today.Program, file));
-            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            File.Copy(file, copy);
-        }
+        BuiltFolder.Copy(today.Program, program);
         File.Copy(Path.Combine(old.Program, Build.ProgramName), Path.Combine(program, Build.ProgramName), overwrite: true);
         return today with { Program = program };
     }
 
-    private static async Task<Build> BuildReleaseAsync(string version, string commit)
+    private static Lazy<Task<Build>> Once(Func<Task<Build>> build) => new(async () =>
     {
-        var folder = Path.Combine(_artifacts, $"{version}-{commit}");
-        var build = BuildIn(folder, version, Path.Combine(folder, "source"));
-        var finished = Path.Combine(folder, "finished");
         await _oneAtATime.WaitAsync();
         try
         {
-            if (!File.Exists(finished))
-            {
-                Clear(folder);
-                var archive = Path.Combine(folder, "source.zip");
-                await RunAsync("git", "archive", "--format=zip", "-o", archive, commit);
-                ZipFile.ExtractToDirectory(archive, build.Source);
-                File.Delete(archive);
-                await RunAsync("dotnet", "pack", Path.Combine(build.Source, "Actors", "Packages.slnf"), "-c", "Release", "-nologo", "-v", "quiet",
-                    "-o", build.Packages, $"-p:Version={version}", "-p:RunAnalyzers=false");
-                ExtractCommand(build);
-            }
-
-            // The program may have changed since the release was built.
-            await CompileProgramAsync(build, folder);
-            File.Create(finished).Dispose();
+            return await build();
         }
         finally
         {
             _oneAtATime.Release();
         }
-        return build;
+    });
+
+    private static async Task<Build> BuildAsync(Release release)
+    {
+        await release.BuildAsync();
+        return await CompleteAsync(release.Folder, release.Version, release.Source, release.Packages);
     }
 
     private static async Task<Build> BuildTodayAsync()
     {
-        var folder = Path.Combine(_artifacts, "today");
-        await _oneAtATime.WaitAsync();
-        try
-        {
-            Clear(folder);
-            var packages = Path.Combine(folder, "packages");
-            var script = Path.Combine(Readme.Repository, OperatingSystem.IsWindows() ? "actorudp.cmd" : "actorudp");
-            await RunAsync(script, "pack", packages);
-            const string Prefix = "ActorUdp.Remote.";
-            var version = Path.GetFileNameWithoutExtension(Directory.GetFiles(packages, $"{Prefix}*.nupkg").Single())[Prefix.Length..];
-            var build = BuildIn(folder, version, Readme.Repository);
-            ExtractCommand(build);
-            await CompileProgramAsync(build, folder);
-            return build;
-        }
-        finally
-        {
-            _oneAtATime.Release();
-        }
+        var packages = Path.Combine(_artifacts, "packages");
+        BuiltFolder.Clear(packages);
+        await RunAsync(Script, "pack", packages);
+        const string Prefix = "ActorUdp.Remote.";
+        var version = Path.GetFileNameWithoutExtension(Directory.GetFiles(packages, $"{Prefix}*.nupkg").Single())[Prefix.Length..];
+
+        // Each build of packages has its own version. Only the last one is kept.
+        var folder = Path.Combine(_artifacts, "today", version);
+        if (!Directory.Exists(folder))
+            BuiltFolder.Clear(Path.GetDirectoryName(folder)!);
+        return await CompleteAsync(folder, version, Readme.Repository, packages);
     }
 
-    private static Build BuildIn(string folder, string version, string source) => new(
-        version,
-        source,
-        Path.Combine(folder, "packages"),
-        Path.Combine(folder, "command", "tools", "net10.0", "any", "ActorUdp.Cli.dll"),
-        Path.Combine(folder, "build", "bin", "ActorUdp.Compatibility.Program", "release"));
-
-    private static void ExtractCommand(Build build) => ZipFile.ExtractToDirectory(
-        Path.Combine(build.Packages, $"ActorUdp.Cli.{build.Version}.nupkg"), Path.Combine(build.Packages, "..", "command"));
-
-    private static Task CompileProgramAsync(Build build, string folder) =>
-        RunAsync("dotnet", ProgramArguments(build, Path.Combine(folder, "build")));
-
-    private static void Clear(string folder)
+    /// <summary>Unpacks the command, and compiles the program with the packages.</summary>
+    private static async Task<Build> CompleteAsync(string folder, string version, string source, string packages)
     {
-        if (Directory.Exists(folder))
-            Directory.Delete(folder, recursive: true);
-        Directory.CreateDirectory(folder);
+        var command = Path.Combine(folder, "command");
+        await BuiltFolder.EnsureAsync(
+            command, () => ZipFile.ExtractToDirectoryAsync(Path.Combine(packages, $"ActorUdp.Cli.{version}.nupkg"), command));
+
+        // The program may have changed since the release was built, and other clones may have another one.
+        var program = Path.Combine(folder, $"program-{HashOfProgram()}");
+        var binaries = Path.Combine(program, "bin", "ActorUdp.Compatibility.Program", "release");
+        await BuiltFolder.EnsureAsync(program, async () =>
+        {
+            foreach (var other in Directory.GetDirectories(folder, "program-*"))
+            {
+                if (DateTime.UtcNow - Directory.GetLastWriteTimeUtc(other) > _programsKept)
+                    Directory.Delete(other, recursive: true);
+            }
+            await RunAsync(
+                "dotnet", "build", _program, "-c", "Release", "-nologo", "-v", "quiet", "-p:RunAnalyzers=false", "-p:NuGetAudit=false",
+                $"-p:ActorUdpVersion={version}", $"-p:ActorUdpPackages={packages}", $"-p:ArtifactsPath={program}");
+            if (OperatingSystem.IsLinux())
+                await RunAsync(Path.Combine(Readme.Repository, "Specs", "precompile"), Path.GetDirectoryName(_artifacts)!, binaries);
+        });
+        Directory.SetLastWriteTimeUtc(program, DateTime.UtcNow);
+        return new(version, source, packages, Path.Combine(command, "tools", "net10.0", "any", "ActorUdp.Cli.dll"), binaries);
+    }
+
+    private static string HashOfProgram()
+    {
+        string[] files =
+        [
+            .. Directory.GetFiles(_program, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal),
+            .. Directory.GetFiles(Readme.Repository, "Directory.*").Order(StringComparer.Ordinal),
+            Path.Combine(Readme.Repository, "Hosts", "Directory.Build.props"),
+        ];
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(files.Select(File.ReadAllText)))), 0, 8);
     }
 }

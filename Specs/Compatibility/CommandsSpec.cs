@@ -5,11 +5,13 @@ namespace ActorUdp.Specs.Compatibility;
 /// <summary>The verbs of the <c>actorudp</c> command, their arguments, options, and allowed values.</summary>
 public partial class CommandsSpec
 {
+    private static readonly Lazy<Task<List<string>>> _today = new(async () => await Words(await Builds.Today));
+
     [Theory]
     [MemberData(nameof(Builds.Releases), MemberType = typeof(Builds))]
     public async Task Commands_of_a_release_still_exist(string version)
     {
-        HashSet<string> today = [.. await Words(await Builds.Today)];
+        HashSet<string> today = [.. await _today.Value];
         string[] missing = [.. (await Words(await Builds.Release(version))).Where(word => !today.Contains(word))];
         Assert.True(missing.Length == 0, $"Scripts for {version} use commands that don't exist any more:\n{string.Join('\n', missing)}");
     }

@@ -12,7 +12,7 @@ public class FastFailoverSpec
     private static readonly TimeSpan _limit = TimeSpan.FromSeconds(20);
 
     /// <summary>The releases that have both settings.</summary>
-    public static TheoryData<string> Releases => [.. Builds.Versions.Except(["0.1.0", "0.2.0"])];
+    public static TheoryData<string> Releases => Builds.Since("0.3.0");
 
     [LinuxTheory]
     [MemberData(nameof(Releases))]

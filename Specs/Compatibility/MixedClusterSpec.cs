@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ActorUdp.Harness;
 
 namespace ActorUdp.Specs.Compatibility;
 
@@ -23,7 +24,22 @@ public class MixedClusterSpec
         new("0.4.0", "UDP", Compresses: true, Traces: false, ReleaseIsFirst: true),
         new("0.4.0", "TCP", Compresses: false, Traces: true, ReleaseIsFirst: false),
         new("0.4.0", "TLS", Compresses: false, Traces: true, ReleaseIsFirst: true),
+        new("0.5.0", "UDP", Compresses: false, Traces: true, ReleaseIsFirst: false),
+        new("0.5.0", "TCP", Compresses: true, Traces: false, ReleaseIsFirst: true),
+        new("0.5.0", "TLS", Compresses: true, Traces: true, ReleaseIsFirst: false),
     ];
+
+    private static readonly Options[] _gateways =
+    [
+        new("0.2.0", "gateway", Compresses: true, Traces: false, ReleaseIsFirst: true),
+        new("0.3.0", "gateway", Compresses: false, Traces: true, ReleaseIsFirst: false),
+        new("0.4.0", "gateway", Compresses: true, Traces: true, ReleaseIsFirst: true),
+        new("0.5.0", "gateway", Compresses: false, Traces: false, ReleaseIsFirst: false),
+    ];
+
+    public static TheoryData<string> WithGateways => Builds.Since("0.2.0");
+
+    public static TheoryData<string> WithSecrets => Builds.Since("0.5.0");
 
     [Fact]
     public void Each_release_is_tested_over_each_network() => Assert.Equal(
@@ -31,33 +47,54 @@ public class MixedClusterSpec
         _options.Select(options => (options.Version, options.Network)).Order());
 
     /// <summary>Messages are fast messages if both nodes have them.</summary>
-    [Fact]
-    public Task They_are_members_of_one_Akka_cluster() => UseEachOtherAsync("start cluster", _clusterTopics, _options);
+    [Theory]
+    [MemberData(nameof(Builds.Releases), MemberType = typeof(Builds))]
+    public Task They_are_members_of_one_Akka_cluster(string version) =>
+        UseEachOtherAsync("start cluster", _clusterTopics, Of(version, _options));
 
-    [Fact]
-    public Task They_exchange_bytes_files_and_snapshots() => UseEachOtherAsync("start transport", _transportTopics, _options);
+    [Theory]
+    [MemberData(nameof(Builds.Releases), MemberType = typeof(Builds))]
+    public Task They_exchange_bytes_files_and_snapshots(string version) =>
+        UseEachOtherAsync("start transport", _transportTopics, Of(version, _options));
 
-    [Fact]
-    public Task They_reach_each_other_through_a_gateway() => UseEachOtherAsync(
-        "start transport", ["channels", "streams"],
+    [Theory]
+    [MemberData(nameof(WithGateways))]
+    public Task They_reach_each_other_through_a_gateway(string version) =>
+        UseEachOtherAsync("start transport", ["channels", "streams"], Of(version, _gateways));
+
+    /// <summary>With a secret, the members of a cluster also have their own TCP transport.</summary>
+    [Theory]
+    [MemberData(nameof(WithSecrets))]
+    public Task They_share_a_secret(string version)
+    {
+        Options[] both =
         [
-            new("0.2.0", "gateway", Compresses: true, Traces: false, ReleaseIsFirst: true),
-            new("0.3.0", "gateway", Compresses: false, Traces: true, ReleaseIsFirst: false),
-            new("0.4.0", "gateway", Compresses: true, Traces: true, ReleaseIsFirst: true),
-        ]);
+            new(version, "UDP", Compresses: false, Traces: true, ReleaseIsFirst: true, HasSecret: true),
+            new(version, "TCP", Compresses: true, Traces: false, ReleaseIsFirst: false, HasSecret: true),
+        ];
+        return Task.WhenAll(
+            UseEachOtherAsync("start cluster", _clusterTopics, both), UseEachOtherAsync("start transport", _transportTopics, both));
+    }
+
+    private static Options[] Of(string version, Options[] all) => [.. all.Where(options => options.Version == version)];
 
     private static async Task UseEachOtherAsync(string start, string[] topics, Options[] all)
     {
-        var today = NodesProcess.Of(await Builds.Today);
+        Assert.NotEmpty(all);
+        var version = all[0].Version;
+        var build = await Builds.Release(version);
+        NodesProcess release = NodesProcess.Of(build), today = NodesProcess.Of(await Builds.Today);
         using var folder = new TempFolder();
         var certificates = folder["certificates"];
-        await Builds.RunAsync("dotnet", (await Builds.Release(Builds.Versions.First())).Command, "certificates", certificates, "old", "new");
+        if (all.Any(options => options.Network == "TLS"))
+            await Builds.RunAsync("dotnet", build.Command, "certificates", certificates, "old", "new");
+        if (all.Any(options => options.HasSecret))
+            await File.WriteAllTextAsync(folder["secret"], new ToolCall("dotnet", build.Command, "secret").Run());
         var problems = new ConcurrentQueue<string>();
         await Task.WhenAll(all.Select(async options =>
         {
-            var version = options.Version;
-            var release = NodesProcess.Of(await Builds.Release(version));
-            var description = $"{options.Network}{(options.Compresses ? " with compression" : "")}{(options.Traces ? " with traces" : "")}";
+            var description = $"{options.Network}{(options.HasSecret ? " with a secret" : "")}"
+                + $"{(options.Compresses ? " with compression" : "")}{(options.Traces ? " with traces" : "")}";
             var name = $"{start} {version} {description}";
             string addressOfRelease, addressOfToday;
             try
@@ -113,6 +150,7 @@ public class MixedClusterSpec
                 "fast",
                 .. options.Network is "TCP" or "gateway" ? [options.Network.ToLowerInvariant()] : Array.Empty<string>(),
                 .. options.Network == "TLS" ? [$"tls={Path.Combine(certificates, node)}"] : Array.Empty<string>(),
+                .. options.HasSecret ? [$"secret-file={folder["secret"]}"] : Array.Empty<string>(),
                 .. options.Compresses ? ["compression"] : Array.Empty<string>(),
                 .. options.Traces ? ["traces"] : Array.Empty<string>(),
                 .. seed is null ? Array.Empty<string>() : [$"seed={seed}"],
@@ -140,5 +178,7 @@ public class MixedClusterSpec
     /// <param name="Compresses">Whether they compress messages.</param>
     /// <param name="Traces">Whether messages have a trace context.</param>
     /// <param name="ReleaseIsFirst">Whether the node of the release starts first.</param>
-    private sealed record Options(string Version, string Network, bool Compresses, bool Traces, bool ReleaseIsFirst);
+    /// <param name="HasSecret">Whether both have a secret that the release has created.</param>
+    private sealed record Options(
+        string Version, string Network, bool Compresses, bool Traces, bool ReleaseIsFirst, bool HasSecret = false);
 }

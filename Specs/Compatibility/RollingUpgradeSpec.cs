@@ -1,6 +1,9 @@
 namespace ActorUdp.Specs.Compatibility;
 
 /// <summary>Replaces the nodes of a cluster of all releases one at a time, while all nodes use each other.</summary>
+/// <remarks>It keeps all cores busy, so no other spec runs beside it.</remarks>
+[CollectionDefinition(nameof(RollingUpgradeSpec), DisableParallelization = true)]
+[Collection(nameof(RollingUpgradeSpec))]
 public class RollingUpgradeSpec
 {
     /// <summary>

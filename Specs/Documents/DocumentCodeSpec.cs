@@ -1,6 +1,4 @@
 using System.Reflection;
-using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
 
 namespace ActorUdp.Specs.Documents;
 
@@ -9,11 +7,7 @@ public sealed class DocumentCodeSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromMinutes(2);
 
-    private static readonly MetadataReference[] _references =
-    [
-        .. File.ReadLines(Path.Combine(AppContext.BaseDirectory, "references.txt"))
-            .Select(path => MetadataReference.CreateFromFile(path)),
-    ];
+    private static readonly Compiler _compiler = new(Path.Combine(AppContext.BaseDirectory, "references.txt"));
 
     [Theory]
     [InlineData("reference/channels.md", "Hello Paris")]
@@ -126,16 +120,6 @@ public sealed class DocumentCodeSpec
         endpoints.MapActorUdp();
         """);
 
-    private const string ImplicitUsings = """
-        global using System;
-        global using System.Collections.Generic;
-        global using System.IO;
-        global using System.Linq;
-        global using System.Net.Http;
-        global using System.Threading;
-        global using System.Threading.Tasks;
-        """;
-
     /// <summary>What a new web project has, with its implicit usings.</summary>
     private const string WebApplication = """
         using Microsoft.AspNetCore.Builder;
@@ -177,14 +161,8 @@ public sealed class DocumentCodeSpec
     /// <summary>Compiles a file as a new project does. Fails with the errors of the compiler.</summary>
     private static byte[] Compile(string code, bool isProgram = true, string surroundings = "")
     {
-        string[] files = [code, surroundings, ImplicitUsings];
-        var options = new CSharpCompilationOptions(
-            isProgram ? OutputKind.ConsoleApplication : OutputKind.DynamicallyLinkedLibrary,
-            nullableContextOptions: NullableContextOptions.Enable);
-        var trees = files.Select(file => CSharpSyntaxTree.ParseText(file, new CSharpParseOptions(LanguageVersion.Latest)));
-        using var program = new MemoryStream();
-        var result = CSharpCompilation.Create("Program", trees, _references, options).Emit(program);
-        Assert.True(result.Success, $"{string.Join('\n', result.Diagnostics.Where(d => d.Severity == DiagnosticSeverity.Error))}\n{code}");
-        return program.ToArray();
+        (var program, var errors) = _compiler.Compile(isProgram, code, surroundings);
+        Assert.True(program is not null, $"{errors}\n{code}");
+        return program;
     }
 }

@@ -112,6 +112,9 @@ internal sealed class ClusterNode : INode
 #if SINCE_0_3
                     FastFailoverPort = options.FastFailoverPort,
 #endif
+#if SINCE_0_5
+                    TlsSecretFile = options.SecretFile,
+#endif
                 };
             })
 #if SINCE_0_2
@@ -129,6 +132,11 @@ internal sealed class ClusterNode : INode
     public async Task UseAsync(string topic, string peer)
     {
         var address = Akka.Actor.Address.Parse(peer);
+
+        // If a new process on a busy machine answers late over UDP, its peer uses TCP until its next attempt.
+        await Expect.Becomes(
+            () => _path != RemotePath.Udp || !RemotePeerStatus.Of(_system).Any(known => known.Address == address && known.Path == RemotePath.Tcp),
+            "messages use UDP instead of TCP");
         await (topic switch
         {
             "asks" => Orders.AskAsync(address),

@@ -71,8 +71,8 @@ internal static class Names
         using (new Activity("test").Start())
             channel.TrySend("traced"u8);
         await AddRoutes(a);
-        // If one of them is missing, it isn't printed.
-        await Task.WhenAny(Task.WhenAll(_roundTrip.Task, _trace.Task), Task.Delay(TimeSpan.FromSeconds(20)));
+        await _roundTrip.Task.Happens("a round trip is measured");
+        await _trace.Task.Happens("a trace ends");
         meters.RecordObservableInstruments();
         lock (_names)
         {

@@ -44,6 +44,9 @@ internal sealed class NodeOptions(IReadOnlyList<string> words)
     /// <summary>The secret for resets; empty for the default.</summary>
     public string Secret => Value("secret") ?? "";
 
+    /// <summary>The file with the secret for TLS; empty for none.</summary>
+    public string SecretFile => Value("secret-file") ?? "";
+
     /// <summary>The address of a member of the cluster; null: the node forms a new cluster.</summary>
     public string? Seed => Value("seed");
 

@@ -49,6 +49,9 @@ internal sealed class TransportNode : INode
             TlsAllowCompression = options.Compresses,
             TlsEnabled = options.Tls is not null,
             StreamRateLimit = options.StreamRateLimit,
+#if SINCE_0_5
+            TlsSecretFile = options.SecretFile,
+#endif
 
             // For busy machines.
             HandshakeTimeout = TimeSpan.FromSeconds(30),
