@@ -52,7 +52,6 @@ internal static class WorkbenchVerbs
     /// <summary>Hidden verbs, which run the processes of the others.</summary>
     public static Command[] CreateHidden() =>
     [
-        ProcessVerb.Create(BenchNode.VerbName, () => new BenchNode().RunAsync()),
         ProcessVerb.Create(CompareNode.VerbName, () => new CompareNode().RunAsync()),
         MemberNode.CreateVerb<BenchNode>(),
         TunForwarder.Create(),

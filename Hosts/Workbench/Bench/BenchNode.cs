@@ -82,6 +82,8 @@ internal sealed class BenchNode
     private async Task<JsonObject> ListenAsync(JsonObject command)
     {
         var options = OptionsOf(command);
+        if (options.Release is { Version: var expected } && expected != ReleaseProgram.Version)
+            throw new CommandException($"it has loaded ActorUdp {ReleaseProgram.Version} instead of {expected}");
         _receiving = options.Main switch
         {
             Subject.ActorUdp or Subject.Unix or Subject.Plain =>

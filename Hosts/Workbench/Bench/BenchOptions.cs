@@ -51,6 +51,9 @@ internal sealed record BenchOptions
 
     public IReadOnlyList<Subject> Rivals { get; init; } = [];
 
+    /// <summary>The version of ActorUdp that <see cref="Main"/> has, if it is a rival of this one.</summary>
+    public BenchRelease? Release { get; init; }
+
     /// <summary>The size of a message in bytes.</summary>
     public int Size { get; init; } = 100;
 
@@ -147,6 +150,9 @@ internal sealed record BenchOptions
 
     /// <summary>Whether messages are those of a <see cref="Replicas.RaftLoad"/>.</summary>
     public bool IsNumbered => Kind == BenchKind.Replicas || OnlyShard is not null;
+
+    /// <summary>The length of a run with its own warm-up, which pings have.</summary>
+    public TimeSpan RunTime => Kind is BenchKind.Latency or BenchKind.Hol ? WarmUp + Time : Time;
 
     public string ReceiverHost => IsInLab ? LabPlan.ServerAddress : "127.0.0.1";
 

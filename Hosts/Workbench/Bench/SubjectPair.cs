@@ -22,6 +22,7 @@ internal sealed class SubjectPair : IAsyncDisposable
     private readonly List<NodeProcess> _processes = [];
     private readonly bool _compilesOnce;
     private readonly bool _growsPool;
+    private bool _isPaused;
     private string _address = "";
     private BenchOptions _options;
 
@@ -33,15 +34,22 @@ internal sealed class SubjectPair : IAsyncDisposable
     /// Code is optimized before its first call, so a short warm-up is enough. The highest rates are lower then.
     /// </param>
     /// <param name="growsPool">The processes may raise their minimum of threads, which runtimeconfig.json would fix.</param>
+    /// <param name="release">The version of ActorUdp; null: this one.</param>
     public SubjectPair(
-        Subject subject, CancellationToken cancelled, LabPlan? lab = null, bool compilesOnce = false, bool growsPool = false)
+        Subject subject, CancellationToken cancelled, LabPlan? lab = null, bool compilesOnce = false, bool growsPool = false,
+        BenchRelease? release = null)
     {
         (_compilesOnce, _growsPool) = (compilesOnce, growsPool);
-        (_options, _cancelled) = (new() { Kind = BenchKind.Throughput, Main = subject }, cancelled);
+        (_options, _cancelled) = (new() { Kind = BenchKind.Throughput, Main = subject, Release = release }, cancelled);
         (Receiver, Sender) = (Start("receiver", lab?.HostB), Start("sender", lab?.HostA));
     }
 
     public Subject Subject => _options.Main;
+
+    /// <summary>What it was last connected for.</summary>
+    public BenchOptions Options => _options;
+
+    public bool IsConnected => _address.Length > 0;
 
     public NodeProcess Receiver { get; }
 
@@ -55,7 +63,7 @@ internal sealed class SubjectPair : IAsyncDisposable
     public async Task<string[]> ConnectAsync(BenchOptions options, int receivers = 1)
     {
         _options = options;
-        await AskBothAsync("disconnect");
+        await DisconnectAsync();
         _address = await ListenAsync(Receiver, options);
         var others = await Task.WhenAll(Enumerable.Range(2, receivers - 1)
             .Select(number => ListenAsync(Start($"receiver {number}", host: null), options with { Seed = _address })));
@@ -64,6 +72,13 @@ internal sealed class SubjectPair : IAsyncDisposable
 
         async Task<string> ListenAsync(NodeProcess process, BenchOptions own) =>
             (string)(await AskAsync(process, "listen", ("options", Json(own))))["address"]!;
+    }
+
+    /// <summary>Ends the nodes of the last measurement. The processes stay.</summary>
+    public async Task DisconnectAsync()
+    {
+        await AskBothAsync("disconnect");
+        _address = "";
     }
 
     /// <summary>Starts a further process that connects to the receiver, in a network namespace or beside this one.</summary>
@@ -75,19 +90,30 @@ internal sealed class SubjectPair : IAsyncDisposable
     }
 
     /// <summary>Works without measuring, so that code is compiled and buffers have their size.</summary>
-    public async Task WarmUpAsync()
+    /// <param name="time">How long; null: as the options say.</param>
+    public async Task WarmUpAsync(TimeSpan? time = null)
     {
         // Each run of pings has its own warm-up.
         if (_options.WarmUp <= TimeSpan.Zero || _options.Kind == BenchKind.Latency)
             return;
         await AskBothAsync("begin");
-        await SendAsync(_options.WarmUp);
+        await SendAsync(time ?? _options.WarmUp);
+    }
+
+    /// <summary>Pauses the processes, or lets them continue. On Windows, they are merely idle.</summary>
+    public void SetPaused(bool isPaused)
+    {
+        if (_isPaused == isPaused || OperatingSystem.IsWindows())
+            return;
+        _isPaused = isPaused;
+        foreach (var process in _processes.Where(process => !process.HasEnded))
+            (isPaused ? (Action)process.Pause : process.Resume)();
     }
 
     /// <summary>Asks until the rate has stopped rising for three rounds. Heap and thread pool adapt slowly.</summary>
     public async Task SettleAsync()
     {
-        var (best, time) = (0.0, TimeSpan.FromSeconds(Math.Min(2 * _options.WarmUp.TotalSeconds, 1)));
+        var (best, time) = (0.0, ((TimeSpan[])[2 * _options.WarmUp, 2 * _options.Time, TimeSpan.FromSeconds(1)]).Min());
         for (var (round, steady) = (0, 0); round < MaximumRounds && steady < 3 && time > TimeSpan.Zero; round++)
         {
             var (answered, taken) = await PingPongAsync(_options.Clients, _options.UnderWay, time);
@@ -103,8 +129,7 @@ internal sealed class SubjectPair : IAsyncDisposable
         var pinging = _options.Kind is BenchKind.Latency or BenchKind.Hol ? AskAsync<PingResult>(Sender, "ping") : null;
 
         // Large messages are sent as long as the pings, including their warm-up.
-        var time = _options.Kind == BenchKind.Hol ? _options.WarmUp + _options.Time : _options.Time;
-        var traffic = _options.Kind is BenchKind.Latency ? null : await SendAsync(time);
+        var traffic = _options.Kind is BenchKind.Latency ? null : await SendAsync(_options.RunTime);
         var pinged = pinging is null ? null : await pinging;
         var used = await EndRunAsync();
         return new RunFigures(traffic, pinged, used[0], used[1]);
@@ -168,13 +193,14 @@ internal sealed class SubjectPair : IAsyncDisposable
     public NodeProcess Start(string name, string? host)
     {
         var program = RivalProgram.Of(Subject) is { } rival ? rival.Start()
+            : _options.Release is { } release ? NodeProcess.Dotnet(release.Program, BenchNode.VerbName)
             : host is null ? NodeProcess.ProgramOf<SubjectPair>(BenchNode.VerbName)
             : LabNetwork.ProgramOn(host, BenchNode.VerbName);
         if (_compilesOnce)
             program.Environment["DOTNET_TieredCompilation"] = "0";
         if (_growsPool)
             program.Environment["DOTNET_ThreadPool_ForceMinWorkerThreads"] = "0";
-        _processes.Add(NodeProcess.Start($"the {name} of {SubjectNames.NameOf(Subject)}", program));
+        _processes.Add(NodeProcess.Start($"the {name} of {_options.Release?.Version ?? SubjectNames.NameOf(Subject)}", program));
         return _processes[^1];
     }
 

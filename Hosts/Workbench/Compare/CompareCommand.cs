@@ -114,7 +114,7 @@ internal static class CompareCommand
         RecordReport records;
         RateReport latency;
         string settings;
-        await using (var run = new BenchRun(SilentProgress.Instance, cancelled))
+        await using (var run = new BenchRun(SilentProgress.Instance, cancelled) { KeepsProcesses = true })
         {
             RecordPart[] parts = [RecordPart.OneWay, RecordPart.Region, RecordPart.AskRecord, RecordPart.AskText, .. RecordPart.WithProtobuf];
             records = await new RecordBench(_options, [MessageFormat.Default], parts).RunAsync(run).ConfigureAwait(false);

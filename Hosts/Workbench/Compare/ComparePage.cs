@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Reflection.PortableExecutable;
 using System.Runtime.InteropServices;
 using ActorUdp.Cli.Application;
 using ActorUdp.Cli.Console;
@@ -49,7 +48,7 @@ internal sealed record ComparePage(
 
         - Machine: {Processor()}, {Environment.ProcessorCount} logical cores for all processes together, {RuntimeInformation.OSDescription}, {RuntimeInformation.OSArchitecture}.
           All traffic uses loopback, without TLS. Loopback allows larger datagrams than Ethernet.{Buffers()}
-        - Versions: {RuntimeInformation.FrameworkDescription}, ActorUdp {VersionOf(typeof(UdpTransport).Assembly.Location)} {(IsPrecompiled() ? "with" : "without")} the precompiled code (ReadyToRun) of its packages, Akka.NET {VersionOf(typeof(ActorSystem).Assembly.Location)}, Orleans {VersionOf(RivalProgram.Orleans.FileOf("Orleans.Core"))} and Proto.Actor {VersionOf(RivalProgram.ProtoActor.FileOf("Proto.Remote"))}.
+        - Versions: {RuntimeInformation.FrameworkDescription}, ActorUdp {VersionOf(typeof(UdpTransport).Assembly.Location)} {(ReleaseProgram.IsPrecompiled ? "with" : "without")} the precompiled code (ReadyToRun) of its packages, Akka.NET {VersionOf(typeof(ActorSystem).Assembly.Location)}, Orleans {VersionOf(RivalProgram.Orleans.FileOf("Orleans.Core"))} and Proto.Actor {VersionOf(RivalProgram.ProtoActor.FileOf("Proto.Remote"))}.
         - All processes have the settings of a new web project: {Settings}.
           Orleans' documentation recommends the concurrent server garbage collector, too.
         - ActorUdp and DotNetty have their default settings, with two exceptions. They log less, and Akka's failure detector waits longer, so that
@@ -139,12 +138,6 @@ internal sealed record ComparePage(
         string.Join('\n', rows.Prepend([.. columns.Select(_ => "---")]).Prepend([.. columns]).Select(row => $"| {string.Join(" | ", row)} |"));
 
     internal static string Processor() => BenchmarkDotNet.Environments.HostEnvironmentInfo.GetCurrent().Cpu.Value.ToShortBrandName();
-
-    private static bool IsPrecompiled()
-    {
-        using var file = File.OpenRead(typeof(UdpTransport).Assembly.Location);
-        return new PEHeaders(file).CorHeader!.ManagedNativeHeaderDirectory.Size > 0;
-    }
 
     internal static string VersionOf(string file) =>
         FileVersionInfo.GetVersionInfo(file).ProductVersion?.Split('+', ' ')[0].TrimEnd('.') ?? "of an unknown version";

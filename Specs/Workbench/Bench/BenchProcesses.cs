@@ -28,6 +28,8 @@ public sealed class BenchProcesses : IAsyncLifetime, ICollectionFixture<BenchPro
 
     internal BenchRun Run { get; } = new(SilentProgress.Instance, CancellationToken.None)
     {
+        KeepsProcesses = true,
+
         // Only transports that no spec compares with each other may have the same key.
         KeyOf = options => options.Main switch
         {

@@ -13,7 +13,7 @@ public class RemoteBenchSpec(BenchProcesses processes)
         // Without a warm-up, the first ping counts however long it takes. The window also applies to messages of 10 MB.
         var options = BenchProcesses.TinyRemote with { WarmUp = TimeSpan.Zero, Window = 4 };
 
-        var json = (await RemoteBench.RunAsync(processes.Run, options)).ToJson();
+        var json = (await RemoteBench.RunAsync(processes.Run, options, latencies: options)).ToJson();
 
         JsonNode[] results = [.. ((JsonArray)json["results"]!).OfType<JsonNode>()];
         Assert.Equal(9, results.Length);

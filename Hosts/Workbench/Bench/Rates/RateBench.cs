@@ -23,38 +23,26 @@ internal static class RateBench
     public static async Task<RateReport> RunAsync(BenchRun run, BenchOptions options, IReadOnlyList<int> rates, double? highest = null)
     {
         options = RecordPart.OneWay.Options(options) with { Size = MessageFormat.RecordSize, Format = MessageFormat.Default.Name };
-        if (highest is null)
-        {
-            await Compilation.CompleteAsync(run, options with { Main = Subject.Akka }).ConfigureAwait(false);
-            highest = (await run.MeasureAsync([options with { Main = Subject.Akka }]).ConfigureAwait(false))[0].Value;
-        }
+        highest ??= (await run.MeasureAsync([options with { Main = Subject.Akka }], waitsForCompiler: true))[0].Value;
         var half = (int)Math.Max(highest.Value / 2, 1);
 
         // Orleans would be measured without TLS.
         Subject[] subjects = options.TlsFolder is null ? [Subject.AkkaUdp, Subject.Akka, Subject.Orleans] : [Subject.AkkaUdp, Subject.Akka];
-        List<SubjectPair> pairs = [];
-        foreach (var subject in subjects)
-        {
-            var own = options with { Main = subject, Format = subject == Subject.Orleans ? null : options.Format };
-            await Compilation.CompleteAsync(run, own, half).ConfigureAwait(false);
-            pairs.Add(await run.ConnectAsync(own).ConfigureAwait(false));
-            await pairs[^1].PaceAsync(half, options.WarmUp).ConfigureAwait(false);
-        }
+        List<SubjectPair> pairs = [.. await run.ConnectAsync(
+            [.. subjects.Select(subject => options with { Main = subject, Format = subject == Subject.Orleans ? null : options.Format })])];
+        await Compilation.CompleteAsync(pairs, (pair, time) => pair.PaceAsync(half, time)).ConfigureAwait(false);
+        foreach (var pair in pairs)
+            await pair.PaceAsync(half, options.WarmUp).ConfigureAwait(false);
 
         List<RateResult> results = [];
         foreach (var rate in rates.Append(half).Append(5 * half).Distinct().Order())
         {
-            var runs = pairs.ToDictionary(pair => pair, _ => new List<LatencyFigures>());
-            for (var i = 0; i < options.Runs; i++)
-            {
-                // A transport that can't keep up would need minutes to deliver the rest.
-                foreach (var pair in pairs.Where(pair => (pair.Subject != Subject.Akka || rate <= 2 * half) && !runs[pair].Exists(IsHopeless)))
-                {
-                    runs[pair].Add(await pair.PaceAsync(rate, options.Time).ConfigureAwait(false));
-                    run.EndRun();
-                }
-            }
-            results.AddRange(runs.Where(of => of.Value.Count > 0).Select(of => new RateResult(rate, of.Key.Subject, of.Value)));
+            // A transport that can't keep up would need minutes to deliver the rest.
+            SubjectPair[] able = [.. pairs.Where(pair => pair.Subject != Subject.Akka || rate <= 2 * half)];
+            if (able is [])
+                break;
+            var runs = await run.TakeTurnsAsync(able, pair => pair.PaceAsync(rate, options.Time), IsHopeless).ConfigureAwait(false);
+            results.AddRange(able.Zip(runs, (pair, figures) => new RateResult(rate, pair.Subject, figures)));
             pairs.RemoveAll(pair => results.Exists(result => result.Transport == pair.Subject && result.Rate > half && result.Medians.P50 > Behind));
         }
         return new RateReport(options, half, results);

@@ -12,26 +12,27 @@ internal static class Compilation
     private static readonly TimeSpan _work = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan _pause = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Lets the transport work briefly, and waits until its processes are nearly idle again, several times.</summary>
-    /// <param name="run">Has the processes.</param>
-    /// <param name="options">The transport, and what it is to do.</param>
-    /// <param name="rate">A fixed number of messages per second; null: as many as possible.</param>
-    public static async Task CompleteAsync(BenchRun run, BenchOptions options, int? rate = null)
+    /// <summary>Lets each transport work briefly, and waits until all processes are nearly idle again, several times.</summary>
+    /// <param name="pairs">The connected transports.</param>
+    /// <param name="work">Lets one of them work for some time.</param>
+    public static async Task CompleteAsync(IReadOnlyList<SubjectPair> pairs, Func<SubjectPair, TimeSpan, Task> work)
     {
         // Nobody expects exact figures after such a short warm-up.
-        if (options.WarmUp < _work)
+        if (pairs[0].Options.WarmUp < _work)
             return;
-        var pair = await run.ConnectAsync(options with { WarmUp = _work }).ConfigureAwait(false);
         for (var round = 0; round < Rounds; round++)
         {
-            await (rate is null ? pair.WarmUpAsync() : pair.PaceAsync(rate.Value, _work)).ConfigureAwait(false);
-            for (var pauses = 0; pauses < MaximumPauses; pauses++)
+            foreach (var pair in pairs)
+                await work(pair, _work).ConfigureAwait(false);
+            for (var pauses = 0; pauses < MaximumPauses * pairs.Count; pauses++)
             {
-                var before = pair.Sender.ProcessorTime + pair.Receiver.ProcessorTime;
+                TimeSpan[] before = [.. pairs.Select(Used)];
                 await Task.Delay(_pause).ConfigureAwait(false);
-                if (pair.Sender.ProcessorTime + pair.Receiver.ProcessorTime - before < _pause / 2)
+                if (pairs.Zip(before).All(pair => Used(pair.First) - pair.Second < _pause / 2))
                     break;
             }
         }
+
+        static TimeSpan Used(SubjectPair pair) => pair.Sender.ProcessorTime + pair.Receiver.ProcessorTime;
     }
 }

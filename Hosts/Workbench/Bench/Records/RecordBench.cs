@@ -6,15 +6,15 @@ namespace ActorUdp.Workbench.Bench.Records;
 /// Compares a record in several formats over ActorUdp with the same record over DotNetty, in Akka's default format, and over
 /// Orleans. Small Protobuf messages are also compared with Proto.Actor.
 /// </summary>
-/// <param name="options">The number and length of runs, and the settings.</param>
+/// <param name="options">The number and length of runs, and the settings. With a release, that is the only rival.</param>
 /// <param name="formats">The formats of ActorUdp's messages.</param>
 /// <param name="parts">What is measured.</param>
 internal sealed class RecordBench(BenchOptions options, IReadOnlyList<MessageFormat> formats, IReadOnlyList<RecordPart> parts)
 {
-    private readonly BenchOptions _options = options with { Size = MessageFormat.RecordSize };
+    private readonly BenchOptions _options = options with { Size = MessageFormat.RecordSize, Release = null };
 
     /// <summary>How many runs there are, for progress.</summary>
-    public int Runs => _options.Runs * parts.Sum(part => TransportsOf(part).Count());
+    public int Runs => _options.Runs * parts.SelectMany(ComparisonsOf).Sum(transports => transports.Length);
 
     /// <exception cref="CommandException">A transport failed.</exception>
     public async Task<RecordReport> RunAsync(BenchRun run)
@@ -22,13 +22,20 @@ internal sealed class RecordBench(BenchOptions options, IReadOnlyList<MessageFor
         var results = new List<RecordResult>();
         foreach (var part in parts)
         {
-            foreach (var transport in TransportsOf(part))
-                await Compilation.CompleteAsync(run, transport).ConfigureAwait(false);
-            var figures = await run.MeasureAsync([.. TransportsOf(part)]).ConfigureAwait(false);
-            results.AddRange(figures.Select(f => new RecordResult(part, f)));
+            foreach (var transports in ComparisonsOf(part))
+            {
+                await run.RenewAsync().ConfigureAwait(false);
+                var figures = await run.MeasureAsync(transports, waitsForCompiler: true).ConfigureAwait(false);
+                results.AddRange(figures.Select(f => new RecordResult(part, f)));
+            }
         }
         return new RecordReport(_options, results);
     }
+
+    /// <summary>The groups of transports that take turns.</summary>
+    private IEnumerable<BenchOptions[]> ComparisonsOf(RecordPart part) => options.Release is { } release
+        ? TransportsOf(part).Where(own => own.Main == Subject.AkkaUdp).Select(own => (BenchOptions[])[own, own with { Release = release }])
+        : [[.. TransportsOf(part)]];
 
     private IEnumerable<BenchOptions> TransportsOf(RecordPart part)
     {

@@ -10,7 +10,7 @@ namespace ActorUdp.Workbench.Bench.Records;
 /// <param name="Results">Each transport and format in each part.</param>
 internal sealed record RecordReport(BenchOptions Options, IReadOnlyList<RecordResult> Results) : IBenchReport
 {
-    private IEnumerable<Subject> Rivals => Results.Select(r => r.Transport).Distinct().Where(s => s != Subject.AkkaUdp);
+    private IEnumerable<string> Rivals => Results.Where(r => !r.IsOwn).Select(r => r.Name).Distinct();
 
     public JsonObject ToJson() => new()
     {
@@ -23,10 +23,11 @@ internal sealed record RecordReport(BenchOptions Options, IReadOnlyList<RecordRe
     {
         var json = result.Figures.ToJson();
         json["part"] = result.Part.Name;
-        json["transport"] = NameOf(result.Transport);
+        json["transport"] = result.Name;
         json["format"] = result.Format;
-        json["ratios"] = new JsonObject(RatiosOf(result, r => r.Figures.Value));
-        json["cpuRatios"] = new JsonObject(RatiosOf(result, r => 1 / Median.Of(r.Figures.Processor)));
+        json["ratios"] = RatiosOf(result, f => f.Values, ratio => ratio.Value);
+        json["standardErrors"] = RatiosOf(result, f => f.Values, ratio => ratio.Error);
+        json["cpuRatios"] = RatiosOf(result, f => [.. f.Processor.Select(each => 1 / each)], ratio => ratio.Value);
         return json;
     }
 
@@ -34,24 +35,25 @@ internal sealed record RecordReport(BenchOptions Options, IReadOnlyList<RecordRe
     {
         if (Results.Count == 0)
             return;
-        Output.Line($"A record ({MessageFormat.RecordSize} bytes with Akka's default serializer) between two processes{(Options.TlsFolder is null ? "" : ", with TLS")}, in turn; medians of {Options.Runs} {(Options.Runs == 1 ? "run" : "runs")} of {Options.Time.TotalSeconds:0.##} s");
-        string[] rivals = [.. Rivals.Select(rival => $": {NameOf(rival)}")];
+        Output.Line($"A record ({MessageFormat.RecordSize} bytes with Akka's default serializer) between two processes{(Options.TlsFolder is null ? "" : ", with TLS")}, in turn; {Options.Runs} {(Options.Runs == 1 ? "run" : "runs")} of {Options.Time.TotalSeconds:0.##} s");
+        string[] rivals = [.. Rivals.Select(rival => $": {rival}")];
         foreach (var part in Results.GroupBy(r => r.Part))
         {
             ResultTable.Print(
-                [part.Key.Title, "format", "median", .. rivals, "CPU µs each", "thread", "collections: sender", "receiver", "paused ms: sender", "receiver"],
+                [part.Key.Title, "format", "mean", .. rivals, "CPU µs each", "thread", "collections: sender", "receiver", "paused ms: sender", "receiver"],
                 part.Select(ToRow));
         }
+        Output.Line("±: the standard error of a ratio");
         Output.Line("thread: µs for each on the transport's own thread, at the sender and the receiver; known only on Linux");
         Output.Line("collections: of generations 0, 1 and 2 in a run; those of 1 and 2 also count for the younger ones");
     }
 
     private string[] ToRow(RecordResult result) =>
     [
-        NameOf(result.Transport),
+        result.Name,
         result.Format ?? "its own",
-        $"{result.Figures.Value:#,0}",
-        .. Rivals.Select(rival => RatioTo(rival, result, r => r.Figures.Value) is { } ratio ? $"{ratio:0.00} ×" : ""),
+        $"{result.Figures.Values.Average():#,0}",
+        .. Rivals.Select(rival => $"{RatioTo(rival, result, f => f.Values)}"),
         $"{Median.Of(result.Figures.Processor):0.0}",
         result.Figures.TransportThread is (> 0 and var sender, var receiver) ? $"{sender:0.00} / {receiver:0.00}" : "",
         Collections(result.Figures.SenderCollector),
@@ -60,17 +62,17 @@ internal sealed record RecordReport(BenchOptions Options, IReadOnlyList<RecordRe
         $"{result.Figures.ReceiverCollector.Pause.TotalMilliseconds:#,0}",
     ];
 
-    private IEnumerable<KeyValuePair<string, JsonNode?>> RatiosOf(RecordResult result, Func<RecordResult, double> figure) =>
+    private JsonObject RatiosOf(RecordResult result, Func<SubjectFigures, IReadOnlyList<double>> runs, Func<Ratio, double?> number) => new(
         from rival in Rivals
-        let ratio = RatioTo(rival, result, figure)
+        let ratio = RatioTo(rival, result, runs)
         where ratio is not null
-        select KeyValuePair.Create<string, JsonNode?>(NameOf(rival), Math.Round(ratio.Value, 3));
+        select KeyValuePair.Create<string, JsonNode?>(rival, number(ratio.Value) is { } value ? Math.Round(value, 3) : null));
 
     /// <returns>The ratio of ActorUdp to another transport in the same part. Null: there is nothing to compare.</returns>
-    private double? RatioTo(Subject rival, RecordResult result, Func<RecordResult, double> figure) =>
-        result.Transport == Subject.AkkaUdp
-        && Results.FirstOrDefault(r => r.Part == result.Part && r.Transport == rival) is { } other
-            ? figure(result) / figure(other)
+    private Ratio? RatioTo(string rival, RecordResult result, Func<SubjectFigures, IReadOnlyList<double>> runs) =>
+        result.IsOwn && Results.FirstOrDefault(other => other.Part == result.Part && other.Name == rival
+            && (other.Figures.Release is null || other.Format == result.Format)) is { } found
+            ? Ratio.Of(runs(result.Figures), runs(found.Figures))
             : null;
 
     public static string NameOf(Subject transport) => transport switch
@@ -88,6 +90,12 @@ internal sealed record RecordReport(BenchOptions Options, IReadOnlyList<RecordRe
 internal sealed record RecordResult(RecordPart Part, SubjectFigures Figures)
 {
     public Subject Transport => Figures.Subject;
+
+    /// <summary>The transport's name, or the version of a release.</summary>
+    public string Name => Figures.Release?.Version ?? RecordReport.NameOf(Transport);
+
+    /// <summary>Whether it is what the others are compared with.</summary>
+    public bool IsOwn => Transport == Subject.AkkaUdp && Figures.Release is null;
 
     /// <summary>The name of the format. Null: that of Orleans.</summary>
     public string? Format => Figures.Format;

@@ -35,10 +35,12 @@ internal class RemoteSystem : IEnd
     private readonly RemotePath? _path;
     private readonly Socket? _occupied;
     private readonly ActivityListener? _spans;
+    private readonly bool _isRelease;
     private long _datagramsOverTcp;
 
     public RemoteSystem(BenchOptions options, NodePlace place)
     {
+        _isRelease = options.Release is not null;
         _path = options.Main switch { Subject.AkkaUdp => RemotePath.Udp, Subject.AkkaTcp => RemotePath.Tcp, _ => null };
         if (_path == RemotePath.Tcp)
         {
@@ -74,6 +76,8 @@ internal class RemoteSystem : IEnd
               log-dead-letters = off
               log-dead-letters-during-shutdown = off
               coordinated-shutdown.run-by-clr-shutdown-hook = off
+              # All nodes of a cluster end together, so none needs to leave.
+              coordinated-shutdown.run-by-actor-system-terminate = {{(isClustered ? "off" : "on")}}
               actor.provider = "{{provider}}"
               remote.dot-netty.tcp {
                 hostname = "{{place.Host}}"
@@ -132,7 +136,9 @@ internal class RemoteSystem : IEnd
     {
         if (_path is null)
             return OrderNumber.Problem;
-        var overTcp = NewDatagramsOverTcp();
+
+        // A release has other internals.
+        var overTcp = _isRelease ? 0 : NewDatagramsOverTcp();
         return FindStray() is { } stray ? $"messages to {stray.Address} took {stray.Path}, not {_path}"
             : _path == RemotePath.Udp && overTcp != 0 ? $"{overTcp} datagrams took TCP"
             : OrderNumber.Problem;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench.Rates;
 using ActorUdp.Workbench.Bench.Records;
@@ -29,38 +30,57 @@ internal static class RemoteVerb
         var peerRate = Verb.Number(
             "--peer-rate", $"With --peers: the records per second for each. Default: {PeerRate}.", "N", 1, 1 << 20);
         var pool = Verb.Number("--pool-threads", "With --peers: the node's thread pool starts so many threads.", "N", 1, 4_096);
+        var release = new Option<string?>("--vs-release")
+        {
+            Description = "Only compares the record's rates with those of a release, or of this version ('this'). "
+                + "The default of --format is then 'default'.",
+            HelpName = "VERSION",
+        };
         return new BenchVerb(
             "remote", "Compares messages between Akka actors over ActorUdp and over DotNetty. First a record with several serializers, also with "
                 + "Orleans: one way, through a shard region, and there and back. Then small Protobuf messages, also with Proto.Actor. "
                 + "Then the record's latency at fixed rates, in Akka's default format. "
-                + "Then byte arrays over UDP and TCP, also beside messages of 10 MB.",
+                + "Then byte arrays over UDP and TCP, also beside messages of 10 MB. "
+                + $"Latencies and --peers have {RemoteBench.LongRuns.Runs} runs of {RemoteBench.LongRuns.Time.TotalSeconds}s by default.",
             RemoteBench.Defaults, "--runs", "--seconds", "--warm-up", "--set", "--tls")
         {
-            formats, parts, traces, rates, plot, web, peers, peerRate, pool,
+            formats, parts, traces, rates, plot, web, peers, peerRate, pool, release,
         }.Runs(async session =>
         {
             if (session.Parsed.GetValue(web))
                 WebSettings.Apply();
+            var longRuns = session.Options with
+            {
+                Runs = session.Parsed.GetValue<int?>("--runs") ?? RemoteBench.LongRuns.Runs,
+                Time = session.Parsed.GetValue<TimeSpan?>("--seconds") ?? RemoteBench.LongRuns.Time,
+            };
             if (session.Parsed.GetValue(peers) is { } count)
             {
-                if (((Option[])[formats, parts, traces, rates, plot]).Any(other => session.Parsed.GetResult(other) is not null))
-                    throw new CommandException("--peers can't be used with --format, --part, --trace-every, --rate or --plot");
+                if (((Option[])[formats, parts, traces, rates, plot, release]).Any(other => session.Parsed.GetResult(other) is not null))
+                    throw new CommandException("--peers can't be used with --format, --part, --trace-every, --rate, --plot or --vs-release");
                 var exchange = new ExchangeBench(
                     count, session.Parsed.GetValue(peerRate) ?? PeerRate, session.Parsed.GetValue(pool) ?? 0);
-                return (await session.MeasureAsync(1, _ => exchange.RunAsync(session.Options, session.Cancelled))).ToJson();
+                return (await session.MeasureAsync(1, _ => exchange.RunAsync(longRuns, session.Cancelled))).ToJson();
             }
             (var someFormats, var someParts) = (session.Parsed.GetValue(formats), session.Parsed.GetValue(parts));
             var isAll = someFormats is null && someParts is null;
             var options = session.Options with { SampleEvery = session.Parsed.GetValue(traces) ?? 0 };
-            var bench = new RecordBench(
-                options, someFormats ?? MessageFormat.All, [.. RecordPart.All.Where(part => someParts?.Contains(part.Name) ?? true)]);
+            RecordPart[] chosen = [.. RecordPart.All.Where(part => someParts?.Contains(part.Name) ?? true)];
+            if (session.Parsed.GetValue(release) is { } version)
+            {
+                if (someParts?.Contains(Latency) == true || (session.Parsed.GetResult(rates) ?? session.Parsed.GetResult(plot)) is not null)
+                    throw new CommandException("--vs-release only compares rates, so it can't be used with --part latency, --rate or --plot");
+                return await CompareAsync(session, version, options, someFormats ?? [MessageFormat.Default], chosen);
+            }
+            var bench = new RecordBench(options, someFormats ?? MessageFormat.All, chosen);
             var result = await MeasureAsync(session, "measuring a record, runs", bench.Runs, bench.RunAsync).ConfigureAwait(false);
             var json = result.ToJson();
             if (someParts?.Contains(Latency) ?? isAll)
             {
                 var someRates = session.Parsed.GetValue(rates) ?? RateBench.UsualRates;
+                var paced = longRuns with { SampleEvery = options.SampleEvery };
                 var latency = await MeasureAsync(
-                    session, "measuring latency, runs", RateBench.RunsOf(options, someRates), run => RateBench.RunAsync(run, options, someRates))
+                    session, "measuring latency, runs", RateBench.RunsOf(paced, someRates), run => RateBench.RunAsync(run, paced, someRates))
                     .ConfigureAwait(false);
                 json[Latency] = latency.ToJson();
                 if (session.Parsed.GetValue(plot) is { } file)
@@ -69,12 +89,30 @@ internal static class RemoteVerb
             if (!isAll)
                 return json;
             var bytes = await MeasureAsync(
-                session, "measuring byte arrays, runs", RemoteBench.RunsOf(session.Options), run => RemoteBench.RunAsync(run, session.Options))
-                .ConfigureAwait(false);
+                session, "measuring byte arrays, runs", RemoteBench.RunsOf(session.Options, longRuns),
+                run => RemoteBench.RunAsync(run, session.Options, longRuns)).ConfigureAwait(false);
             var all = bytes.ToJson();
             (all["records"], all[Latency]) = (json["records"]!.DeepClone(), json[Latency]!.DeepClone());
             return all;
         });
+    }
+
+    private static async Task<JsonObject> CompareAsync(
+        BenchSession session, string version, BenchOptions options, IReadOnlyList<MessageFormat> formats, RecordPart[] parts)
+    {
+        var folder = Directory.CreateTempSubdirectory("actorudp-release-");
+        try
+        {
+            var release = await ReleaseProgram.CreateAsync(version, folder.FullName, session.Cancelled);
+            var bench = new RecordBench(options with { Release = release }, formats, parts);
+            if (bench.Runs == 0)
+                throw new CommandException("these parts have none of these formats; entities use default and messagepack");
+            return (await MeasureAsync(session, $"comparing with {release.Version}, runs", bench.Runs, bench.RunAsync)).ToJson();
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
     }
 
     private static Task<T> MeasureAsync<T>(BenchSession session, string title, int runs, Func<BenchRun, Task<T>> measure)

@@ -13,6 +13,9 @@ internal sealed class SubjectFigures(BenchOptions options, IReadOnlyList<RunFigu
     /// <inheritdoc cref="BenchOptions.Format"/>
     public string? Format => options.Format;
 
+    /// <inheritdoc cref="BenchOptions.Release"/>
+    public BenchRelease? Release => options.Release;
+
     /// <summary>The medians of the runs' percentiles. Null: no round trips were measured.</summary>
     public LatencyFigures? Latency { get; } =
         runs[0].Pings is null ? null : LatencyFigures.MedianOf([.. runs.Select(r => r.Pings!.Corrected)]);
@@ -62,6 +65,7 @@ internal sealed class SubjectFigures(BenchOptions options, IReadOnlyList<RunFigu
             Unit,
             Runs = Values,
             Median = Value,
+            Mean = Values.Average(),
             UncorrectedP99 = IsTime ? Median.Of(runs.Select(r => r.Pings!.Uncorrected.P99)) : (double?)null,
             Bulk = IsTime && Rates.Count > 0 ? new { Unit = "MB/s", Runs = Rates, Median = Median.Of(Rates) } : null,
             Cpu = new { Unit = "us/msg", Runs = Processor, Median = Median.Of(Processor) },
