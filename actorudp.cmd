@@ -12,6 +12,7 @@ where dotnet >nul 2>&1 || (
   exit /b 1
 )
 
+if /i "%~1"=="build" goto build
 if /i "%~1"=="test" goto test
 if /i "%~1"=="pack" goto pack
 if /i "%~1"=="release" goto release
@@ -54,25 +55,38 @@ for /f "usebackq delims=" %%l in ("%root%actorudp") do (
 )
 exit /b 0
 
+:build
+echo building everything, with analyzers; the first time takes a few minutes ... 1>&2
+call :dotnet build "%root%ActorUdp.sln"
+exit /b %errorlevel%
+
 rem Options are --all and those of dotnet test. Everything after the verb is passed on as it is, because single arguments end at an equals sign.
 :test
 set arguments=%*
 set arguments=%arguments: --all= -p:AllSpecs=true%
-set "results=%artifacts%\test-results"
-if exist "%results%" rmdir /s /q "%results%"
+set arguments=%arguments:*test=-nologo%
 echo building all specs; this takes a minute or two ... 1>&2
 call :dotnet build "%root%ActorUdp.sln" -p:RunAnalyzers=false || exit /b 1
+if not defined ACTORUDP_HANG_SECONDS set ACTORUDP_HANG_SECONDS=300
+set "target=%root%ActorUdp.sln"
+
+rem Runs the specs of the target with the arguments.
+:specs
+set "results=%artifacts%\test-results"
+if exist "%results%" rmdir /s /q "%results%"
+mkdir "%results%"
 set DOTNET_TieredPGO=0
 set DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 set DOTNET_TC_CallCountThreshold=3E8
 set DOTNET_EnableWriteXorExecute=0
-if not defined ACTORUDP_HANG_SECONDS set ACTORUDP_HANG_SECONDS=300
-echo running them; each project prints a line when it ends ... 1>&2
-dotnet test "%root%ActorUdp.sln" -c Release -nologo -v quiet --no-build "-p:SpecResults=%results%" %arguments:*test=%
+set DOTNET_CLI_UI_LANGUAGE=en
+echo running the specs; this can take a few minutes ... 1>&2
+dotnet test "%target%" -c Release -v quiet --no-build "-p:SpecResults=%results%" %arguments% >"%results%\output.txt"
 set status=%errorlevel%
-rem A run that was aborted, or failed without a failed spec, counts as a failure.
-powershell -NoProfile -Command "$t=$p=$f=0; $files=@(Get-ChildItem $env:results -Filter *.trx); foreach ($file in $files) { $c=([xml](Get-Content $file.FullName)).TestRun.ResultSummary.Counters; $t+=[int]$c.total; $p+=[int]$c.passed; $f+=[int]$c.failed }; if (($files | Select-String -List -SimpleMatch 'The active test run was aborted') -or ($env:status -ne 0 -and -not $f)) { $f++; $t++ }; '{0} passed, {1} failed, {2} skipped' -f $p, $f, ($t-$p-$f)"
-exit /b %status%
+findstr /v /r /c:"^Test run for " /c:"^VSTest version " /c:"^Starting test execution" /c:"^A total of " /c:"^No test matches " /c:"^Results File: " /c:"^$" "%results%\output.txt"
+rem A run has also failed if it was aborted, or has no spec at all.
+powershell -NoProfile -Command "$t=$p=$f=0; $files=@(Get-ChildItem $env:results -Filter *.trx); foreach ($file in $files) { $c=([xml](Get-Content $file.FullName)).TestRun.ResultSummary.Counters; $t+=[int]$c.total; $p+=[int]$c.passed; $f+=[int]$c.failed }; if (($files | Select-String -List -SimpleMatch 'The active test run was aborted') -or ($env:status -ne 0 -and -not $f)) { $f++; $t++ }; if (-not $t) { 'no spec matches the filter' }; '{0} passed, {1} failed, {2} skipped' -f $p, $f, ($t-$p-$f); exit [int]($f -or -not $p)"
+exit /b %errorlevel%
 
 rem Packages have an artifacts folder of their own, because their symbols contain no local paths.
 :pack
@@ -104,15 +118,12 @@ exit /b %errorlevel%
 rem Options are those of dotnet test.
 :compatibility
 set arguments=%*
-for /f "usebackq eol=# tokens=2" %%c in ("%root%Specs\Compatibility\releases.txt") do (
-  git -C "%root%." cat-file -e %%c 2>nul || (
-    echo skipped: this clone has no history ^(commit %%c^), and releases are built from it
-    exit /b 0
-  )
-)
+set arguments=%arguments:*compatibility=-nologo -p:CheckCompatibility=true%
 echo building this version and, the first time, each release; this takes a few minutes ... 1>&2
 call :dotnet build "%root%Specs\Compatibility" -p:RunAnalyzers=false || exit /b 1
-dotnet test "%root%Specs\Compatibility" -c Release -nologo -v quiet --no-build -p:CheckCompatibility=true --logger "console;verbosity=normal" %arguments:*compatibility=%
+if not defined ACTORUDP_HANG_SECONDS set ACTORUDP_HANG_SECONDS=1200
+set "target=%root%Specs\Compatibility"
+call :specs
 set status=%errorlevel%
 dotnet build-server shutdown --vbcscompiler >nul 2>&1
 exit /b %status%

@@ -1,4 +1,4 @@
-# README's two commands on each system, and all checks on Debian.
+# README's two commands on each system, and each part of .ci/run as a job of its own on Debian.
 name: README
 on:
   push:
@@ -27,9 +27,23 @@ jobs:
           global-json-file: global.json
       - run: ${{ matrix.command }} demo
       - run: ${{ matrix.command }} test
-  all-checks:
+  parts:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 5
+    outputs:
+      list: ${{ steps.list.outputs.list }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        run: echo "list=$(.ci/run --list | jq -cRn '[inputs]')" >>"$GITHUB_OUTPUT"
+  check:
+    needs: parts
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.parts.outputs.list) }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
     # The emulators are Debian's packages, and the lab creates network namespaces.
     container:
       image: debian:12
@@ -43,4 +57,10 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           global-json-file: global.json
-      - run: .ci/run
+      - uses: actions/cache@v4
+        if: contains(matrix.part, 'release')
+        with:
+          path: ~/.cache/actorudp/releases
+          key: ${{ matrix.part }}-${{ hashFiles('Specs/Compatibility/releases.txt', 'Specs/Compatibility/Program/**', 'Directory.*') }}
+          restore-keys: ${{ matrix.part }}-
+      - run: .ci/run ${{ matrix.part }}

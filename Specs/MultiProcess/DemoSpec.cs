@@ -6,6 +6,7 @@ namespace ActorUdp.Specs.MultiProcess;
 
 /// <summary>The demo verifies its steps itself. .ci/run also runs it without TLS.</summary>
 [Collection(Heavy.Name)]
+[Trait("Subject", "Tools")]
 public sealed class DemoSpec
 {
     [Fact]

@@ -5,6 +5,7 @@ using ActorUdp.Specs.MultiProcess.Support;
 namespace ActorUdp.Specs.MultiProcess;
 
 [Collection(Heavy.Name)]
+[Trait("Subject", "Tools")]
 public sealed class SoakSpec
 {
     /// <summary>

@@ -16,6 +16,7 @@ public sealed class LabFactAttribute : FactAttribute
 }
 
 /// <summary>The verb <c>lab</c> with a real network. Times aren't checked, because the machine may be busy.</summary>
+[Trait("Subject", "Tools")]
 public sealed class LabSpec
 {
     // Three times the rate of the shaper, because a delayed receiver reads the packets of a longer time at once. Without a
