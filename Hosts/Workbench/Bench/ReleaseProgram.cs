@@ -33,13 +33,12 @@ internal static class ReleaseProgram
 
     /// <summary>Builds the release if that hasn't been done, and creates the copy.</summary>
     /// <param name="version">A release, or <see cref="This"/>.</param>
-    /// <param name="folder">An empty folder for the copy.</param>
     /// <param name="cancelled">Ends the build.</param>
     /// <exception cref="CommandException">There is no such release, or it can't be built.</exception>
-    public static async Task<BenchRelease> CreateAsync(string version, string folder, CancellationToken cancelled)
+    public static async Task<BenchRelease> CreateAsync(string version, CancellationToken cancelled)
     {
         if (version == This || version == Version || version == $"{Version}-dev")
-            return new(Version, Own);
+            return new(Version, Own) { Name = This };
         try
         {
             var release = Release.All.FirstOrDefault(release => release.Version == version) ?? throw new CommandException(
@@ -49,7 +48,8 @@ internal static class ReleaseProgram
             await release.BuildAsync(() => Output.Note($"building release {version}; this takes a minute or two, once …"), cancelled);
 
             // Specs/precompile knows the program by the name of its folder.
-            folder = Path.Combine(folder, Path.GetFileNameWithoutExtension(Own), "release");
+            var artifacts = Path.Combine(Repository.Folder, "artifacts");
+            var folder = Path.Combine(artifacts, "bench", version, Path.GetFileNameWithoutExtension(Own), "release");
             BuiltFolder.Copy(AppContext.BaseDirectory, folder);
             foreach (var file in Directory.GetFiles(release.Packages, "*.nupkg"))
             {
@@ -58,7 +58,7 @@ internal static class ReleaseProgram
                     entry.ExtractToFile(Path.Combine(folder, entry.Name), overwrite: true);
             }
             if (IsPrecompiled)
-                new ToolCall(Path.Combine(Repository.Folder, "Specs", "precompile"), Path.Combine(Repository.Folder, "artifacts"), folder).Run();
+                new ToolCall(Path.Combine(Repository.Folder, "Specs", "precompile"), artifacts, folder).Run();
             return new(version, Path.Combine(folder, Path.GetFileName(Own)));
         }
         catch (ToolException e)
@@ -71,4 +71,8 @@ internal static class ReleaseProgram
 /// <summary>A version that this one is compared with.</summary>
 /// <param name="Version">Its number.</param>
 /// <param name="Program">The assembly that runs its nodes.</param>
-internal sealed record BenchRelease(string Version, string Program);
+internal sealed record BenchRelease(string Version, string Program)
+{
+    /// <summary>Its name in results.</summary>
+    public string Name { get; init; } = Version;
+}

@@ -92,7 +92,7 @@ internal sealed record RecordResult(RecordPart Part, SubjectFigures Figures)
     public Subject Transport => Figures.Subject;
 
     /// <summary>The transport's name, or the version of a release.</summary>
-    public string Name => Figures.Release?.Version ?? RecordReport.NameOf(Transport);
+    public string Name => Figures.Release?.Name ?? RecordReport.NameOf(Transport);
 
     /// <summary>Whether it is what the others are compared with.</summary>
     public bool IsOwn => Transport == Subject.AkkaUdp && Figures.Release is null;

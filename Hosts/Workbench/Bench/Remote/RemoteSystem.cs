@@ -65,7 +65,7 @@ internal class RemoteSystem : IEnd
         }
 
         // Akka applies the same certificate and rules to both transports.
-        var certificate = NodeFolder.ReadForTls(options.TlsFolder);
+        var certificate = options.TlsFolder is null ? null : NodeFolder.ReadForTls(options.TlsFolder);
         var config = ConfigurationFactory.ParseString($$"""
             {{(_path is null ? "" : options.Settings)}}
             {{(_spans is null ? "" : "actor-udp.traces = on")}}

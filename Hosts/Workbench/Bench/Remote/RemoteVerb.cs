@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json.Nodes;
 using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench.Rates;
 using ActorUdp.Workbench.Bench.Records;
@@ -69,8 +68,15 @@ internal static class RemoteVerb
             if (session.Parsed.GetValue(release) is { } version)
             {
                 if (someParts?.Contains(Latency) == true || (session.Parsed.GetResult(rates) ?? session.Parsed.GetResult(plot)) is not null)
-                    throw new CommandException("--vs-release only compares rates, so it can't be used with --part latency, --rate or --plot");
-                return await CompareAsync(session, version, options, someFormats ?? [MessageFormat.Default], chosen);
+                {
+                    throw new CommandException(
+                        "--vs-release only compares rates, so it can't be used with --part latency, --rate or --plot", ExitCode.Usage);
+                }
+                var rival = await ReleaseProgram.CreateAsync(version, session.Cancelled);
+                var both = new RecordBench(options with { Release = rival }, someFormats ?? [MessageFormat.Default], chosen);
+                if (both.Runs == 0)
+                    throw new CommandException("these parts have none of these formats; entities use default and messagepack", ExitCode.Usage);
+                return (await MeasureAsync(session, $"comparing with {rival.Name}, runs", both.Runs, both.RunAsync)).ToJson();
             }
             var bench = new RecordBench(options, someFormats ?? MessageFormat.All, chosen);
             var result = await MeasureAsync(session, "measuring a record, runs", bench.Runs, bench.RunAsync).ConfigureAwait(false);
@@ -95,24 +101,6 @@ internal static class RemoteVerb
             (all["records"], all[Latency]) = (json["records"]!.DeepClone(), json[Latency]!.DeepClone());
             return all;
         });
-    }
-
-    private static async Task<JsonObject> CompareAsync(
-        BenchSession session, string version, BenchOptions options, IReadOnlyList<MessageFormat> formats, RecordPart[] parts)
-    {
-        var folder = Directory.CreateTempSubdirectory("actorudp-release-");
-        try
-        {
-            var release = await ReleaseProgram.CreateAsync(version, folder.FullName, session.Cancelled);
-            var bench = new RecordBench(options with { Release = release }, formats, parts);
-            if (bench.Runs == 0)
-                throw new CommandException("these parts have none of these formats; entities use default and messagepack");
-            return (await MeasureAsync(session, $"comparing with {release.Version}, runs", bench.Runs, bench.RunAsync)).ToJson();
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
     }
 
     private static Task<T> MeasureAsync<T>(BenchSession session, string title, int runs, Func<BenchRun, Task<T>> measure)
