@@ -85,7 +85,7 @@ dotnet test "%target%" -c Release -v quiet --no-build "-p:SpecResults=%results%"
 set status=%errorlevel%
 findstr /v /r /c:"^Test run for " /c:"^VSTest version " /c:"^Starting test execution" /c:"^A total of " /c:"^No test matches " /c:"^Results File: " /c:"^$" "%results%\output.txt"
 rem A run has also failed if it was aborted, or has no spec at all.
-powershell -NoProfile -Command "$t=$p=$f=0; $files=@(Get-ChildItem $env:results -Filter *.trx); foreach ($file in $files) { $c=([xml](Get-Content $file.FullName)).TestRun.ResultSummary.Counters; $t+=[int]$c.total; $p+=[int]$c.passed; $f+=[int]$c.failed }; if (($files | Select-String -List -SimpleMatch 'The active test run was aborted') -or ($env:status -ne 0 -and -not $f)) { $f++; $t++ }; if (-not $t) { 'no spec matches the filter' }; '{0} passed, {1} failed, {2} skipped' -f $p, $f, ($t-$p-$f); exit [int]($f -or -not $p)"
+powershell -NoProfile -Command "if ($env:arguments -match ' (--list-tests|-t)( |$)') { exit $env:status }; $t=$p=$f=0; $files=@(Get-ChildItem $env:results -Filter *.trx); foreach ($file in $files) { $c=([xml](Get-Content $file.FullName)).TestRun.ResultSummary.Counters; $t+=[int]$c.total; $p+=[int]$c.passed; $f+=[int]$c.failed }; if (($files | Select-String -List -SimpleMatch 'The active test run was aborted') -or ($env:status -ne 0 -and -not $f)) { $f++; $t++ }; if (-not $t) { 'no spec has run; check the filter' }; '{0} passed, {1} failed, {2} skipped' -f $p, $f, ($t-$p-$f); exit [int]($f -or -not $p)"
 exit /b %errorlevel%
 
 rem Packages have an artifacts folder of their own, because their symbols contain no local paths.
