@@ -37,7 +37,10 @@ public class FastFailoverSpec
                 var second = await StartAsync(NodesProcess.Of(other), "second", $"seed={oldest.Address}");
                 var third = await StartAsync(NodesProcess.Of(crashing), "third", $"seed={oldest.Address}");
                 (var old, var current) = crashing == release ? (third, second) : (second, third);
-                await Eventually.Holds(() => ConnectionsAt(idle) == 2, () => $"{crashing} lacks an idle connection.");
+                await Eventually.Holds(
+                    () => ConnectionsAt(idle) == 2,
+                    () => $"{crashing} has {ConnectionsAt(idle)} idle connections instead of 2. The logs:\n"
+                        + string.Join("\n\n", process.Errors, second.Process.Errors, third.Process.Errors));
 
                 step = "when a trace crosses the versions";
                 AssertKept(await current.DoAsync("trace", old.Address), await old.DoAsync("trace", current.Address));

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Hosting;
 using ActorUdp.Remote;
@@ -81,9 +80,10 @@ internal sealed class ClusterNode : INode
 
     public static async Task<ClusterNode> StartAsync(NodeOptions options)
     {
+        var port = options.Port == 0 ? Ports.Reserve() : options.Port;
+
         // A node without the UDP port uses TCP.
-        var occupied = options.UsesTcp ? OccupyUdp() : null;
-        var port = (occupied?.LocalEndPoint as IPEndPoint)?.Port ?? options.Port;
+        var occupied = options.UsesTcp ? Ports.Bind(SocketType.Dgram, port) : null;
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddHealthChecks();
         builder.Services.AddAkka("shop", akka => akka
@@ -190,26 +190,6 @@ internal sealed class ClusterNode : INode
         else
         {
             await cluster.JoinAsync(Akka.Actor.Address.Parse(seed)).Happens("the node joins the cluster");
-        }
-    }
-
-    /// <summary>Takes a UDP port. The TCP port with the same number is free.</summary>
-    private static Socket OccupyUdp()
-    {
-        while (true)
-        {
-            var udp = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-            udp.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-            using var tcp = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-            try
-            {
-                tcp.Bind(udp.LocalEndPoint!);
-                return udp;
-            }
-            catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
-            {
-                udp.Dispose();
-            }
         }
     }
 }
