@@ -48,7 +48,7 @@ public sealed record RemotePeerStatus(Address Address, RemotePath Path)
     /// <param name="system">The actor system.</param>
     public static IReadOnlyList<RemotePeerStatus> Of(ActorSystem system) =>
         UdpRemoting.Of(system) is { } remoting
-            ? [.. remoting.Peers.Select(peer => peer.Status)]
+            ? [.. remoting.Peers.Where(peer => !peer.IsBypassed).Select(peer => peer.Status)]
             : [];
 
     /// <inheritdoc/>

@@ -12,7 +12,7 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
 {
     // The last connection of each dialer, until it has ended and all its messages are delivered. A dialer that gives up a
     // connection begins another one without closing it.
-    private readonly ConcurrentDictionary<(ulong Host, PeerAddress Peer, ulong Uid), InboundPeer> _latest = new();
+    private readonly ConcurrentDictionary<(ulong Series, PeerAddress Peer, ulong Uid), InboundPeer> _latest = new();
 
     public UdpRemoting Remoting => remoting;
 
@@ -43,6 +43,12 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
     public UdpSettings Defaults =>
         field ??= RemoteDefaults.Create(remoting.System.Settings.Config, Section, remoting.DefaultAddress);
 
+    public IReadOnlyList<PeerAddress> Addresses => field ??=
+    [
+        .. remoting.Addresses.Prepend(remoting.DefaultAddress)
+            .Select(address => AkkaAddresses.TryToPeer(address, out var name) ? name : Core.LocalAddress).Distinct(),
+    ];
+
     public IEnumerable<PeerAddress> PlainPeers => remoting.Peers.Where(peer => peer.Snapshot.IsPlain).Select(peer => peer.Name);
 
     public int BusyPeers => remoting.Liveness.CountBusy();
@@ -60,6 +66,9 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
     public ulong UidFrom(ulong random) => new AkkaUid(AddressUidExtension.Uid(remoting.System)).Extend(random);
 
     public bool WasRemoved(PeerAddress peer, ulong uid) => remoting.Quarantines.Removed.Contains(peer, AkkaUid.In(uid));
+
+    public bool IsMember(PeerAddress peer, ulong uid) => remoting.Cluster?.Members.Any(member =>
+        member.Uid == AkkaUid.In(uid) && AkkaAddresses.TryToPeer(member.Address, out var name) && name == peer) == true;
 
     public void Attach(TransportCore core)
     {
@@ -83,8 +92,14 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
         var peer = (InboundPeer?)link.RemotingState;
         if (peer is null)
         {
-            link.RemotingState = peer = new InboundPeer(remoting, link, _latest.GetValueOrDefault(DialerOf(link)));
-            _latest[DialerOf(link)] = peer;
+            // The first message of a connection can arrive after those of its successor.
+            var latest = _latest.GetValueOrDefault(DialerOf(link));
+            var isLatest = latest is null || latest.Link.AcceptedAt <= link.AcceptedAt;
+            link.RemotingState = peer = new InboundPeer(remoting, link, isLatest ? latest : null);
+            if (isLatest)
+                _latest[DialerOf(link)] = peer;
+            if (Core.Peers.Find(link.Peer)?.Connection.RemoteUid == link.Connection.Peer.Uid)
+                peer.Claimant?.OnDialed();
             foreach (var known in remoting.Peers.At(link.Peer))
                 known.Post(static (node, now) => node.OnInbound(now));
         }
@@ -124,8 +139,9 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
     }
 
     /// <summary>
-    /// The dialer of a connection. The host is part of it, because others may claim to be the same incarnation.
+    /// The connections that replace each other. Dialers of version 1 don't name them, so their host stands for the series. The UID
+    /// isn't enough, because others may claim it.
     /// </summary>
-    private static (ulong Host, PeerAddress Peer, ulong Uid) DialerOf(InboundLink link) =>
-        (link.Machine, link.Peer, link.Connection.Peer.Uid);
+    private static (ulong Series, PeerAddress Peer, ulong Uid) DialerOf(InboundLink link) =>
+        (link.Connection.Peer.Series is not 0 and var series ? series : link.Machine, link.Peer, link.Connection.Peer.Uid);
 }

@@ -70,6 +70,14 @@ public sealed partial class SimulatedNetwork
     }
 
     /// <summary>
+    /// Puts nodes behind a new NAT, also after they restart. They reach each other directly. <see cref="HealAll"/> doesn't
+    /// remove it.
+    /// </summary>
+    /// <param name="names">The names of the nodes. They may be created later.</param>
+    /// <exception cref="ArgumentException">A name can't be used as a host name, or its node is already behind a NAT.</exception>
+    public SimulatedNat CreateNat(params string[] names) => Hide(names, translates: true);
+
+    /// <summary>
     /// Ends all black holes, partitions and isolations. Other conditions, such as loss and delay, remain until
     /// <c>Everywhere().Reset()</c>.
     /// </summary>
@@ -110,6 +118,19 @@ public sealed partial class SimulatedNetwork
 
     /// <summary>A firewall rejects what one node sends to another, until <see cref="HealAll"/>.</summary>
     internal void Reject(string from, string to) => _fabric.Reject(Known(from), Known(to));
+
+    /// <summary>Like <see cref="CreateNat"/>, but the nodes keep their addresses.</summary>
+    internal SimulatedNat CreateFirewall(params string[] names) => Hide(names, translates: false);
+
+    /// <summary>Lets the name server return the address of a node for a host name. Null: the name has its own address again.</summary>
+    internal void PointName(string hostName, string? node) => _fabric.PointName(hostName, node is null ? null : Known(node));
+
+    private SimulatedNat Hide(string[] names, bool translates)
+    {
+        ArgumentNullException.ThrowIfNull(names);
+        Array.ForEach(names, ThrowIfBadName);
+        return new(_fabric, _fabric.Hide([.. names.Select(_fabric.HostOf)], translates));
+    }
 
     private (SimulatedHost One, SimulatedHost Other) Two(string one, string other)
     {

@@ -163,6 +163,9 @@ public sealed record PeerAddress
         return address is not null;
     }
 
+    /// <summary>Whether this is a result of <see cref="TryParseReceived"/>, perhaps in another spelling.</summary>
+    internal bool IsSameAs(PeerAddress received) => this == received || (TryParseReceived(HostAndPort, out var own) && own == received);
+
     /// <summary><c>udp://host:port</c>, <c>unix:/path</c>, or the URL of a gateway.</summary>
     public override string ToString() => UnixPath is null && WebSocketUri is null ? SchemePrefix + HostAndPort : HostAndPort;
 

@@ -46,6 +46,10 @@ internal sealed class ClusterFeatures(UdpRemoting remoting) : IClusterFeatures
         }
     }
 
+    public bool Reserves(PeerAddress name) => Members.Select(member => member.Address)
+        .Concat(_seeds?.Others ?? []).Concat(_cluster?.Settings.SeedNodes ?? [])
+        .Any(address => address.Port == name.Port && AkkaAddresses.TryToPeer(address, out var other) && other == name);
+
     public IReadOnlyList<MemberView> Describe()
     {
         if (_cluster is not { IsTerminated: false, State: var state, SelfUniqueAddress: var self })

@@ -76,6 +76,9 @@ internal readonly record struct Rejection(UnsentReason Reason, string Text, Exce
     public static readonly Rejection AskerEnded =
         new(UnsentReason.NoAnswer, "the process that has asked can't be reached") { IsKnown = true };
 
+    public static readonly Rejection OtherProcess =
+        new(UnsentReason.NoAnswer, "the connection of its process has ended, and another process has its address");
+
     public static readonly Rejection TooLarge =
         new(UnsentReason.MessageTooLarge,
             "it exceeds the node's actor-udp.maximum-message-size, or its path or type is too long");

@@ -15,6 +15,9 @@ internal interface IClusterFeatures
     /// <summary>Why connections with seed nodes are refused. Null if none is, or if this node has joined a cluster.</summary>
     string? JoinProblem { get; }
 
+    /// <summary>Whether an address is that of a member or a seed node. Only dialing it finds that node.</summary>
+    bool Reserves(PeerAddress name);
+
     /// <summary>All members, for operators.</summary>
     IReadOnlyList<MemberView> Describe();
 

@@ -18,7 +18,9 @@ internal sealed class LifecycleEvents : MinimalActorRef
     private readonly LogLevel _logLevel;
     private readonly ConditionalWeakTable<RemotingLifecycleEvent, object?> _own = [];
     private readonly Lock _lock = new();
-    private readonly HashSet<Address> _associated = [];
+
+    // For each address, who is connected: the claimants whose flows are in use, and null for the process that was dialed.
+    private readonly Dictionary<Address, HashSet<Claimant?>> _associated = [];
     private readonly List<RemotingLifecycleEvent> _postponed = [];
     private int _quarantines;
     private volatile bool _hasEnded;
@@ -65,14 +67,21 @@ internal sealed class LifecycleEvents : MinimalActorRef
     }
 
     /// <summary>Publishes the event that Akka publishes when a connection begins or ends, unless nothing has changed.</summary>
-    public void Announce(Address node, bool isAssociated)
+    public void Announce(RemotePeer peer, bool isAssociated)
     {
         lock (_lock)
         {
-            if (isAssociated && _associated.Add(node))
-                Publish(new AssociatedEvent(_remoting.DefaultAddress, node, inbound: false));
-            else if (!isAssociated && _associated.Remove(node))
-                Publish(new DisassociatedEvent(_remoting.DefaultAddress, node, inbound: false));
+            if (_associated.TryGetValue(peer.Address, out var connected))
+            {
+                _ = isAssociated ? connected.Add(peer.Claimant) : connected.Remove(peer.Claimant);
+                if (connected.Count == 0)
+                    Disassociate(peer.Address);
+            }
+            else if (isAssociated)
+            {
+                _associated[peer.Address] = [peer.Claimant];
+                Publish(new AssociatedEvent(_remoting.DefaultAddress, peer.Address, inbound: false));
+            }
         }
     }
 
@@ -91,13 +100,19 @@ internal sealed class LifecycleEvents : MinimalActorRef
     {
         lock (_lock)
         {
-            Array.ForEach([.. _associated], (Address node) => Announce(node, isAssociated: false));
+            Array.ForEach<Address>([.. _associated.Keys], Disassociate);
             EnqueuePostponed();
             _hasEnded = true;
         }
         var start = Stopwatch.GetTimestamp();
         _queue.Flush(_remoting.Provider.RemoteSettings.ShutdownTimeout);
         (_isTooLate, Waited) = (true, Stopwatch.GetElapsedTime(start));
+    }
+
+    private void Disassociate(Address node)
+    {
+        if (_associated.Remove(node))
+            Publish(new DisassociatedEvent(_remoting.DefaultAddress, node, inbound: false));
     }
 
     // In a simulated network, subscribers run at once, and may cause more events.

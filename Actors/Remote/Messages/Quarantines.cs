@@ -30,14 +30,25 @@ internal sealed class Quarantines(UdpRemoting remoting)
         foreach (var peer in uid.IsKnown ? peers : [])
         {
             remoting.Log.Error("{Node} is quarantined: {Reason}.", peer.Address, reason);
-            remoting.Quarantine(peer.Address, uid.Value);
+
+            // The address and the UID of a claimant may be those of another process.
+            if (peer.Claimant is { Alias: var alias })
+                Block(alias, uid);
+            else
+                remoting.Quarantine(peer.Address, uid.Value);
         }
     }
 
     /// <summary>Ends the connections with a process, and accepts no others.</summary>
     public void Block(Address address, AkkaUid uid)
     {
-        if (AkkaAddresses.TryToPeer(address, out var peer) && _blocked.Add(peer, uid))
+        if (AkkaAddresses.TryToPeer(address, out var peer))
+            Block(peer, uid);
+    }
+
+    private void Block(PeerAddress peer, AkkaUid uid)
+    {
+        if (_blocked.Add(peer, uid))
             remoting.Core.Peers.DropRefused(peer);
     }
 }

@@ -34,6 +34,7 @@ internal sealed class InboundPeer
     {
         Remoting = remoting;
         Link = link;
+        Claimant = remoting.Claimants.Of(link);
         _lanes = new InboundLane?[ChannelIds.FirstOrdinary + link.Connection.Peer.OrdinaryLanes];
         _publish = Publish;
         link.Connection.IsPaused = channel => _lanes[channel] is { Queue.IsFull: true };
@@ -48,7 +49,12 @@ internal sealed class InboundPeer
 
     /// <summary>The connection whose messages this thread delivers. References in them are attributed to it.</summary>
     [field: ThreadStatic]
-    public static Introducer? Introducing { get; set; }
+    public static InboundPeer? Delivering { get; set; }
+
+    public static Introducer? Introducing => Delivering?.Link.Introducer;
+
+    /// <summary>The dialer's process; null if messages never use its flow.</summary>
+    public Claimant? Claimant { get; }
 
     public UdpRemoting Remoting { get; }
 

@@ -63,6 +63,9 @@ internal sealed class TemporaryParent(UdpRemoting remoting, ActorPath path, Enve
     /// <summary>The process of a caller whose question arrives now.</summary>
     public Asker Asker => asker ?? new(0, remoting.Core.Clock.Now.Value);
 
+    /// <summary>The process that has sent the path, if it claims the address in it.</summary>
+    public Claimant? Claimant { get; } = InboundPeer.Delivering?.Claimant is { } from && from.Claims(path.Address) ? from : null;
+
     public Address LocalAddress { get; } = remoting.DefaultAddress;
 
     /// <summary>Its node; null if nothing was sent to it yet.</summary>

@@ -32,7 +32,14 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
     /// </summary>
     public IEnumerable<RemotePeer> Candidates => _peers.Except(_dialer.Others);
 
-    public bool IsExpected => Array.Exists(_peers, peer => peer.Backlog.IsUsed);
+    public bool IsExpected => Router.IsSearching
+        || Array.Exists(_peers, peer => peer.Backlog.IsUsed || peer.StandIn is not null || peer.Client is { HasWatches: true });
+
+    public bool IsUsed => _peers is [_, ..];
+
+    public long NextTimeout => Router.NextTimeout;
+
+    public ClaimRouter Router { get; } = new(remoting, link);
 
     /// <summary>Whether messages for the node aren't confirmed yet.</summary>
     public bool IsAwaited => Array.Exists(_peers, peer => peer.IsHolding) || !link.Connection.IsDrained;
@@ -92,7 +99,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
             return;
         _plain = system;
         link.Introductions.OnResting();
-        Array.ForEach(_peers, peer => remoting.Events.Announce(peer.Address, isAssociated: false));
+        Array.ForEach(_peers, peer => remoting.Events.Announce(peer, isAssociated: false));
         remoting.Log.Info("{Node} doesn't use ActorUdp. Messages to it use Akka.Remote.", system);
     }
 
@@ -107,6 +114,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
     /// <summary>A system has connected to Akka's own remoting.</summary>
     public void OnAssociated(Address system, MonotonicNanos now)
     {
+        CheckPassive();
         _dialer = (system, Array.FindAll(_peers, peer => peer.Address.System != system.System));
         if (!Candidates.Any())
             link.Route.Fire(RouteInput.SecondPathFailed, now);
@@ -141,6 +149,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
                 continue;
             peer.Snapshot = peer.Snapshot with { HeldAt = since };
             link.Route.OnMessageWaits(new(since));
+            CheckPassive();
         }
     }
 
@@ -149,9 +158,12 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
         var more = false;
         if (!remoting.HasTcp && link.Connection.State == OutboundState.BackingOff && link.Waits.Unavailable is { IsRefusal: true })
             OnVacant(now);
+        Router.OnTurn(work, now);
         foreach (var peer in _peers)
         {
             var backlog = peer.Backlog;
+            if (peer.Client is null)
+                Router.Route(peer, now);
             Publish(peer);
             if (backlog.Move(link.Route.State))
             {
@@ -173,6 +185,9 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
                 peer.Snapshot = peer.Snapshot with { RefusesSystemMessages = refuses };
             backlog.RenewOutdated();
             backlog.HasSentSystemMessage = backlog.HasSentSystemMessage && !link.Connection.IsDrained;
+            if (!peer.IsHolding)
+                backlog.Claims.Remove(static _ => true);
+            peer.Client?.OnTurn(link, now);
         }
         return more;
     }
@@ -227,6 +242,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
         var why = link.Core.IsShuttingDown ? Rejection.ShuttingDown
             : refusal is null ? (Rejection?)null
             : new(UnsentReason.NoAnswer, refusal);
+        Router.Resume(all: true);
         foreach (var peer in _peers)
         {
             peer.Snapshot = peer.Snapshot with { State = RouteState.Asked, Terms = ConnectionTerms.None, EndPoint = null };
@@ -261,7 +277,14 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
             Incarnation = isOther ? new Incarnation(peer, terms.Uid, terms.Features) { Lifetime = LifetimeOf(peer) } : known.Incarnation,
         };
         if (state.Responds() && !known.IsConnected)
-            peer.Report.OnConnected(usesUdp: !link.Route.UsesSecondPath);
+            peer.Report.OnConnected(usesUdp: !link.Route.UsesSecondPath && !link.UsesTcp);
+    }
+
+    /// <summary>A system that is connected to Akka's own remoting is asked at once. It may have no open port.</summary>
+    private void CheckPassive()
+    {
+        if (link.Route.State == RouteState.Asked && Array.Exists(_peers, peer => peer.IsHolding && remoting.Passive.Reaches(peer)))
+            link.Route.CheckSoon();
     }
 
     private void OnVacant(MonotonicNanos at) => Array.ForEach(_peers, peer => peer.Vacancy.OnAllPaths = at.Value);
@@ -319,7 +342,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
     private bool TryRetire(RemotePeer peer)
     {
         // First, because another sender may connect to the address as soon as the peer is closed.
-        if (LastProcessOf(peer) is { } last)
+        if (peer.Claimant is null && LastProcessOf(peer) is { } last)
             remoting.Peers.Remember(peer.Address, last);
         if (peer.Backlog.IsUsed || !peer.Forwarded.TryClose())
             return false;

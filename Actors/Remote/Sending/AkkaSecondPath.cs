@@ -25,12 +25,15 @@ internal sealed class AkkaSecondPath(
     private string? _question;
     private MonotonicNanos _askedAt;
 
+    // Whether the open question uses the node's own connection, so that the answer says nothing about its port.
+    private bool _isPassive;
+
     // Since when an answer over TCP is missing, although the port hasn't refused the connection. Null: none is expected.
     private long? _expectedSince;
 
     public override RouteFacts Facts => Node is not { Peers: [_, ..] } node ? default : new()
     {
-        AllowsSecondPath = node.IsAwaited && remoting.HasTcp,
+        AllowsSecondPath = (node.IsAwaited || node.Router.IsSearching) && remoting.HasTcp && !Link.Peer.IsUnadvertised,
         PausedUntil = remoting.Departed.PausedUntil(Link.Peer),
         IsRefused = Link.Waits.Unavailable?.IsRefusal == true && !MayAnswer,
         IsUnknown = Link.Connection.RemoteUid == 0,
@@ -55,6 +58,13 @@ internal sealed class AkkaSecondPath(
     public override void Try()
     {
         var (isSettling, began) = (Link.Route.State == RouteState.Settling, Core.Clock.Now);
+        if (Link.Route.IsUndecided && !isSettling && Node.Candidates.Where(remoting.Passive.Reaches).ToArray() is [_, ..] connected)
+        {
+            // Like the check of the port, it reports its result in a later turn.
+            var wasOpen = _question is not null;
+            Link.Post(now => AskPassively(connected, wasOpen, now));
+            return;
+        }
 
         // A node that has left a question open may require TLS.
         Action<string>? mismatch = _question is null ? null : problem => Link.Post(now => OnTlsFailed(problem, now));
@@ -65,6 +75,16 @@ internal sealed class AkkaSecondPath(
 
     protected override void OnProbed(bool responds) =>
         Array.ForEach(Node.Peers, peer => peer.Report.OnProbed(responds, HasSmallMtu));
+
+    private void AskPassively(RemotePeer[] peers, bool wasOpen, MonotonicNanos now)
+    {
+        if (!wasOpen || _expectedSince is null)
+            _expectedSince = now.Value;
+        if (wasOpen)
+            Link.Turn.Routing.OnMissing(Link.Connection, isRefused: false, now);
+        if (!Link.IsRemoved && Link.Route.State != RouteState.Plain)
+            Ask(peers, isPassive: true);
+    }
 
     private void OnAccepted(MonotonicNanos now)
     {
@@ -91,7 +111,7 @@ internal sealed class AkkaSecondPath(
 
         // While messages use Akka's remoting, an answer wouldn't follow all of them.
         if (result.Runs && Link.Route.State != RouteState.Plain)
-            Ask();
+            Ask(Node.Candidates, isPassive: false);
     }
 
     private void OnTlsFailed(string problem, MonotonicNanos now)
@@ -111,15 +131,15 @@ internal sealed class AkkaSecondPath(
             : await PortCheck.RunAsync(remoting, Link.Peer, () => Link.Post(OnAccepted), mismatch).ConfigureAwait(false);
     }
 
-    private void Ask()
+    private void Ask(IEnumerable<RemotePeer> peers, bool isPassive)
     {
         Forget();
         questions[_question = $"{Core.NewId()}"] = this;
-        _askedAt = Core.Clock.Now;
+        (_askedAt, _isPassive) = (Core.Clock.Now, isPassive);
 
         // While Akka doesn't connect to a node, its dead letters answer that no actor exists there. The system guardian exists at
         // each node, so the answer about it shows who answers.
-        foreach (var peer in Node.Candidates)
+        foreach (var peer in peers)
         {
             using var behindMessages = peer.PlainLock.EnterScope();
             var guardian = UdpActorRef.At(remoting, peer.Address, RemotingInternals.Guardian);
@@ -132,7 +152,13 @@ internal sealed class AkkaSecondPath(
     {
         if (question != _question)
             return;
-        if (actor.Name == Supervisor && exists)
+        if (actor.Name == Supervisor && exists && _isPassive)
+        {
+            Forget();
+            remoting.Passive.OnTransportFound(actor.Address);
+            Try();
+        }
+        else if (actor.Name == Supervisor && exists)
         {
             Forget();
             Problem = null;

@@ -22,6 +22,8 @@ internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<Ou
     // Why no other object takes the messages after this one is closed.
     private Rejection? _refusal;
 
+    public WaitingClaims Claims { get; } = new();
+
     /// <summary>How many system messages wait.</summary>
     public int SystemMessages { get; private set; }
 
@@ -87,6 +89,40 @@ internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<Ou
         }
     }
 
+    /// <summary>Takes the records for some processes out, for another peer. Barriers are dropped, because they belong to a link.</summary>
+    /// <param name="includes">Selects the processes. Null stands for records that only name the address.</param>
+    public List<Held<OutboundRecord>> Take(Func<Claimant?, bool> includes)
+    {
+        var records = Remove(held => includes(held.Message.Claimant));
+        Claims.Remove(includes);
+        foreach (var held in records)
+        {
+            OnLeft(held.Message, isSent: held.Message.Kind != RecordKind.Barrier);
+            _limits.Release(held.Message);
+
+            // Gates open in the order of their numbers, so the other peer gives it a new one.
+            if (held.Message is { Kind: not RecordKind.Barrier, Checkpoint: { IsQueued: false } checkpoint })
+                checkpoint.Number = 0;
+        }
+        return [.. records.Where(held => held.Message.Kind != RecordKind.Barrier)
+            .Select(held => held with { Lane = held.Message.HomeOf(held.Lane) })];
+    }
+
+    /// <summary>Lets all lanes wait until <see cref="ResumeAll"/>.</summary>
+    public void PauseAll()
+    {
+        for (var lane = 0; lane < remoting.Core.Protocol.ChannelCount; lane++)
+            Pause(lane);
+    }
+
+    /// <summary>Ends the pause, and puts records of <see cref="Take"/> before all others.</summary>
+    public void ResumeAll(List<Held<OutboundRecord>> first)
+    {
+        first.ForEach(held => _limits.TryReserve(held.Message, isForced: true));
+        for (var lane = 0; lane < remoting.Core.Protocol.ChannelCount; lane++)
+            Resume(lane, first.FindAll(held => held.Lane == lane));
+    }
+
     /// <summary>Makes dead letters of the waiting messages.</summary>
     /// <param name="why">The reason.</param>
     /// <param name="includesSystem">Whether to give up system messages, too.</param>
@@ -113,8 +149,14 @@ internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<Ou
 
     protected override long SizeOf(in OutboundRecord message) => message.Size;
 
-    protected override void OnArrived(in OutboundRecord message)
+    protected override void OnArrived(in Held<OutboundRecord> held)
     {
+        var message = held.Message;
+        if (peer.Client is { } client)
+            client.OnMessage(message.Message);
+        else
+            Claims.Add(message.Claimant, held.Lane, held.Since);
+
         // In the order of arrival, because gates open in the order of their numbers.
         if (message is { Kind: not RecordKind.Barrier, Checkpoint: { Number: 0 } checkpoint })
             checkpoint.Number = remoting.Peers.NextCheckpoint();
@@ -128,6 +170,12 @@ internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<Ou
     protected override bool TryQueue(in Held<OutboundRecord> held)
     {
         var (record, known) = (held.Message, peer.Snapshot);
+        if (WayOf(record) is not ClaimWay.Address and var way)
+            return way == ClaimWay.Nowhere && Drop(held, Rejection.OtherProcess);
+
+        // A process that stands in for the address has no callers with such names.
+        if (peer.Claimant is not null && record.Claimant is null && Asker.Of(record.Message, record.Recipient) is not null)
+            return Drop(held, Rejection.AskerEnded);
         if (Asker.Of(record.Message, record.Recipient) is { } asker
             && known.Reader?.Lifetime.Admits(asker, held.Since) is not true and var isAdmitted)
         {
@@ -166,6 +214,11 @@ internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<Ou
     protected override void SendPlain(in Held<OutboundRecord> held)
     {
         var record = held.Message;
+        if (WayOf(record) != ClaimWay.Address)
+        {
+            Drop(held, Rejection.OtherProcess);
+            return;
+        }
         if (Asker.Of(record.Message, record.Recipient) is { } asker
             && !peer.Vacancy.AdmitsPlain(asker, held.Since, remoting.Patience.Gate))
         {
@@ -200,6 +253,10 @@ internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<Ou
 
         bool IsOutdated(Held<OutboundRecord> held) => held.Message.Reader is { } reader && reader.Uid != current.Uid;
     }
+
+    private ClaimWay WayOf(in OutboundRecord record) => record.Claimant is { } claimant && peer.Claimant is null
+        ? AkkaNode.Of(peer.Snapshot.Link!).Router.WayOf(peer, claimant)
+        : ClaimWay.Address;
 
     private OutboundRecord EncodeAgain(in OutboundRecord record) =>
         remoting.Encoder.Encode(

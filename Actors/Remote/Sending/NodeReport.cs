@@ -32,7 +32,7 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
     {
         (_hasTlsFailed, _isQuarantinedThere) = (false, false);
         peer.Snapshot = peer.Snapshot with { IsSilent = false, HeldAt = PeerSnapshot.Never };
-        remoting.Events.Announce(Address, isAssociated: true);
+        remoting.Events.Announce(peer, isAssociated: true);
         if (usesUdp)
             remoting.Log.Info("Messages to {Node} use UDP.", Address);
     }
@@ -50,18 +50,19 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
             case ConnectionEventKind.Unreachable when peer.Snapshot is { IsSilent: false, IsConnected: true } && node.IsAwaited:
                 peer.Snapshot = peer.Snapshot with { IsSilent = true };
                 remoting.Log.Warning(ReasonText.OfSilence(Address.ToString(), remoting.Core.Settings.GiveUpTimeout));
-                remoting.Events.Announce(Address, isAssociated: false);
+                remoting.Events.Announce(peer, isAssociated: false);
                 break;
             case ConnectionEventKind.Unreachable or ConnectionEventKind.Restarted:
             case ConnectionEventKind.ClosedByPeer or ConnectionEventKind.Closed:
-                remoting.Events.Announce(Address, isAssociated: false);
+                remoting.Events.Announce(peer, isAssociated: false);
                 break;
             case ConnectionEventKind.TlsFailed:
                 // The transport has logged it. It remains the reason until a connection exists.
                 _hasTlsFailed = true;
                 break;
             case ConnectionEventKind.Rejected
-                when happened.Reject == RejectReason.Refused && happened.Text != OutboundConnection.BlockedHere && !_isQuarantinedThere:
+                when happened.Reject == RejectReason.Refused && happened.Text != OutboundConnection.BlockedHere && !_isQuarantinedThere
+                    && (peer.Claimant is null || remoting.Cluster?.Reserves(peer.Name) != true):
                 _isQuarantinedThere = true;
                 if (remoting.TestLinks?.Find(peer.Name) is { } link)
                     link.Hear(PublishQuarantine);

@@ -47,6 +47,9 @@ internal readonly struct OutboundRecord
 
     public bool IsSystemMessage => IsSystem && HasMessage;
 
+    /// <summary>The process that the record is for; null if its recipient only names an address.</summary>
+    public Claimant? Claimant => Checkpoint?.Claimant ?? Recipient?.Claimant;
+
     /// <summary>The length of recipient, sender and type in bytes.</summary>
     public int PartsLength =>
         HasMessage ? Recipient.Encoded.Bytes.Length + (SenderPath?.Bytes.Length ?? 0) + Type.Bytes.Length : 0;
@@ -56,6 +59,9 @@ internal readonly struct OutboundRecord
     /// </summary>
     public long Size => Overhead + (Choice?.Size ?? Payload?.Length ?? 0) + (Compressed?.Length ?? 0)
         + (Message is byte[]? 0 : 2L * (Payload?.Length ?? 0));
+
+    /// <summary>Its lane at another peer, where nothing has moved to a side lane.</summary>
+    public int HomeOf(int lane) => HasMessage ? Recipient.ChannelFor(Message) : lane;
 
     /// <summary>The same record in the format that was chosen for it.</summary>
     public OutboundRecord With(in SerializedMessage chosen) =>
@@ -86,6 +92,9 @@ internal sealed class Checkpoint
 
     /// <summary>For a barrier: the lane of its first part, which the second one waits for.</summary>
     public int Lane { get; init; }
+
+    /// <summary>That of the message's recipient. Its markers and gates go where the message goes.</summary>
+    public Claimant? Claimant { get; init; }
 
     /// <summary>Whether the first part was queued on a connection.</summary>
     public bool IsQueued => Volatile.Read(ref _epoch) != 0;

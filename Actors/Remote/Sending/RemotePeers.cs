@@ -11,9 +11,10 @@ internal sealed class RemotePeers(UdpRemoting remoting) : IReadOnlyCollection<Re
 
     private readonly ConcurrentDictionary<Address, RemotePeer> _peers = new();
     private readonly ConcurrentDictionary<Address, LastProcess> _remembered = new();
+    private readonly ConcurrentDictionary<RemotePeer, bool> _flows = new();
     private ulong _checkpoints;
 
-    public int Count => _peers.Count;
+    public int Count => _peers.Count + _flows.Count;
 
     public WaitingMemory Memory { get; } = new();
 
@@ -43,8 +44,23 @@ internal sealed class RemotePeers(UdpRemoting remoting) : IReadOnlyCollection<Re
         return peer;
     }
 
+    /// <summary>Creates a peer that reaches a process over its flow. Only that process leads to it, and not its address.</summary>
+    public RemotePeer AddFlow(Address address, Claimant claimant)
+    {
+        var peer = new RemotePeer(remoting, address, claimant.Connection?.Introducer, claimant);
+        _flows[peer] = true;
+        peer.Dial();
+        return peer;
+    }
+
     /// <summary>Removes a retired peer.</summary>
-    public void Remove(RemotePeer peer) => _peers.TryRemove(new(peer.Address, peer));
+    public void Remove(RemotePeer peer)
+    {
+        if (_flows.TryRemove(peer, out _))
+            peer.Client!.OnRetired();
+        else
+            _peers.TryRemove(new(peer.Address, peer));
+    }
 
     /// <summary>Keeps the process of a peer that retires, because actors may still have answers for its callers.</summary>
     public void Remember(Address address, LastProcess process)
@@ -62,7 +78,7 @@ internal sealed class RemotePeers(UdpRemoting remoting) : IReadOnlyCollection<Re
     /// </summary>
     public ulong NextCheckpoint() => Interlocked.Increment(ref _checkpoints);
 
-    public IEnumerator<RemotePeer> GetEnumerator() => _peers.Values.GetEnumerator();
+    public IEnumerator<RemotePeer> GetEnumerator() => _peers.Values.Concat(_flows.Keys).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 }

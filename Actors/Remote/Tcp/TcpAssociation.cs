@@ -18,8 +18,6 @@ internal sealed class TcpAssociation(
     TcpTransport owner, Address remote, NetworkStream network, TcpHandshake? handshake, ByteString? first)
     : AssociationHandle(owner.Address, remote), IPeerStream
 {
-    // Above this, Akka keeps the messages and tries again.
-    private const long MaximumUnsent = 16 << 20;
     private const int BatchSize = 64 << 10;
     private const long RenewalIntervalMilliseconds = 2_000;
 
@@ -43,7 +41,7 @@ internal sealed class TcpAssociation(
 
     public override bool Write(ByteString payload)
     {
-        if (Volatile.Read(ref _unsentBytes) > MaximumUnsent)
+        if (Volatile.Read(ref _unsentBytes) > owner.MaximumUnsent)
             return false;
         Interlocked.Add(ref _unsentBytes, payload.Length);
         return _unsent.Writer.TryWrite((payload.Length, payload));

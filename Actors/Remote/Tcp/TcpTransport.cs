@@ -38,6 +38,9 @@ internal sealed class TcpTransport : Transport, IDisposable
 
     public Address Address { get; private set; } = null!;
 
+    /// <summary>The bytes that may wait in a connection. Above that, Akka keeps the messages, and serializes them again.</summary>
+    public long MaximumUnsent => _remoting.Core?.Settings.OverflowQueue ?? RemoteDefaults.Settings.OverflowQueue;
+
     public TimeSpan FlushTimeout => _remoting.Provider.RemoteSettings.FlushWait;
 
     public override bool IsResponsibleFor(Address remote) => true;

@@ -47,7 +47,7 @@ internal sealed class TestLink(UdpRemoting remoting, PeerAddress name, bool hadC
         {
             if (reason == DisassociateInfo.Quarantined)
                 remoting.Events.Publish(new ThisActorSystemQuarantinedEvent(remoting.DefaultAddress, peer.Address));
-            remoting.Events.Announce(peer.Address, isAssociated: false);
+            remoting.Events.Announce(peer, isAssociated: false);
         }
         Change(() => _isAssociated = false);
     }
@@ -115,7 +115,7 @@ internal sealed class TestLink(UdpRemoting remoting, PeerAddress name, bool hadC
         _isAssociated = true;
         Volatile.Write(ref _gatedUntil, long.MinValue);
         foreach (var peer in remoting.Peers.At(name).Where(peer => peer.Snapshot.IsConnected))
-            remoting.Events.Announce(peer.Address, isAssociated: true);
+            remoting.Events.Announce(peer, isAssociated: true);
     }
 
     /// <summary>The bytes that DotNetty would send, so that a throttle takes as long with each format.</summary>

@@ -21,6 +21,8 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
     private readonly Lock _lock = new();
     private readonly Dictionary<string, SimulatedHost> _byName = new(StringComparer.OrdinalIgnoreCase);
     private readonly Dictionary<IPAddress, SimulatedHost> _byAddress = [];
+    private readonly Dictionary<string, SimulatedHost> _pointed = new(StringComparer.OrdinalIgnoreCase);
+    private readonly Dictionary<IPAddress, FlowTable> _nats = [];
     private readonly Dictionary<(SimulatedHost From, SimulatedHost To), DirectedLink> _links = [];
 
     // The links with datagrams in transit, by their next arrival. An entry with another time is stale.
@@ -64,6 +66,45 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
             return _byName.GetValueOrDefault(name);
     }
 
+    /// <summary>The answer of the name server.</summary>
+    public SimulatedHost? Resolve(string name)
+    {
+        lock (_lock)
+            return _pointed.GetValueOrDefault(name) ?? _byName.GetValueOrDefault(name);
+    }
+
+    public void PointName(string name, SimulatedHost? host)
+    {
+        lock (_lock)
+        {
+            if (host is null)
+                _pointed.Remove(name);
+            else
+                _pointed[name] = host;
+        }
+    }
+
+    /// <summary>Puts hosts behind a new NAT, or behind a stateful firewall.</summary>
+    public FlowTable Hide(SimulatedHost[] names, bool translates)
+    {
+        lock (_lock)
+        {
+            if (Array.Find(names, host => host.Flows is not null) is { } hidden)
+                throw new ArgumentException($"'{hidden.Name}' is already behind a NAT; a node can only be behind one.", nameof(names));
+            var number = _nats.Count + 1;
+            var address = new IPAddress([100, 64, (byte)(number >> 8), (byte)number]);
+            var flows = _nats[address] = new FlowTable(translates ? address : null);
+            Array.ForEach(names, host => host.Flows = flows);
+            return flows;
+        }
+    }
+
+    public void Change(FlowTable flows, Action<FlowTable> change)
+    {
+        lock (_lock)
+            change(flows);
+    }
+
     /// <summary>Returns the host with a name, and creates it if necessary. The first host has the address 10.0.0.1.</summary>
     public SimulatedHost HostOf(string name)
     {
@@ -98,6 +139,12 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
         {
             if (IPAddress.IsLoopback(to.Address))
                 to = new IPEndPoint(sender.Host.Address, to.Port);
+            var from = sender.LocalEndPoint;
+            if (_nats.Count > 0 && !TryTranslate(sender.Host, ref from, ref to))
+            {
+                Trace.Add(clock(), sender.Name, to.ToString(), datagram, DatagramFate.CutOff);
+                return;
+            }
             if (!_byAddress.TryGetValue(to.Address, out var host))
             {
                 Interlocked.Increment(ref _unroutable);
@@ -105,7 +152,7 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
                 return;
             }
             if (!LinkOf(sender.Host, host).Rejects)
-                Carry(LinkOf(sender.Host, host), datagram, new Flight(sender, to, IsRefusal: false));
+                Carry(LinkOf(sender.Host, host), datagram, new Flight(sender, to, IsRefusal: false) { From = from == sender.LocalEndPoint ? null : from });
             else if (sender.Remote is not null)
                 Carry(LinkOf(sender.Host, sender.Host), [], new Flight(sender, sender.LocalEndPoint, IsRefusal: true));
         }
@@ -209,6 +256,21 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
             return LinkOf(from, to).Link.Counters;
     }
 
+    /// <summary>Passes a datagram through the NATs of its sender and its receiver. Returns false if one drops it.</summary>
+    private bool TryTranslate(SimulatedHost sender, ref IPEndPoint from, ref IPEndPoint to)
+    {
+        var target = _byAddress.TryGetValue(to.Address, out var host) ? host.Flows : _nats.GetValueOrDefault(to.Address);
+        if (host is not null && target == sender.Flows)
+            return true;
+        if ((sender.Flows is { } own ? own.Leave(from, to) : from) is not { } source
+            || (target is null ? to : target.Enter(source, to)) is not { } destination)
+        {
+            return false;
+        }
+        (from, to) = (source, destination);
+        return true;
+    }
+
     private DirectedLink? Earliest()
     {
         for (; _busy.TryPeek(out var link, out var entry); _busy.Dequeue())
@@ -271,7 +333,7 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
         lock (_lock)
         {
             var host = _byAddress[flight.To.Address];
-            socket = host.Find(flight.To.Port, flight.Sender.LocalEndPoint);
+            socket = host.Find(flight.To.Port, flight.From ?? flight.Sender.LocalEndPoint);
             Trace.Add(clock(), flight.Sender.Name, NameOf(flight.To), datagram, socket is null ? DatagramFate.Refused : DatagramFate.Delivered);
             if (socket is null && flight.Sender.Remote is not null)
             {
@@ -281,7 +343,7 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
         }
         if (socket is null)
             return;
-        socket.Receive(datagram, flight.Sender.Address);
+        socket.Receive(datagram, flight.From?.Serialize() ?? flight.Sender.Address);
         if (!_touched.Contains(socket))
             _touched.Add(socket);
     }

@@ -41,7 +41,7 @@ internal sealed class HostNetwork(Fabric fabric, SimulatedHost host) : IDatagram
     public Task<IPAddress[]> Resolve(string name)
     {
         var itself = name.Equals("localhost", StringComparison.OrdinalIgnoreCase);
-        var found = itself ? host : fabric.FindHost(name);
+        var found = itself ? host : fabric.Resolve(name);
         return found is not null
             ? Task.FromResult<IPAddress[]>([found.Address])
             : Task.FromException<IPAddress[]>(new SocketException((int)SocketError.HostNotFound));

@@ -24,6 +24,9 @@ internal sealed class SimulatedHost(int index, string name, IPAddress address)
     /// <summary>Whether the host is disconnected from all others, including hosts that are created later.</summary>
     public bool IsIsolated { get; set; }
 
+    /// <summary>The NAT or firewall in front of the host; null if there is none.</summary>
+    public FlowTable? Flows { get; set; }
+
     /// <summary>Reserves a port for a socket. 0: any free port.</summary>
     /// <exception cref="SocketException">The port is taken, or there is no free one.</exception>
     public IPEndPoint Take(int port, SimulatedSocket socket)

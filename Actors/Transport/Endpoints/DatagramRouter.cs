@@ -23,6 +23,9 @@ internal sealed class DatagramRouter(TransportCore core, IDatagramSocket socket,
     /// <summary>Completed when the network says that nobody listens at the other end of a connected socket.</summary>
     public TaskCompletionSource? Refused { get; init; }
 
+    /// <summary>Whether the owner only keeps the socket in reserve. Its errors then say nothing about the current address.</summary>
+    public bool IsSpare { get; set; }
+
     public void OnDatagram(ReadOnlySpan<byte> datagram, SocketAddress source, ReceiveBuffer? memory)
     {
         core.Counters.Received(datagram.Length);
@@ -38,7 +41,7 @@ internal sealed class DatagramRouter(TransportCore core, IDatagramSocket socket,
             if (link is not null)
                 Hand(link, datagram, source, memory);
             else if (header.Type == PacketType.Retry && core.Handshakes.Probes.TryGetValue(header.ConnectionId, out var probe))
-                probe.TrySetResult();
+                verdict = OnProbeAnswered(datagram, probe);
             else
                 verdict = Answer(datagram, header, source);
         }
@@ -60,7 +63,7 @@ internal sealed class DatagramRouter(TransportCore core, IDatagramSocket socket,
         if (error is not (SocketError.ConnectionRefused or SocketError.ConnectionReset))
             return;
         Refused?.TrySetResult();
-        if (owner is not null)
+        if (owner is not null && !IsSpare)
         {
             owner.PortClosedAt = core.Clock.Now;
             owner.OnRefused();
@@ -68,6 +71,14 @@ internal sealed class DatagramRouter(TransportCore core, IDatagramSocket socket,
     }
 
     public void OnStopped(Exception cause) => stopped(cause);
+
+    private static Verdict OnProbeAnswered(ReadOnlySpan<byte> datagram, TaskCompletionSource<ulong> probe)
+    {
+        var verdict = Datagram.Open(datagram, out _, out var body);
+        if (verdict == Verdict.Ok && (verdict = RetryMessage.Read(body, out var retry)) == Verdict.Ok)
+            probe.TrySetResult(retry.Uid);
+        return verdict;
+    }
 
     // The connection processes the datagram later and counts its own verdict.
     private void Hand(EndpointLink link, ReadOnlySpan<byte> datagram, SocketAddress source, ReceiveBuffer? memory)

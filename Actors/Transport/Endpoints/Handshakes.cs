@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using System.Text;
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
 using ActorUdp.Sockets;
@@ -12,6 +13,7 @@ internal sealed class Handshakes
 {
     private readonly TransportCore _core;
     private readonly LocalIdentity _identity;
+    private readonly byte[] _secret = RandomNumberGenerator.GetBytes(Cookie.KeySize);
 
     /// <param name="core">The transport, whose ports are bound.</param>
     /// <param name="advertise">Whether peers can dial its address.</param>
@@ -21,6 +23,7 @@ internal sealed class Handshakes
         _core = core;
         _identity = new(core.Uid, settings.ClusterId, core.NodeName, advertise ? local : "")
         {
+            Address = core.Remoting?.Addresses[0].HostAndPort ?? (advertise ? local : ""),
             ApplicationVersion = (uint)settings.ApplicationVersion,
             Features = Features.Always | (core.Remoting?.FeaturesWith(settings) ?? Features.None),
         };
@@ -39,7 +42,10 @@ internal sealed class Handshakes
             tls!.Accept(path.ToString()!, Link.Wake))
         {
             AllowsRenewal = tls?.Keys is not null,
-            Refuses = dialer => core.Peers.Refuses(InboundLink.NameOf(dialer, dialer.ConnectionId), dialer.Uid),
+            Refuses = dialer => core.Peers.Refuses(InboundLink.NameOf(dialer, dialer.ConnectionId), dialer.Uid)
+                || (AliasOf(dialer) is { } alias && core.Peers.Refuses(alias, dialer.Uid)),
+            HasAddress = wanted => PeerAddress.TryParseReceived(wanted, out var name)
+                && (core.Remoting?.Addresses ?? [core.LocalAddress]).Any(own => own.IsSameAs(name)),
             WasRemoved = dialer => core.Remoting?.WasRemoved(InboundLink.NameOf(dialer, dialer.ConnectionId), dialer.Uid) == true,
             FindOtherAddress = dialed => AdvertisedAddress.IsOwn(core, dialed) ? null : local,
         };
@@ -51,8 +57,18 @@ internal sealed class Handshakes
     /// <summary>Wakes the listener actor, and queues the datagrams of TLS handshakes for it.</summary>
     public EndpointLink Link { get; }
 
-    /// <summary>The probes of <see cref="SecondPath"/> that wait for their answer, by connection ID.</summary>
-    public ConcurrentDictionary<ulong, TaskCompletionSource> Probes { get; } = new();
+    /// <summary>The probes of <see cref="SecondPath"/> that wait for the UID in their answer, by connection ID.</summary>
+    public ConcurrentDictionary<ulong, TaskCompletionSource<ulong>> Probes { get; } = new();
+
+    /// <summary>
+    /// A name for the process of a dialer, under which a link reaches it over its own flow. Others can learn a UID, but not the
+    /// series, so they can't get the same name.
+    /// </summary>
+    /// <returns>Null if the dialer only has version 1, advertises no address, or uses a flow of this node.</returns>
+    public PeerAddress? AliasOf(HelloInfo dialer) =>
+        _core.Remoting is not null && dialer is { Series: not 0, IsOverFlow: false, AdvertisedAddress.Length: > 0 }
+            ? PeerAddress.Unadvertised(SecretNumber($"alias {dialer.Uid} {dialer.Series} {dialer.AdvertisedAddress}"))
+            : null;
 
     /// <summary>Creates a connection, which dials later.</summary>
     /// <param name="peer">The peer.</param>
@@ -65,14 +81,24 @@ internal sealed class Handshakes
         var isUnix = path is null ? peer.UnixPath is not null : path.Source.Family == AddressFamily.Unix;
         var isWebSocket = path is null ? peer.NeedsConnection : path.Socket is StreamSocket { IsWebSocket: true };
         var isReachable = !isWebSocket && isUnix == (_core.LocalAddress.UnixPath is not null);
-        var identity = isReachable ? _identity : _identity with { AdvertisedAddress = "" };
-        var dialed = peer.IsUnadvertised || isWebSocket ? "" : peer.HostAndPort;
+
+        // The rules for names apply to the address that an alias stands for.
+        var name = peer.IsUnadvertised && _core.Peers.DialersAt(peer) is [var dialer, ..] ? dialer.Peer : peer;
+        var identity = _identity with
+        {
+            AdvertisedAddress = isReachable ? _identity.AdvertisedAddress : "",
+            SeriesWith = uid => SecretNumber($"series {uid} {name}"),
+        };
+        var dialed = name.IsUnadvertised || isWebSocket ? "" : name.HostAndPort;
         OutboundTls? tls = _core.Tls is { DialsTls: true } context ? new(() =>
-            context.Dial(peer, () => sender?.Wake()), dialed) : null;
+            context.Dial(name, () => sender?.Wake()), dialed) : null;
         return new(_core.Protocol, identity, _core.Connections.NewId, _core.NewId(), _core.Clock.Now, tls)
         {
-            Refuses = uid => _core.Peers.Refuses(peer, uid),
+            Refuses = uid => _core.Peers.Refuses(peer, uid) || _core.Peers.Refuses(name, uid),
             Owner = sender?.Owner,
         };
     }
+
+    /// <summary>Always the same for a text, not 0, and unknown to other processes.</summary>
+    private ulong SecretNumber(string text) => BitConverter.ToUInt64(HMACSHA256.HashData(_secret, Encoding.UTF8.GetBytes(text))) | 1;
 }

@@ -25,6 +25,9 @@ internal interface IRemoting
     /// </summary>
     long WaitingBytes { get; }
 
+    /// <summary>The hosts and ports of the actor system's addresses, that of the default address first.</summary>
+    IReadOnlyList<PeerAddress> Addresses { get; }
+
     /// <summary>The nodes that don't use this transport. Akka's own remoting carries their messages.</summary>
     IEnumerable<PeerAddress> PlainPeers { get; }
 
@@ -58,6 +61,9 @@ internal interface IRemoting
     /// <summary>Whether an incarnation was a member of this node's cluster, and was removed. Thread-safe.</summary>
     bool WasRemoved(PeerAddress peer, ulong uid);
 
+    /// <summary>Whether a member of the cluster has an address and a UID. Thread-safe.</summary>
+    bool IsMember(PeerAddress peer, ulong uid);
+
     /// <summary>The transport is about to start. Nothing else is called earlier.</summary>
     void Attach(TransportCore core);
 
@@ -89,6 +95,12 @@ internal interface IRemoteNode
 {
     /// <summary>Whether messages wait, or their dead letters.</summary>
     bool IsExpected { get; }
+
+    /// <summary>Whether Akka's messages use the link. Any thread.</summary>
+    bool IsUsed { get; }
+
+    /// <summary>When the node needs a turn although nothing has happened, or <see cref="Deadline.Never"/>.</summary>
+    long NextTimeout { get; }
 
     /// <inheritdoc cref="ISender.Collect"/>
     void Collect(MonotonicNanos now);

@@ -26,6 +26,8 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
         Introducer = new Introducer(Host, Peer, core);
         Path = path;
         IsWebSocket = path.Socket is StreamSocket { IsWebSocket: true };
+        Alias = IsWebSocket || Peer.IsUnadvertised ? null : core.Handshakes.AliasOf(connection.Peer);
+
         // An encrypted Welcome is a part of the handshake.
         _welcomeRequest = connection.Peer.IsEncrypted ? null : path;
         Decoder = NewDecoder();
@@ -36,6 +38,9 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
 
     /// <summary>Owned by the receiver actor.</summary>
     public MessageDecoder Decoder { get; }
+
+    /// <inheritdoc cref="Handshakes.AliasOf"/>
+    public PeerAddress? Alias { get; }
 
     /// <summary>The thumbprint of the peer's certificate; empty if it has sent none; null without TLS.</summary>
     public string? Certificate { get; init; }

@@ -199,7 +199,7 @@ internal sealed class Listener(TransportCore core) : UntypedActor
             {
                 _log.Warning(
                     "{Count} nodes advertise the same address {Address}, for example those at {First} and {Second}. "
-                        + "Messages to it reach only one of them. "
+                        + "Messages that only name this address reach only one of them. "
                     + "Set {Setting} differently on each node.",
                     nodes.Length,
                     links.Key,

@@ -44,7 +44,10 @@ internal sealed class PeerEventTranslator(PeerLink link)
                 link.Core.Counters.Count(happened.Reject);
                 Publish(new PeerRejected(Peer, happened.Reject, happened.Text));
                 var rejection = TextOf(happened);
-                if (happened.Reject == RejectReason.TlsMismatch)
+
+                // A client that can't be dialed may claim any address. Then no message waits for long.
+                if (happened.Reject == RejectReason.TlsMismatch
+                    || (happened.Reject == RejectReason.WrongAddress && link.Node is not null && link.Core.Peers.DialersAt(Peer) is []))
                 {
                     WarnOnce(happened.Text, "{Problem} Messages wait, and the next attempt follows soon.", rejection + ".");
                 }

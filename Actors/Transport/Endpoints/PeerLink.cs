@@ -172,7 +172,7 @@ internal sealed class PeerLink : EndpointLink
         Wake();
     }
 
-    /// <summary>Flushes and closes the connection. The task completes when the link is removed.</summary>
+    /// <summary>Flushes and closes the connection. The task completes when the link is removed, and its events are published.</summary>
     public Task Close(CloseReason reason)
     {
         Turn.Close(reason);
@@ -231,7 +231,6 @@ internal sealed class PeerLink : EndpointLink
         Introductions.End();
         SecondPath.OnRemoved();
         Waits.OnRemoved(why);
-        _removed.TrySetResult();
         try
         {
             // Another thread may have queued a message meanwhile.
@@ -246,6 +245,9 @@ internal sealed class PeerLink : EndpointLink
 
         // The application may have requested the peer meanwhile, and then no limit applies.
         Node?.OnRemoved(isRefused && (!IsRequested || Peer.IsUnadvertised) ? why.Message : null, Core.Clock.Now);
+
+        // Behind the reports of undelivered messages.
+        Core.Events.RunAlways(_removed.SetResult);
     }
 
     private bool TryGather(int channel, SendResult result) =>

@@ -34,18 +34,25 @@ internal static class PeerLocation
     }
 
     /// <summary>
-    /// Where the node is that has connected last and advertises a peer's address; null if there is none. Name servers return the old address of a
+    /// Where the process is that has connected last and advertises a peer's address; null if there is none. Name servers return the old address of a
     /// restarted node for a while, and with Akka's own remoting it gets its answers nevertheless. Whoever can connect to a node of Akka is trusted
     /// anyway. The users of channels aren't.
     /// </summary>
-    public static IPAddress? ClaimedBy(PeerLink link) =>
-        link.Core.Remoting is null ? null : HostsOf(link.Core.Peers.DialersAt(link.Peer)).FirstOrDefault();
+    public static Hint? HintFor(PeerLink link) => link.Core.Remoting is not { } remoting ? null : link.Core.Peers.DialersAt(link.Peer)
+        .Where(dialer => dialer.Path.Source is not NamedAddress)
+
+        // With an alias, Akka's messages can use the flow of the process instead. Those to a member never do.
+        .Where(dialer => dialer.Connection.Peer.Series == 0 || link.Node?.IsUsed != true || remoting.IsMember(link.Peer, dialer.Connection.Peer.Uid))
+        .Select(dialer => new Hint(HostOf(dialer), dialer.Connection.Peer.Uid))
+        .FirstOrDefault();
 
     private static IEnumerable<IPAddress> HostsOf(IEnumerable<InboundLink> dialers) => dialers
         .Where(dialer => dialer.Path.Source is not NamedAddress)
         .OrderByDescending(dialer => dialer.AcceptedAt)
-        .Select(dialer => ArrivalPath.EndPointOf(dialer.Path.Source).Address)
-        .Select(address => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address);
+        .Select(HostOf);
+
+    private static IPAddress HostOf(InboundLink dialer) =>
+        ArrivalPath.EndPointOf(dialer.Path.Source).Address is var address && address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
 
     /// <summary>Whether a peer is on this machine. The system sends to an address of this machine from the same address.</summary>
     public static bool IsSameMachine(IPEndPoint remote, IPEndPoint local) =>

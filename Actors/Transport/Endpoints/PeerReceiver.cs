@@ -38,7 +38,12 @@ internal sealed class PeerReceiver(InboundLink link) : EndpointActor(link, Endpo
         _link.Decoder.BeginTurn();
         Deliver(connection);
         var more = Receive(connection, now);
-        _link.Path = (ArrivalPath)connection.ValidatedPath!;
+        if (!ReferenceEquals(_link.Path, connection.ValidatedPath))
+        {
+            // Messages over the dialer's flow follow it.
+            _link.Path = (ArrivalPath)connection.ValidatedPath!;
+            Core.Peers.Find(_link.Alias ?? _link.Peer)?.Wake();
+        }
         _link.Introducer.BytesReceived = connection.BytesReceived;
         _link.OnReceiveCompleted();
         if (connection.NextTimeout is { } due && due <= now)

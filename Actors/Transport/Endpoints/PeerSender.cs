@@ -39,6 +39,9 @@ internal sealed class PeerSender : EndpointActor, ISender
 
     bool IPeerUse.IsExpected => _link.Node?.IsExpected == true;
 
+    bool IPeerUse.IsOnlyWay => _link is { IsRequested: true, Node.IsUsed: true, Peer.IsUnadvertised: false, Waits.Unavailable.IsRefusal: false }
+        && Array.TrueForAll(Core.Peers.DialersAt(_link.Peer), dialer => dialer.Connection.Peer.IsOverFlow);
+
     bool IPeerUse.IsAwaited => _link.Waits.IsAwaited;
 
     private Refusal? Problem => _link.SecondPath.Problem ?? _socket.Problem;
@@ -74,7 +77,10 @@ internal sealed class PeerSender : EndpointActor, ISender
         while (!(isLong = IsLong(taken, now)) && _link.Inbox.TryNext(out var datagram, out var path))
         {
             taken++;
-            Core.Counters.Count(connection.OnDatagram(new(datagram, now, isFromPeer: _socket.IsFromPeer(path))));
+            var verdict = connection.OnDatagram(new(datagram, now, isFromPeer: _socket.IsFromPeer(path)));
+            Core.Counters.Count(verdict);
+            if (verdict == Verdict.Ok)
+                _socket.OnAnswered(path);
         }
         if (taken > 0 && TransportMetrics.RecordsRtt && now.Value - _rttRecordedAt >= MonotonicNanos.PerSecond
             && connection.Stats.Rtt is { Ticks: > 0 } rtt)
@@ -105,7 +111,8 @@ internal sealed class PeerSender : EndpointActor, ISender
 
         // While datagrams wait for the socket's send buffer, nothing else can be sent.
         var isHeldBack = _train.IsHeldBack && !connection.IsMuted;
-        _link.Deadline.Move(isHeldBack ? _retry.Next(now) : _link.Turn.NextTimeout(connection, _socket.RetryAt));
+        var own = Math.Min(_socket.RetryAt, _link.Node?.NextTimeout ?? Deadline.Never);
+        _link.Deadline.Move(isHeldBack ? _retry.Next(now) : _link.Turn.NextTimeout(connection, own));
     }
 
     protected override void Close(CloseLink close) => _link.Turn.Close(close.Reason);

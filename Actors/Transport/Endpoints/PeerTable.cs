@@ -31,11 +31,18 @@ internal sealed class PeerTable(TransportCore core) : IReadOnlyCollection<PeerLi
 
     public PeerLink? Find(PeerAddress peer) => _peers.GetValueOrDefault(peer);
 
-    /// <summary>The connections whose dialers advertise an address, the newest first.</summary>
+    /// <summary>The connections whose dialers advertise an address, or have it as their alias. The newest first.</summary>
     public InboundLink[] DialersAt(PeerAddress peer) => _dialers.GetValueOrDefault(peer, []);
 
     /// <summary>The path to a peer without an advertised address: the one that its own datagrams take.</summary>
-    public ArrivalPath? PathTo(PeerAddress unadvertised) => DialersAt(unadvertised) is [var link, ..] ? link.Path : null;
+    public ArrivalPath? PathTo(PeerAddress unadvertised) => FlowOf(unadvertised)?.Path;
+
+    /// <summary>The connection of <see cref="PathTo"/>. A process may have left earlier ones behind.</summary>
+    public InboundLink? FlowOf(PeerAddress unadvertised) => DialersAt(unadvertised) switch
+    {
+        [var only] => only,
+        var all => all.MaxBy(dialer => dialer.Connection.HeardAt.Value),
+    };
 
     /// <summary>Returns the link to a peer. If there is none, the peer is dialed.</summary>
     /// <param name="peer">The peer's address.</param>
@@ -107,7 +114,7 @@ internal sealed class PeerTable(TransportCore core) : IReadOnlyCollection<PeerLi
     public void Add(InboundLink link)
     {
         lock (_dialers)
-            _dialers[link.Peer] = [link, .. DialersAt(link.Peer)];
+            Array.ForEach(NamesOf(link), name => _dialers[name] = [link, .. DialersAt(name)]);
         core.Connections.Add(link);
         Refused.OnConnected(link.Peer, isInbound: true);
         if (Find(link.Peer) is { } peer && peer.Connection.IsInDoubt(link.Connection.Peer.Uid))
@@ -134,15 +141,18 @@ internal sealed class PeerTable(TransportCore core) : IReadOnlyCollection<PeerLi
         core.Threads?.Release(EndpointKind.Receiver, link.Thread!);
         lock (_dialers)
         {
-            if (Array.FindAll(DialersAt(link.Peer), other => other != link) is [_, ..] others)
-                _dialers[link.Peer] = others;
-            else
-                _dialers.TryRemove(link.Peer, out _);
+            foreach (var name in NamesOf(link))
+            {
+                if (Array.FindAll(DialersAt(name), other => other != link) is [_, ..] others)
+                    _dialers[name] = others;
+                else
+                    _dialers.TryRemove(name, out _);
+            }
         }
 
-        // Without an advertised address, this path was the only one.
-        if (link.Peer.IsUnadvertised)
-            Find(link.Peer)?.Drop(UndeliveredReason.ClosedByPeer);
+        // The last path to such a peer has ended.
+        if ((link.Alias ?? link.Peer) is { IsUnadvertised: true } unadvertised && DialersAt(unadvertised) is [])
+            Find(unadvertised)?.Drop(UndeliveredReason.ClosedByPeer);
     }
 
     /// <summary>Ends the connections with the incarnations at an address that <see cref="Refuses"/> now rejects.</summary>
@@ -157,4 +167,6 @@ internal sealed class PeerTable(TransportCore core) : IReadOnlyCollection<PeerLi
     public IEnumerator<PeerLink> GetEnumerator() => _peers.Values.GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    private static PeerAddress[] NamesOf(InboundLink link) => link.Alias is { } alias ? [link.Peer, alias] : [link.Peer];
 }

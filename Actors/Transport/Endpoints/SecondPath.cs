@@ -23,10 +23,10 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
     public bool HasSmallMtu { get; set; }
 
     /// <summary>Where the peer has answered a probe over UDP, until the sender's socket uses that address.</summary>
-    public IPEndPoint? Answered { get; set; }
+    public Resolved? Answered { get; set; }
 
-    /// <summary>The address that the peer has connected from, if it answers only at another one.</summary>
-    public IPAddress? FalseSource { get; private set; }
+    /// <summary>A hint that doesn't lead to its process: another one answers there, or the peer answers only elsewhere.</summary>
+    public Hint? FalseHint { get; set; }
 
     /// <summary>Why the last attempt has failed, if a refusal over UDP says less; null after a successful one.</summary>
     public Refusal? Problem { get; protected set; }
@@ -45,7 +45,7 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
 
     public virtual void Leave() => Detour = null;
 
-    public void ProbeUdp() => Run(() => RespondsOverUdpAsync(addresses: 4), (responds, now) =>
+    public void ProbeUdp() => Run(() => RespondsOverUdpAsync(addresses: 4, link.Connection.RemoteUid), (responds, now) =>
     {
         if (Detour is not null && (!responds || link.Route.Fire(RouteInput.UdpAnswered, now)))
             OnProbed(responds);
@@ -77,23 +77,25 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
 
     /// <summary>Whether the peer responds over UDP.</summary>
     /// <param name="addresses">How many addresses are asked in turn: the one that it has connected from, and those of its name.</param>
-    protected async Task<bool> RespondsOverUdpAsync(int addresses)
+    /// <param name="uid">The process that must answer; 0: any.</param>
+    protected async Task<bool> RespondsOverUdpAsync(int addresses, ulong uid = 0)
     {
-        var claimed = PeerLocation.ClaimedBy(link);
+        var hint = PeerLocation.HintFor(link);
         List<IPAddress> asked = [];
         try
         {
             while (asked.Count < addresses)
             {
-                var resolved = await ResolveAsync(asked.LastOrDefault(), avoidsCurrent: true, claimed).ConfigureAwait(false);
-                if (asked.Contains(resolved.Address) || PeerLocation.Find(link, resolved) is not { } endPoint)
+                var found = await ResolveAsync(asked.LastOrDefault(), avoidsCurrent: true, hint).ConfigureAwait(false);
+                if (asked.Contains(found.EndPoint.Address) || PeerLocation.Find(link, found.EndPoint) is not { } endPoint)
                     break;
-                if (await RespondsAtAsync(endPoint).ConfigureAwait(false))
+                if (await AskAtAsync(endPoint).ConfigureAwait(false) is not 0 and var answered
+                    && (uid == 0 || uid == answered) && (found.Hint is null || found.Hint.Uid == answered))
                 {
-                    (Answered, FalseSource) = (resolved, asked.Find(address => address.Equals(claimed)));
+                    (Answered, FalseHint) = (found, asked.Contains(hint?.Address!) ? hint : null);
                     return true;
                 }
-                asked.Add(resolved.Address);
+                asked.Add(found.EndPoint.Address);
             }
         }
         catch (Exception e) when (e is SocketException or ArgumentException)
@@ -104,11 +106,12 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
     }
 
     /// <inheritdoc cref="HostNames.Resolve"/>
-    protected Task<IPEndPoint> ResolveAsync(IPAddress? current, bool avoidsCurrent, IPAddress? claimed = null) =>
-        HostNames.Resolve(Core.Environment.Network, Core.Listener.NameFamily, link.Peer, current, avoidsCurrent, claimed);
+    protected Task<Resolved> ResolveAsync(IPAddress? current, bool avoidsCurrent, Hint? hint = null) =>
+        HostNames.Resolve(Core.Environment.Network, Core.Listener.NameFamily, link.Peer, current, avoidsCurrent, hint);
 
-    /// <summary>Whether the peer responds to a socket, whose datagrams a <see cref="DatagramRouter"/> receives.</summary>
-    protected async Task<bool> RespondsAsync(IDatagramSocket socket, SocketAddress to, Task? refused = null)
+    /// <summary>Asks who responds to a socket, whose datagrams a <see cref="DatagramRouter"/> receives.</summary>
+    /// <returns>The UID of the process; 0 if nobody responds.</returns>
+    protected async Task<ulong> AskAsync(IDatagramSocket socket, SocketAddress to, Task? refused = null)
     {
         var dial = Core.Handshakes.NewConnection(link.Peer);
         dial.Open(Core.Clock.Now);
@@ -124,24 +127,24 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
             await ended.WaitAsync(_probeTimeout, Core.Environment.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         Core.Handshakes.Probes.TryRemove(dial.LocalConnectionId, out _);
-        return answer.Task.IsCompleted;
+        return answer.Task.IsCompleted ? await answer.Task.ConfigureAwait(false) : 0;
     }
 
     /// <summary>Asks with a socket like that of the peer's sender.</summary>
-    private async Task<bool> RespondsAtAsync(IPEndPoint endPoint)
+    private async Task<ulong> AskAtAsync(IPEndPoint endPoint)
     {
         if (Core.Settings.SendSocket == SendSocketKind.Shared)
-            return await RespondsAsync(Core.Listener, Core.Listener.AddressOf(endPoint)).ConfigureAwait(false);
+            return await AskAsync(Core.Listener, Core.Listener.AddressOf(endPoint)).ConfigureAwait(false);
         try
         {
             using var socket = Core.Environment.Network.Connect(endPoint, Core.Buffers, Core.MaximumDatagram);
             var refused = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             socket.Start(new DatagramRouter(Core, socket, owner: null, static _ => { }) { Refused = refused });
-            return await RespondsAsync(socket, endPoint.Serialize(), refused.Task).ConfigureAwait(false);
+            return await AskAsync(socket, endPoint.Serialize(), refused.Task).ConfigureAwait(false);
         }
         catch (SocketException)
         {
-            return false;
+            return 0;
         }
     }
 }

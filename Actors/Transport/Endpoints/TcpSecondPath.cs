@@ -113,14 +113,14 @@ internal sealed class TcpSecondPath(PeerLink link) : SecondPath(link)
         try
         {
             // After a failure, another address of the host name may work.
-            var resolved = await ResolveAsync(_lastAddress ?? current, _lastAddress is not null).ConfigureAwait(false);
+            var (resolved, _) = await ResolveAsync(_lastAddress ?? current, _lastAddress is not null).ConfigureAwait(false);
             _lastAddress = resolved.Address;
             if (PeerLocation.Find(Link, resolved) is not { } endPoint || !MayDial(endPoint))
                 return default;
 
             // Another program may have the port.
             var found = Start(await ConnectAsync(endPoint).ConfigureAwait(false));
-            if (!await RespondsAsync(found, found.Remote).ConfigureAwait(false))
+            if (await AskAsync(found, found.Remote).ConfigureAwait(false) == 0)
             {
                 found.Dispose();
                 return default;

@@ -3,6 +3,14 @@ using System.Net.Sockets;
 
 namespace ActorUdp.Sockets;
 
+/// <summary>The address that the datagrams of a process come from. It only counts for that process.</summary>
+internal sealed record Hint(IPAddress Address, ulong Uid);
+
+/// <summary>Where to dial a peer.</summary>
+/// <param name="EndPoint">The address.</param>
+/// <param name="Hint">The hint that it comes from; null if the name or the configuration has it.</param>
+internal sealed record Resolved(IPEndPoint EndPoint, Hint? Hint = null);
+
 /// <summary>Resolves host names.</summary>
 internal static class HostNames
 {
@@ -14,32 +22,28 @@ internal static class HostNames
     /// <param name="peer">The peer.</param>
     /// <param name="current">The current address. It is kept if it is still among the results.</param>
     /// <param name="avoidsCurrent">Whether to choose another address than the current one, if possible.</param>
-    /// <param name="claimed">
-    /// The address that the peer has connected from, or null. It is tried first, because name servers return old addresses for a while.
-    /// </param>
+    /// <param name="hint">It is tried first, because name servers return old addresses for a while. May be null.</param>
     /// <exception cref="SocketException">The name does not resolve.</exception>
-    public static async Task<IPEndPoint> Resolve(
-        IDatagramNetwork network, AddressFamily family, PeerAddress peer, IPAddress? current, bool avoidsCurrent, IPAddress? claimed = null)
+    public static async Task<Resolved> Resolve(
+        IDatagramNetwork network, AddressFamily family, PeerAddress peer, IPAddress? current, bool avoidsCurrent, Hint? hint = null)
     {
         if (IPAddress.TryParse(peer.Host, out var literal))
-            return new(literal, peer.Port);
-        if (claimed is not null && (current is null || !avoidsCurrent) && !IsOfThisMachine(claimed))
-            return new(claimed, peer.Port);
-        IPAddress[] addresses = [];
+            return new(new(literal, peer.Port));
+        if (hint is not null && (current is null || !avoidsCurrent) && !IsOfThisMachine(hint.Address))
+            return new(new(hint.Address, peer.Port), hint);
+        IPAddress[] named = [];
         try
         {
-            addresses = WithoutLinkLocal(await network.Resolve(peer.Host).ConfigureAwait(false));
+            named = WithoutLinkLocal(await network.Resolve(peer.Host).ConfigureAwait(false));
         }
-        catch (SocketException) when (claimed is not null)
+        catch (SocketException) when (hint is not null)
         {
             // The name server doesn't know the name any more, or not yet.
         }
-        if (claimed is not null)
-            addresses = [.. addresses.Union([claimed])];
+        IPAddress[] addresses = hint is null ? named : [.. named.Union([hint.Address])];
         var index = Array.IndexOf(addresses, current);
-        if (index < 0)
-            return new(Prefer(addresses, family), peer.Port);
-        return new(addresses[avoidsCurrent ? (index + 1) % addresses.Length : index], peer.Port);
+        var chosen = index < 0 ? Prefer(addresses, family) : addresses[avoidsCurrent ? (index + 1) % addresses.Length : index];
+        return new(new(chosen, peer.Port), named.Contains(chosen) ? null : hint);
     }
 
     /// <summary>Chooses an address of a host name.</summary>

@@ -17,6 +17,7 @@ internal sealed class InboundConnection
 
     private readonly ProtocolSettings _settings;
     private readonly byte[] _nodeName;
+    private readonly byte[] _address;
     private readonly ulong _uid;
     private readonly Features _features;
     private readonly ResetToken _resetToken;
@@ -72,6 +73,7 @@ internal sealed class InboundConnection
 
         _settings = settings.Validate();
         _nodeName = Encoding.UTF8.GetBytes(identity.NodeName);
+        _address = Encoding.UTF8.GetBytes(identity.Address);
         _uid = identity.Uid;
         _features = identity.Features;
         _resetToken = resetToken;
@@ -160,7 +162,7 @@ internal sealed class InboundConnection
         _isEnded ? null : new MonotonicNanos(Deadline.Earliest(_acks.Deadline, _endsAt, _lastReceivedAt + _idleTimeout));
 
     /// <summary>Writes the Welcome, also in response to a repeated Hello.</summary>
-    /// <param name="target">At least 400 bytes.</param>
+    /// <param name="target">At least 600 bytes.</param>
     /// <returns>Its length.</returns>
     public int WriteWelcome(Span<byte> target) => new WelcomeMessage
     {
@@ -177,6 +179,7 @@ internal sealed class InboundConnection
         Uid = _uid,
         ResetToken = _resetToken,
         NodeName = _nodeName,
+        Fields = Peer.Version < HandshakeFields.FirstVersion ? default : new() { Version = Peer.Version, Address = _address },
     }.Write(target, Peer.ConnectionId);
 
     /// <summary>Processes a Data datagram. Any bytes are allowed.</summary>

@@ -16,6 +16,12 @@ internal sealed record LocalIdentity(ulong Uid, string ClusterId, string NodeNam
     /// <summary>The version of the application. Nodes with different versions refuse connections from each other.</summary>
     public uint ApplicationVersion { get; init; }
 
+    /// <summary>The address by which messages name this node, "host:port"; empty if it has none.</summary>
+    public string Address { get; init; } = AdvertisedAddress;
+
+    /// <summary>Returns the <see cref="HandshakeField.Series"/> of the connections to a listener with some UID.</summary>
+    public Func<ulong, ulong> SeriesWith { get; init; } = static _ => 0;
+
     /// <summary>What this node understands.</summary>
     public Features Features { get; init; } = Features.Always;
 }

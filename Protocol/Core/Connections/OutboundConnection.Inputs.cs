@@ -19,6 +19,9 @@ internal sealed partial class OutboundConnection
 
     private long _calledAt;
 
+    // The address that the peer has named in its Welcome; empty with version 1.
+    private byte[] _peerAddress = [];
+
     /// <summary>
     /// Excludes the time in which this process was suspended, or by which its clock jumped, from all timeouts and round trips:
     /// answers could not be received.
@@ -65,26 +68,41 @@ internal sealed partial class OutboundConnection
             return verdict;
         if (Renewal?.TakesRetry(attempt, retry, now) == true)
             return Verdict.Ok;
+        if ((_session is not null && !_dialer.IsVerification(attempt)) || IsOtherProcess(retry.Uid))
+            return Verdict.UnexpectedType;
         if (_session is { } session)
-            return _dialer.IsVerification(attempt) ? OnVerified(retry, session, now) : Verdict.UnexpectedType;
+            return OnVerified(retry, session, now);
         // The incarnation that sent the cookie may have created a connection. With a new ID, its delayed datagrams are ignored.
         if (_state == OutboundState.Proving && retry.Uid != _dialer.CookieUid)
             return Fire(OutboundInput.PeerReplaced, now) ? Verdict.Ok : Verdict.UnexpectedType;
         if (!TryMove(OutboundInput.RetryReceived, out var action))
             return Verdict.UnexpectedType;
-        _dialer.SetCookie(retry.Cookie, retry.Uid);
+        _dialer.SetCookie(retry);
         Act(action, now);
         return Verdict.Ok;
+    }
+
+    private bool IsOtherProcess(ulong uid)
+    {
+        var isOther = Addressee.Uid != 0 && uid != Addressee.Uid;
+        IsMisdirected |= isOther;
+        return isOther;
     }
 
     // The same incarnation either still has the connection, or answers its datagrams with a Reset.
     private Verdict OnVerified(in RetryMessage retry, SendSession session, long now)
     {
+        // A node with another address hasn't replaced the peer, which may still run elsewhere.
+        if (Addressee.Address is not null && _peerAddress.Length > 0
+            && !retry.Fields.Address.IsEmpty && !retry.Fields.Address.SequenceEqual(_peerAddress))
+        {
+            return Verdict.UnexpectedType;
+        }
         if (_tls is not null && retry.Uid != session.Terms.Uid)
         {
             // Anyone may have sent it. A Reset for the PING proves it sooner than a TLS handshake, and costs far less.
             session.RequestPing();
-            _dialer.ProveReplacement(retry.Cookie, retry.Uid, now);
+            _dialer.ProveReplacement(retry, now);
             return Verdict.Ok;
         }
         _dialer.End();
@@ -98,13 +116,15 @@ internal sealed partial class OutboundConnection
         var verdict = WelcomeMessage.Read(body, out var welcome);
         if (verdict != Verdict.Ok)
             return verdict;
-        if (welcome.Version != PacketHeader.Version
+        if (welcome.Version > HandshakeFields.FirstVersion
             || welcome.OrdinaryLanes < _settings.OrdinaryLanes
             || welcome.Uid == _identity.Uid)
         {
             return Verdict.BadHandshake;
         }
 
+        if (IsOtherProcess(welcome.Uid))
+            return Verdict.UnexpectedType;
         if (Refuses?.Invoke(welcome.Uid) == true)
             return OnRejected(RejectReason.Refused, welcome.Uid, BlockedHere, now, isByUs: true);
         if (!TryMove(OutboundInput.WelcomeReceived, out _))
@@ -124,6 +144,7 @@ internal sealed partial class OutboundConnection
             IsSameMachine,
             protection);
         _peerMaximumMessage = (int)Math.Min(welcome.MaximumMessageSize, int.MaxValue);
+        _peerAddress = welcome.Fields.Address.ToArray();
         Establish(terms, Encoding.UTF8.GetString(welcome.NodeName), now);
         return Verdict.Ok;
     }
@@ -134,6 +155,9 @@ internal sealed partial class OutboundConnection
         // Applications restart a node that others have blocked. A listener with TLS says so only inside TLS.
         if (!isAuthentic && reject.Reason == RejectReason.Refused)
             return Verdict.UnexpectedType;
+
+        // That is how version 1 answers fields inside TLS. An attacker can cause them with a forged Retry.
+        isAuthentic &= _tls is null || !_dialer.SendsFields || reject.Reason != RejectReason.Unspecified;
         return verdict == Verdict.Ok
             ? OnRejected(reject.Reason, reject.Uid, Encoding.UTF8.GetString(reject.Text), now, isAuthentic: isAuthentic)
             : verdict;

@@ -125,7 +125,7 @@ internal sealed partial class OutboundConnection
         {
             uid = reject.Uid;
         }
-        if (uid == 0)
+        if (uid == 0 || IsOtherProcess(uid))
             return;
         _dialer.End();
         if (uid != session.Terms.Uid)

@@ -99,6 +99,19 @@ internal sealed partial class OutboundConnection
     /// </summary>
     public Action<List<(int Channel, byte[] Message)>>? TakesBack { get; set; }
 
+    /// <summary>Who must answer. The owner sets it.</summary>
+    public Addressee Addressee
+    {
+        get => _dialer.Addressee;
+        set => _dialer.Addressee = value;
+    }
+
+    /// <summary>Whether another process than that of the <see cref="Addressee"/> has answered. The owner resets it.</summary>
+    public bool IsMisdirected { get; set; }
+
+    /// <summary>The process that has last answered a dial, also if no connection has followed; 0: none.</summary>
+    public ulong AnsweredUid => _dialer.CookieUid;
+
     /// <summary>Whether the peer is on this machine. It applies to later connections. The owner sets it.</summary>
     public bool IsSameMachine { get; set; }
 

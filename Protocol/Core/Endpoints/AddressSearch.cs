@@ -30,6 +30,8 @@ internal sealed class AddressSearch(bool isName)
     // Whether the peer has answered at the current address since the last dial began.
     private bool _hasAnswered;
 
+    public bool IsName => isName;
+
     /// <summary>Whether the next result of a lookup should be used with another socket, even if the address is the same.</summary>
     public bool IsSocketOld { get; private set; }
 
@@ -99,6 +101,9 @@ internal sealed class AddressSearch(bool isName)
         _dial = 0;
         _isLookingUp = false;
     }
+
+    /// <summary>Another process answers at the current address. The next turn looks up the address again.</summary>
+    public void OnMisdirected() => _lookedUpAt -= LookupInterval;
 
     /// <summary>Datagrams use the second path. When they return to UDP, a new search begins, with the address that has answered.</summary>
     public void OnSecondPath() => _isSearching = false;

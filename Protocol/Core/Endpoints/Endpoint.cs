@@ -51,6 +51,9 @@ internal sealed class Endpoint<TLink, TInbound>(
     /// <summary>Returns null if an address that a peer dialed, "host:port", can be this node's. Otherwise this node's address.</summary>
     public Func<string, string?> FindOtherAddress { get; init; } = _ => null;
 
+    /// <summary>Whether messages that name an address, "host:port", are for this node. Other ways to reach it don't count.</summary>
+    public Func<string, bool> HasAddress { get; init; } = address => address == identity.Address;
+
     /// <summary>
     /// Whether a handshake with the IDs of an encrypted connection replaces its keys. Only if all dialers need a trusted
     /// certificate, because the IDs aren't secret.
@@ -196,6 +199,12 @@ internal sealed class Endpoint<TLink, TInbound>(
             return null;
         if (Refuses(dial.Dialer))
             return (RejectReason.Refused, WasRemoved(dial.Dialer) ? RefusalText.Removed : RefusalText.Blocked);
+        if (dial.Dialer.WantedAddress is [_, ..] wanted && identity.Address.Length > 0 && !HasAddress(wanted))
+        {
+            return (RejectReason.WrongAddress,
+                $"the dial to {wanted} reached a node with the address {identity.Address}; use its address, "
+                + "or check the name server, and its public-hostname and public-port");
+        }
         // An attacker may have redirected the dial to another node that has the same certificate.
         if (dial.Tls is { } tls && FindOtherAddress(tls.DialedAddress) is { } other)
         {

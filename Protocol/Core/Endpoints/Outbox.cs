@@ -106,7 +106,7 @@ internal abstract class Outbox<T>(int lanes)
                 Run(input, now);
                 continue;
             }
-            OnArrived(arrival.Held.Message);
+            OnArrived(arrival.Held);
             _lanes[arrival.Held.Lane].Enqueue(arrival.Held with { Order = ++_order });
             newest = arrival.Held.Since;
         }
@@ -161,7 +161,7 @@ internal abstract class Outbox<T>(int lanes)
     {
         Owner.Checked(_pauses)[lane]--;
         foreach (var held in first)
-            OnArrived(held.Message);
+            OnArrived(held);
         _lanes[lane] = new([.. first, .. _lanes[lane]]);
         Interlocked.Add(ref _counts[lane], first.Count - 1);
     }
@@ -176,7 +176,7 @@ internal abstract class Outbox<T>(int lanes)
     protected abstract long SizeOf(in T message);
 
     /// <summary>A message has entered its lane.</summary>
-    protected abstract void OnArrived(in T message);
+    protected abstract void OnArrived(in Held<T> held);
 
     /// <summary>Queues a message on the connection, or reports that it is lost. Returns false if it must wait.</summary>
     protected abstract bool TryQueue(in Held<T> held);

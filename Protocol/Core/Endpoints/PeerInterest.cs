@@ -25,6 +25,9 @@ internal interface IPeerUse
     /// <summary>Whether messages wait for the peer outside the connection.</summary>
     bool IsExpected { get; }
 
+    /// <summary>Whether the connection may be the peer's only way to this node, so that it must outlast an outage.</summary>
+    bool IsOnlyWay => false;
+
     /// <summary>Whether the application waits until the peer is connected.</summary>
     bool IsAwaited => false;
 }
@@ -49,7 +52,7 @@ internal sealed class PeerInterest(long idleTimeout, MonotonicNanos now)
         _disconnectedAt = connection.RemoteConnectionId != 0 ? long.MaxValue : Math.Min(_disconnectedAt, now.Value);
         var isGone = connection.State switch
         {
-            OutboundState.Suspended => !use.IsKept,
+            OutboundState.Suspended => !use.IsKept && !use.IsOnlyWay,
             OutboundState.BackingOff => !use.IsKept || now.Value - _disconnectedAt >= KeptFor,
             _ => false,
         };

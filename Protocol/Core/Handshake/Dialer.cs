@@ -22,6 +22,7 @@ internal sealed class Dialer
     private readonly bool _usesTls;
     private readonly byte[] _cookie = new byte[byte.MaxValue];
     private int _cookieLength;
+    private bool _listenerHasFields;
     private ulong _attempt;
     private ulong _firstVerification;
     private long _nextHello = long.MaxValue;
@@ -68,6 +69,12 @@ internal sealed class Dialer
 
     /// <summary>The UID of the listener that the cookie came from.</summary>
     public ulong CookieUid { get; private set; }
+
+    /// <summary>Who must answer.</summary>
+    public Addressee Addressee { get; set; }
+
+    /// <summary>Whether a complete Hello has <see cref="HandshakeFields"/> now. Listeners of version 1 drop such a Hello.</summary>
+    public bool SendsFields => _cookieLength > 0 && _listenerHasFields;
 
     /// <summary>Starts a dial with a new connection ID. One that replaces an active dial waits for the retry interval.</summary>
     public void Begin(long now)
@@ -125,11 +132,11 @@ internal sealed class Dialer
     /// Another incarnation seems to answer at the peer's address. With the cookie, the next Hello begins a TLS handshake, which
     /// proves it. Only the first such Hello is sent at once: anyone can send cookies.
     /// </summary>
-    public void ProveReplacement(ReadOnlySpan<byte> cookie, ulong uid, long now)
+    public void ProveReplacement(in RetryMessage retry, long now)
     {
         if (_cookieLength == 0)
             _nextHello = now;
-        SetCookie(cookie, uid);
+        SetCookie(retry);
     }
 
     /// <summary>Takes note of the beginning of a TLS handshake.</summary>
@@ -150,11 +157,10 @@ internal sealed class Dialer
     public bool IsHandshakeAnswered(long now) => IsActive && now - _answeredAt < 3 * LongestInterval;
 
     /// <summary>Sets the cookie of the next Hello.</summary>
-    public void SetCookie(ReadOnlySpan<byte> cookie, ulong uid)
+    public void SetCookie(in RetryMessage retry)
     {
-        CookieUid = uid;
-        cookie.CopyTo(_cookie);
-        _cookieLength = cookie.Length;
+        retry.Cookie.CopyTo(_cookie);
+        (CookieUid, _cookieLength, _listenerHasFields) = (retry.Uid, retry.Cookie.Length, retry.Fields.IsPresent);
     }
 
     /// <summary>This process was suspended for some time, until now.</summary>
@@ -213,7 +219,7 @@ internal sealed class Dialer
         return new HelloMessage
         {
             MinimumVersion = PacketHeader.Version,
-            MaximumVersion = PacketHeader.Version,
+            MaximumVersion = HandshakeFields.FirstVersion,
             IsSecure = !isComplete,
             OrdinaryLanes = (byte)_settings.OrdinaryLanes,
             Uid = _identity.Uid,
@@ -222,6 +228,13 @@ internal sealed class Dialer
             NodeName = isComplete ? _nodeName : default,
             AdvertisedAddress = isComplete ? _advertisedAddress : default,
             ApplicationVersion = isComplete ? _identity.ApplicationVersion : 0,
+            Fields = !isComplete || !SendsFields ? default : new()
+            {
+                Version = HandshakeFields.FirstVersion,
+                Address = WireText.Truncate(Encoding.UTF8.GetBytes(Addressee.Address ?? ""), WireText.MaximumShortLength),
+                Series = _identity.SeriesWith(CookieUid),
+                IsOverFlow = Addressee.IsOverFlow,
+            },
         };
     }
 

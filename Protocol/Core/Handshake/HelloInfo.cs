@@ -28,6 +28,15 @@ internal sealed record HelloInfo(
     /// <summary>Whether the connection is encrypted. It then never sends a Welcome outside of TLS.</summary>
     public bool IsEncrypted => Protection is PacketSeal;
 
+    /// <summary>The address that this node must have; empty: any.</summary>
+    public string WantedAddress { get; init; } = "";
+
+    /// <summary>The connection replaces earlier ones of the same process with this value; 0: the dialer doesn't say.</summary>
+    public ulong Series { get; init; }
+
+    /// <summary>Whether the dialer uses a flow that this node has opened.</summary>
+    public bool IsOverFlow { get; init; }
+
     /// <summary>The lowest and the highest version that the dialer supports.</summary>
     internal (byte Lowest, byte Highest) Versions { get; init; }
 

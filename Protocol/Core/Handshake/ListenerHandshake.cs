@@ -10,11 +10,12 @@ namespace ActorUdp.Protocol;
 internal sealed class ListenerHandshake
 {
     private const byte LowestVersion = PacketHeader.Version;
-    private const byte HighestVersion = PacketHeader.Version;
+    private const byte HighestVersion = HandshakeFields.FirstVersion;
 
     private readonly ProtocolSettings _settings;
     private readonly LocalIdentity _identity;
     private readonly byte[] _clusterId;
+    private readonly byte[] _address;
     private readonly byte[] _resetKey;
     private volatile CookieKeys _keys;
 
@@ -36,6 +37,7 @@ internal sealed class ListenerHandshake
         _settings = settings;
         _identity = identity;
         _clusterId = Encoding.UTF8.GetBytes(identity.ClusterId);
+        _address = Encoding.UTF8.GetBytes(identity.Address);
         _resetKey = resetKey.ToArray();
         _keys = CookieKeys.First(cookieKey);
     }
@@ -88,7 +90,7 @@ internal sealed class ListenerHandshake
                 MonotonicNanos.ToNanos(_settings.CookieLifetime));
         }
         if (message.Cookie.IsEmpty || verdict != Verdict.Ok)
-            return new HelloResult(verdict, WriteRetry(reply, keys, source, header, message.Uid, now));
+            return new HelloResult(verdict, WriteRetry(reply, keys, source, header, message, now));
         if ((FindTlsMismatch(message) ?? FindMismatch(message)) is { } mismatch)
         {
             var length = WriteReject(reply, header.ConnectionId, mismatch.Reason, mismatch.Text);
@@ -115,7 +117,8 @@ internal sealed class ListenerHandshake
         if (header.Type != PacketType.Hello || message.IsSecure)
             return null;
         if (header.ConnectionId != outer.ConnectionId || message.Uid != outer.Uid
-            || (message.MinimumVersion, message.MaximumVersion) != outer.Versions)
+            || (message.MinimumVersion, message.MaximumVersion) != outer.Versions
+            || (message.MaximumVersion >= HandshakeFields.FirstVersion && !message.Fields.IsPresent))
         {
             // The reason is a temporary one: an attacker must not be able to make the dialer drop its messages.
             mismatch = (RejectReason.TlsMismatch, "the Hello before TLS was changed on its way");
@@ -155,11 +158,17 @@ internal sealed class ListenerHandshake
     public ResetToken TokenOf(ulong connectionId) => ResetToken.Create(_resetKey, connectionId);
 
     private int WriteRetry(
-        Span<byte> reply, CookieKeys keys, ReadOnlySpan<byte> source, in PacketHeader hello, ulong uid, MonotonicNanos now)
+        Span<byte> reply, CookieKeys keys, ReadOnlySpan<byte> source, in PacketHeader header, in HelloMessage hello,
+        MonotonicNanos now)
     {
         Span<byte> cookie = stackalloc byte[Cookie.Size];
-        Cookie.Create(cookie, keys.Current, source, hello.ConnectionId, uid, now.Value);
-        return new RetryMessage { Uid = _identity.Uid, Cookie = cookie }.Write(reply, hello.ConnectionId, hello.PacketNumber);
+        Cookie.Create(cookie, keys.Current, source, header.ConnectionId, hello.Uid, now.Value);
+
+        // With TLS, names only travel inside it.
+        var fields = hello.MaximumVersion < HandshakeFields.FirstVersion ? default
+            : new HandshakeFields { Version = HighestVersion, Address = hello.IsSecure || Tls == TlsPolicy.Required ? [] : _address };
+        return new RetryMessage { Uid = _identity.Uid, Cookie = cookie, Fields = fields }
+            .Write(reply, header.ConnectionId, header.PacketNumber);
     }
 
     private static HelloInfo ToInfo(ulong connectionId, in HelloMessage message) => new(
@@ -169,8 +178,11 @@ internal sealed class ListenerHandshake
         Encoding.UTF8.GetString(message.NodeName),
         Encoding.UTF8.GetString(message.AdvertisedAddress),
         message.OrdinaryLanes,
-        HighestVersion)
+        Math.Max(message.MinimumVersion, message.Fields.IsPresent ? HighestVersion : LowestVersion))
     {
+        WantedAddress = Encoding.UTF8.GetString(message.Fields.Address),
+        Series = message.Fields.Series,
+        IsOverFlow = message.Fields.IsOverFlow,
         WantsTls = message.IsSecure,
         Versions = (message.MinimumVersion, message.MaximumVersion),
     };
@@ -187,7 +199,8 @@ internal sealed class ListenerHandshake
         if (message.MinimumVersion > HighestVersion || message.MaximumVersion < LowestVersion)
         {
             return (RejectReason.VersionMismatch,
-                $"protocol version {HighestVersion} is supported, not {message.MinimumVersion} to {message.MaximumVersion}");
+                $"protocol versions {LowestVersion} to {HighestVersion} are supported, "
+                    + $"not {message.MinimumVersion} to {message.MaximumVersion}");
         }
         // With TLS, the cluster ID and the application version are in the Hello inside it.
         if (!message.IsSecure && !message.ClusterId.SequenceEqual(_clusterId))

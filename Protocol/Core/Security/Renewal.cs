@@ -45,7 +45,7 @@ internal sealed class Renewal : IDisposable
     {
         if (!_dialer.IsVerification(attempt) || retry.Uid != _session.Terms.Uid)
             return false;
-        _dialer.ProveReplacement(retry.Cookie, retry.Uid, now);
+        _dialer.ProveReplacement(retry, now);
         return true;
     }
 

@@ -2,7 +2,7 @@ namespace ActorUdp.Protocol.Wire;
 
 /// <summary>
 /// What a listener understands beyond version 1 of the wire. Its Welcome has the lowest eight bits (docs/internals/wire.md), and
-/// dialers use a feature only on connections that have it.
+/// dialers use a feature only on connections that have it. Further features get a <see cref="HandshakeField"/>.
 /// </summary>
 [Flags]
 internal enum Features

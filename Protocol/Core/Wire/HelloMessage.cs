@@ -58,6 +58,9 @@ internal readonly ref struct HelloMessage
     /// <summary>The version of the application that the dialer runs.</summary>
     public uint ApplicationVersion { get; init; }
 
+    /// <summary>The fields of later versions.</summary>
+    public HandshakeFields Fields { get; init; }
+
     /// <summary>Reads a body. Any bytes are allowed.</summary>
     /// <param name="body">The bytes between header and trailer.</param>
     /// <param name="message">The message, or the default value if the verdict is not <see cref="Verdict.Ok"/>.</param>
@@ -93,10 +96,10 @@ internal readonly ref struct HelloMessage
             return Verdict.BadHandshake;
         if (!WireText.IsValid(hello.ClusterId) || !WireText.IsValid(hello.NodeName) || !WireText.IsValid(hello.AdvertisedAddress))
             return Verdict.BadText;
-        if (reader.Rest.ContainsAnyExcept((byte)0))
-            return Verdict.BadPadding;
-        message = hello;
-        return Verdict.Ok;
+        var verdict = HandshakeFields.Read(reader.Rest, maximumVersion, out var fields);
+        if (verdict == Verdict.Ok)
+            message = hello with { Fields = fields };
+        return verdict;
     }
 
     /// <summary>Writes the whole datagram, padded to <see cref="Datagram.HelloMinimumSize"/>.</summary>
@@ -110,7 +113,7 @@ internal readonly ref struct HelloMessage
         const int Unsealed = Datagram.HelloMinimumSize - Datagram.TrailerSize;
         ArgumentOutOfRangeException.ThrowIfLessThan(target.Length, Datagram.HelloMinimumSize, nameof(target));
         new PacketHeader(PacketType.Hello, connectionId, attempt).Write(target);
-        // The fixed fields and four texts of 255 bytes have 1,040 bytes, so they always fit.
+        // The fixed fields and four texts of 255 bytes have 1,040 bytes, so they always fit. Later fields need a shorter cookie.
         var body = target[PacketHeader.Size..Unsealed];
         var writer = new SpanWriter(body);
         writer.WriteByte(MinimumVersion);
@@ -123,6 +126,7 @@ internal readonly ref struct HelloMessage
         writer.WriteShortBytes(NodeName);
         writer.WriteShortBytes(AdvertisedAddress);
         writer.WriteUInt32(ApplicationVersion);
+        Fields.Write(ref writer);
         body[writer.Position..].Clear();
         return Datagram.Seal(target, Unsealed);
     }

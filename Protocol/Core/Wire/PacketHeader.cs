@@ -27,7 +27,7 @@ internal readonly record struct PacketHeader(
 
     /// <summary>
     /// The version in the header. Hello, Retry and Reject always have version 1, so that nodes without a common version can
-    /// report the mismatch. Welcome, Reset and Data have the version of the connection, which is also 1 at present.
+    /// report the mismatch. Version 2 only adds <see cref="HandshakeFields"/>, and keeps the header.
     /// </summary>
     public const byte Version = 1;
 

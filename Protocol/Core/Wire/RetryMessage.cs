@@ -18,10 +18,13 @@ internal readonly ref struct RetryMessage
     /// <summary>The cookie, 1 to 255 bytes. Only the listener interprets it.</summary>
     public ReadOnlySpan<byte> Cookie { get; init; }
 
+    /// <summary>The fields of later versions.</summary>
+    public HandshakeFields Fields { get; init; }
+
     /// <summary>Reads a body. Any bytes are allowed.</summary>
     /// <param name="body">The bytes between header and trailer.</param>
     /// <param name="message">The message, or the default value if the verdict is not <see cref="Verdict.Ok"/>.</param>
-    /// <returns><see cref="Verdict.Ok"/>, <see cref="Verdict.BadHandshake"/> or <see cref="Verdict.BadPadding"/>.</returns>
+    /// <returns>A verdict of <see cref="HandshakeFields.Read"/>.</returns>
     public static Verdict Read(ReadOnlySpan<byte> body, out RetryMessage message)
     {
         message = default;
@@ -30,10 +33,12 @@ internal readonly ref struct RetryMessage
         var cookie = reader.ReadShortBytes();
         if (reader.Failed || uid == 0 || cookie.IsEmpty)
             return Verdict.BadHandshake;
-        if (reader.Rest.ContainsAnyExcept((byte)0))
-            return Verdict.BadPadding;
-        message = new RetryMessage { Uid = uid, Cookie = cookie };
-        return Verdict.Ok;
+        var verdict = HandshakeFields.Read(reader.Rest, byte.MaxValue, out var fields);
+        if (fields.IsPresent && cookie.Length > HandshakeFields.MaximumCookie)
+            return Verdict.BadHandshake;
+        if (verdict == Verdict.Ok)
+            message = new RetryMessage { Uid = uid, Cookie = cookie, Fields = fields };
+        return verdict;
     }
 
     /// <summary>Writes the whole datagram.</summary>
@@ -44,12 +49,13 @@ internal readonly ref struct RetryMessage
     /// <exception cref="ArgumentException">The cookie is longer than 255 bytes.</exception>
     public int Write(Span<byte> target, ulong connectionId, ulong attempt)
     {
-        if (target.Length < Datagram.MinimumSize + CookieOffset + 1 + Cookie.Length)
+        if (target.Length < Datagram.MinimumSize + CookieOffset + 1 + Cookie.Length + Fields.Length)
             return 0;
         new PacketHeader(PacketType.Retry, connectionId, attempt).Write(target);
         var writer = new SpanWriter(target[PacketHeader.Size..]);
         writer.WriteUInt64(Uid);
         writer.WriteShortBytes(Cookie);
+        Fields.Write(ref writer);
         return Datagram.Seal(target, PacketHeader.Size + writer.Position);
     }
 }

@@ -79,6 +79,9 @@ internal readonly ref struct WelcomeMessage
     /// <summary>The listener's node name as UTF-8; may be empty; at most 255 bytes.</summary>
     public ReadOnlySpan<byte> NodeName { get; init; }
 
+    /// <summary>The fields of later versions.</summary>
+    public HandshakeFields Fields { get; init; }
+
     /// <summary>Reads a body. Any bytes are allowed.</summary>
     /// <param name="body">The bytes between header and trailer.</param>
     /// <param name="message">The message, or the default value if the verdict is not <see cref="Verdict.Ok"/>.</param>
@@ -115,20 +118,20 @@ internal readonly ref struct WelcomeMessage
             return Verdict.BadHandshake;
         if (!WireText.IsValid(welcome.NodeName))
             return Verdict.BadText;
-        if (reader.Rest.ContainsAnyExcept((byte)0))
-            return Verdict.BadPadding;
-        message = welcome;
-        return Verdict.Ok;
+        var verdict = HandshakeFields.Read(reader.Rest, version, out var fields);
+        if (verdict == Verdict.Ok)
+            message = welcome with { Fields = fields };
+        return verdict;
     }
 
-    /// <summary>Writes the whole datagram, at most 328 bytes.</summary>
+    /// <summary>Writes the whole datagram, at most 586 bytes.</summary>
     /// <param name="target">The buffer to write to.</param>
     /// <param name="dialerConnectionId">The dialer's connection ID.</param>
     /// <returns>The size of the datagram in bytes; 0 if it doesn't fit.</returns>
     /// <exception cref="ArgumentException">The name is longer than 255 bytes.</exception>
     public int Write(Span<byte> target, ulong dialerConnectionId)
     {
-        if (target.Length < Datagram.MinimumSize + NodeNameOffset + 1 + NodeName.Length)
+        if (target.Length < Datagram.MinimumSize + NodeNameOffset + 1 + NodeName.Length + Fields.Length)
             return 0;
         new PacketHeader(PacketType.Welcome, dialerConnectionId, 0).Write(target);
         var writer = new SpanWriter(target[PacketHeader.Size..]);
@@ -145,6 +148,7 @@ internal readonly ref struct WelcomeMessage
         writer.WriteUInt64(ResetToken.First);
         writer.WriteUInt64(ResetToken.Second);
         writer.WriteShortBytes(NodeName);
+        Fields.Write(ref writer);
         return Datagram.Seal(target, PacketHeader.Size + writer.Position);
     }
 

@@ -130,7 +130,7 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
 
     protected override long SizeOf(in int message) => _size;
 
-    protected override void OnArrived(in int message)
+    protected override void OnArrived(in Held<int> held)
     {
     }
 

@@ -100,8 +100,8 @@ public class ListenerHandshakeSpec
         Cookie.Create(cookie, new byte[Cookie.KeySize], "source"u8, 5, 6, wired.Now.Value);
         new HelloMessage
         {
-            MinimumVersion = 2,
-            MaximumVersion = 3,
+            MinimumVersion = 3,
+            MaximumVersion = 4,
             OrdinaryLanes = 4,
             Uid = 6,
             Cookie = cookie,
@@ -112,7 +112,7 @@ public class ListenerHandshakeSpec
         Assert.Equal(PacketType.Reject, header.Type);
         RejectMessage.Read(body, out var reject);
         Assert.Equal(RejectReason.VersionMismatch, reject.Reason);
-        Assert.Equal("protocol version 1 is supported, not 2 to 3", System.Text.Encoding.UTF8.GetString(reject.Text));
+        Assert.Equal("protocol versions 1 to 2 are supported, not 3 to 4", System.Text.Encoding.UTF8.GetString(reject.Text));
     }
 
     [Fact]

@@ -73,13 +73,14 @@ internal static class Describe
             $"cookie={Hex(m.Cookie)}",
             $"cluster=\"{WireText.Decode(m.ClusterId)}\" node=\"{WireText.Decode(m.NodeName)}\" "
                 + $"address=\"{WireText.Decode(m.AdvertisedAddress)}\" application={m.ApplicationVersion:x8}",
+            .. Fields(m.Fields),
         ];
     }
 
     private static List<string> Retry(ReadOnlySpan<byte> body)
     {
         var verdict = RetryMessage.Read(body, out var m);
-        return verdict != Verdict.Ok ? [verdict.ToString()] : [$"uid={m.Uid:x16} cookie={Hex(m.Cookie)}"];
+        return verdict != Verdict.Ok ? [verdict.ToString()] : [$"uid={m.Uid:x16} cookie={Hex(m.Cookie)}", .. Fields(m.Fields)];
     }
 
     private static List<string> Welcome(ReadOnlySpan<byte> body)
@@ -90,8 +91,12 @@ internal static class Describe
             $"version={m.Version} lanes={m.OrdinaryLanes} ack-delay={m.MaximumAckDelayMicroseconds}us datagram={m.DatagramSize} "
                 + $"max-message={m.MaximumMessageSize} window={m.InitialWindow} compression={m.Compression}",
             $"connection={m.ConnectionId:x16} uid={m.Uid:x16} token={Hex(m.ResetToken)} node=\"{WireText.Decode(m.NodeName)}\"",
+            .. Fields(m.Fields),
         ];
     }
+
+    private static List<string> Fields(HandshakeFields f) => !f.IsPresent ? []
+        : [$"highest={f.Version} listener=\"{WireText.Decode(f.Address)}\" series={f.Series:x} over-flow={f.IsOverFlow}"];
 
     private static List<string> Reject(ReadOnlySpan<byte> body)
     {

@@ -35,7 +35,11 @@ public class GoldenBytesSpec
         ["packet-hello"] = () => Hello([], 0),
         ["packet-hello-cookie"] = () => Hello(_someCookie, 1),
         ["packet-retry"] = () => Written(target => new RetryMessage { Uid = ListenerUid, Cookie = _someCookie }.Write(target, DialerId, 0)),
-        ["packet-welcome"] = () => Written(Welcome),
+        ["packet-welcome"] = () => Written(target => Welcome(target, default)),
+        ["packet-hello-fields"] = () => Hello(_someCookie, 1, hasFields: true),
+        ["packet-retry-fields"] = () =>
+            Written(target => new RetryMessage { Uid = ListenerUid, Cookie = _someCookie, Fields = Fields }.Write(target, DialerId, 0)),
+        ["packet-welcome-fields"] = () => Written(target => Welcome(target, Fields)),
         ["packet-reject"] = () => Written(target => new RejectMessage
         {
             Reason = RejectReason.ClusterMismatch,
@@ -71,6 +75,8 @@ public class GoldenBytesSpec
     private delegate int WriteInto(Span<byte> target);
 
     public static TheoryData<string> Names => [.. _writers.Keys];
+
+    private static HandshakeFields Fields => new() { Version = 2, Address = "b:9000"u8 };
 
     [Theory]
     [MemberData(nameof(Names))]
@@ -137,7 +143,7 @@ public class GoldenBytesSpec
         return body[..length];
     }
 
-    private static byte[] Hello(byte[] cookie, ulong attempt) => Written(target => new HelloMessage
+    private static byte[] Hello(byte[] cookie, ulong attempt, bool hasFields = false) => Written(target => new HelloMessage
     {
         MinimumVersion = 1,
         MaximumVersion = 3,
@@ -148,11 +154,13 @@ public class GoldenBytesSpec
         NodeName = "node-ä"u8,
         AdvertisedAddress = "10.0.0.7:9000"u8,
         ApplicationVersion = 0xC1C2C3C4,
+        Fields = hasFields ? Fields with { Series = 0xD1D2D3D4D5D6D7D8, IsOverFlow = true } : default,
     }.Write(target, DialerId, attempt));
 
-    private static int Welcome(Span<byte> target) => new WelcomeMessage
+    private static int Welcome(Span<byte> target, HandshakeFields fields) => new WelcomeMessage
     {
-        Version = 1,
+        Version = Math.Max(fields.Version, (byte)1),
+        Fields = fields,
         OrdinaryLanes = 4,
         MaximumAckDelayMicroseconds = 1000,
         DatagramSize = 1452,

@@ -28,6 +28,9 @@ internal sealed class TcpProxy : IDisposable
 
     public int NodePort { get; }
 
+    /// <summary>Bytes for the node wait until this task has completed.</summary>
+    public Task Gate { get; set; } = Task.CompletedTask;
+
     public void Start() => _ = AcceptAsync((_running = new()).Token);
 
     /// <summary>Closes the port and all connections.</summary>
@@ -61,6 +64,16 @@ internal sealed class TcpProxy : IDisposable
         await using var client = new NetworkStream(accepted, ownsSocket: true);
         using var node = new TcpClient { NoDelay = accepted.NoDelay = true };
         await node.ConnectAsync(IPAddress.Loopback, NodePort, stopped);
-        await Task.WhenAny(client.CopyToAsync(node.GetStream(), stopped), node.GetStream().CopyToAsync(client, stopped));
+        await Task.WhenAny(CopyThroughGateAsync(client, node.GetStream(), stopped), node.GetStream().CopyToAsync(client, stopped));
+    }
+
+    private async Task CopyThroughGateAsync(Stream from, Stream to, CancellationToken stopped)
+    {
+        var buffer = new byte[64 << 10];
+        while (await from.ReadAsync(buffer, stopped) is > 0 and var count)
+        {
+            await Gate.WaitAsync(stopped);
+            await to.WriteAsync(buffer.AsMemory(0, count), stopped);
+        }
     }
 }

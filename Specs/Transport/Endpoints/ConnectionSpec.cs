@@ -270,9 +270,36 @@ public sealed class ConnectionSpec
         Assert.True(await link.Waits.WhenDrained().WaitAsync(TimeSpan.FromSeconds(20)));
     }
 
+    [Fact]
+    public async Task A_disconnect_completes_after_the_report_of_undelivered_messages()
+    {
+        await using var a = Node.Start("a", "actor-udp.shutdown-flush-timeout = 50 ms");
+        using var mute = new MuteSocket(isUnix: false);
+        Task? disconnected = null;
+        var wasEarly = new TaskCompletionSource<bool>();
+        var subscriber = new Subscriber(() => wasEarly.TrySetResult(Volatile.Read(ref disconnected)?.Wait(200) == true));
+        a.System.EventStream.Subscribe(subscriber, typeof(MessagesUndelivered));
+        a.Udp.Open(mute.Address, ChannelKind.Ordinary, "inbox").TrySend("lost");
+
+        Volatile.Write(ref disconnected, a.Udp.DisconnectAsync(mute.Address));
+
+        Assert.False(await wasEarly.Task.WaitAsync(TimeSpan.FromSeconds(20)));
+        await disconnected.WaitAsync(TimeSpan.FromSeconds(20));
+    }
+
     private static PeerAddress FreeAddress(bool isUnix)
     {
         using var socket = new MuteSocket(isUnix);
         return socket.Address;
+    }
+
+    /// <summary>It isn't an actor, so it is called while the event is published.</summary>
+    private sealed class Subscriber(Action onEvent) : MinimalActorRef
+    {
+        public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems) / "subscriber";
+
+        public override IActorRefProvider Provider => throw new NotSupportedException();
+
+        protected override void TellInternal(object message, IActorRef sender) => onEvent();
     }
 }

@@ -24,8 +24,8 @@ public sealed class HostNamesSpec
 
         var first = await HostNames.Resolve(network, family, new PeerAddress("peer.test", 1), current: null, avoidsCurrent: false);
 
-        Assert.Equal(IPAddress.Parse(expected), first.Address);
-        Assert.Equal(first.Address, HostNames.Prefer(known, family));
+        Assert.Equal(IPAddress.Parse(expected), first.EndPoint.Address);
+        Assert.Equal(first.EndPoint.Address, HostNames.Prefer(known, family));
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class HostNamesSpec
 
         var next = await HostNames.Resolve(network, V4, new PeerAddress("peer.test", 1), known[0], avoidsCurrent: true);
 
-        Assert.Equal(known[3], next.Address);
+        Assert.Equal(known[3], next.EndPoint.Address);
     }
 
     /// <summary>Name servers return the old address of a restarted node for a while.</summary>
@@ -51,11 +51,13 @@ public sealed class HostNamesSpec
         string claimed, string? current, bool avoidsCurrent, string expected)
     {
         var network = new FaultyNetwork { Names = _ => Task.FromResult<IPAddress[]>([IPAddress.Parse("198.51.100.1")]) };
+        var hint = new Hint(IPAddress.Parse(claimed), Uid: 7);
 
         var next = await HostNames.Resolve(
-            network, V4, new PeerAddress("peer.test", 1), current is null ? null : IPAddress.Parse(current), avoidsCurrent, IPAddress.Parse(claimed));
+            network, V4, new PeerAddress("peer.test", 1), current is null ? null : IPAddress.Parse(current), avoidsCurrent, hint);
 
-        Assert.Equal(IPAddress.Parse(expected), next.Address);
+        Assert.Equal(IPAddress.Parse(expected), next.EndPoint.Address);
+        Assert.Equal(expected == claimed ? hint : null, next.Hint);
     }
 
     [Theory]

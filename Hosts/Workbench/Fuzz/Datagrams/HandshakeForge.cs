@@ -20,17 +20,19 @@ internal static class HandshakeForge
         NodeName = random.Text(),
         AdvertisedAddress = random.Text(),
         ApplicationVersion = random.OneIn(8) ? (uint)random.Edge() : 0,
+        Fields = cookie.Length > HandshakeFields.MaximumCookie ? default : Fields(random),
     }.Write(to, id, (ulong)random.Next(5)));
 
     public static byte[] Retry(ulong id, Random random) => Write(to => new RetryMessage
     {
         Uid = 5,
         Cookie = random.Bytes(random.OneIn(4) ? random.Between(1, byte.MaxValue) : Cookie.Size),
+        Fields = Fields(random),
     }.Write(to, id, 0));
 
     public static byte[] Welcome(ulong id, ulong own, ulong uid, ResetToken key, Random random) => Write(to => new WelcomeMessage
     {
-        Version = (byte)(random.OneIn(32) ? random.Between(1, 255) : 1),
+        Version = (byte)(random.OneIn(32) ? random.Between(1, 255) : HandshakeFields.FirstVersion),
         OrdinaryLanes = (byte)(random.OneIn(8) ? random.Between(1, 64) : 4),
         MaximumAckDelayMicroseconds = (ushort)(random.OneIn(4) ? random.Edge() : 1_000),
         DatagramSize = (ushort)(random.OneIn(4) ? random.Between(1_200, 65_507) : 1_200),
@@ -42,6 +44,7 @@ internal static class HandshakeForge
         Uid = uid,
         ResetToken = key,
         NodeName = random.Text(),
+        Fields = Fields(random),
     }.Write(to, id));
 
     public static byte[] Reject(ulong id, ulong uid, Random random) => Write(
@@ -57,6 +60,15 @@ internal static class HandshakeForge
         Acknowledged = (uint)random.Around(HandshakeMessage.MaximumStream),
         Bytes = random.Bytes(random.Next(1_000)),
     }.Write(to, id));
+
+    /// <summary>Half of them are those of version 1.</summary>
+    public static HandshakeFields Fields(Random random) => random.OneIn(2) ? default : new()
+    {
+        Version = (byte)random.Between(HandshakeFields.FirstVersion, 4),
+        Address = random.OneIn(4) ? random.Text() : [],
+        Series = random.OneIn(2) ? random.Edge() : 0,
+        IsOverFlow = random.OneIn(4),
+    };
 
     private static byte[] Write(Func<byte[], int> write)
     {

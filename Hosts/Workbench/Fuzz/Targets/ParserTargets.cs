@@ -3,6 +3,7 @@ using ActorUdp.Cli.Lines;
 using ActorUdp.Messaging;
 using ActorUdp.Protocol.Wire;
 using ActorUdp.Streams;
+using ActorUdp.Workbench.Fuzz.Datagrams;
 using ActorUdp.Workbench.Fuzz.Engine;
 using K4os.Compression.LZ4;
 using static ActorUdp.Workbench.Fuzz.Engine.FuzzTrail;
@@ -34,6 +35,7 @@ internal static class ParserTargets
         Row("file-name", NewFileName, CheckFileName, memory: 32 << 10, length: 600),
         Row("line", NewLine, ReadLine, memory: 1_024, length: 512),
         Row("address", NewAddress, ReadAddress, memory: 32 << 10, length: byte.MaxValue),
+        Row("handshake-fields", NewFields, ReadFields, memory: 0, length: 600),
     ];
 
     // The memory and the length of an input are limits in bytes.
@@ -159,6 +161,42 @@ internal static class ParserTargets
             !isFrame || LineFrame.Encode(frame.Kind, frame.Stream, frame.Number, frame.Bytes.Span).SequenceEqual(input),
             "a line frame that is encoded again has the same bytes");
         return isFrame;
+    }
+
+    // Some have a field of a later version.
+    private static byte[] NewFields(Random random)
+    {
+        var fields = HandshakeForge.Fields(random);
+        var bytes = new byte[fields.Length];
+        var writer = new SpanWriter(bytes);
+        fields.Write(ref writer);
+        byte[] later = random.OneIn(3) ? [(byte)random.Between(4, 255), 3, .. random.Bytes(3)] : [];
+        return [.. bytes, .. later, .. new byte[random.Next(20)]];
+    }
+
+    private static bool ReadFields(byte[] input, FuzzTrail trail)
+    {
+        Must.Hold(
+            (HandshakeFields.Read(input, highestVersion: 1, out _) == Verdict.Ok) != input.AsSpan().ContainsAnyExcept((byte)0),
+            "version 1 has only zeros");
+        var verdict = HandshakeFields.Read(input, byte.MaxValue, out var fields);
+        trail.See(1, (long)verdict, Magnitude(fields.Length));
+        if (verdict != Verdict.Ok)
+        {
+            Must.Hold(!fields.IsPresent, "invalid fields have no content");
+            return false;
+        }
+        Must.BeAtMost(fields.Length, input.Length, "known fields are no longer than their input");
+        Must.Hold(WireText.IsValid(fields.Address), "an address is UTF-8");
+        Span<byte> written = stackalloc byte[fields.Length];
+        var writer = new SpanWriter(written);
+        fields.Write(ref writer);
+        Must.Hold(
+            writer.Position == written.Length && HandshakeFields.Read(written, byte.MaxValue, out var again) == Verdict.Ok
+                && (again.Version, again.Series, again.IsOverFlow) == (fields.Version, fields.Series, fields.IsOverFlow)
+                && again.Address.SequenceEqual(fields.Address),
+            "fields that are written again read the same");
+        return true;
     }
 
     private static byte[] NewAddress(Random random) =>

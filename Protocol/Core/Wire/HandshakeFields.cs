@@ -1,0 +1,108 @@
+namespace ActorUdp.Protocol.Wire;
+
+/// <summary>The fields that may follow a Hello, Retry or Welcome. Readers skip those that they don't know.</summary>
+internal enum HandshakeField : byte
+{
+    /// <summary>Text. In a Hello, the address that the listener must have. Otherwise, the listener's address.</summary>
+    Address = 1,
+
+    /// <summary>u64, in a Hello. The connection replaces the dialer's earlier ones with the same value.</summary>
+    Series = 2,
+
+    /// <summary>Empty, in a Hello. The connection uses a flow that the listener has opened.</summary>
+    OverFlow = 3,
+}
+
+/// <summary>
+/// What follows the last field of version 1 in a Hello, Retry or Welcome: the writer's highest version, and a list of
+/// <see cref="HandshakeField"/>s. The default value stands for version 1, which has only zeros there.
+/// </summary>
+internal readonly ref struct HandshakeFields
+{
+    /// <summary>The first version with these fields, and the highest one that this implementation supports.</summary>
+    public const byte FirstVersion = 2;
+
+    /// <summary>The longest cookie of a Retry with fields. With it, every Hello fits into 1,200 bytes.</summary>
+    public const int MaximumCookie = 64;
+
+    private const int FieldHeader = 2;
+
+    /// <summary>The highest version of the writer, at least <see cref="FirstVersion"/>; 0: there are no fields.</summary>
+    public byte Version { get; init; }
+
+    /// <summary>UTF-8, at most 255 bytes; empty if it is missing.</summary>
+    public ReadOnlySpan<byte> Address { get; init; }
+
+    /// <summary>0 if it is missing.</summary>
+    public ulong Series { get; init; }
+
+    public bool IsOverFlow { get; init; }
+
+    public bool IsPresent => Version != 0;
+
+    /// <summary>The size on the wire in bytes.</summary>
+    public int Length => !IsPresent ? 0 : 1
+        + (Address.IsEmpty ? 0 : FieldHeader + Address.Length)
+        + (Series == 0 ? 0 : FieldHeader + sizeof(ulong))
+        + (IsOverFlow ? FieldHeader : 0);
+
+    /// <summary>Reads the rest of a body. Any bytes are allowed.</summary>
+    /// <param name="rest">The bytes after the last field of version 1.</param>
+    /// <param name="highestVersion">The highest version that the writer may have, according to the earlier fields.</param>
+    /// <param name="fields">The fields, or the default value if the verdict is not <see cref="Verdict.Ok"/>.</param>
+    /// <returns>
+    /// <see cref="Verdict.Ok"/>, <see cref="Verdict.BadHandshake"/>, <see cref="Verdict.BadText"/> or
+    /// <see cref="Verdict.BadPadding"/>.
+    /// </returns>
+    public static Verdict Read(ReadOnlySpan<byte> rest, byte highestVersion, out HandshakeFields fields)
+    {
+        fields = default;
+        if (highestVersion < FirstVersion || rest is not [>= FirstVersion, ..])
+            return rest.ContainsAnyExcept((byte)0) ? Verdict.BadPadding : Verdict.Ok;
+        var reader = new SpanReader(rest);
+        var read = new HandshakeFields { Version = reader.ReadByte() };
+        for (HandshakeField last = 0; reader.Rest is [not 0, ..];)
+        {
+            var field = (HandshakeField)reader.ReadByte();
+            var value = reader.ReadShortBytes();
+            if (reader.Failed || field <= last
+                || (field, value.Length) is (HandshakeField.Series, not sizeof(ulong)) or (HandshakeField.OverFlow, not 0))
+            {
+                return Verdict.BadHandshake;
+            }
+            read = (last = field) switch
+            {
+                HandshakeField.Address => read with { Address = value },
+                HandshakeField.Series => read with { Series = new SpanReader(value).ReadUInt64() },
+                HandshakeField.OverFlow => read with { IsOverFlow = true },
+                _ => read,
+            };
+        }
+        if (!WireText.IsValid(read.Address))
+            return Verdict.BadText;
+        if (reader.Rest.ContainsAnyExcept((byte)0))
+            return Verdict.BadPadding;
+        fields = read;
+        return Verdict.Ok;
+    }
+
+    /// <summary>Writes <see cref="Length"/> bytes.</summary>
+    public void Write(scoped ref SpanWriter writer)
+    {
+        if (!IsPresent)
+            return;
+        writer.WriteByte(Version);
+        if (!Address.IsEmpty)
+        {
+            writer.WriteByte((byte)HandshakeField.Address);
+            writer.WriteShortBytes(Address);
+        }
+        if (Series != 0)
+        {
+            writer.WriteBytes([(byte)HandshakeField.Series, sizeof(ulong)]);
+            writer.WriteUInt64(Series);
+        }
+        if (IsOverFlow)
+            writer.WriteBytes([(byte)HandshakeField.OverFlow, 0]);
+    }
+}

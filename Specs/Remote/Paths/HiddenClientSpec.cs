@@ -1,0 +1,63 @@
+using ActorUdp.Remote;
+using ActorUdp.Specs.Remote.Security;
+
+namespace ActorUdp.Specs.Remote.Paths;
+
+/// <summary>Clients whose address has no open port, with real sockets. The TestKit's <c>ClientSpec</c> has more cases.</summary>
+public sealed class HiddenClientSpec : SecretsSpec
+{
+    [Theory]
+    [InlineData(Remoting.Udp, false, "auto", RemotePath.Udp)]
+    [InlineData(Remoting.Udp, true, "auto", RemotePath.Udp)]
+    [InlineData(Remoting.Udp, true, "tcp", RemotePath.Tcp)]
+    [InlineData(Remoting.DotNetty, false, "auto", RemotePath.AkkaRemote)]
+    [InlineData(Remoting.DotNetty, true, "auto", RemotePath.AkkaRemote)]
+    public async Task Answers_stored_senders_selections_and_death_watch_work(Remoting remoting, bool hasSecret, string path, RemotePath expected)
+    {
+        using var closed = new ClosedPorts();
+        var secret = !hasSecret ? "" : Write("both", Old) + (remoting == Remoting.DotNetty ? "actor-udp.tls.mode = accept\n" : "");
+        var server = Start("server", Remoting.Udp, secret);
+        var client = Start("client", remoting, $"{secret}actor-udp.path = {path}\nakka.remote.dot-netty.tcp.public-port = {closed.Next()}");
+        TestProbe desk = server.Probe(), inbox = client.Probe();
+        server.Echo("echo");
+
+        Assert.Equal("question", await (await client.Resolve(server, "echo")).Ask<string>("question", Patience));
+        ActorAt(client, server, desk).Tell("hello", inbox);
+        await desk.ExpectMsgAsync("hello", Patience);
+        var stored = desk.LastSender;
+        stored.Tell("to the sender");
+        await inbox.ExpectMsgAsync("to the sender", Patience);
+        server.System.ActorSelection(stored.Path).Tell("to the address");
+        await inbox.ExpectMsgAsync("to the address", Patience);
+        await server.HasPath(client.Address, expected);
+
+        await desk.WatchAsync(stored);
+        client.System.Stop(inbox);
+        await desk.ExpectTerminatedAsync(stored, Patience);
+    }
+
+    [Fact]
+    public async Task A_slow_node_with_DotNetty_does_not_make_Akka_serialize_messages_again()
+    {
+        const int Count = 300;
+        using var proxy = new TcpProxy();
+        var sender = Start("a", Remoting.Udp, $"{Write("a", Old)}actor-udp.tls.mode = accept\n{ObservedSerializer.Settings}");
+        var receiver = Start("b", Remoting.DotNetty, proxy.Settings + ObservedSerializer.Settings);
+        var inbox = receiver.Probe();
+        await sender.Reaches(receiver);
+        var (open, calls) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), 0);
+        ObservedSerializer.Observer.Of(sender.System).Serializing = _ =>
+        {
+            if (Interlocked.Increment(ref calls) == Count)
+                open.SetResult();
+        };
+        proxy.Gate = open.Task;
+
+        var (target, text) = (ActorAt(sender, receiver, inbox), new string('x', 100_000));
+        for (var i = 0; i < Count; i++)
+            target.Tell(new Numbered(text, i));
+
+        await inbox.FishForMessageAsync<Numbered>(message => message.Number == Count - 1, Patience);
+        Assert.Equal(Count, calls);
+    }
+}

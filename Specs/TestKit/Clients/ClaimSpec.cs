@@ -1,0 +1,142 @@
+using ActorUdp.Specs.TestKit.Support;
+using Akka.Cluster;
+
+namespace ActorUdp.Specs.TestKit.Clients;
+
+/// <summary>What a process claims, and what a name server says, are only hints. Messages reach the node that they name.</summary>
+public sealed class ClaimSpec : NetworkSpec
+{
+    private const string Seed = "akka.cluster.seed-nodes = [\"akka.tcp://cluster@real:9000\"]";
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(400)]
+    public async Task A_process_that_claims_the_address_of_a_running_node_only_gets_its_own_answers(int delay)
+    {
+        Party server = Start("server"), real = Start("real"), other = Start("other", claims: "real");
+        Network.Between("server", "real").Delay(Ms(delay));
+        var restarts = Events(server.Node, typeof(PeerRestarted));
+
+        Assert.Equal("server answers other", await Network.Until(other.Ask(server), Ms(250)));
+        Assert.Equal("real answers server", await Network.Until(server.Ask(real), S(5)));
+        Assert.Equal("server answers real", await Network.Until(real.Ask(server), S(5)));
+        Assert.Equal("server answers other", await Network.Until(other.Ask(server), Ms(1)));
+
+        Assert.Empty(real.Strays.Concat(other.Strays));
+        Assert.Empty(All(restarts));
+    }
+
+    [Fact]
+    public async Task Messages_for_an_address_return_to_its_node_when_that_can_be_dialed()
+    {
+        Party server = Start("server"), other = Start("other", claims: "real");
+        await other.Introduce(server, Network);
+        Assert.Equal("other answers server", await Network.Until(server.Ask(other), S(3)));
+
+        var real = Start("real");
+        await Network.Advance(S(3));
+
+        Assert.Equal("real answers server", await Network.Until(server.Ask(real), Ms(1)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_claim_gets_no_message_for_a_member_or_a_seed_node(bool isMember)
+    {
+        var server = Start("server", settings: $"{Seed}\nakka.cluster.downing-provider-class = \"\"");
+        if (isMember)
+        {
+            Start("real", settings: Seed);
+            await Network.Until(() => Cluster.Get(server.System).SelfMember.Status == MemberStatus.Up, S(30));
+            Network.Isolate("real");
+        }
+        var other = Start("other", claims: "real");
+        var quarantines = Events(server.Node, typeof(Akka.Remote.QuarantinedEvent));
+
+        Assert.Equal("server answers other", await Network.Until(other.Ask(server), S(3)));
+        server.Select(other.Address).Tell(1);
+        await Network.Advance(S(30));
+
+        Assert.Empty(other.Got<int>());
+        Assert.Empty(All(quarantines));
+        Network.HealAll();
+    }
+
+    [Fact]
+    public async Task Messages_wait_while_a_name_leads_to_another_node()
+    {
+        Party client = Start("client"), real = Start("real"), neighbour = Start("neighbour");
+        Network.PointName("real", "neighbour");
+
+        var answer = client.Ask(real);
+        await Network.Advance(S(5));
+        Network.PointName("real", null);
+
+        Assert.Equal("real answers client", await Network.Until(answer, S(3)));
+        Assert.Empty(neighbour.Strays);
+    }
+
+    [Fact]
+    public async Task Another_node_at_the_new_address_of_a_silent_one_does_not_end_its_connection()
+    {
+        Party client = Start("client"), real = Start("real"), neighbour = Start("neighbour");
+        await Network.Until(client.Ask(real), S(1));
+        Network.Isolate("real");
+        Network.PointName("real", "neighbour");
+
+        var answer = client.Ask(real);
+        await Network.Advance(S(10));
+        Network.HealAll();
+
+        Assert.Equal("real answers client", await Network.Until(answer, S(3)));
+        Assert.Empty(neighbour.Strays);
+    }
+
+    [Fact]
+    public async Task Messages_keep_their_order_when_they_change_from_the_flow_to_the_address()
+    {
+        Party server = Start("server"), real = Start("real");
+        Start("neighbour");
+        Network.Everywhere().Delay(Ms(20)).Lose(0.05);
+        Network.PointName("real", "neighbour");
+        var sender = await real.Introduce(server, Network);
+
+        for (var i = 0; i < 500; i++)
+        {
+            if (i == 100)
+            {
+                server.Select(real.Address).Tell("keeps the dial going");
+                Network.PointName("real", null);
+            }
+            sender.Tell(i);
+            await Network.Advance(Ms(10));
+        }
+
+        await Network.Until(() => real.Got<int>().Count == 500, S(5));
+        Assert.Equal(Enumerable.Range(0, 500), real.Got<int>());
+        Assert.Equal("real:9000", Assert.Single(server.Node.Udp.Peers()).Peer.HostAndPort);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_connection_outlasts_an_outage_behind_a_firewall_that_admits_no_new_flows(bool sendsMeanwhile)
+    {
+        var firewall = Network.CreateFirewall("client");
+        Party client = Start("client"), server = Start("server");
+        await Network.Until(client.Ask(server), S(1));
+        firewall.AdmitNoNewFlows();
+        Network.Isolate("client");
+        if (sendsMeanwhile)
+            client.Select(server.Address).Tell(1);
+        await Network.Advance(S(20));
+
+        Network.HealAll();
+
+        Assert.Equal("server answers client", await Network.Until(client.Ask(server), S(3)));
+        Assert.Equal(sendsMeanwhile ? [1] : [], server.Got<int>());
+    }
+
+    private Party Start(string name, string? claims = null, string settings = "") => new(Network, name, claims, settings);
+}

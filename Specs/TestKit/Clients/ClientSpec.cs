@@ -1,0 +1,160 @@
+using ActorUdp.Remote;
+using ActorUdp.Specs.TestKit.Support;
+
+namespace ActorUdp.Specs.TestKit.Clients;
+
+/// <summary>A client that the server can't dial gets its messages over the flow that it has opened.</summary>
+public sealed class ClientSpec : NetworkSpec
+{
+    private const string SharedName = "laptop";
+
+    private readonly SimulatedNat _nat;
+
+    public ClientSpec() => _nat = Network.CreateNat("a", "b", "c");
+
+    [Theory]
+    [InlineData("a")]
+    [InlineData("localhost")]
+    [InlineData("unknown.example")]
+    [InlineData("192.168.1.7")]
+    public async Task A_question_is_answered_within_a_quarter_of_a_second(string claims)
+    {
+        Party server = Start("server"), client = Start("a", claims);
+
+        Assert.Equal("server answers a", await Network.Until(client.Ask(server), Ms(250)));
+
+        Assert.Equal([new RemotePeerStatus(client.Address, RemotePath.Udp)], server.Peers);
+        Assert.Empty(server.Strays);
+    }
+
+    [Fact]
+    public async Task Without_passive_connections_the_client_gets_nothing()
+    {
+        Party server = Start("server", settings: "akka.remote.use-passive-connections = off"), client = Start("a");
+        var sender = await client.Introduce(server, Network);
+
+        sender.Tell(1);
+        server.Select(client.Address).Tell(2);
+        await Network.Advance(S(30));
+
+        Assert.Empty(client.Got<int>());
+    }
+
+    [Fact]
+    public async Task A_stored_sender_works_after_a_long_pause_an_outage_and_a_new_port()
+    {
+        Party server = Start("server"), client = Start("a");
+        var sender = await client.Introduce(server, Network);
+        await Network.Advance(S(400));
+        Network.Isolate("a");
+        await Network.Advance(S(30));
+        _nat.Flush();
+        Network.HealAll();
+
+        sender.Tell(1);
+
+        await Network.Until(() => client.Got<int>() is [1], S(5));
+    }
+
+    [Fact]
+    public async Task Messages_for_the_address_and_for_the_process_keep_their_order()
+    {
+        Party server = Start("server"), client = Start("a");
+        var sender = await client.Introduce(server, Network);
+
+        for (var i = 0; i < 300; i++)
+        {
+            (i % 2 == 0 ? server.Select(client.Address) : (ICanTell)sender).Tell(i, server.Actor);
+            await Network.Advance(Ms(10));
+        }
+
+        await Network.Until(() => client.Got<int>().Count == 300, S(1));
+        Assert.Equal(Enumerable.Range(0, 300), client.Got<int>());
+    }
+
+    [Fact]
+    public async Task Clients_with_one_address_get_their_own_messages_while_the_NAT_forgets_them()
+    {
+        var server = Start("server");
+        var (clients, senders) = await StartTwins(server);
+
+        for (var i = 0; i < 100; i++)
+        {
+            for (var n = 0; n < senders.Length; n++)
+                senders[n].Tell((n * 1000) + i);
+            if (i % 40 == 20)
+                _nat.Flush();
+            await Network.Advance(Ms(100));
+        }
+
+        await Network.Until(() => clients.All(client => client.Got<int>().Count == 100), S(5));
+        Assert.All(clients, (client, n) => Assert.Equal(Enumerable.Range(n * 1000, 100), client.Got<int>()));
+        Assert.All(clients, client => Assert.Empty(client.Strays));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task Death_watch_tells_clients_with_one_address_apart(int crashing)
+    {
+        var server = Start("server");
+        var (clients, senders) = await StartTwins(server);
+        Array.ForEach(senders, server.Watch);
+        await Network.Advance(S(30));
+        Assert.Empty(server.Got<Terminated>());
+
+        await Network.Crash(clients[crashing].Node.Name);
+        await Network.Advance(S(15));
+        Assert.Equal([senders[crashing]], server.Got<Terminated>().Select(ended => ended.ActorRef));
+
+        clients[1].Actor.Tell(PoisonPill.Instance);
+        await Network.Advance(S(30));
+        Assert.Equal([senders[crashing], senders[1]], server.Got<Terminated>().Select(ended => ended.ActorRef));
+    }
+
+    [Fact]
+    public async Task The_crash_of_a_watched_client_ends_its_address()
+    {
+        Party server = Start("server"), client = Start("a");
+        server.Watch(await client.Introduce(server, Network));
+        await Network.Advance(S(30));
+        Assert.Empty(server.Got<Terminated>());
+
+        await Network.Crash("a");
+
+        await Network.Until(() => server.Got<Terminated>() is [{ AddressTerminated: true }], S(15));
+    }
+
+    [Fact]
+    public async Task A_restarted_client_gets_its_answers_and_none_for_its_last_process()
+    {
+        Party server = Start("server"), first = Start("a");
+        var old = await first.Introduce(server, Network);
+        await Network.Until(first.Ask(server), S(1));
+        await Network.Crash("a");
+        var second = Start("a");
+
+        await Network.Until(second.Ask(server), Ms(250));
+        old.Tell(1);
+        server.Select(second.Address).Tell(2);
+        await Network.Advance(S(200));
+
+        Assert.Equal([2], second.Got<int>());
+        Assert.Empty(second.Strays);
+    }
+
+    [Fact]
+    public void A_node_can_only_be_behind_one_NAT() =>
+        Assert.Contains("'a' is already behind a NAT", Assert.Throws<ArgumentException>(() => Network.CreateNat("a")).Message);
+
+    private Party Start(string name, string? claims = null, string settings = "") => new(Network, name, claims, settings);
+
+    private async Task<(Party[] Clients, IActorRef[] Senders)> StartTwins(Party server)
+    {
+        Party[] clients = [Start("a", SharedName), Start("b", SharedName), Start("c", SharedName)];
+        List<IActorRef> senders = [];
+        foreach (var client in clients)
+            senders.Add(await client.Introduce(server, Network));
+        return (clients, [.. senders]);
+    }
+}
