@@ -101,7 +101,9 @@ internal sealed class DatagramRouter(TransportCore core, IDatagramSocket socket,
             if (socket.SendTo(reply[..result.ReplyLength], source) == SocketError.Success)
                 core.Counters.Sent(result.ReplyLength);
         }
-        if (result.Rejection is { } rejection)
+
+        // A client may claim an address that leads here. If Akka's messages are lost instead, their dead letters give this reason.
+        if (result.Rejection is { } rejection && (rejection.Reason != RejectReason.SelfConnect || core.Remoting is null))
             core.Reports.OnRejected(ArrivalPath.Copy(socket, source), rejection, endpoint.Handshake.Tls);
         else if (result.Dialer is { } dialer && endpoint.TryAdd(dialer, HostCounts.HostOf(source), ArrivalPath.Copy(socket, source)))
             core.Handshakes.Link.Wake();

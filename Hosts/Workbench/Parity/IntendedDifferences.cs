@@ -16,7 +16,8 @@ internal static class IntendedDifferences
     /// <summary>Whether only ActorUdp logs a warning.</summary>
     public static bool IncludeWarning(Scenario scenario, string line) =>
         _warnings.Any(part => line.Contains(part, StringComparison.Ordinal))
-        || (line.Contains(Lost, StringComparison.Ordinal) && scenario.Steps.Any(step => step.Act == Act.Kill));
+        || (line.Contains(Lost, StringComparison.Ordinal) && scenario.Steps.Any(step => step.Act == Act.Kill))
+        || (line.Contains(nameof(RejectReason.WrongAddress), StringComparison.Ordinal) && scenario.Steps.Any(step => step.Act == Act.Misname));
 
     /// <summary>Whether the outcome of a step depends on how long messages wait for a killed node.</summary>
     /// <param name="scenario">The scenario.</param>

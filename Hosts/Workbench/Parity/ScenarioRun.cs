@@ -124,12 +124,12 @@ internal sealed class ScenarioRun
             system += step.Act == Act.Rename ? $"-{node.Lives}" : "";
         }
         node.Begin(step.Act == Act.Copy ? _nodes[step.Peer].Process! : _pool.Take(), system);
-        var seed = !_scenario.IsCluster ? "" : _nodes.Values.FirstOrDefault(other => other.IsRunning)?.Address ?? "self";
+        var seed = !_scenario.IsCluster || step.Node == NodePlan.VisitorName ? "" : _nodes.Values.FirstOrDefault(other => other.IsRunning)?.Address ?? "self";
         var started = await SendAsync(
             node,
             "start",
             ("system", system),
-            ("config", Configuration(node.Plan, port)),
+            ("config", $"{Configuration(node.Plan, port)}\n{ClaimOf(step)}"),
             ("original", step.Act == Act.Copy ? step.Peer : ""),
             ("join", seed)).ConfigureAwait(false);
         var address = (string)started["address"]!;
@@ -159,6 +159,16 @@ internal sealed class ScenarioRun
             {{Security()}}
             {{string.Join('\n', plan.Settings)}}
             """;
+    }
+
+    private string ClaimOf(Step start)
+    {
+        if (!Enum.TryParse<Claim>(start.Detail, out var claim))
+            return "";
+        var (host, port) = claim == Claim.Closed ? ("localhost", _pool.ClosedPort)
+            : Address.Parse(_nodes[start.Peer].Address) is var other && claim == Claim.Taken ? (other.Host, other.Port)
+            : (VisitDraw.SecondNameOf(other.Host), other.Port);
+        return $"akka.remote.dot-netty.tcp {{ public-hostname = \"{host}\", public-port = {port} }}";
     }
 
     private string Security() => _scenario.HasSecret && _remoting == Remoting.ActorUdp

@@ -23,10 +23,11 @@ internal sealed class SenderLink : EndpointLink, ISender
     /// <param name="node">The node.</param>
     /// <param name="name">The address of the peer. Port 0 stands for the host name of a place.</param>
     /// <param name="place">Index of the peer's place.</param>
-    public SenderLink(SimulatedNode node, Address name, int place)
+    /// <param name="flow">The peer's connection, whose path this link uses; null: it dials the address.</param>
+    public SenderLink(SimulatedNode node, Address name, int place, ReceiverLink? flow = null)
         : base(node)
     {
-        Name = name;
+        (Name, Flow) = (name, flow);
         _nextMessageAt = World.Clock.NowNanos + (10 * MonotonicNanos.PerMillisecond);
         TargetPlace = place;
         Target = HasHostName ? World.Places[place].Address : name;
@@ -44,6 +45,8 @@ internal sealed class SenderLink : EndpointLink, ISender
         Turn = new PeerTurn(Owner, new PeerRouting(new PeerRoute(patience: null, Now), _second), node.Settings, Now);
     }
 
+    public ReceiverLink? Flow { get; }
+
     /// <summary>Whether both nodes have a second path.</summary>
     public bool HasSecondPath =>
         Node.Place.Plan.HasSecondPath && World.Places[TargetPlace] is { Plan.HasSecondPath: true } place && place.Address == Target;
@@ -58,7 +61,7 @@ internal sealed class SenderLink : EndpointLink, ISender
 
     /// <inheritdoc/>
     /// <remarks>After it has forgotten a peer, a node begins with the first address again, where nobody may listen.</remarks>
-    public bool IsKept => Node.Place.Plan.KeepsPeers || World.Places[TargetPlace].Plan.HasFalseAddress;
+    public bool IsKept => Node.Place.Plan.KeepsPeers || Connection.Addressee != default || World.Places[TargetPlace].Plan.HasFalseAddress;
 
     public bool IsExpected => false;
 
@@ -86,7 +89,7 @@ internal sealed class SenderLink : EndpointLink, ISender
     /// <summary>Called for each event of the connection.</summary>
     public Action<ConnectionEvent>? OnEvent { get; set; }
 
-    private SimulatedSocket? OwnSocket => Node.Place.Plan.SharesSocket ? null : _socket;
+    private SimulatedSocket? OwnSocket => Node.Place.Plan.SharesSocket || Flow is not null ? null : _socket;
 
     /// <summary>Sends one message, and adds it to the account if the connection accepts it.</summary>
     public SendResult Send(int channel, int length) => IsOver
@@ -233,6 +236,11 @@ internal sealed class SenderLink : EndpointLink, ISender
     /// <summary>Looks up the address and replaces the socket, like <c>PeerSocket</c> in the transport.</summary>
     private void Resolve()
     {
+        if (Flow is not null)
+        {
+            Target = Flow.Path;
+            return;
+        }
         if (UsesSecondPath)
             _search.OnSecondPath();
         if (UsesSecondPath || _search.Poll(Connection, hasSocket: true, isBroken: false, Now) is not { } avoidsCurrent)
@@ -273,7 +281,7 @@ internal sealed class SenderLink : EndpointLink, ISender
 
     private SimulatedSocket NewSocket()
     {
-        if (Node.Place.Plan.SharesSocket)
+        if (Node.Place.Plan.SharesSocket || Flow is not null)
             return Node.Listener;
         var address = new Address(Node.Place.Address.Machine, World.NewPort());
         return new SimulatedSocket(Node, this, address, Target).Open();
@@ -289,7 +297,7 @@ internal sealed class SecondPath(SenderLink link) : ISecondPath
     /// <summary>The socket, if datagrams use this path.</summary>
     public SimulatedSocket? Socket { get; private set; }
 
-    public RouteFacts Facts => new() { AllowsSecondPath = link.Node.Place.Plan.HasSecondPath };
+    public RouteFacts Facts => new() { AllowsSecondPath = link.Node.Place.Plan.HasSecondPath && link.Flow is null };
 
     public bool AllowsUdp => true;
 

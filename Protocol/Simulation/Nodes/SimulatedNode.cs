@@ -202,7 +202,8 @@ internal sealed class SimulatedNode
 
     public void Remove(SenderLink link)
     {
-        _peers.Remove(link.Name);
+        if (_peers.GetValueOrDefault(link.Name) == link)
+            _peers.Remove(link.Name);
         Route(link, null);
     }
 

@@ -37,6 +37,9 @@ internal sealed class SimulationRun
         _faults = new FaultInjector(_world, new Random(_random.Next()));
     }
 
+    private bool IsLimited =>
+        _world.Places.Any(p => Math.Min(p.Plan.MaximumInbound, p.Plan.MaximumInboundPerHost) < int.MaxValue);
+
     /// <summary>Runs one seed.</summary>
     /// <param name="seed">Determines the whole run.</param>
     /// <param name="trace">Called with a line for each event. Null disables the trace.</param>
@@ -92,6 +95,7 @@ internal sealed class SimulationRun
         CheckIdle();
         CheckSecondPath();
         CheckReturn();
+        CheckReach();
         if (scenario.ShutsDown)
             ShutDown();
     }
@@ -117,7 +121,7 @@ internal sealed class SimulationRun
         var bound = TimeSpan.FromSeconds(6 + 8 * _world.Scenario.ConditionRanges.LongestRoundTrip)
             + settings.Max(s => s.GiveUpTimeout) + settings.Max(s => s.HandshakeTimeout);
         // Connections of stopped incarnations count towards the limits until their idle timeout.
-        if (_world.Places.Any(p => Math.Min(p.Plan.MaximumInbound, p.Plan.MaximumInboundPerHost) < int.MaxValue))
+        if (IsLimited)
             bound += settings.Max(s => s.IdleTimeout);
         if (_world.RunUntil(() => _world.PausedSenders == 0 && _world.RunningSenders.All(IsSettled), bound))
         {
@@ -204,7 +208,7 @@ internal sealed class SimulationRun
     private void CheckSecondPath()
     {
         var links = _world.RunningSenders.Where(l => IsConnected(l) && l.HasSecondPath && l.IsKept).ToArray();
-        if (_random.Next(3) > 0 || links.Length == 0 || _world.Places.Any(p => Math.Min(p.Plan.MaximumInbound, p.Plan.MaximumInboundPerHost) < int.MaxValue))
+        if (_random.Next(3) > 0 || links.Length == 0 || IsLimited)
             return;
         var link = links[_random.Next(links.Length)];
         var (from, to) = ((int)link.Node.Place.Address.Machine, (int)link.Target.Machine);
@@ -227,8 +231,7 @@ internal sealed class SimulationRun
     private void CheckReturn()
     {
         var place = _world.Places[_random.Next(_world.Places.Length)];
-        var isLimited = _world.Places.Any(p => Math.Min(p.Plan.MaximumInbound, p.Plan.MaximumInboundPerHost) < int.MaxValue);
-        if (_random.Next(4) > 0 || isLimited || !_world.RunningSenders.All(IsConnected))
+        if (_random.Next(4) > 0 || IsLimited || !_world.RunningSenders.All(IsConnected))
             return;
         var isMove = place.Plan.HasHostName && _random.Next(2) == 0;
         _world.Trace?.Note($"m{place.Index} crashes and restarts{(isMove ? " at another address" : "")}");
@@ -239,6 +242,15 @@ internal sealed class SimulationRun
             return;
         var stuck = _world.RunningSenders.First(l => !IsConnected(l));
         throw new SimulationException($"{stuck} has not reconnected {_reconnectLimit.TotalSeconds} s after its peer restarted");
+    }
+
+    private void CheckReach()
+    {
+        var links = _world.RunningSenders.Where(l => IsConnected(l) && !l.UsesSecondPath).ToArray();
+        if (_random.Next(3) > 0 || links.Length == 0 || IsLimited)
+            return;
+        new ReachPhase(_world, links[_random.Next(links.Length)], _random).Run();
+        AwaitRecovery();
     }
 
     private long PathProbes() => _world.RunningSenders.Sum(l => l.Connection.Stats.PathProbes);

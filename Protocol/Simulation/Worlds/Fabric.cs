@@ -17,6 +17,7 @@ internal sealed class Fabric
     private readonly int[,] _pathMtu;
     private readonly int[,] _firewalls;
     private readonly Dictionary<Address, SimulatedSocket> _sockets = [];
+    private readonly HashSet<(Address Hidden, int From)> _hidden = [];
     private readonly bool _reportsClosedPorts;
 
     public Fabric(World world, int machines, bool reportsClosedPorts, Random random)
@@ -92,6 +93,10 @@ internal sealed class Fabric
     /// <summary>Whether a firewall drops datagrams over UDP.</summary>
     public bool HasFirewall(int from, int to) => _firewalls[from, to] > 0;
 
+    /// <summary>Starts or stops dropping what one machine sends to a port, as a NAT does. Its other flows pass.</summary>
+    public void SetHidden(Address listener, int from, bool isHidden) =>
+        _ = isHidden ? _hidden.Add((listener, from)) : _hidden.Remove((listener, from));
+
     /// <summary>Sets the limit of an MtuDrop fault. <see cref="Heal"/> removes it.</summary>
     public void SetMtu(int from, int to, int mtu)
     {
@@ -137,6 +142,8 @@ internal sealed class Fabric
     private void Pass(in DatagramRoute route, ReadOnlySpan<byte> datagram)
     {
         if (HasFirewall(route.Source.Machine, route.Target.Machine) && !route.Source.IsOnSecondPath)
+            return;
+        if (_hidden.Count > 0 && _hidden.Contains((route.Target, route.Source.Machine)))
             return;
         var link = _links[route.Source.Machine, route.Target.Machine];
         if (_world.Trace is not { } trace)

@@ -38,6 +38,7 @@ internal static class NodeActions
             Act.Poison => PoisonAsync(system, detail),
             Act.Terminated => AwaitTerminatedAsync(system, detail),
             Act.Lose => LoseAsync(system, to, int.Parse(detail, CultureInfo.InvariantCulture), patience),
+            Act.Misname => MisnameAsync(system, Address.Parse(to)),
             Act.Fill => TellAsync(system, ActorAt(system, to, detail), count: 100, patience),
             Act.Block => Workers.BlockAsync(system),
             Act.Employ => Workers.EmployAsync(ActorAt(system, to, "job")),
@@ -235,6 +236,12 @@ internal static class NodeActions
         while (letters < count && await reader.ReceiveAsync(patience).ConfigureAwait(false) is DeadLetter letter)
             letters += letter.Message is Lost lost && lost.Text == text ? 1 : 0;
         return Outcome.Other(letters == count ? "all are dead letters" : letters == 0 ? "no dead letters" : "some are dead letters");
+    }
+
+    private static Task<Outcome> MisnameAsync(ActorSystem system, Address node)
+    {
+        ActorAt(system, $"{node.WithHost(VisitDraw.SecondNameOf(node.Host))}", "echo").Tell("for nobody");
+        return Task.FromResult(Outcome.Best("sent"));
     }
 
     private static Task<Outcome> DownAsync(ActorSystem system, string address)

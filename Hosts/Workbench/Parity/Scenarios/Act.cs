@@ -63,6 +63,9 @@ internal enum Act
     /// <summary>Sends messages to a node that is gone, and counts dead letters.</summary>
     Lose,
 
+    /// <summary>Sends a message to another name of a node's host.</summary>
+    Misname,
+
     /// <summary>Sends many numbered messages to an actor with a pinned dispatcher, or a bounded or priority mailbox.</summary>
     Fill,
 

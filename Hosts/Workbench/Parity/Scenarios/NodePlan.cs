@@ -9,6 +9,9 @@ internal sealed record NodePlan(string Name, string System, IReadOnlyList<string
     /// <summary>The name of the node that is a copy.</summary>
     public const string CopyName = "X";
 
+    /// <summary>The name of the client that no node can dial. It joins no cluster.</summary>
+    public const string VisitorName = "V";
+
     /// <summary>Whether it runs in the process of another node, and has its settings.</summary>
     public bool IsCopy => Name == CopyName;
 }

@@ -27,6 +27,8 @@ internal sealed class ScenarioDraw
         draw.DrawNodes();
         draw.DrawSteps();
         draw.DrawEnding();
+        draw.DrawVisit(new ScenarioRandom(~(ulong)seed));
+        draw._plans.ForEach(plan => draw.Add(plan.Name, Act.Log));
         return new Scenario(seed, draw._isCluster, draw._plans, draw._steps) { HasTls = draw._random.OneIn(5) };
     }
 
@@ -68,8 +70,15 @@ internal sealed class ScenarioDraw
         }
         if (_random.OneIn(3))
             AbandonQuestions();
-        foreach (var plan in _plans)
-            Add(plan.Name, Act.Log);
+    }
+
+    // It has its own random numbers, so that the earlier steps of the fixed seeds don't depend on it.
+    private void DrawVisit(ScenarioRandom random)
+    {
+        if (!random.OneIn(3))
+            return;
+        _plans.Add(VisitDraw.Plan);
+        _steps.AddRange(VisitDraw.Draw(random, [.. _running]));
     }
 
     /// <summary>The actors of a node occupy its threads, while another node needs answers from it.</summary>
