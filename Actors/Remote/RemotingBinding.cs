@@ -49,6 +49,9 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
             .Select(address => AkkaAddresses.TryToPeer(address, out var name) ? name : Core.LocalAddress).Distinct(),
     ];
 
+    public bool HasUnknownPort =>
+        remoting.System.Settings.Config.GetConfig(Section) is var akka && akka.GetInt("port") == 0 && akka.GetInt("public-port") > 0;
+
     public IEnumerable<PeerAddress> PlainPeers => remoting.Peers.Where(peer => peer.Snapshot.IsPlain).Select(peer => peer.Name);
 
     public int BusyPeers => remoting.Liveness.CountBusy();

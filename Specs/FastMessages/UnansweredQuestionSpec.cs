@@ -7,13 +7,13 @@ using Akka.Event;
 
 namespace ActorUdp.Specs.FastMessages;
 
-/// <summary>A sender that the receiver can't dial, for example behind NAT, never learns which formats are accepted.</summary>
+/// <summary>A sender that the receiver neither dials nor answers over its flow never learns which formats are accepted.</summary>
 public sealed class UnansweredQuestionSpec : IAsyncLifetime, IDisposable
 {
     // The sender's public port. Nobody answers there.
     private readonly Socket _port = UdpPort.Take(out _);
     private readonly Node _sender;
-    private readonly Node _receiver = Node.Start(Node.Fast);
+    private readonly Node _receiver = Node.Start($"{Node.Fast}\nakka.remote.use-passive-connections = off");
     private readonly TestProbe _probe;
     private readonly UdpActorRef _target;
 

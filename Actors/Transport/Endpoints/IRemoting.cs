@@ -28,6 +28,9 @@ internal interface IRemoting
     /// <summary>The hosts and ports of the actor system's addresses, that of the default address first.</summary>
     IReadOnlyList<PeerAddress> Addresses { get; }
 
+    /// <summary>Whether the system chooses Akka's port, and the address has another one. Such a client needs no certain port.</summary>
+    bool HasUnknownPort { get; }
+
     /// <summary>The nodes that don't use this transport. Akka's own remoting carries their messages.</summary>
     IEnumerable<PeerAddress> PlainPeers { get; }
 

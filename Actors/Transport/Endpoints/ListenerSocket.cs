@@ -36,15 +36,21 @@ internal sealed class ListenerSocket(TransportCore core) : IDatagramSocket
     public bool IsDisabled { get; private set; }
 
     /// <summary>Binds the socket: first to the configured address, later to the same address and port again.</summary>
+    /// <param name="allowsOther">Whether the system may choose another port if that one can't be bound.</param>
     /// <exception cref="BindException">
     /// The address can't be bound. The message names the address, the cause and the settings.
     /// </exception>
-    public void Open()
+    public void Open(bool allowsOther = false)
     {
         var local = _bound ?? Configured();
         try
         {
             _current = core.Environment.Network.Bind(local, core.Buffers, core.MaximumDatagram);
+        }
+        catch (SocketException) when (allowsOther)
+        {
+            _bound = new(local.Address, 0);
+            Open();
         }
         catch (SocketException e)
         {
@@ -56,7 +62,7 @@ internal sealed class ListenerSocket(TransportCore core) : IDatagramSocket
                 : $"Set actor-udp.hostname to an address of this machine and actor-udp.port to a free port.";
             throw Failure = new BindException($"Can't listen on {NameOf(local)}: {why}. {remedy}", e);
         }
-        _bound = _current.LocalEndPoint;
+        _bound = _current!.LocalEndPoint;
         IsDisabled = false;
     }
 

@@ -43,7 +43,7 @@ internal sealed class Ports(TransportCore core) : IDisposable
         }
         try
         {
-            core.Listener.Open();
+            core.Listener.Open(allowsOther: core.Remoting?.HasUnknownPort == true);
         }
         catch (BindException e) when (core.Remoting is { } remoting)
         {

@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using ActorUdp.Cli.Processes;
 using ActorUdp.Workbench.Parity.Nodes;
 
@@ -13,13 +11,7 @@ internal sealed class ProcessPool : IDisposable
 {
     private readonly IdleProcesses _idle = new();
 
-    // It doesn't listen.
-    private readonly Socket _closed = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-
-    public ProcessPool() => _closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-
-    /// <summary>A port that no node gets.</summary>
-    public int? ClosedPort => ((IPEndPoint)_closed.LocalEndPoint!).Port;
+    public ClosedPort ClosedPort { get; } = new();
 
     /// <summary>All processes trust them.</summary>
     public CertificateChain Certificates { get; } = new();
@@ -63,6 +55,6 @@ internal sealed class ProcessPool : IDisposable
         foreach (var process in _idle)
             process.Dispose();
         Certificates.Dispose();
-        _closed.Dispose();
+        ClosedPort.Dispose();
     }
 }

@@ -165,7 +165,7 @@ internal sealed class ScenarioRun
     {
         if (!Enum.TryParse<Claim>(start.Detail, out var claim))
             return "";
-        var (host, port) = claim == Claim.Closed ? ("localhost", _pool.ClosedPort)
+        var (host, port) = claim == Claim.Closed ? ("localhost", _pool.ClosedPort.Number)
             : Address.Parse(_nodes[start.Peer].Address) is var other && claim == Claim.Taken ? (other.Host, other.Port)
             : (VisitDraw.SecondNameOf(other.Host), other.Port);
         return $"akka.remote.dot-netty.tcp {{ public-hostname = \"{host}\", public-port = {port} }}";

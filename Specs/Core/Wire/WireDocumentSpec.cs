@@ -12,7 +12,8 @@ public class WireDocumentSpec
 {
     private readonly DocumentTables _document = DocumentTables.Load();
 
-    public static TheoryData<Type> CodedEnums => [typeof(RejectReason), typeof(CloseReason), typeof(StreamRefusal)];
+    public static TheoryData<Type> CodedEnums =>
+        [typeof(RejectReason), typeof(CloseReason), typeof(StreamRefusal), typeof(HandshakeField)];
 
     public static TheoryData<Type> NamedEnums => [typeof(UndeliveredReason), typeof(UnreachableReason)];
 

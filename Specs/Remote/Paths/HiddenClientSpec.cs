@@ -14,10 +14,10 @@ public sealed class HiddenClientSpec : SecretsSpec
     [InlineData(Remoting.DotNetty, true, "auto", RemotePath.AkkaRemote)]
     public async Task Answers_stored_senders_selections_and_death_watch_work(Remoting remoting, bool hasSecret, string path, RemotePath expected)
     {
-        using var closed = new ClosedPorts();
+        using var silent = UdpPort.Take(out var port);
         var secret = !hasSecret ? "" : Write("both", Old) + (remoting == Remoting.DotNetty ? "actor-udp.tls.mode = accept\n" : "");
         var server = Start("server", Remoting.Udp, secret);
-        var client = Start("client", remoting, $"{secret}actor-udp.path = {path}\nakka.remote.dot-netty.tcp.public-port = {closed.Next()}");
+        var client = Start("client", remoting, $"{secret}actor-udp.path = {path}\nakka.remote.dot-netty.tcp.public-port = {port}");
         TestProbe desk = server.Probe(), inbox = client.Probe();
         server.Echo("echo");
 
