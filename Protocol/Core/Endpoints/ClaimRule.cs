@@ -47,7 +47,7 @@ internal readonly record struct Claim(long? HeardAt, bool WasDialed, bool HadFlo
 internal readonly struct ClaimRule(long silence)
 {
     /// <summary>How long messages for a process wait for the dial, until they use its flow. The dial continues.</summary>
-    public const long Grace = 200 * MonotonicNanos.PerMillisecond;
+    public const long Grace = 150 * MonotonicNanos.PerMillisecond;
 
     /// <summary>After so long without any answer, dialing has failed. UDP and TCP have both been tried by then.</summary>
     public const long DialPatience = 2 * PeerRoute.DialGrace;
