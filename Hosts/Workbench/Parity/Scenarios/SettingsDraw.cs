@@ -5,9 +5,6 @@ internal static class SettingsDraw
 {
     private const string Tcp = "akka.remote.dot-netty.tcp.";
 
-    // With it, Akka.Cluster can't create its own actors, whatever the transport is.
-    private const string SerializesCreators = "akka.actor.serialize-creators = on";
-
     // The first one is the most common.
     private static readonly string[][] _addresses =
     [
@@ -36,7 +33,7 @@ internal static class SettingsDraw
         "akka.loglevel = ERROR",
         "akka.log-dead-letters = off",
         "akka.actor.serialize-messages = on",
-        SerializesCreators,
+        "akka.actor.debug.unhandled = on",
         "akka.actor.default-dispatcher.executor = thread-pool-executor",
         "akka.actor.default-dispatcher.throughput = 1",
         "akka.actor.ask-timeout = 5s",
@@ -94,7 +91,7 @@ internal static class SettingsDraw
         [
             .. random.OneIn(6) ? DrawAddress(random) : address,
             .. common,
-            .. DrawSome(random, _own).Where(setting => !isCluster || setting != SerializesCreators),
+            .. DrawSome(random, _own),
             .. isCluster ? DrawSome(random, _cluster) : random.OneIn(12) ? [random.Pick(_untrusted)] : [],
         ])];
     }
