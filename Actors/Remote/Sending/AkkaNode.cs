@@ -241,7 +241,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
     {
         var why = link.Core.IsShuttingDown ? Rejection.ShuttingDown
             : refusal is null ? (Rejection?)null
-            : new(UnsentReason.NoAnswer, refusal);
+            : new(UnsentReason.NoAnswer, link.Peer.IsUnadvertised ? "the connection of its process has ended" : refusal);
         Router.Resume(all: true);
         foreach (var peer in _peers)
         {

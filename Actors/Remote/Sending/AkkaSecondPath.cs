@@ -58,7 +58,7 @@ internal sealed class AkkaSecondPath(
     public override void Try()
     {
         var (isSettling, began) = (Link.Route.State == RouteState.Settling, Core.Clock.Now);
-        if (Link.Route.IsUndecided && !isSettling && Node.Candidates.Where(remoting.Passive.Reaches).ToArray() is [_, ..] connected)
+        if (Link.Route.IsUndecided && Node.Candidates.Where(remoting.Passive.Reaches).ToArray() is [_, ..] connected)
         {
             // Like the check of the port, it reports its result in a later turn.
             var wasOpen = _question is not null;

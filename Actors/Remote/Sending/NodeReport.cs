@@ -15,6 +15,9 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
 
     private Address Address => peer.Address;
 
+    // The end of a client says nothing about others with its address.
+    private PeerAddress LinkName => peer.Claimant?.Alias ?? peer.Name;
+
     /// <summary>Why waiting messages are given up.</summary>
     public Rejection WhyGivenUp(AkkaNode node) => true switch
     {
@@ -22,7 +25,7 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
         _ when HasShutDown(within: remoting.Patience.Answer + remoting.Patience.Gate) =>
             new(UnsentReason.NoAnswer, ReasonText.NodeShutDown) { IsKnown = true },
         _ when _hasTlsFailed => new(UnsentReason.TlsFailed, ReasonText.NodeTlsFailed),
-        _ when peer.Snapshot.Link!.Waits.Unavailable is { Reason: not UnavailableReason.Closed } cause =>
+        _ when peer.Claimant is null && peer.Snapshot.Link!.Waits.Unavailable is { Reason: not UnavailableReason.Closed } cause =>
             new(UnsentReason.NoAnswer, cause.Message),
         _ => new(UnsentReason.NoAnswer, ReasonText.NodeSilent),
     };
@@ -106,7 +109,7 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
     private void PublishQuarantine() =>
         remoting.Events.Publish(new ThisActorSystemQuarantinedEvent(remoting.DefaultAddress, Address));
 
-    private bool HasShutDown(long within) => remoting.Departed.HasLeft(peer.Name, within)
+    private bool HasShutDown(long within) => remoting.Departed.HasLeft(LinkName, within)
         || (remoting.Farewells.HasLeft(peer.Name, within)
             && peer.Snapshot.Link!.Waits.Unavailable is { Reason: UnavailableReason.Refused });
 
@@ -121,7 +124,7 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
 
         // A node that shuts down in order has stopped the recipients before. Akka itself often has such messages.
         var isExpected = happened.Undelivered == UndeliveredReason.ClosedByPeer
-            && remoting.Departed.HasLeft(peer.Name, remoting.Patience.Gate);
+            && remoting.Departed.HasLeft(LinkName, remoting.Patience.Gate);
         remoting.Log.Log(
             isExpected ? LogLevel.DebugLevel : LogLevel.WarningLevel,
             $"{problem}. Messages that may be lost, because it hasn't confirmed them: {count}.");

@@ -189,7 +189,9 @@ internal sealed class Listener(TransportCore core) : UntypedActor
             var latest = links.Max(link => link.AcceptedAt);
             var isTooEarly = latest > recently;
             InboundLink[] nodes = [.. links.Where(link => isTooEarly || link.LastTurn >= latest).DistinctBy(link => link.Connection.Peer.Uid)];
-            if (nodes.Length == 1)
+
+            // Clients that can't be dialed may share an address, because each is reached over its own flow.
+            if (nodes.Length == 1 || Array.TrueForAll(nodes, node => node.Alias is { } alias && core.Peers.Find(alias) is not null))
                 continue;
             if (isTooEarly)
             {

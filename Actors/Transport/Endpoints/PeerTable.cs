@@ -152,7 +152,7 @@ internal sealed class PeerTable(TransportCore core) : IReadOnlyCollection<PeerLi
 
         // The last path to such a peer has ended.
         if ((link.Alias ?? link.Peer) is { IsUnadvertised: true } unadvertised && DialersAt(unadvertised) is [])
-            Find(unadvertised)?.Drop(UndeliveredReason.ClosedByPeer);
+            Find(unadvertised)?.Drop(link.Alias is null ? UndeliveredReason.ClosedByPeer : UndeliveredReason.Closed);
     }
 
     /// <summary>Ends the connections with the incarnations at an address that <see cref="Refuses"/> now rejects.</summary>

@@ -37,6 +37,22 @@ public sealed class HiddenClientSpec : SecretsSpec
     }
 
     [Fact]
+    public async Task A_client_with_DotNetty_keeps_its_answers_when_one_with_ActorUdp_claims_its_address()
+    {
+        using var silent = UdpPort.Take(out var port);
+        var hidden = $"akka.remote.dot-netty.tcp.public-port = {port}";
+
+        // The end of Akka's patience must not be what makes the server ask again.
+        var server = Start("server", Remoting.Udp, "akka.remote { retry-gate-closed-for = 10 m, dot-netty.tcp.connection-timeout = 10 m }");
+        server.Echo("echo");
+        var first = await Start("client", Remoting.DotNetty, hidden).Resolve(server, "echo");
+        var second = await Start("client", Remoting.Udp, hidden + "\nactor-udp.path = udp").Resolve(server, "echo");
+
+        Assert.Equal("first", await first.Ask<string>("first", Patience));
+        Assert.Equal("second", await second.Ask<string>("second", Patience));
+    }
+
+    [Fact]
     public async Task A_slow_node_with_DotNetty_does_not_make_Akka_serialize_messages_again()
     {
         const int Count = 300;

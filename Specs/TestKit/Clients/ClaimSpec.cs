@@ -63,6 +63,27 @@ public sealed class ClaimSpec : NetworkSpec
         Network.HealAll();
     }
 
+    [Theory]
+    [InlineData("neighbour")]
+    [InlineData("gone")]
+    public async Task A_member_joins_and_stays_although_the_name_server_has_its_old_address(string oldAddress)
+    {
+        var seed = Start("real", settings: Seed);
+        Start("neighbour");
+        await Network.Crash(Start("gone").Node.Name);
+        Network.Isolate("gone");
+        var member = Start("member", settings: Seed);
+        Network.PointName("member", oldAddress);
+        var unreachable = CreateTestProbe(seed.System);
+        Cluster.Get(seed.System).Subscribe(unreachable, typeof(ClusterEvent.UnreachableMember));
+
+        await Network.Until(() => Cluster.Get(member.System).SelfMember.Status == MemberStatus.Up, S(10));
+        await Network.Advance(S(30));
+
+        Assert.Equal("member answers real", await Network.Until(seed.Ask(member), Ms(1)));
+        Assert.Empty(All<ClusterEvent.UnreachableMember>(unreachable));
+    }
+
     [Fact]
     public async Task Messages_wait_while_a_name_leads_to_another_node()
     {

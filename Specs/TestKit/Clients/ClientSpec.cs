@@ -144,6 +144,23 @@ public sealed class ClientSpec : NetworkSpec
     }
 
     [Fact]
+    public async Task Clients_with_one_address_come_and_go_without_a_warning()
+    {
+        var server = Start("server");
+        var warnings = Events(server.Node, typeof(Akka.Event.Warning));
+        var (clients, senders) = await StartTwins(server);
+        Array.ForEach(senders, server.Watch);
+        await Network.Advance(S(30));
+
+        foreach (var client in clients)
+            await Network.Stop(client.Node.Name);
+        await Network.Advance(S(60));
+
+        Assert.Equal(3, server.Got<Terminated>().Count);
+        Assert.Empty(All(warnings));
+    }
+
+    [Fact]
     public void A_node_can_only_be_behind_one_NAT() =>
         Assert.Contains("'a' is already behind a NAT", Assert.Throws<ArgumentException>(() => Network.CreateNat("a")).Message);
 
