@@ -40,7 +40,7 @@ internal static class HostNames
         {
             // The name server doesn't know the name any more, or not yet.
         }
-        IPAddress[] addresses = hint is null ? named : [.. named.Union([hint.Address])];
+        var addresses = hint is null ? named : [.. named.Union([hint.Address])];
         var index = Array.IndexOf(addresses, current);
         var chosen = index < 0 ? Prefer(addresses, family) : addresses[avoidsCurrent ? (index + 1) % addresses.Length : index];
         return new(new(chosen, peer.Port), named.Contains(chosen) ? null : hint);
