@@ -125,6 +125,9 @@ public sealed partial class SimulatedNetwork
     /// <summary>Lets the name server return the address of a node for a host name. Null: the name has its own address again.</summary>
     internal void PointName(string hostName, string? node) => _fabric.PointName(hostName, node is null ? null : Known(node));
 
+    /// <summary>The dials of a node come from the address of another one, as on a machine with two addresses.</summary>
+    internal void Masquerade(string name, string source) => _fabric.Masquerade(_fabric.HostOf(name), Known(source));
+
     private SimulatedNat Hide(string[] names, bool translates)
     {
         ArgumentNullException.ThrowIfNull(names);

@@ -223,7 +223,8 @@ internal sealed class Liveness(UdpRemoting remoting) : IDeadlineTarget, IRunnabl
             // Anybody may claim a name. So a question only causes another one, and is answered on this node's own connection.
             if (message.Pool.Continues)
                 node?.Life.Want(now);
-            if (Core.Peers.Find(name) is not { } link || link.Connection.Terms.Uid != uid)
+            var flow = received.Link.Alias is { } alias ? Core.Peers.Find(alias) : null;
+            if ((flow ?? Core.Peers.Find(name)) is not { } link || link.Connection.Terms.Uid != uid)
                 return;
             Send(link, Describe(isAnswer: true, message.Secret, message.AskedAt, now) with
             {

@@ -44,7 +44,8 @@ internal sealed class ObservedNode(UdpRemoting remoting, PeerAddress name, Addre
     /// <summary>Null if the cluster's heartbeats don't go to it, or the application has its own failure detector.</summary>
     public PatientDetector? ClusterDetector => _detectors.Find(detector => detector.Kind.IsOfCluster);
 
-    public PeerLink? Link => remoting.Core.Peers.Find(name);
+    /// <summary>The link that carries its heartbeats. The port of a client that can't be dialed says nothing about its process.</summary>
+    public PeerLink? Link => remoting.Peers.Find(Address)?.StandIn?.Snapshot.Link ?? remoting.Core.Peers.Find(name);
 
     /// <summary>Whether it has closed its connection in an orderly shutdown.</summary>
     public bool HasLeft => remoting.Departed.LeftAt(name) is not null;

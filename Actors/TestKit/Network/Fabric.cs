@@ -99,6 +99,12 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
         }
     }
 
+    public void Masquerade(SimulatedHost host, SimulatedHost source)
+    {
+        lock (_lock)
+            host.Masquerade = _nats[source.Address] = new FlowTable(source.Address);
+    }
+
     public void Change(FlowTable flows, Action<FlowTable> change)
     {
         lock (_lock)
@@ -140,7 +146,7 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
             if (IPAddress.IsLoopback(to.Address))
                 to = new IPEndPoint(sender.Host.Address, to.Port);
             var from = sender.LocalEndPoint;
-            if (_nats.Count > 0 && !TryTranslate(sender.Host, ref from, ref to))
+            if (_nats.Count > 0 && !TryTranslate(sender, ref from, ref to))
             {
                 Trace.Add(clock(), sender.Name, to.ToString(), datagram, DatagramFate.CutOff);
                 return;
@@ -257,8 +263,13 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
     }
 
     /// <summary>Passes a datagram through the NATs of its sender and its receiver. Returns false if one drops it.</summary>
-    private bool TryTranslate(SimulatedHost sender, ref IPEndPoint from, ref IPEndPoint to)
+    private bool TryTranslate(SimulatedSocket socket, ref IPEndPoint from, ref IPEndPoint to)
     {
+        var sender = socket.Host;
+        if (socket.Remote is not null)
+            from = sender.Masquerade?.Leave(from, to) ?? from;
+        if (_byAddress.ContainsKey(to.Address))
+            to = _nats.GetValueOrDefault(to.Address)?.Enter(from, to) ?? to;
         var target = _byAddress.TryGetValue(to.Address, out var host) ? host.Flows : _nats.GetValueOrDefault(to.Address);
         if (host is not null && target == sender.Flows)
             return true;

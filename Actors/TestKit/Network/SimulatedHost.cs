@@ -27,6 +27,9 @@ internal sealed class SimulatedHost(int index, string name, IPAddress address)
     /// <summary>The NAT or firewall in front of the host; null if there is none.</summary>
     public FlowTable? Flows { get; set; }
 
+    /// <summary>Gives its connected sockets the address of another host. It can still be dialed at its own.</summary>
+    public FlowTable? Masquerade { get; set; }
+
     /// <summary>Reserves a port for a socket. 0: any free port.</summary>
     /// <exception cref="SocketException">The port is taken, or there is no free one.</exception>
     public IPEndPoint Take(int port, SimulatedSocket socket)

@@ -84,6 +84,25 @@ public sealed class ClaimSpec : NetworkSpec
         Assert.Empty(All<ClusterEvent.UnreachableMember>(unreachable));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_node_at_the_source_address_of_another_one_gets_none_of_its_messages(bool isMember)
+    {
+        // With the same address, only its UID shows that the neighbour is another process.
+        Party server = Start("real", settings: Seed), neighbour = Start("neighbour", claims: "caller");
+        Network.Masquerade("caller", source: "neighbour");
+        var caller = Start("caller", settings: isMember ? Seed : "");
+        await Network.Until(() => !isMember || Cluster.Get(caller.System).SelfMember.Status == MemberStatus.Up, S(10));
+        Assert.Equal("real answers caller", await Network.Until(caller.Ask(server), S(1)));
+
+        // A member's next dial begins at the address that it has connected from.
+        await Network.Until(server.Node.Udp.DisconnectAsync(caller.Node.Address), S(5));
+
+        Assert.Equal("caller answers real", await Network.Until(server.Ask(caller), S(1)));
+        Assert.Empty(neighbour.Node.Udp.Core.Inbound);
+    }
+
     [Fact]
     public async Task Messages_wait_while_a_name_leads_to_another_node()
     {

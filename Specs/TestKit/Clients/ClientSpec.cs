@@ -126,6 +126,24 @@ public sealed class ClientSpec : NetworkSpec
     }
 
     [Fact]
+    public async Task The_closed_port_of_a_watched_client_does_not_show_that_it_has_ended()
+    {
+        // The server's own machine refuses that address.
+        Party server = Start("server"), client = Start("a", "localhost", "akka.remote.actor-udp.public-port = 9001");
+        var warnings = Events(server.Node, typeof(Akka.Event.Warning));
+        server.Watch(await client.Introduce(server, Network));
+        await Network.Advance(S(10));
+
+        Network.Isolate("a");
+        await Network.Advance(S(7));
+        Network.HealAll();
+        await Network.Advance(S(10));
+
+        Assert.Empty(server.Got<Terminated>());
+        Assert.DoesNotContain(All(warnings), line => $"{line}".Contains("has ended", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_restarted_client_gets_its_answers_and_none_for_its_last_process()
     {
         Party server = Start("server"), first = Start("a");
