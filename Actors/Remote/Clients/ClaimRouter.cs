@@ -10,8 +10,8 @@ namespace ActorUdp.Remote;
 /// </summary>
 internal sealed class ClaimRouter(UdpRemoting remoting, PeerLink link)
 {
-    // An idle connection sends a heartbeat after two intervals.
-    private const int IdleIntervals = 3;
+    /// <summary>How many heartbeat intervals a connection that works may be silent. An idle one sends after two.</summary>
+    public const int IdleIntervals = 3;
 
     private readonly ClaimRule _rule = new(silence: 2 * MonotonicNanos.ToNanos(link.Core.Settings.UnreachableTimeout));
 

@@ -29,6 +29,8 @@ internal sealed class PassiveConnections : MinimalActorRef
     public bool Reaches(RemotePeer peer) =>
         _open.TryGetValue(peer.Address, out var open) && !open.HasTransport && _remoting.Cluster?.Reserves(peer.Name) != true;
 
+    public bool IsOpen(Address system) => _open.ContainsKey(system);
+
     /// <summary>A system has answered that it has ActorUdp. It is dialed, or reached over its flow.</summary>
     public void OnTransportFound(Address system) => Change(system, open => (open.Count, true));
 

@@ -46,6 +46,8 @@ internal sealed class ClusterFeatures(UdpRemoting remoting) : IClusterFeatures
         }
     }
 
+    public IPeerObserver? ObserverOf(PeerAddress name) => _seeds?.Find(name);
+
     public bool Reserves(PeerAddress name) => Members.Select(member => member.Address)
         .Concat(_seeds?.Others ?? []).Concat(_cluster?.Settings.SeedNodes ?? [])
         .Any(address => address.Port == name.Port && AkkaAddresses.TryToPeer(address, out var other) && other == name);

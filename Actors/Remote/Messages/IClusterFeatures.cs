@@ -12,8 +12,11 @@ internal interface IClusterFeatures
     /// <summary>All members. It is the same list until something in it changes.</summary>
     IReadOnlyList<MemberFacts> Members { get; }
 
-    /// <summary>Why connections with seed nodes are refused. Null if none is, or if this node has joined a cluster.</summary>
+    /// <summary>Why seed nodes that run haven't answered. Null if that isn't known, or if this node has joined a cluster.</summary>
     string? JoinProblem { get; }
+
+    /// <summary>Who must know about the attempts to reach an address; usually nobody.</summary>
+    IPeerObserver? ObserverOf(PeerAddress name);
 
     /// <summary>Whether an address is that of a member or a seed node. Only dialing it finds that node.</summary>
     bool Reserves(PeerAddress name);

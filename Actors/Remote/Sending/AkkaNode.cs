@@ -41,6 +41,9 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
 
     public ClaimRouter Router { get; } = new(remoting, link);
 
+    /// <summary>Any thread.</summary>
+    public IPeerObserver? Observer => remoting.Cluster?.ObserverOf(link.Peer);
+
     /// <summary>Whether messages for the node aren't confirmed yet.</summary>
     public bool IsAwaited => Array.Exists(_peers, peer => peer.IsHolding) || !link.Connection.IsDrained;
 
@@ -158,6 +161,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
         var more = false;
         if (!remoting.HasTcp && link.Connection.State == OutboundState.BackingOff && link.Waits.Unavailable is { IsRefusal: true })
             OnVacant(now);
+        Observer?.OnTurn(link, now);
         Router.OnTurn(work, now);
         foreach (var peer in _peers)
         {
@@ -242,6 +246,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
         var why = link.Core.IsShuttingDown ? Rejection.ShuttingDown
             : refusal is null ? (Rejection?)null
             : new(UnsentReason.NoAnswer, link.Peer.IsUnadvertised ? "the connection of its process has ended" : refusal);
+        Observer?.OnRemoved(link);
         Router.Resume(all: true);
         foreach (var peer in _peers)
         {

@@ -31,6 +31,9 @@ internal sealed class AkkaSecondPath(
     // Since when an answer over TCP is missing, although the port hasn't refused the connection. Null: none is expected.
     private long? _expectedSince;
 
+    // The connection of the last check, until Akka takes it, or the question ends.
+    private CheckedConnection? _checked;
+
     public override RouteFacts Facts => Node is not { Peers: [_, ..] } node ? default : new()
     {
         AllowsSecondPath = (node.IsAwaited || node.Router.IsSearching) && remoting.HasTcp && !Link.Peer.IsUnadvertised,
@@ -38,7 +41,19 @@ internal sealed class AkkaSecondPath(
         IsRefused = Link.Waits.Unavailable?.IsRefusal == true && !MayAnswer,
         IsUnknown = Link.Connection.RemoteUid == 0,
         IsRemoved = node.IsRemovedMember,
+        HasDialedOnSecondPath = PathOfDialer is not null,
     };
+
+    public PeerAddress Peer => Link.Peer;
+
+    private IPeerObserver? Observer => remoting.Cluster?.ObserverOf(Link.Peer);
+
+    /// <summary>The path of a connection that the node has opened through Akka's own remoting, and has just used.</summary>
+    private ArrivalPath? PathOfDialer => Core.Peers.DialersAt(Link.Peer) is [{ Path.Source: ActorAddress source } dialer, ..]
+        && Core.Clock.Now.Value - dialer.Connection.HeardAt.Value < PeerRoute.DialGrace
+        && Node.Candidates.Any(peer => peer.Address.Equals(source.Actor.Path.Address))
+            ? dialer.Path
+            : null;
 
     private AkkaNode Node => AkkaNode.Of(Link);
 
@@ -57,8 +72,8 @@ internal sealed class AkkaSecondPath(
     /// </summary>
     public override void Try()
     {
-        var (isSettling, began) = (Link.Route.State == RouteState.Settling, Core.Clock.Now);
-        if (Link.Route.IsUndecided && Node.Candidates.Where(remoting.Passive.Reaches).ToArray() is [_, ..] connected)
+        var (isSettling, hasDialed, began) = (Link.Route.State == RouteState.Settling, PathOfDialer is not null, Core.Clock.Now);
+        if (Link.Route.IsUndecided && !hasDialed && Node.Candidates.Where(remoting.Passive.Reaches).ToArray() is [_, ..] connected)
         {
             // Like the check of the port, it reports its result in a later turn.
             var wasOpen = _question is not null;
@@ -67,11 +82,34 @@ internal sealed class AkkaSecondPath(
         }
 
         // A node that has left a question open may require TLS.
-        Action<string>? mismatch = _question is null ? null : problem => Link.Post(now => OnTlsFailed(problem, now));
-        Run(() => CheckAsync(isSettling, mismatch), (result, now) => OnChecked(result, began, now));
+        Action<string>? mismatch = _question is null ? null : problem =>
+        {
+            Observer?.OnAnsweredOverTcp();
+            Link.Post(now => OnTlsFailed(problem, now));
+        };
+
+        // A node that responds over UDP may have a wrong certificate, and DotNetty ends a node whose TLS handshake fails. So a
+        // connection without a handshake isn't tried with TLS either. With a mode, only an earlier answer is a reason to ask.
+        var asksUdp = remoting.Tls is { DialsTls: true } tls && AllowsUdp && !isSettling && !hasDialed
+            && (tls.Keys is null || (Link.AnsweredAt is not null && !Link.NeedsTcp));
+        Run(() => CheckAsync(asksUdp, mismatch, began), (result, now) => OnChecked(result, began, now));
     }
 
-    public override void OnRemoved() => Forget();
+    /// <summary>Returns the connection of the last check, if it is still open. Any thread.</summary>
+    public CheckedConnection? TakeChecked()
+    {
+        var connection = Interlocked.Exchange(ref _checked, null);
+        if (connection?.IsOpen != false)
+            return connection;
+        connection.Dispose();
+        return null;
+    }
+
+    public override void OnRemoved()
+    {
+        Forget();
+        Keep(null);
+    }
 
     protected override void OnProbed(bool responds) =>
         Array.ForEach(Node.Peers, peer => peer.Report.OnProbed(responds, HasSmallMtu));
@@ -91,10 +129,30 @@ internal sealed class AkkaSecondPath(
         if (_question is null || _expectedSince is null)
             _expectedSince = now.Value;
         Problem = new(UnavailableReason.Refused, $"{Link.Peer} has accepted a connection over TCP, but hasn't answered");
+
+        // Without a mode, Akka's own handshake must wait for the check.
+        if (remoting.Tls is not { DialsTls: true, Keys: null } && PathOfDialer is { } path)
+            UseEarly(path, now);
+    }
+
+    /// <summary>The node is known to have ActorUdp. The Hello needn't wait for the answer, unless earlier messages must arrive first.</summary>
+    private void UseEarly(ArrivalPath path, MonotonicNanos now)
+    {
+        if (!Link.IsRemoved && Link.Route.State == RouteState.Asked && remoting.AllowsTcp && Link.OnSecondPathFound(now))
+            Detour = path;
     }
 
     private void OnChecked(PortCheck result, MonotonicNanos began, MonotonicNanos now)
     {
+        // The question would open a connection of Akka, which stays until one of the nodes ends.
+        if (result.Runs && (Link.Route.State == RouteState.Udp
+            || (Link.Route.State == RouteState.Asked && Link.Connection.State == OutboundState.Proving && Link.AnsweredAt >= began)))
+        {
+            Link.Route.OnSecondPathNotNeeded();
+            (Problem, _expectedSince) = (null, null);
+            Keep(null);
+            return;
+        }
         if (result.IsClosed)
         {
             Node.OnTcpFailed(began);
@@ -112,6 +170,10 @@ internal sealed class AkkaSecondPath(
         // While messages use Akka's remoting, an answer wouldn't follow all of them.
         if (result.Runs && Link.Route.State != RouteState.Plain)
             Ask(Node.Candidates, isPassive: false);
+        else
+            Keep(null);
+        if (result.HasTransport && Node.Candidates.ToArray() is [var only])
+            UseEarly(PathTo(only.Address), now);
     }
 
     private void OnTlsFailed(string problem, MonotonicNanos now)
@@ -121,14 +183,34 @@ internal sealed class AkkaSecondPath(
         Array.ForEach(Node.Peers, peer => peer.Report.OnTlsFailedOverTcp(problem));
     }
 
-    private async Task<PortCheck> CheckAsync(bool isSettling, Action<string>? mismatch)
+    /// <summary>Tells the observer itself, because the link may end before the result.</summary>
+    private async Task<PortCheck> CheckAsync(bool asksUdp, Action<string>? mismatch, MonotonicNanos began)
     {
-        // A node that responds over UDP has ActorUdp. One that doesn't may have a wrong certificate, and Akka ends a node whose
-        // TLS handshake over TCP fails. So a connection without a handshake isn't tried with TLS either.
-        var asksUdp = remoting.Tls?.DialsTls == true && AllowsUdp && !isSettling;
-        return asksUdp && await RespondsOverUdpAsync(addresses: 1).ConfigureAwait(false)
-            ? default
-            : await PortCheck.RunAsync(remoting, Link.Peer, () => Link.Post(OnAccepted), mismatch).ConfigureAwait(false);
+        if (asksUdp && await RespondsOverUdpAsync(addresses: 1).ConfigureAwait(false))
+            return default;
+        var isOpen = false;
+        var result = await PortCheck.RunAsync(remoting, Link.Peer, OnOpen, mismatch, Keep).ConfigureAwait(false);
+        if (result is { TlsProblem: not null, IsNode: true })
+            Observer?.OnAnsweredOverTcp();
+        else if (isOpen)
+            Observer?.OnPortOpen();
+        else
+            Observer?.OnPortClosed(began, result.IsClosed);
+        return result;
+
+        void OnOpen()
+        {
+            isOpen = true;
+            Observer?.OnPortOpen();
+            Link.Post(OnAccepted);
+        }
+    }
+
+    private void Keep(CheckedConnection? connection)
+    {
+        Interlocked.Exchange(ref _checked, connection)?.Dispose();
+        if (Link.IsRemoved)
+            Interlocked.Exchange(ref _checked, null)?.Dispose();
     }
 
     private void Ask(IEnumerable<RemotePeer> peers, bool isPassive)
@@ -152,6 +234,9 @@ internal sealed class AkkaSecondPath(
     {
         if (question != _question)
             return;
+        Keep(null);
+        if (exists)
+            Observer?.OnAnsweredOverTcp();
         if (actor.Name == Supervisor && exists && _isPassive)
         {
             Forget();
@@ -162,10 +247,8 @@ internal sealed class AkkaSecondPath(
         {
             Forget();
             Problem = null;
-
-            // The path without UID remains valid when the node restarts.
             if (Link.OnSecondPathFound(now))
-                Detour = new ArrivalPath(socket, new ActorAddress(SupervisorAt(actor.Address)));
+                Detour = PathTo(actor.Address);
         }
         else if (actor.Name == Supervisor)
         {
@@ -180,9 +263,15 @@ internal sealed class AkkaSecondPath(
         {
             Node.OnGated(_askedAt);
             if (remoting.Tls?.DialsTls == true)
+            {
                 Core.Peers.Refused.OnClosedAfterTls(Link.Peer);
+                Observer?.OnAnsweredOverTcp();
+            }
         }
     }
+
+    // The path without UID remains valid when the node restarts.
+    private ArrivalPath PathTo(Address system) => new(socket, new ActorAddress(SupervisorAt(system)));
 
     private UdpActorRef SupervisorAt(Address system) => UdpActorRef.At(remoting, system, RemotingInternals.Guardian, Supervisor);
 

@@ -12,8 +12,11 @@ namespace ActorUdp.Remote;
 /// <param name="IsClosed">Whether the network has said that there is no such port or host.</param>
 /// <param name="IsLate">Whether the port has neither accepted nor refused the connection in time.</param>
 /// <param name="TlsProblem">Why the TLS handshake has failed.</param>
+/// <param name="IsNode">Whether the other end of that handshake has behaved like a node, and not like another server.</param>
+/// <param name="HasTransport">Whether a node with ActorUdp has accepted this one.</param>
 internal readonly record struct PortCheck(
-    bool Runs = false, bool IsClosed = false, bool IsLate = false, string? TlsProblem = null)
+    bool Runs = false, bool IsClosed = false, bool IsLate = false, string? TlsProblem = null, bool IsNode = false,
+    bool HasTransport = false)
 {
     // A new attempt finds a host that returns sooner than TCP's own retransmissions do.
     private static readonly TimeSpan _connectTimeout = TimeSpan.FromSeconds(5);
@@ -23,8 +26,10 @@ internal readonly record struct PortCheck(
     /// <param name="peer">The other one.</param>
     /// <param name="accepted">Called when the port has accepted the connection.</param>
     /// <param name="mismatch">Called, maybe after the result, if only the other node uses TLS. Null: that isn't asked.</param>
+    /// <param name="keep">Takes the connection if Akka can use it. Null: it is closed.</param>
     public static async Task<PortCheck> RunAsync(
-        UdpRemoting remoting, PeerAddress peer, Action accepted, Action<string>? mismatch = null)
+        UdpRemoting remoting, PeerAddress peer, Action accepted, Action<string>? mismatch = null,
+        Action<CheckedConnection>? keep = null)
     {
         Socket? socket = null;
         try
@@ -34,7 +39,7 @@ internal readonly record struct PortCheck(
             var addresses = IPAddress.TryParse(peer.Host, out var literal)
                 ? [literal]
                 : await SystemNetwork.Instance.Resolve(peer.Host).WaitAsync(timeout.Token).ConfigureAwait(false);
-            socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
             await socket.ConnectAsync(addresses, peer.Port, timeout.Token).ConfigureAwait(false);
             accepted();
             if (remoting.Tls is not { DialsTls: true } tls)
@@ -43,11 +48,11 @@ internal readonly record struct PortCheck(
                     (_, socket) = (AskForTlsAsync(remoting, new NetworkStream(socket, ownsSocket: true), peer, mismatch), null);
                 return new(Runs: true);
             }
-            if (tls.Keys is not null)
-                return await CheckWithModeAsync(remoting, tls, socket, peer).ConfigureAwait(false);
-            var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
+            var network = new NetworkStream(socket, ownsSocket: true);
             socket = null;
-            return await HandshakeAsync(remoting, tls, stream, peer).ConfigureAwait(false);
+            return await (tls.Keys is null
+                ? HandshakeAsync(remoting, tls, new SslStream(network), peer)
+                : CheckWithModeAsync(remoting, tls, network, peer, keep)).ConfigureAwait(false);
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException or ArgumentException)
         {
@@ -69,18 +74,30 @@ internal readonly record struct PortCheck(
             mismatch($"{peer.HostAndPort} requires TLS, but this node dials without it.");
     }
 
-    private static async Task<PortCheck> CheckWithModeAsync(UdpRemoting remoting, TlsContext tls, Socket socket, PeerAddress peer)
+    private static async Task<PortCheck> CheckWithModeAsync(
+        UdpRemoting remoting, TlsContext tls, NetworkStream network, PeerAddress peer, Action<CheckedConnection>? keep)
     {
         using var timeout = TimeoutOf(remoting);
-        using var network = new NetworkStream(socket);
-        using var carrier = new TlsCarrier(network);
-        using var handshake = new TcpHandshake(tls, carrier, peer, isDial: true);
+        var carrier = new TlsCarrier(network);
+        var handshake = new TcpHandshake(tls, carrier, peer, isDial: true);
+        var connection = new CheckedConnection(network, handshake);
         await handshake.RunAsync(timeout.Token).ConfigureAwait(false);
+        if (handshake is { IsAgreed: true, Failure: null } && keep is not null)
+        {
+            keep(connection);
+            return new(Runs: true, HasTransport: true);
+        }
+        using var owned = connection;
         if (handshake.Failure is not { Problem: SecureExchangeProblem.Incomplete })
         {
+            // DotNetty says nothing before it has accepted this node. So a server may be one if it has asked for a certificate,
+            // or if the address of a node begins with akka.ssl.tcp.
+            var stream = handshake.Stream;
+            var isNode = handshake.IsAgreed
+                || (stream.IsAuthenticated && (stream.IsMutuallyAuthenticated || SettingsOf(remoting).Scheme != "tcp"));
             if (!handshake.IsAgreed)
-                await CloseAsync(remoting, handshake.Stream).ConfigureAwait(false);
-            return new(Runs: handshake.Failure is null, TlsProblem: handshake.Failure?.Text);
+                await CloseAsync(remoting, stream).ConfigureAwait(false);
+            return new(Runs: handshake.Failure is null, TlsProblem: handshake.Failure?.Text, IsNode: isNode);
         }
         if (carrier.SpeaksTls)
             return default;
@@ -91,7 +108,7 @@ internal readonly record struct PortCheck(
         using var again = new CancellationTokenSource(_connectTimeout);
         var plain = await settings.ConnectAsync(peer, again.Token).ConfigureAwait(false);
         return await AnswersAsync(remoting, plain, question, answer).ConfigureAwait(false)
-            ? new(TlsProblem: $"{peer.HostAndPort} answers only without TLS. It needs at least actor-udp.tls.mode = accept.")
+            ? new(TlsProblem: $"{peer.HostAndPort} answers only without TLS. It needs at least actor-udp.tls.mode = accept.", IsNode: true)
             : default;
     }
 
@@ -119,7 +136,7 @@ internal readonly record struct PortCheck(
         {
             using var timeout = TimeoutOf(remoting);
             var refusal = await tls.CheckOverTcpAsync(stream, peer, timeout.Token).ConfigureAwait(false);
-            return new(Runs: refusal is null, TlsProblem: refusal?.Text);
+            return new(Runs: refusal is null, TlsProblem: refusal?.Text, IsNode: true);
         }
         catch (Exception e) when (e is AuthenticationException or OperationCanceledException)
         {

@@ -7,8 +7,11 @@ namespace ActorUdp.Remote;
 /// <param name="First">The payload of that frame, if Akka may get the connection.</param>
 /// <param name="Handshake">The handshake of that connection; null without TLS.</param>
 /// <param name="Refusal">Why the dialer is refused.</param>
+/// <param name="IsNode">Whether a refused dialer has sent something that only a node sends.</param>
+/// <param name="Claimed">The address that it claims.</param>
 internal readonly record struct TcpGreeting(
-    ByteString? First = null, TcpHandshake? Handshake = null, SecureExchangeFailure? Refusal = null)
+    ByteString? First = null, TcpHandshake? Handshake = null, SecureExchangeFailure? Refusal = null, bool IsNode = false,
+    PeerAddress? Claimed = null)
 {
     /// <summary>Reads it. Any bytes are allowed.</summary>
     public static async Task<TcpGreeting> ReadAsync(
@@ -25,7 +28,7 @@ internal readonly record struct TcpGreeting(
                 handshake = new(tls, new(stream, head), source, isDial: false);
                 await handshake.RunAsync(cancellationToken).ConfigureAwait(false);
                 if (handshake.Failure is { } failure)
-                    return new(Refusal: failure);
+                    return new(Refusal: failure, IsNode: handshake.IsAgreed);
                 stream = handshake.Stream;
                 await stream.ReadExactlyAsync(head, cancellationToken).ConfigureAwait(false);
             }
@@ -36,9 +39,10 @@ internal readonly record struct TcpGreeting(
             var first = UnsafeByteOperations.UnsafeWrap(bytes);
             if (handshake is not null || tls.AcceptsPlain)
                 return first.Span.SequenceEqual(PduInternals.Disassociate) ? default : result = new(first, handshake);
-            var name = PduInternals.OriginIn(first) is { } claimed ? $" It calls itself {claimed.HostAndPort}." : "";
+            var origin = PduInternals.OriginIn(first);
+            var name = origin is { } claimed ? $" It calls itself {claimed.HostAndPort}." : "";
             var text = $"the node has dialed over TCP without TLS, which this node requires.{name} Configure TLS there.";
-            result = new(Refusal: new(SecureExchangeProblem.NoCertificate, text, ""));
+            result = new(Refusal: new(SecureExchangeProblem.NoCertificate, text, ""), IsNode: origin is not null, Claimed: origin);
             await stream.WriteAsync(frames.Of(PduInternals.TlsRequired), cancellationToken).ConfigureAwait(false);
             return result;
         }

@@ -63,8 +63,14 @@ internal sealed class TcpTransport : Transport, IDisposable
         {
             if (!AkkaAddresses.TryToPeer(remoteAddress, out var peer))
                 throw new ArgumentException("it has no valid host and port");
-            network = await Settings.ConnectAsync(peer, limit.Token).ConfigureAwait(false);
-            if (_tls.DialsTls)
+            var path = _remoting.Binding.Questions.Values.FirstOrDefault(asking => asking.Peer == peer);
+            if (path?.TakeChecked() is { } ready)
+            {
+                (network, handshake) = ready;
+                Settings.Apply(network.Socket);
+            }
+            network ??= await Settings.ConnectAsync(peer, limit.Token).ConfigureAwait(false);
+            if (_tls.DialsTls && handshake is null)
             {
                 handshake = new(_tls, new(network), peer, isDial: true);
                 await handshake.RunAsync(limit.Token).ConfigureAwait(false);
@@ -140,10 +146,12 @@ internal sealed class TcpTransport : Transport, IDisposable
             var address = from.Address.IsIPv4MappedToIPv6 ? from.Address.MapToIPv4() : from.Address;
             var (host, source) = (HostCounts.HostOf(from.Serialize()), new PeerAddress($"{address}", from.Port));
             using var network = new NetworkStream(socket, ownsSocket: true);
-            var (first, handshake, refusal) = await GreetAsync(network, host, source).ConfigureAwait(false);
+            var (first, handshake, refusal, isNode, claimed) = await GreetAsync(network, host, source).ConfigureAwait(false);
             using var encryption = handshake;
             if (refusal is not null && !_end.IsCancellationRequested)
                 _remoting.Core?.Reports.OnFailedHandshake(source, refusal);
+            if (refusal is not null && isNode)
+                _remoting.Core?.Peers.Refused.OnDialerRefused(new(address, Uid: 0, claimed, refusal.Text));
             if (first is null)
                 return;
             if (!_inbound.TryAdd(host, _tls.Settings.MaximumInboundConnectionsPerHost, _tls.Settings.MaximumInboundConnections))

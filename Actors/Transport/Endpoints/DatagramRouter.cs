@@ -104,9 +104,15 @@ internal sealed class DatagramRouter(TransportCore core, IDatagramSocket socket,
 
         // A client may claim an address that leads here. If Akka's messages are lost instead, their dead letters give this reason.
         if (result.Rejection is { } rejection && (rejection.Reason != RejectReason.SelfConnect || core.Remoting is null))
-            core.Reports.OnRejected(ArrivalPath.Copy(socket, source), rejection, endpoint.Handshake.Tls);
+        {
+            var path = ArrivalPath.Copy(socket, source);
+            core.Peers.Refused.OnDialerRefused(path, result.Rejected!, rejection.Text);
+            core.Reports.OnRejected(path, rejection, endpoint.Handshake.Tls);
+        }
         else if (result.Dialer is { } dialer && endpoint.TryAdd(dialer, HostCounts.HostOf(source), ArrivalPath.Copy(socket, source)))
+        {
             core.Handshakes.Link.Wake();
+        }
         return result.Verdict;
     }
 }

@@ -24,6 +24,7 @@ internal sealed class Handshakes
         _identity = new(core.Uid, settings.ClusterId, core.NodeName, advertise ? local : "")
         {
             Address = core.Remoting?.Addresses[0].HostAndPort ?? (advertise ? local : ""),
+            System = core.Remoting is null ? "" : core.System.Name,
             ApplicationVersion = (uint)settings.ApplicationVersion,
             Features = Features.Always | (core.Remoting?.FeaturesWith(settings) ?? Features.None),
         };

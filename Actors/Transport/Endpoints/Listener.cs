@@ -138,10 +138,14 @@ internal sealed class Listener(TransportCore core) : UntypedActor
         while (endpoint.PollAccepted(now, out var exchange) is { } connection)
             OnAccepted(new InboundLink(core, connection) { Certificate = (exchange as TlsExchange)?.PeerThumbprint });
         while (endpoint.Handshakes.PollRejected(out var handshake))
+        {
+            core.Peers.Refused.OnDialerRefused((ArrivalPath)handshake.Path, handshake.Dialer, handshake.Rejection!.Value.Text);
             core.Reports.OnRejected((ArrivalPath)handshake.Path, handshake.Rejection!.Value, endpoint.Handshake.Tls);
+        }
         while (endpoint.Handshakes.PollFailure(out var failure))
         {
-            core.Peers.Refused.OnDialerFailed(failure);
+            if (failure.Failure.Problem != SecureExchangeProblem.Incomplete)
+                core.Peers.Refused.OnDialerRefused(new(((ArrivalPath)failure.Path).Host, failure.Uid, Claimed: null, failure.Failure.Text));
             core.Reports.OnFailedHandshake((ArrivalPath)failure.Path, failure.Failure);
         }
         int length;

@@ -97,6 +97,9 @@ internal sealed class PeerLink : EndpointLink
     /// <summary>Whether the peer has last answered over TCP. Its closed UDP port then doesn't show that it has ended.</summary>
     public bool NeedsTcp { get; set; }
 
+    /// <summary>The last turn in which the connection has accepted a datagram of any type. Owned by the sender actor.</summary>
+    public MonotonicNanos? AnsweredAt { get; set; }
+
     /// <summary>When the peer's host last reported that its UDP port is closed.</summary>
     public MonotonicNanos PortClosedAt
     {

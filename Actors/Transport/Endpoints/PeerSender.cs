@@ -79,8 +79,10 @@ internal sealed class PeerSender : EndpointActor, ISender
             taken++;
             var verdict = connection.OnDatagram(new(datagram, now, isFromPeer: _socket.IsFromPeer(path)));
             Core.Counters.Count(verdict);
-            if (verdict == Verdict.Ok)
-                _socket.OnAnswered(path);
+            if (verdict != Verdict.Ok)
+                continue;
+            _socket.OnAnswered(path);
+            _link.AnsweredAt = now;
         }
         if (taken > 0 && TransportMetrics.RecordsRtt && now.Value - _rttRecordedAt >= MonotonicNanos.PerSecond
             && connection.Stats.Rtt is { Ticks: > 0 } rtt)

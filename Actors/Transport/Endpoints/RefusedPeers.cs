@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
+using System.Net;
 using ActorUdp.Configuration;
 using ActorUdp.Protocol;
+using ActorUdp.Sockets;
 
 namespace ActorUdp.Endpoints;
 
@@ -10,6 +12,13 @@ namespace ActorUdp.Endpoints;
 /// <param name="IsInbound">Whether the peer has dialed.</param>
 /// <param name="Until">When it no longer counts, in nanoseconds on the transport's clock.</param>
 internal sealed record RefusedConnection(string Text, RejectReason? Reject, bool IsInbound, long Until);
+
+/// <summary>A node has dialed this one from a validated address, and was refused.</summary>
+/// <param name="Host">Its source address; null if the path has none.</param>
+/// <param name="Uid">The UID that it claims; 0 if it hasn't named one.</param>
+/// <param name="Claimed">The address that it claims; null if that is hidden by TLS.</param>
+/// <param name="Text">The cause.</param>
+internal sealed record RefusedDialer(IPAddress? Host, ulong Uid, PeerAddress? Claimed, string Text);
 
 /// <summary>
 /// The last refusal of each peer that this node dials. It counts until the next attempt must have a result. It outlives the
@@ -21,14 +30,17 @@ internal sealed class RefusedPeers(TransportCore core)
 
     private readonly ConcurrentDictionary<PeerAddress, RefusedConnection> _last = new();
 
+    /// <summary>Is told about each refused dialer, on any thread.</summary>
+    public Action<RefusedDialer>? Observer { get; set; }
+
     private long Now => core.Clock.Now.Value;
 
     public RefusedConnection? Find(PeerAddress peer) => _last.TryGetValue(peer, out var last) && Now < last.Until ? last : null;
 
     public void OnRejected(PeerAddress peer, RejectReason reason, string text) => Add(peer, text, reason, isInbound: false);
 
-    public void OnTlsFailed(PeerAddress peer, string cause, bool isInbound = false) =>
-        Add(peer, $"{ReasonText.Of(UnavailableReason.TlsFailed, peer.ToString())}: {cause}", reject: null, isInbound);
+    public void OnTlsFailed(PeerAddress peer, string cause) =>
+        Add(peer, $"{ReasonText.Of(UnavailableReason.TlsFailed, peer.ToString())}: {cause}", reject: null, isInbound: false);
 
     /// <summary>Over TCP, a node that refuses a certificate only closes the connection, after the handshake.</summary>
     /// <remarks>Akka's next attempt may only fail at its <c>connection-timeout</c>.</remarks>
@@ -41,21 +53,25 @@ internal sealed class RefusedPeers(TransportCore core)
         longer: core.Remoting!.Patience.Answer + core.Remoting.Patience.Gate);
 
     /// <summary>A peer may accept this node's connection, but fail to open its own. Then its answers never arrive.</summary>
-    public void OnDialerFailed(InboundHandshakeFailure failed)
+    public void OnDialerRefused(RefusedDialer refused)
     {
-        if (failed.Uid == 0 || failed.Failure.Problem == SecureExchangeProblem.Incomplete)
-            return;
+        refused = refused with { Text = SettingKind.Quote(refused.Text) };
+        Observer?.Invoke(refused);
 
         // The UID is only a claim. It counts if that process is connected, but has no connection in the other direction.
-        foreach (var link in core.Peers.Where(link => link.Connection.RemoteUid == failed.Uid))
+        foreach (var link in core.Peers.Where(link => refused.Uid != 0 && link.Connection.RemoteUid == refused.Uid))
         {
             if (link.Connection.State == OutboundState.Established
-                && !Array.Exists(core.Peers.DialersAt(link.Peer), dialer => dialer.Connection.Peer.Uid == failed.Uid))
+                && !Array.Exists(core.Peers.DialersAt(link.Peer), dialer => dialer.Connection.Peer.Uid == refused.Uid))
             {
-                OnTlsFailed(link.Peer, SettingKind.Quote(failed.Failure.Text), isInbound: true);
+                Add(link.Peer, $"this node refuses the connections that {link.Peer} opens: {refused.Text}", reject: null, isInbound: true);
             }
         }
     }
+
+    /// <summary>Like the other overload, for a dialer of this transport.</summary>
+    public void OnDialerRefused(ArrivalPath path, HelloInfo dialer, string text) => OnDialerRefused(
+        new(path.Host, dialer.Uid, dialer.WantsTls ? null : InboundLink.NameOf(dialer, dialer.ConnectionId), text));
 
     public void OnConnected(PeerAddress peer, bool isInbound)
     {

@@ -16,6 +16,9 @@ internal sealed class ArrivalPath(IDatagramSocket socket, SocketAddress source) 
     /// <summary>Whether the datagrams travel over TCP, in a connection of the transport, a WebSocket, or a connection of Akka's remoting.</summary>
     public bool IsTcp => Socket is StreamSocket || Source is ActorAddress;
 
+    /// <summary>The IP address of the source. Null if the path has none that was validated.</summary>
+    public IPAddress? Host => Source is NamedAddress || Source.Family == AddressFamily.Unix ? null : EndPointOf(Source).Address;
+
     /// <summary>The gateway if this node has opened a WebSocket to one, and the datagrams come from there. Otherwise null.</summary>
     public PeerAddress? Gateway => (Source as GatewayAddress)?.Gateway;
 

@@ -17,7 +17,7 @@ internal sealed class InboundConnection
 
     private readonly ProtocolSettings _settings;
     private readonly byte[] _nodeName;
-    private readonly byte[] _address;
+    private readonly (byte[] Address, byte[] System) _names;
     private readonly ulong _uid;
     private readonly Features _features;
     private readonly ResetToken _resetToken;
@@ -73,7 +73,7 @@ internal sealed class InboundConnection
 
         _settings = settings.Validate();
         _nodeName = Encoding.UTF8.GetBytes(identity.NodeName);
-        _address = Encoding.UTF8.GetBytes(identity.Address);
+        _names = identity.EncodeNames();
         _uid = identity.Uid;
         _features = identity.Features;
         _resetToken = resetToken;
@@ -179,7 +179,8 @@ internal sealed class InboundConnection
         Uid = _uid,
         ResetToken = _resetToken,
         NodeName = _nodeName,
-        Fields = Peer.Version < HandshakeFields.FirstVersion ? default : new() { Version = Peer.Version, Address = _address },
+        Fields = Peer.Version < HandshakeFields.FirstVersion ? default
+            : new() { Version = Peer.Version, Address = _names.Address, System = _names.System },
     }.Write(target, Peer.ConnectionId);
 
     /// <summary>Processes a Data datagram. Any bytes are allowed.</summary>

@@ -1,3 +1,4 @@
+using System.Text;
 using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Protocol;
@@ -19,9 +20,16 @@ internal sealed record LocalIdentity(ulong Uid, string ClusterId, string NodeNam
     /// <summary>The address by which messages name this node, "host:port"; empty if it has none.</summary>
     public string Address { get; init; } = AdvertisedAddress;
 
+    /// <summary>The name of the actor system if this node takes Akka's messages; otherwise empty.</summary>
+    public string System { get; init; } = "";
+
     /// <summary>Returns the <see cref="HandshakeField.Series"/> of the connections to a listener with some UID.</summary>
     public Func<ulong, ulong> SeriesWith { get; init; } = static _ => 0;
 
     /// <summary>What this node understands.</summary>
     public Features Features { get; init; } = Features.Always;
+
+    /// <summary>What a listener says about itself in a Retry or Welcome.</summary>
+    public (byte[] Address, byte[] System) EncodeNames() =>
+        (Encoding.UTF8.GetBytes(Address), WireText.Truncate(Encoding.UTF8.GetBytes(System), WireText.MaximumShortLength).ToArray());
 }

@@ -78,6 +78,7 @@ internal sealed partial class OutboundConnection
         if (!TryMove(OutboundInput.RetryReceived, out var action))
             return Verdict.UnexpectedType;
         _dialer.SetCookie(retry);
+        Answerer = Answerer.Of(retry.Uid, retry.Fields);
         Act(action, now);
         return Verdict.Ok;
     }
@@ -144,6 +145,7 @@ internal sealed partial class OutboundConnection
             IsSameMachine,
             protection);
         _peerMaximumMessage = (int)Math.Min(welcome.MaximumMessageSize, int.MaxValue);
+        Answerer = Answerer.Of(welcome.Uid, welcome.Fields);
         _peerAddress = welcome.Fields.Address.ToArray();
         Establish(terms, Encoding.UTF8.GetString(welcome.NodeName), now);
         return Verdict.Ok;

@@ -112,6 +112,9 @@ internal sealed partial class OutboundConnection
     /// <summary>The process that has last answered a dial, also if no connection has followed; 0: none.</summary>
     public ulong AnsweredUid => _dialer.CookieUid;
 
+    /// <summary>What the last Retry or Welcome of a dial has said about its sender.</summary>
+    public Answerer Answerer { get; private set; } = Answerer.Nobody;
+
     /// <summary>Whether the peer is on this machine. It applies to later connections. The owner sets it.</summary>
     public bool IsSameMachine { get; set; }
 
@@ -328,6 +331,15 @@ internal sealed partial class OutboundConnection
             return;
         session.OnPathChanged(datagramSize, now.Value);
         _dialer.VerifyPath(now.Value);
+    }
+
+    /// <summary>A dial continues on a path that works. Its next Hello doesn't wait for the interval of the last path.</summary>
+    /// <param name="now">The current time.</param>
+    public void OnPathFound(MonotonicNanos now)
+    {
+        Owner?.Check();
+        if (_session is null)
+            _dialer.Hurry(now.Value);
     }
 
     /// <summary>This host can't send a polled datagram because of its size (EMSGSIZE).</summary>

@@ -42,8 +42,10 @@ internal enum SecondPathUse
 /// <param name="IsUnknown">Whether no process has ever answered at the address.</param>
 /// <param name="IsRemoved">Whether the cluster has removed the peer.</param>
 /// <param name="IsRejecting">Whether the peer answers over UDP, but rejects the connection.</param>
+/// <param name="HasDialedOnSecondPath">Whether the peer has just connected to this node on the second path.</param>
 internal readonly record struct RouteFacts(
-    bool AllowsSecondPath, long? PausedUntil, bool IsRefused, bool IsUnknown, bool IsRemoved, bool IsRejecting);
+    bool AllowsSecondPath, long? PausedUntil, bool IsRefused, bool IsUnknown, bool IsRemoved, bool IsRejecting,
+    bool HasDialedOnSecondPath = false);
 
 /// <summary>How long messages wait for a peer that doesn't answer, in nanoseconds.</summary>
 /// <param name="Answer">While the first answer of the peer is missing.</param>
@@ -64,6 +66,12 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     /// connections would make them even slower.
     /// </summary>
     public const long DialGrace = MonotonicNanos.PerSecond;
+
+    /// <summary>
+    /// The same for Akka's messages, until the peer has sent anything. Akka's times for joining assume TCP, whose handshakes then
+    /// run beside the Hellos, as in RFC 8305. By default, the second Hello leaves at this time, so UDP still wins after one loss.
+    /// </summary>
+    public const long HeadStart = 200 * MonotonicNanos.PerMillisecond;
 
     /// <summary>The same for a connected peer. Its silence is only noticed after a second.</summary>
     public const long SilenceGrace = MonotonicNanos.PerSecond / 2;
@@ -166,7 +174,8 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     {
         _ when !AllowsUdp => 0,
         RouteState.Settling => 0,
-        RouteState.Asked => DialGrace,
+        RouteState.Asked when Facts.HasDialedOnSecondPath => 0,
+        RouteState.Asked => patience is null || _wasProving ? DialGrace : HeadStart,
         _ => SilenceGrace,
     };
 
@@ -228,7 +237,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         (_isTrying, _holdsRefusal) = (false, false);
         if (!isNeeded || RouteTable.Next(_state, SecondPathFound) is null)
             return SecondPathUse.None;
-        if (_wasMissing && AllowsUdp)
+        if (_wasMissing && AllowsUdp && !Facts.HasDialedOnSecondPath)
         {
             _wasMissing = false;
             _silentSince = now.Value;
@@ -237,6 +246,9 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         Fire(SecondPathFound, now);
         return SecondPathUse.Now;
     }
+
+    /// <summary>The attempt to find the second path ends without a result, because the peer has answered over UDP.</summary>
+    public void OnSecondPathNotNeeded() => (_isTrying, _holdsRefusal) = (false, false);
 
     /// <summary>The attempt to find the second path has failed.</summary>
     /// <returns>Whether an earlier refusal over UDP counts now.</returns>

@@ -70,11 +70,14 @@ internal sealed class PeerRouting(PeerRoute route, ISecondPath second)
     {
         route.OnTransportAnswered(now);
         route.Observe(connection, now);
+        route.Facts = second.Facts;
         var use = route.OnSecondPathFound(now);
 
         // If the peer was unreachable, it is dialed now.
         if (use != SecondPathUse.None)
             connection.Verify(now);
+        if (use == SecondPathUse.Now)
+            connection.OnPathFound(now);
         _usesSecondPath |= use == SecondPathUse.Now;
         return use == SecondPathUse.Now;
     }

@@ -90,6 +90,13 @@ internal sealed class Dialer
         _latestEnd = now + MaximumTimeouts * MonotonicNanos.ToNanos(_settings.HandshakeTimeout);
     }
 
+    /// <summary>Sends the next Hello of an active dial immediately.</summary>
+    public void Hurry(long now)
+    {
+        if (IsActive)
+            (_nextHello, _interval) = (now, MonotonicNanos.ToNanos(_settings.HandshakeRetryInterval));
+    }
+
     /// <summary>Gives an active dial as much time as a new one.</summary>
     public void Extend(long now)
     {

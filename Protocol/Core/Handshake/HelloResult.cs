@@ -11,4 +11,7 @@ internal readonly record struct HelloResult(Verdict Verdict, int ReplyLength = 0
 {
     /// <summary>If the reply is a Reject, the reason and the explanation in it. The source address is valid then.</summary>
     public (RejectReason Reason, string Text)? Rejection { get; init; }
+
+    /// <summary>The dialer that gets the <see cref="Rejection"/>.</summary>
+    public HelloInfo? Rejected { get; init; }
 }

@@ -15,7 +15,7 @@ internal sealed class ListenerHandshake
     private readonly ProtocolSettings _settings;
     private readonly LocalIdentity _identity;
     private readonly byte[] _clusterId;
-    private readonly byte[] _address;
+    private readonly (byte[] Address, byte[] System) _names;
     private readonly byte[] _resetKey;
     private volatile CookieKeys _keys;
 
@@ -37,7 +37,7 @@ internal sealed class ListenerHandshake
         _settings = settings;
         _identity = identity;
         _clusterId = Encoding.UTF8.GetBytes(identity.ClusterId);
-        _address = Encoding.UTF8.GetBytes(identity.Address);
+        _names = identity.EncodeNames();
         _resetKey = resetKey.ToArray();
         _keys = CookieKeys.First(cookieKey);
     }
@@ -94,7 +94,7 @@ internal sealed class ListenerHandshake
         if ((FindTlsMismatch(message) ?? FindMismatch(message)) is { } mismatch)
         {
             var length = WriteReject(reply, header.ConnectionId, mismatch.Reason, mismatch.Text);
-            return new HelloResult(verdict, length) { Rejection = mismatch };
+            return new HelloResult(verdict, length) { Rejection = mismatch, Rejected = ToInfo(header.ConnectionId, message) };
         }
         return new HelloResult(verdict, Dialer: ToInfo(header.ConnectionId, message));
     }
@@ -166,7 +166,8 @@ internal sealed class ListenerHandshake
 
         // With TLS, names only travel inside it.
         var fields = hello.MaximumVersion < HandshakeFields.FirstVersion ? default
-            : new HandshakeFields { Version = HighestVersion, Address = hello.IsSecure || Tls == TlsPolicy.Required ? [] : _address };
+            : hello.IsSecure || Tls == TlsPolicy.Required ? new HandshakeFields { Version = HighestVersion }
+            : new HandshakeFields { Version = HighestVersion, Address = _names.Address, System = _names.System };
         return new RetryMessage { Uid = _identity.Uid, Cookie = cookie, Fields = fields }
             .Write(reply, header.ConnectionId, header.PacketNumber);
     }

@@ -11,6 +11,9 @@ internal enum HandshakeField : byte
 
     /// <summary>Empty, in a Hello. The connection uses a flow that the listener has opened.</summary>
     OverFlow = 3,
+
+    /// <summary>Text, in a Retry or Welcome. The listener's actor system, if it takes Akka's messages.</summary>
+    System = 4,
 }
 
 /// <summary>
@@ -38,13 +41,17 @@ internal readonly ref struct HandshakeFields
 
     public bool IsOverFlow { get; init; }
 
+    /// <summary>UTF-8, at most 255 bytes; empty if it is missing.</summary>
+    public ReadOnlySpan<byte> System { get; init; }
+
     public bool IsPresent => Version != 0;
 
     /// <summary>The size on the wire in bytes.</summary>
     public int Length => !IsPresent ? 0 : 1
         + (Address.IsEmpty ? 0 : FieldHeader + Address.Length)
         + (Series == 0 ? 0 : FieldHeader + sizeof(ulong))
-        + (IsOverFlow ? FieldHeader : 0);
+        + (IsOverFlow ? FieldHeader : 0)
+        + (System.IsEmpty ? 0 : FieldHeader + System.Length);
 
     /// <summary>Reads the rest of a body. Any bytes are allowed.</summary>
     /// <param name="rest">The bytes after the last field of version 1.</param>
@@ -75,10 +82,11 @@ internal readonly ref struct HandshakeFields
                 HandshakeField.Address => read with { Address = value },
                 HandshakeField.Series => read with { Series = new SpanReader(value).ReadUInt64() },
                 HandshakeField.OverFlow => read with { IsOverFlow = true },
+                HandshakeField.System => read with { System = value },
                 _ => read,
             };
         }
-        if (!WireText.IsValid(read.Address))
+        if (!WireText.IsValid(read.Address) || !WireText.IsValid(read.System))
             return Verdict.BadText;
         if (reader.Rest.ContainsAnyExcept((byte)0))
             return Verdict.BadPadding;
@@ -104,5 +112,10 @@ internal readonly ref struct HandshakeFields
         }
         if (IsOverFlow)
             writer.WriteBytes([(byte)HandshakeField.OverFlow, 0]);
+        if (!System.IsEmpty)
+        {
+            writer.WriteByte((byte)HandshakeField.System);
+            writer.WriteShortBytes(System);
+        }
     }
 }

@@ -12,9 +12,9 @@ public sealed class PeerRouteSpec
     [Fact]
     public void A_peer_that_answers_over_UDP_is_not_asked_on_the_second_path()
     {
-        Assert.Equal(RouteWork.None, _route.Poll(At(0.9)));
+        Assert.Equal(RouteWork.None, _route.Poll(At(0.19)));
 
-        _route.Observe(responds: true, At(0.9));
+        _route.Observe(responds: true, At(0.19));
 
         Assert.Equal(RouteState.Udp, _route.State);
         Assert.Null(_route.NextTimeout);
@@ -24,11 +24,24 @@ public sealed class PeerRouteSpec
     [Fact]
     public void The_second_path_is_tried_each_second_while_the_peer_is_silent()
     {
-        Assert.Equal(At(1), _route.NextTimeout);
-        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(At(1)));
-        Assert.Equal(RouteWork.None, _route.Poll(At(1.5)));
-        Assert.Equal(At(2), _route.NextTimeout);
-        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(At(2)));
+        Assert.Equal(At(0.2), _route.NextTimeout);
+        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(At(0.2)));
+        Assert.Equal(RouteWork.None, _route.Poll(At(0.7)));
+        Assert.Equal(At(1.2), _route.NextTimeout);
+        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(At(1.2)));
+    }
+
+    [Fact]
+    public void Channels_give_UDP_a_whole_second() =>
+        Assert.Equal(At(1), new PeerRoute(patience: null, At(0)) { Facts = _facts }.NextTimeout);
+
+    [Fact]
+    public void A_peer_that_has_dialed_on_the_second_path_is_answered_there_at_once()
+    {
+        Assert.Equal(RouteWork.TrySecondPath, Poll(_facts with { HasDialedOnSecondPath = true }, At(0)));
+        _route.OnSecondPathMissing();
+
+        Assert.Equal(SecondPathUse.Now, _route.OnSecondPathFound(At(0.001)));
     }
 
     [Fact]

@@ -96,7 +96,8 @@ internal static class Describe
     }
 
     private static List<string> Fields(HandshakeFields f) => !f.IsPresent ? []
-        : [$"highest={f.Version} listener=\"{WireText.Decode(f.Address)}\" series={f.Series:x} over-flow={f.IsOverFlow}"];
+        : [$"highest={f.Version} listener=\"{WireText.Decode(f.Address)}\" series={f.Series:x} over-flow={f.IsOverFlow}"
+            + (f.System.IsEmpty ? "" : $" system=\"{WireText.Decode(f.System)}\"")];
 
     private static List<string> Reject(ReadOnlySpan<byte> body)
     {

@@ -39,6 +39,8 @@ public class GoldenBytesSpec
         ["packet-hello-fields"] = () => Hello(_someCookie, 1, hasFields: true),
         ["packet-retry-fields"] = () =>
             Written(target => new RetryMessage { Uid = ListenerUid, Cookie = _someCookie, Fields = Fields }.Write(target, DialerId, 0)),
+        ["packet-retry-system"] = () => Written(target =>
+            new RetryMessage { Uid = ListenerUid, Cookie = _someCookie, Fields = Fields with { System = "shop"u8 } }.Write(target, DialerId, 0)),
         ["packet-welcome-fields"] = () => Written(target => Welcome(target, Fields)),
         ["packet-reject"] = () => Written(target => new RejectMessage
         {

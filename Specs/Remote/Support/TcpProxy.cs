@@ -31,6 +31,9 @@ internal sealed class TcpProxy : IDisposable
     /// <summary>Bytes for the node wait until this task has completed.</summary>
     public Task Gate { get; set; } = Task.CompletedTask;
 
+    /// <summary>How long bytes take in each direction. Like a real handshake, a new connection takes twice as long.</summary>
+    public TimeSpan Delay { get; set; }
+
     public void Start() => _ = AcceptAsync((_running = new()).Token);
 
     /// <summary>Closes the port and all connections.</summary>
@@ -63,17 +66,27 @@ internal sealed class TcpProxy : IDisposable
     {
         await using var client = new NetworkStream(accepted, ownsSocket: true);
         using var node = new TcpClient { NoDelay = accepted.NoDelay = true };
+        await Task.Delay(2 * Delay, stopped);
         await node.ConnectAsync(IPAddress.Loopback, NodePort, stopped);
-        await Task.WhenAny(CopyThroughGateAsync(client, node.GetStream(), stopped), node.GetStream().CopyToAsync(client, stopped));
+        await Task.WhenAny(CopyAsync(client, node.GetStream(), isGated: true, stopped), CopyAsync(node.GetStream(), client, false, stopped));
     }
 
-    private async Task CopyThroughGateAsync(Stream from, Stream to, CancellationToken stopped)
+    private async Task CopyAsync(Stream from, Stream to, bool isGated, CancellationToken stopped)
     {
-        var buffer = new byte[64 << 10];
+        var (buffer, written) = (new byte[64 << 10], Task.CompletedTask);
         while (await from.ReadAsync(buffer, stopped) is > 0 and var count)
         {
-            await Gate.WaitAsync(stopped);
-            await to.WriteAsync(buffer.AsMemory(0, count), stopped);
+            await (isGated ? Gate : Task.CompletedTask).WaitAsync(stopped);
+            written = WriteAsync(buffer[..count], Task.WhenAll(written, Task.Delay(Delay, stopped)));
+            if (Delay == TimeSpan.Zero)
+                await written;
+        }
+        await written;
+
+        async Task WriteAsync(byte[] bytes, Task due)
+        {
+            await due;
+            await to.WriteAsync(bytes, stopped);
         }
     }
 }

@@ -5,38 +5,50 @@ using Akka.Dispatch.MessageQueues;
 namespace ActorUdp.Remote;
 
 /// <summary>
-/// The mailbox of the actor with which the first seed node joins. While the connection with another seed node is refused, it
-/// withholds the messages that would start a new cluster, and asks the seed nodes in the actor's place. An invitation to join
-/// always passes. It decides on the actor's thread.
+/// The mailbox of the actor with which the first seed node joins. While the <see cref="SeedRule"/> holds for another seed node, it
+/// withholds the ticks that would start a new cluster, and asks the seed nodes in the actor's place. All answers pass. It decides
+/// on the actor's thread.
 /// </summary>
-internal sealed class FirstSeedQueue(UdpRemoting remoting, SeedCheck seeds, IActorRef actor) : IMessageQueue
+internal sealed class FirstSeedQueue(UdpRemoting remoting, SeedCheck check, WatchedSeed[] seeds, IActorRef actor) : IMessageQueue
 {
-    // Two of Akka's ticks: one to ask a seed node, and one for its answer.
-    private const long TwoTicks = 2 * MonotonicNanos.PerSecond;
     private const long WarningInterval = 60 * MonotonicNanos.PerSecond;
 
     private readonly UnboundedMessageQueue _queue = new();
-    private long _tickAt = remoting.Core.Clock.Now.Value;
-    private long? _warnAt;
-    private bool _hasWaitedForTcp;
-
-    // How much longer ticks are withheld. It outlasts a refusal, so that a seed node that accepts this one has time to answer.
-    private long _remaining;
+    private long? _deadline;
+    private long _warnedAt = long.MinValue / 2;
+    private bool _hasPassedTick;
 
     public bool HasMessages => _queue.HasMessages;
 
     public int Count => _queue.Count;
 
+    private long Now => remoting.Core.Clock.Now.Value;
+
     public void Enqueue(IActorRef receiver, Envelope envelope) => _queue.Enqueue(receiver, envelope);
 
-    public void CleanUp(IActorRef owner, IMessageQueue deadletters) => _queue.CleanUp(owner, deadletters);
+    public void CleanUp(IActorRef owner, IMessageQueue deadletters)
+    {
+        _queue.CleanUp(owner, deadletters);
+        if (!check.TryEnd(seeds) || !_hasPassedTick || Now + MonotonicNanos.PerSecond < _deadline)
+            return;
+        foreach (var seed in seeds.Where(seed => seed.IsOnlyOpen))
+        {
+            remoting.Log.Warning(
+                "This node no longer waits for the seed node {Node}. Its TCP port has accepted connections, but no node has "
+                    + "answered there. If a cluster runs there, this node starts a second one. Check that both use TLS or neither.",
+                seed.Address);
+        }
+    }
 
     public bool TryDequeue(out Envelope envelope)
     {
         while (_queue.TryDequeue(out envelope))
         {
-            var message = envelope.Message;
-            if (JoinInternals.IsTick(message) ? !TakesTick() : !JoinInternals.IsNack(message) || seeds.Refusals is [])
+            if (JoinInternals.IsNack(envelope.Message) && AkkaAddresses.TryToPeer(envelope.Sender.Path.Address, out var name))
+                Array.Find(seeds, seed => seed.Name == name)?.OnAnswered();
+            var isTick = JoinInternals.IsTick(envelope.Message);
+            _hasPassedTick = isTick && !TakesTick();
+            if (!isTick || _hasPassedTick)
                 return true;
         }
         return false;
@@ -44,29 +56,18 @@ internal sealed class FirstSeedQueue(UdpRemoting remoting, SeedCheck seeds, IAct
 
     private bool TakesTick()
     {
-        var now = remoting.Core.Clock.Now.Value;
-        _warnAt ??= now + MonotonicNanos.ToNanos(Cluster.Get(remoting.System).Settings.SeedNodeTimeout);
-
-        // A pause of this process doesn't show that a seed node has stopped answering.
-        (_remaining, _tickAt) = (_remaining - Math.Min(now - _tickAt, TwoTicks), now);
-        if (seeds.IsUndecided)
-            _remaining = Math.Max(_remaining, TwoTicks);
-
-        // Akka may need its connection-timeout to fail. Only once, because a proxy also accepts connections for a stopped node.
-        if (!_hasWaitedForTcp && now + TwoTicks >= _warnAt && seeds.IsUndecidedOverTcp)
-            (_remaining, _hasWaitedForTcp) = (Math.Max(_remaining, remoting.Patience.Answer + remoting.Patience.Gate), true);
-        foreach (var refused in seeds.Refusals)
-            _remaining = Math.Max(_remaining, refused.Until - now);
-        if (_remaining <= 0)
+        _deadline ??= Now + MonotonicNanos.ToNanos(Cluster.Get(remoting.System).Settings.SeedNodeTimeout);
+        if (!Array.Exists(seeds, seed => seed.Holds()))
             return false;
-        foreach (var seed in seeds.Others)
+        foreach (var seed in check.Others)
             remoting.System.ActorSelection(actor.Path.Parent.ToStringWithAddress(seed)).Tell(JoinInternals.InitJoin(), actor);
-        if (now >= _warnAt && seeds.Problem is { } problem)
+        check.IsOverdue = Now >= _deadline;
+        if (check.IsOverdue && Now - _warnedAt >= WarningInterval && check.Problem is { } problem)
         {
-            _warnAt = now + WarningInterval;
+            _warnedAt = Now;
             remoting.Log.Warning(
-                "This node doesn't start a new cluster, because another seed node answers, but the connection is refused: "
-                    + "{Cause}. It tries again until it is accepted, or that node stops answering. To start a separate cluster, "
+                "This node doesn't start a new cluster, because another seed node runs, but hasn't said whether it can be joined: "
+                    + "{Cause}. It tries again until that node answers, or has stopped. To start a separate cluster, "
                     + "list only this node in akka.cluster.seed-nodes, or call Cluster.Join with its own address.",
                 problem);
         }

@@ -4,32 +4,36 @@ using Akka.Dispatch.MessageQueues;
 namespace ActorUdp.Remote;
 
 /// <summary>
-/// Knows the seed nodes that this node tries to join, and which of them answer although the connection is refused. For Akka, such
-/// a node is down, so the first seed node would start a second cluster. Thread-safe.
+/// Knows the seed nodes that this node tries to join, and watches them if it is the first one. For Akka, a node that doesn't
+/// answer is down, so the first seed node would start a second cluster. Thread-safe.
 /// </summary>
 internal sealed class SeedCheck(UdpRemoting remoting)
 {
     private volatile Address[] _others = [];
+    private volatile WatchedSeed[] _watched = [];
 
     /// <summary>The seed nodes of the last attempt, without this node. Akka can't send to those with another protocol.</summary>
     public Address[] Others => _others;
 
-    /// <summary>Two reasons don't count, because they show that another node has answered than the seed node.</summary>
-    public RefusedConnection[] Refusals => [.. Names.Select(remoting.Core.Peers.Refused.Find).OfType<RefusedConnection>()
-        .Where(refused => refused.Reject is not (RejectReason.SelfConnect or RejectReason.WrongAddress))];
+    /// <summary>Whether Akka alone would have started a cluster by now.</summary>
+    public bool IsOverdue { get; set; }
 
-    /// <summary>Whether a seed node has answered, and the handshake has no result yet.</summary>
-    public bool IsUndecided => Names.Any(name => remoting.Core.Peers.Find(name)?.Connection.State == OutboundState.Proving);
+    /// <summary>Why seed nodes that run haven't answered; null if that isn't known of any.</summary>
+    public string? Problem =>
+        (IsOverdue ? _watched.Select(seed => seed.Problem) : _others.Select(RefusalOf)).OfType<string>().ToArray() is [_, ..] all
+            ? string.Join("; ", all)
+            : null;
 
-    /// <summary>Whether the TCP port of a seed node has accepted a connection, and TLS may still refuse it.</summary>
-    public bool IsUndecidedOverTcp => remoting.Tls is { DialsTls: true } or { Keys: not null }
-        && Names.Any(name => remoting.Core.Peers.Find(name)?.Waits.OnSecondPath is not null);
-
-    /// <summary>The causes of all refusals; null if there is none.</summary>
-    public string? Problem => Refusals is [_, ..] all ? string.Join("; ", all.Select(refused => refused.Text)) : null;
-
-    private IEnumerable<PeerAddress> Names =>
-        _others.SelectMany(seed => AkkaAddresses.TryToPeer(seed, out var name) ? [name] : Array.Empty<PeerAddress>());
+    /// <summary>Called in each turn of each sender.</summary>
+    public WatchedSeed? Find(PeerAddress name)
+    {
+        foreach (var seed in _watched)
+        {
+            if (seed.Name == name)
+                return seed;
+        }
+        return null;
+    }
 
     /// <summary>Called for each new actor. Creates the one that may start a cluster, and returns null for all others.</summary>
     public IInternalActorRef? TryCreate(ActorSystemImpl system, Props props, IInternalActorRef supervisor, ActorPath path)
@@ -38,14 +42,31 @@ internal sealed class SeedCheck(UdpRemoting remoting)
             return null;
         var self = remoting.DefaultAddress;
         _others = [.. seeds.Where(seed => !seed.Equals(self) && seed.Protocol == self.Protocol)];
-        return JoinInternals.MayJoinItself(props)
-            ? new LocalActorRef(
-                system, props, system.Dispatchers.Lookup(props.Dispatcher), new Gated(remoting, this), supervisor, path)
-            : null;
+        (_watched, IsOverdue) = ([], false);
+        if (!JoinInternals.MayJoinItself(props))
+            return null;
+
+        // Akka joins no system with another name.
+        WatchedSeed[] watched = [.. _others.Distinct().Where(seed => seed.System == self.System).SelectMany(
+            seed => AkkaAddresses.TryToPeer(seed, out var name) ? [new(remoting, seed, name)] : Array.Empty<WatchedSeed>())
+            .DistinctBy(seed => seed.Name)];
+        _watched = watched;
+        remoting.Core.Peers.Refused.Observer = dialer => Array.ForEach(_watched, seed => seed.OnRefused(dialer));
+        var mailbox = new Gated(owner => new FirstSeedQueue(remoting, this, watched, owner));
+        return new LocalActorRef(system, props, system.Dispatchers.Lookup(props.Dispatcher), mailbox, supervisor, path);
     }
 
-    private sealed class Gated(UdpRemoting remoting, SeedCheck seeds) : MailboxType(null, null)
+    /// <summary>The first seed node's actor has stopped. Returns false if another attempt has replaced it.</summary>
+    public bool TryEnd(WatchedSeed[] watched) => Interlocked.CompareExchange(ref _watched, [], watched) == watched;
+
+    /// <summary>Two reasons don't count, because they show that another node has answered than the seed node.</summary>
+    private string? RefusalOf(Address seed) => AkkaAddresses.TryToPeer(seed, out var name)
+        && remoting.Core.Peers.Refused.Find(name) is { Reject: not (RejectReason.SelfConnect or RejectReason.WrongAddress) } refused
+            ? refused.Text
+            : null;
+
+    private sealed class Gated(Func<IActorRef, IMessageQueue> create) : MailboxType(null, null)
     {
-        public override IMessageQueue Create(IActorRef owner, ActorSystem system) => new FirstSeedQueue(remoting, seeds, owner);
+        public override IMessageQueue Create(IActorRef owner, ActorSystem system) => create(owner);
     }
 }

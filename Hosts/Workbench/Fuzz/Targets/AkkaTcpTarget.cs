@@ -68,7 +68,7 @@ internal static class AkkaTcpTarget
             using var stream = new MemoryStream();
             await stream.WriteAsync(input);
             stream.Position = 0;
-            var (first, _, refusal) = await TcpGreeting.ReadAsync(stream, _source, node, _frames, CancellationToken.None);
+            var (first, _, refusal, _, _) = await TcpGreeting.ReadAsync(stream, _source, node, _frames, CancellationToken.None);
             trail.Count(first is not null ? "Admitted" : refusal is not null ? "Refused" : "Ended");
             Must.Hold(first is null || node.AcceptsPlain, "require admits nobody without TLS");
             Must.Hold(refusal?.Text.Any(char.IsControl) != true, "a refusal is one line");

@@ -187,14 +187,14 @@ internal static class ParserTargets
             return false;
         }
         Must.BeAtMost(fields.Length, input.Length, "known fields are no longer than their input");
-        Must.Hold(WireText.IsValid(fields.Address), "an address is UTF-8");
+        Must.Hold(WireText.IsValid(fields.Address) && WireText.IsValid(fields.System), "names are UTF-8");
         Span<byte> written = stackalloc byte[fields.Length];
         var writer = new SpanWriter(written);
         fields.Write(ref writer);
         Must.Hold(
             writer.Position == written.Length && HandshakeFields.Read(written, byte.MaxValue, out var again) == Verdict.Ok
                 && (again.Version, again.Series, again.IsOverFlow) == (fields.Version, fields.Series, fields.IsOverFlow)
-                && again.Address.SequenceEqual(fields.Address),
+                && again.Address.SequenceEqual(fields.Address) && again.System.SequenceEqual(fields.System),
             "fields that are written again read the same");
         return true;
     }

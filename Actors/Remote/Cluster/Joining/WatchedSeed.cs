@@ -1,0 +1,139 @@
+using System.Net;
+using ActorUdp.Endpoints;
+using ActorUdp.Protocol;
+
+namespace ActorUdp.Remote;
+
+/// <summary>
+/// Another seed node, while the first one joins. It passes all that arrives from that node, on any path and in either direction,
+/// to the <see cref="SeedRule"/>. Thread-safe.
+/// </summary>
+internal sealed class WatchedSeed(UdpRemoting remoting, Address address, PeerAddress name) : IPeerObserver
+{
+    private readonly Lock _lock = new();
+    private readonly SeedRule _rule = new(remoting.HasTcp, remoting.Tls is not null, remoting.Patience.Answer + remoting.Patience.Gate);
+
+    // The last link and its last dial, and when they began.
+    private (PeerLink? Link, long Began) _link;
+    private (ulong Id, long Began) _dial;
+
+    // Where the name leads.
+    private IPAddress? _host;
+    private bool _isPortClosed;
+
+    // What the last sign of life was, as a part of a sentence.
+    private string _sign = "";
+
+    public Address Address => address;
+
+    public PeerAddress Name => name;
+
+    /// <inheritdoc cref="SeedRule.IsOnlyOpen"/>
+    public bool IsOnlyOpen => Read(() => _rule.IsOnlyOpen);
+
+    /// <summary>Why the node hasn't answered, as far as that is known. Null if it shows no life.</summary>
+    public string? Problem => Read(() => _rule.ShowsLife ? remoting.Core.Peers.Refused.Find(name)?.Text ?? _sign : null);
+
+    private long Now => remoting.Core.Clock.Now.Value;
+
+    /// <inheritdoc cref="SeedRule.Holds"/>
+    public bool Holds()
+    {
+        using var locked = _lock.EnterScope();
+
+        // Open connections raise no events.
+        var recently = Now - (ClaimRouter.IdleIntervals * MonotonicNanos.ToNanos(remoting.Core.Settings.HeartbeatInterval));
+        if (remoting.Passive.IsOpen(address) || remoting.Peers.Find(address) is { Snapshot.IsPlain: true })
+            OnLife(0, "is connected over TCP");
+        foreach (var dialer in remoting.Core.Peers.DialersAt(name))
+        {
+            if (dialer.Connection.HeardAt.Value > recently && IsHost(dialer.Path.Host))
+                OnLife(dialer.Connection.Peer.Uid, "is connected to this node");
+        }
+        return _rule.Holds;
+    }
+
+    /// <inheritdoc cref="SeedRule.OnAnswered"/>
+    public void OnAnswered()
+    {
+        lock (_lock)
+            _rule.OnAnswered();
+    }
+
+    /// <summary>Anybody can claim an address, so the host must fit. A dialer without a name needs a port that may be its own.</summary>
+    public void OnRefused(RefusedDialer dialer)
+    {
+        using var locked = _lock.EnterScope();
+        if (dialer.Uid != remoting.Core.Uid && IsHost(dialer.Host) && (dialer.Claimed is { } claimed ? claimed == name : !_isPortClosed))
+            OnLife(dialer.Uid, $"or another node on its host has dialed this node, which has refused it: {dialer.Text}");
+    }
+
+    void IPeerObserver.OnTurn(PeerLink link, MonotonicNanos now)
+    {
+        using var locked = _lock.EnterScope();
+        var connection = link.Connection;
+        _host = link.EndPoint?.Address ?? _host;
+        if (_link.Link != link)
+            _link = (link, now.Value);
+        if (_dial.Id != connection.LocalConnectionId)
+            _dial = (connection.LocalConnectionId, now.Value);
+        if (link.AnsweredAt == now && IsOther(link))
+            _rule.OnOther(connection.Answerer.Uid);
+        else if (link.AnsweredAt == now)
+            OnLife(connection.Answerer.Uid, link.UsesTcp ? "responds over TCP" : "responds over UDP");
+        else if (connection.State is OutboundState.BackingOff or OutboundState.Suspended)
+            _rule.OnDialFailed(connection.State == OutboundState.Suspended ? now.Value : _dial.Began);
+    }
+
+    // With a short connection-timeout, a link ends sooner than its dial.
+    void IPeerObserver.OnRemoved(PeerLink link)
+    {
+        using var locked = _lock.EnterScope();
+        if (_link.Link == link)
+            _rule.OnDialFailed(_link.Began);
+    }
+
+    void IPeerObserver.OnPortOpen()
+    {
+        using var locked = _lock.EnterScope();
+        _isPortClosed = false;
+        _rule.OnPortOpen(Now);
+    }
+
+    void IPeerObserver.OnPortClosed(MonotonicNanos began, bool isRefused)
+    {
+        using var locked = _lock.EnterScope();
+        _isPortClosed = isRefused;
+        _rule.OnPortClosed(began.Value);
+    }
+
+    void IPeerObserver.OnAnsweredOverTcp()
+    {
+        lock (_lock)
+            OnLife(0, "responds over TCP");
+    }
+
+    private void OnLife(ulong uid, string sign)
+    {
+        _sign = $"{address} {sign}";
+        _rule.OnLife(uid, Now);
+    }
+
+    /// <summary>A node only names its first address. If it has several, it accepts a connection for each.</summary>
+    private bool IsOther(PeerLink link)
+    {
+        var who = link.Connection.Answerer;
+        return who.Uid == remoting.Core.Uid
+            || who.Lacks(address.System)
+            || (link.Connection.State == OutboundState.BackingOff && link.Waits.Unavailable?.Reject is { } reason
+                && (reason == RejectReason.WrongAddress || (PeerAddress.TryParseReceived(who.Address, out var own) && !own.IsSameAs(name))));
+    }
+
+    private bool IsHost(IPAddress? source) => source is not null && source.MapToIPv6().Equals(_host?.MapToIPv6());
+
+    private T Read<T>(Func<T> read)
+    {
+        lock (_lock)
+            return read();
+    }
+}

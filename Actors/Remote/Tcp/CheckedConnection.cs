@@ -1,0 +1,19 @@
+using System.Net.Sockets;
+
+namespace ActorUdp.Remote;
+
+/// <summary>
+/// A connection on which the <see cref="PortCheck"/> has agreed with a node that has a mode. Akka's next association uses it, which
+/// saves three round trips and a TLS handshake.
+/// </summary>
+internal sealed record CheckedConnection(NetworkStream Network, TcpHandshake Handshake) : IDisposable
+{
+    /// <summary>The other node sends nothing before the first frame, unless it closes the connection.</summary>
+    public bool IsOpen => !Network.Socket.Poll(0, SelectMode.SelectRead);
+
+    public void Dispose()
+    {
+        using (Network)
+            Handshake.Dispose();
+    }
+}
