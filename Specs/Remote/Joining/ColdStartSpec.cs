@@ -90,7 +90,10 @@ public sealed class ColdStartSpec : SeedNodesSpec
     public async Task A_seed_node_that_can_not_be_dialed_counts_if_it_dials(string kind, string seedKind)
     {
         var path = NewPath(dropsUdp: true);
-        RemoteNode first = StartKind(kind), seed = StartKind(seedKind, path.Settings + "akka.remote.retry-gate-closed-for = 1 s");
+
+        // Otherwise, Akka would ask the seed node over that node's own connection.
+        var first = StartKind(kind, "akka.remote.use-passive-connections = off");
+        var seed = StartKind(seedKind, path.Settings + "akka.remote.retry-gate-closed-for = 1 s");
         path.Gate = new TaskCompletionSource().Task;
         await Found(seed);
 

@@ -21,8 +21,9 @@ internal sealed class WatchedSeed(UdpRemoting remoting, Address address, PeerAdd
     private IPAddress? _host;
     private bool _isPortClosed;
 
-    // What the last sign of life was, as a part of a sentence.
+    // The last sign of life, and the last refusal of a dialer, which says more. Parts of a sentence.
     private string _sign = "";
+    private string? _refusal;
 
     public Address Address => address;
 
@@ -32,7 +33,7 @@ internal sealed class WatchedSeed(UdpRemoting remoting, Address address, PeerAdd
     public bool IsOnlyOpen => Read(() => _rule.IsOnlyOpen);
 
     /// <summary>Why the node hasn't answered, as far as that is known. Null if it shows no life.</summary>
-    public string? Problem => Read(() => _rule.ShowsLife ? remoting.Core.Peers.Refused.Find(name)?.Text ?? _sign : null);
+    public string? Problem => Read(() => _rule.ShowsLife ? remoting.Core.Peers.Refused.Find(name)?.Text ?? _refusal ?? _sign : null);
 
     private long Now => remoting.Core.Clock.Now.Value;
 
@@ -64,8 +65,10 @@ internal sealed class WatchedSeed(UdpRemoting remoting, Address address, PeerAdd
     public void OnRefused(RefusedDialer dialer)
     {
         using var locked = _lock.EnterScope();
-        if (dialer.Uid != remoting.Core.Uid && IsHost(dialer.Host) && (dialer.Claimed is { } claimed ? claimed == name : !_isPortClosed))
-            OnLife(dialer.Uid, $"or another node on its host has dialed this node, which has refused it: {dialer.Text}");
+        if (dialer.Uid == remoting.Core.Uid || !IsHost(dialer.Host) || (dialer.Claimed is { } claimed ? claimed != name : _isPortClosed))
+            return;
+        OnLife(dialer.Uid, $"or another node on its host has dialed this node, which has refused it: {dialer.Text.TrimEnd('.')}");
+        _refusal = _sign;
     }
 
     void IPeerObserver.OnTurn(PeerLink link, MonotonicNanos now)
