@@ -15,7 +15,13 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
     {
         var peers = RemotePeerStatus.Of(context.ActorSystem);
         (var status, var description) = Check(context.ActorSystem, peers);
-        if (UdpRemoting.Of(context.ActorSystem)?.Tls?.Expiry is { IsNear: true } expiry)
+        var tls = UdpRemoting.Of(context.ActorSystem)?.Tls;
+        if (tls?.Problem is { Text: var problem })
+        {
+            description = $"{problem.TrimEnd('.')}. Correct the keys before this node restarts. {description}";
+            status = status == HealthStatus.Healthy ? HealthStatus.Degraded : status;
+        }
+        if (tls?.Expiry is { IsNear: true } expiry)
         {
             description = $"{expiry} {description}";
             status = expiry.IsPast && status == HealthStatus.Healthy ? HealthStatus.Degraded : status;

@@ -13,6 +13,8 @@ internal sealed class SecurityFigures(TlsContext? tls, Func<ILookup<PeerAddress,
 
     public Expiry? Expiry => tls?.Expiry;
 
+    public KeyProblem? Problem => tls?.Problem?.Kind;
+
     public IEnumerable<(string, long)> Modes => Enum.GetValues<TlsMode>()
         .Select(mode => (mode == TlsMode.Auto ? "off" : ModeRules.NameOf(mode), mode == (tls?.Mode ?? TlsMode.Auto) ? 1L : 0));
 

@@ -105,6 +105,8 @@ internal static class TransportMetrics
         Gauge("actorudp.tls.peers", "{peer}", "Connected peers by issuer; none: no TLS.", IssuerName, node =>
             node.Security.Peers);
         Gauge("actorudp.tls.trusted", "{authority}", "1 for each trusted authority.", IssuerName, node => node.Security.Trusted);
+        Gauge("actorudp.tls.key.problems", "{problem}", "1 while key files don't apply as they are.", ErrorType, node =>
+            By<KeyProblem>(kind => kind == node.Security.Problem ? 1 : 0));
         OfExpiry("actorudp.tls.certificate.remaining", "Time until this node's chain expires.", expiry => expiry.Remaining);
         OfExpiry("actorudp.tls.certificate.lifetime", "Whole life of the certificate that expires first.", expiry =>
             expiry.Lifetime);

@@ -26,7 +26,8 @@ internal sealed class KeyWatch(TransportCore core)
         foreach (var link in core.Peers)
         {
             if (link.Connection.Credentials is PeerCredentials used
-                && (Revokes(keys, used, link.Peer) || used.Own != keys.Issuer || HasAnotherIssuer(link, used)))
+                && (Revokes(keys, used, link.Peer) || (used.Own, used.Trial) != (keys.Issuer, keys.Next?.Issuer)
+                    || HasAnotherIssuer(link, used)))
             {
                 link.Post(now => Renew(link, used, now));
             }

@@ -11,6 +11,7 @@ namespace ActorUdp.Security;
 internal sealed class CertificateSource(UdpSettings settings, TlsOptions options, TimeProvider time)
 {
     private readonly UnchangedFiles _files = new(settings.TlsCertificatePath, time);
+    private string[]? _problemsAtStart;
 
     /// <summary>Whether a certificate is configured.</summary>
     public bool IsConfigured =>
@@ -79,7 +80,10 @@ internal sealed class CertificateSource(UdpSettings settings, TlsOptions options
         (var last, var from) =
             valid.MaxBy(item => (item.Certificate.NotBefore, item.Certificate.NotAfter, item.Certificate.Thumbprint));
         var warning = problems.Count == 0 ? null : $"{origin}: some files can't be used: {string.Join("; ", problems)}";
-        return new(new NodeCertificate(last, others, from), warning);
+
+        // What was there at the start may have another purpose. What has appeared since is a renewal that has failed.
+        var hasNewProblem = problems.Except(_problemsAtStart ??= [.. problems]).Any();
+        return new(new NodeCertificate(last, others, from), warning) { Problem = hasNewProblem ? KeyProblem.Unusable : null };
     }
 
     private static X509Certificate2 FromCode(Func<X509Certificate2> get)

@@ -55,6 +55,9 @@ internal sealed class PeerCredentials(Issuer? own) : Credentials
     /// <summary>Null without a mode.</summary>
     public Issuer? Own => own;
 
+    /// <summary>The issuer of <see cref="NodeKeys.Next"/>, if the handshake has shown that certificate instead.</summary>
+    public Issuer? Trial { get; init; }
+
     public Issuer Peer { get; set; } = Issuer.Of(null);
 
     /// <summary>When they were revoked, in nanoseconds on the transport's clock.</summary>

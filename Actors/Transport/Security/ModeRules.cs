@@ -8,6 +8,9 @@ internal static class ModeRules
     public static bool HasSecret(UdpSettings settings, TlsOptions options) =>
         settings.TlsSecretFile.Length > 0 || options.Secret is not null;
 
+    public static bool HasCertificate(UdpSettings settings, TlsOptions options) => options.HasCertificate
+        || options.Source is not null || settings.TlsUseThumbprintOverFile || settings.TlsCertificatePath.Length > 0;
+
     /// <summary>The mode in force; <see cref="TlsMode.Auto"/> if there is none.</summary>
     public static TlsMode ModeOf(UdpSettings settings, TlsOptions options) =>
         settings.TlsMode == TlsMode.Auto && HasSecret(settings, options) ? TlsMode.Require : settings.TlsMode;
@@ -69,9 +72,6 @@ internal static class ModeRules
         : AuthoritiesFile(settings, options).Length + options.TrustedAuthorities.Count == 0
             ? $"needs {Key(nameof(UdpSettings.TlsTrustedCa))}, because a mode never trusts the system's authorities"
         : null;
-
-    private static bool HasCertificate(UdpSettings settings, TlsOptions options) => options.HasCertificate
-        || options.Source is not null || settings.TlsUseThumbprintOverFile || settings.TlsCertificatePath.Length > 0;
 
     private static string AuthoritiesFile(UdpSettings settings, TlsOptions options) =>
         settings is { TlsTrustedCa: "", TlsCertificatePath: [_, ..] path } && options.TrustedAuthorities is []

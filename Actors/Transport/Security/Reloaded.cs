@@ -3,7 +3,21 @@ namespace ActorUdp.Security;
 /// <summary>What a load has found.</summary>
 /// <param name="Value">The value to use.</param>
 /// <param name="Warning">What should be corrected nevertheless; null if nothing.</param>
-internal readonly record struct Loaded<T>(T Value, string? Warning = null);
+internal readonly record struct Loaded<T>(T Value, string? Warning = null)
+{
+    /// <summary>Set if the warning says why the value isn't what the files say.</summary>
+    public KeyProblem? Problem { get; init; }
+}
+
+/// <summary>Why a node doesn't use its key files as they are. After a restart, it would have to.</summary>
+internal enum KeyProblem
+{
+    /// <summary>A file can't be read, or its content is invalid or refused.</summary>
+    Unusable,
+
+    /// <summary>A rotation has skipped a step, and other nodes still need the old key.</summary>
+    SkippedStep,
+}
 
 /// <summary>
 /// A value from files that is loaded again while the node runs. If that fails, the previous value stays in use. Each problem is
@@ -19,6 +33,7 @@ internal sealed class Reloaded<T>
     private readonly Func<Loaded<T>> _load;
     private readonly ILoggingAdapter _log;
     private volatile T _current;
+    private volatile Tuple<KeyProblem, string>? _problem;
 
     /// <summary>Loads the value for the first time.</summary>
     /// <param name="load">
@@ -30,8 +45,9 @@ internal sealed class Reloaded<T>
     {
         _load = load;
         _log = log;
-        (_current, var warning) = load();
-        Warn(warning);
+        var loaded = load();
+        _current = loaded.Value;
+        Warn(loaded.Warning, loaded.Problem);
     }
 
     /// <summary>The value in use.</summary>
@@ -40,6 +56,9 @@ internal sealed class Reloaded<T>
     /// <summary>What is wrong at present; null if nothing.</summary>
     public string? Warning { get; private set; }
 
+    /// <summary>Why the value in use isn't what the files say; null if it is.</summary>
+    public (KeyProblem Kind, string Text)? Problem => _problem?.ToValueTuple();
+
     /// <summary>Loads the value again. Returns at once if another thread is doing it.</summary>
     public void Refresh()
     {
@@ -47,17 +66,18 @@ internal sealed class Reloaded<T>
             return;
         try
         {
-            (var next, var warning) = _load();
+            var loaded = _load();
+            var next = loaded.Value;
             if (!next.Equals(_current))
             {
                 _current = next;
                 _log.Info("TLS now uses {Certificate}", next);
             }
-            Warn(warning);
+            Warn(loaded.Warning, loaded.Problem);
         }
         catch (Exception e)
         {
-            Warn($"{e.Message}. TLS still uses {_current}");
+            Warn($"{e.Message}. TLS still uses {_current}", KeyProblem.Unusable);
         }
         finally
         {
@@ -65,10 +85,11 @@ internal sealed class Reloaded<T>
         }
     }
 
-    private void Warn(string? warning)
+    private void Warn(string? warning, KeyProblem? problem)
     {
         if (warning is not null && warning != Warning)
             _log.Warning("{Problem}", warning);
         Warning = warning;
+        _problem = problem is { } kind ? new(kind, warning!) : null;
     }
 }

@@ -16,11 +16,13 @@ internal sealed class TlsContext : IDisposable
     private readonly UdpSettings _settings;
     private readonly Lazy<Reloaded<NodeCertificate>> _certificate;
     private readonly Lazy<Reloaded<TrustedAuthorities>> _authorities;
+    private readonly KeySource? _source;
     private readonly Reloaded<NodeKeys>? _keys;
     private readonly ILoggingAdapter _log;
     private readonly TimeProvider _time;
     private readonly ITimer _refresh;
     private (string Text, DateTime Day) _warned;
+    private Func<PeerAddress, bool> _isConnected = _ => false;
 
     private TlsContext(UdpSettings settings, TlsOptions options, CertificateSource source, ILoggingAdapter log, TimeProvider time)
     {
@@ -32,7 +34,8 @@ internal sealed class TlsContext : IDisposable
         _certificate = new(() => new(Shared is { HasCertificate: false } ? load : () => chain.Complete(load()), log));
         if (settings.TlsMode != TlsMode.Auto)
         {
-            _keys = new(new KeySource(settings, options, options.Source ?? source.Load, time).Load, log);
+            _source = new(settings, options, options.Source ?? source.Load, time);
+            _keys = new(_source.Load, log);
             Rules.Intermediates = [.. Chain.IntermediateCertificates];
         }
         if (Shared is null)
@@ -64,6 +67,11 @@ internal sealed class TlsContext : IDisposable
     public Expiry? Expiry => Keys is { AreSecrets: false } || (_certificate.IsValueCreated && Shared?.HasCertificate != false)
         ? Expiry.Of(Current, Authorities, _time.GetUtcNow())
         : null;
+
+    /// <summary>Why this node doesn't use its key files as they are; null if it does.</summary>
+    public (KeyProblem Kind, string Text)? Problem => _keys is not null
+        ? _keys.Problem
+        : _authorities.Value.Problem ?? (_certificate.IsValueCreated ? _certificate.Value.Problem : null);
 
     /// <summary>The connections at Akka's TCP port, if this node has <see cref="Keys"/>.</summary>
     public ConcurrentDictionary<IPeerStream, bool> Streams { get; } = new(ReferenceEqualityComparer.Instance);
@@ -154,6 +162,15 @@ internal sealed class TlsContext : IDisposable
         return refusal;
     }
 
+    /// <summary>Tells a rotation of the keys about the other nodes.</summary>
+    /// <param name="users">Returns those that must not be cut off.</param>
+    /// <param name="isConnected">Whether this node's connection to a peer is open, so that a dial repeats its handshake.</param>
+    public void Watch(Func<KeyUsers> users, Func<PeerAddress, bool> isConnected)
+    {
+        _source?.Users = users;
+        _isConnected = isConnected;
+    }
+
     /// <summary>Call it when Akka's loggers have started.</summary>
     public void LogStart()
     {
@@ -182,6 +199,9 @@ internal sealed class TlsContext : IDisposable
 
     /// <summary>Stops reading the certificates.</summary>
     public void Dispose() => _refresh.Dispose();
+
+    /// <summary>The keys that a dial tries in place of those in use. A repeated handshake may fail without harm.</summary>
+    internal NodeKeys? TrialFor(PeerAddress peer) => Keys?.Next is { } next && _isConnected(peer) ? next : null;
 
     internal SslClientAuthenticationOptions ClientOptions(PeerAddress peer, RemoteCertificateValidationCallback accepts) => new()
     {

@@ -28,6 +28,7 @@ internal sealed class TlsExchange : ISecureExchange
     private readonly string _peer;
     private readonly Action _wake;
     private readonly PeerCredentials _credentials;
+    private readonly NodeKeys? _trial;
 
     // Null as soon as the other end's certificate is accepted.
     private SecureExchangeFailure? _refusal =
@@ -48,7 +49,8 @@ internal sealed class TlsExchange : ISecureExchange
         _dialed = dialed;
         _peer = peer;
         _wake = wake;
-        _credentials = new(context.Keys?.Issuer);
+        _trial = dialed is null ? null : context.TrialFor(dialed);
+        _credentials = new(context.Keys?.Issuer) { Trial = _trial?.Issuer };
         _gate = new HandshakeGate.Handshake(context.Gate, isDial: dialed is not null);
 
         // The application may wait while it checks a peer. Other dials don't wait for it.
@@ -157,9 +159,15 @@ internal sealed class TlsExchange : ISecureExchange
     private async Task AuthenticateAsync(SslStream tls)
     {
         if (_dialed is not null)
-            await tls.AuthenticateAsClientAsync(_context.ClientOptions(_dialed, Check)).ConfigureAwait(false);
+        {
+            var options = _context.ClientOptions(_dialed, Check);
+            options.ClientCertificateContext = _trial?.Certificate.Context ?? options.ClientCertificateContext;
+            await tls.AuthenticateAsClientAsync(options).ConfigureAwait(false);
+        }
         else
+        {
             await tls.AuthenticateAsServerAsync(_context.ServerOptions(Check)).ConfigureAwait(false);
+        }
         if (tls.NegotiatedApplicationProtocol != TlsContext.ApplicationProtocol)
             throw new AuthenticationException("the other end speaks another protocol");
         RequireForwardSecrecy(tls);

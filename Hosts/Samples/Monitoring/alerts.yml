@@ -58,6 +58,15 @@ groups:
           summary: "A certificate of {{ $labels.actorudp_node_address }} has expired."
           description: "Its connections continue, but new ones fail. Renew the certificate before any node restarts."
 
+      - alert: ActorUdpKeyFileProblem
+        expr: sum by (actorudp_node_address, error_type) (actorudp_tls_key_problems) > 0
+        # Kubernetes can take two minutes to update the files of all pods.
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.actorudp_node_address }} can't use its secret or certificate files as they are ({{ $labels.error_type }})."
+          description: "It keeps its previous keys, but after a restart, it may not start or connect. Search its log for 'TLS still uses' and 'has skipped step': the line says what to correct."
+
       - alert: ActorUdpUsesTcp
         expr: sum by (actorudp_node_address) (actorudp_peer_connected{network_transport="tcp"}) > 0
         for: 10m

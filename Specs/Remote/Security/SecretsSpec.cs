@@ -33,16 +33,18 @@ public abstract class SecretsSpec : NodesSpec, IDisposable
         return Eventually.Holds(() => Issuers().ToHashSet().SetEquals(names), () => string.Join(", ", Issuers()));
     }
 
-    /// <summary>Writes a node's file, and returns its settings. The node only reads it again in <see cref="Change"/>.</summary>
+    /// <summary>Writes a node's file, and returns its settings. The node only reads it again in <see cref="TlsContext.Refresh"/>.</summary>
     private protected string Write(string node, params string[] secrets)
     {
         File.WriteAllLines(Folder[node], secrets);
         return $"actor-udp.tls {{ secret-file = \"{Folder[node].Replace('\\', '/')}\", refresh-interval = 1 h }}\n";
     }
 
-    private protected void Change(RemoteNode node, params string[] secrets)
+    private protected void Change(RemoteNode node, params string[] secrets) => Change(node.System.Name, node, secrets);
+
+    private protected void Change(string file, RemoteNode node, params string[] secrets)
     {
-        Write(node.System.Name, secrets);
+        Write(file, secrets);
         TlsOf(node).Refresh();
         TlsOf(node).Refresh();
     }

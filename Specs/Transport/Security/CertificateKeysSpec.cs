@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using ActorUdp.Configuration;
 using ActorUdp.Security;
 using ActorUdp.TestKit;
@@ -129,6 +130,105 @@ public sealed class CertificateKeysSpec : IDisposable
         Assert.Equal([tls.Keys.Issuer.RootKey!], tls.Authorities.Keys);
     }
 
+    // A content lists the secrets, the first one for the node itself. The member uses the old secret, and may accept the new one.
+    [Theory]
+    [InlineData("o on no n", true, "n", "n", null)]
+    [InlineData("o on no n", false, "n", "n", null)]
+    [InlineData("no n", true, "n", "n", null)]
+    [InlineData("o on n", true, "n", "no", "step 2")]
+    [InlineData("o no", false, "o", "no", "step 1")]
+    [InlineData("o no n", false, "o", "no", "step 1")]
+    [InlineData("o no", true, "n", "no", null)]
+    [InlineData("o no n", true, "n", "no", "step 2")]
+    [InlineData("o no on", false, "o", "on", null)]
+    [InlineData("n no n", true, "n", "no", "step 2")]
+    [InlineData("o on n no n", false, "n", "n", null)]
+    [InlineData("o no n no n", false, "n", "n", null)]
+    [InlineData("o on n on no n", true, "n", "n", null)]
+    public void A_key_that_a_member_needs_stays_unless_the_steps_were_taken(
+        string contents, bool acceptsNew, string own, string trusted, string? missing)
+    {
+        string[] files = [.. contents.Split(' ').Select(file => string.Join('\n', file.Select(SecretOf)))];
+        Write(files[0]);
+        using var tls = Load(WithSecret);
+        KeyUser member = new("b:1", IsKnown: true, [KeyOf('o')], [KeyOf(acceptsNew ? 'n' : 'o')]);
+        tls.Watch(() => new([member], AreMembers: true), _ => true);
+
+        foreach (var file in files[1..])
+        {
+            Write(file);
+            Reload(tls);
+        }
+
+        Assert.Equal(KeyOf(own[0]), tls.Keys!.Issuer.RootKey);
+        Assert.Equal(trusted.Select(KeyOf).Order(), tls.Authorities.Keys.Order());
+        Assert.Equal(missing is null ? null : KeyProblem.SkippedStep, tls.Problem?.Kind);
+        Assert.Matches(missing is null ? "^$" : $"skipped {missing}: .* b:1", tls.Warning ?? "");
+
+        // A member without a connection changes nothing. When it has moved, the file applies as it is.
+        var keys = tls.Keys;
+        member = new("b:1", IsKnown: false, [], []);
+        tls.Refresh();
+        Assert.Equal(keys, tls.Keys);
+        var last = contents.Split(' ')[^1];
+        member = new("b:1", IsKnown: true, [KeyOf(last[0])], []);
+        tls.Refresh();
+        Assert.Equal((KeyOf(last[0]), last.Length, null), (tls.Keys.Issuer.RootKey, tls.Authorities.Keys.Count, tls.Problem));
+
+        string SecretOf(char name) => name == 'o' ? _old : _new;
+        string KeyOf(char name) => Secret.Read(SecretOf(name), "").Item2.Keys.Single();
+    }
+
+    [Fact]
+    public void A_rotation_of_authorities_names_the_missing_step_and_keeps_the_authority_of_a_member()
+    {
+        using CertificateAuthority first = new("first"), second = new("second");
+        using X509Certificate2 old = first.Issue("node"), next = second.Issue("node");
+        WriteFolder(old, first);
+        using var tls = Load(WithFolder);
+        KeyUser[] members = [new("b:1", IsKnown: true, [tls.Keys!.Issuer.RootKey!], [])];
+        tls.Watch(() => new(members, AreMembers: true), _ => true);
+
+        Assert.Contains("step 1 is missing", Change(next, first), StringComparison.Ordinal);
+        Assert.Contains("skipped step 1", Change(next, first, second), StringComparison.Ordinal);
+        Assert.Equal(old, tls.Certificate);
+        Assert.Null(Change(old, first, second));
+        Assert.Contains("step 2 is missing", Change(old, second), StringComparison.Ordinal);
+        Assert.Contains("skipped step 2", Change(next, second), StringComparison.Ordinal);
+        Assert.Equal((next, 2), (tls.Certificate, tls.Authorities.Keys.Count));
+        members = [];
+        Assert.Null(Change(next, second));
+        Assert.Single(tls.Authorities.Keys);
+
+        string? Change(X509Certificate2 certificate, params CertificateAuthority[] trusted)
+        {
+            WriteFolder(certificate, trusted);
+            Reload(tls);
+            return tls.Problem?.Text;
+        }
+    }
+
+    [Theory]
+    [InlineData("tls.crt")]
+    [InlineData("tls.key")]
+    [InlineData("ca.crt")]
+    [InlineData("renewed.pfx")]
+    public void A_broken_file_is_a_problem_without_a_mode_too(string file)
+    {
+        using var authority = new CertificateAuthority("root");
+        using var certificate = authority.Issue("node");
+        WriteFolder(certificate, authority);
+        using var tls = Load(new() { TlsEnabled = true, TlsCertificatePath = _folder.Path, TlsTrustedCa = _folder["ca.crt"] });
+
+        Write("", file);
+        tls.Refresh();
+        Assert.Equal(KeyProblem.Unusable, tls.Problem?.Kind);
+        File.Delete(_folder[file]);
+        WriteFolder(certificate, authority);
+        tls.Refresh();
+        Assert.Null(tls.Problem);
+    }
+
     private static TlsContext Load(UdpSettings settings) => TlsContext.Create(
         settings with { TlsRefreshInterval = TimeSpan.FromHours(1) }, null, NoLogger.Instance, TimeProvider.System)!;
 
@@ -138,6 +238,13 @@ public sealed class CertificateKeysSpec : IDisposable
     {
         tls.Refresh();
         tls.Refresh();
+    }
+
+    private void WriteFolder(X509Certificate2 certificate, params CertificateAuthority[] trusted)
+    {
+        Write(CertificateAuthority.ExportPem(certificate), "tls.crt");
+        Write(CertificateAuthority.ExportKeyPem(certificate), "tls.key");
+        Write(CertificateAuthority.ExportPem([.. trusted.Select(authority => authority.Certificate)]), "ca.crt");
     }
 
     private void Write(string text, string file = "secret") => File.WriteAllText(_folder[file], text);
