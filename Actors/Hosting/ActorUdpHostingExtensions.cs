@@ -16,6 +16,12 @@ public static class ActorUdpHostingExtensions
     /// <summary>The name of the health check that <c>WithActorUdp</c> adds.</summary>
     public const string HealthCheck = "actor-udp";
 
+    /// <summary>The provider that <c>WithActorUdp</c> selects.</summary>
+    internal static ProviderSelection Provider { get; } = new ProviderSelection.Custom(
+        $"{typeof(UdpClusterActorRefProvider).FullName}, {typeof(UdpClusterActorRefProvider).Assembly.GetName().Name}",
+        "cluster",
+        hasCluster: true);
+
     /// <summary>
     /// Sends the messages of Akka.Remote and Akka.Cluster over UDP. The UDP port has the same number as the TCP port. The order
     /// of this call, <c>WithRemoting</c> and <c>WithClustering</c> doesn't matter. Also adds a health check, which runs if the
@@ -39,7 +45,7 @@ public static class ActorUdpHostingExtensions
             var defaults = RemoteDefaults.Settings;
             builder.AddHocon(configure(defaults).ToConfig(defaults), HoconAddMode.Prepend);
         }
-        return WithProvider(builder);
+        return WithProvider(builder, new() { Settings = configure });
     }
 
     /// <summary>Like the other overload, with options that reach each setting.</summary>
@@ -57,6 +63,13 @@ public static class ActorUdpHostingExtensions
         ArgumentNullException.ThrowIfNull(configure);
         var options = new ActorUdpOptions();
         configure(options);
+        Apply(builder, options);
+        return WithProvider(builder, options);
+    }
+
+    /// <summary>Adds the settings and certificates of the options.</summary>
+    internal static void Apply(AkkaConfigurationBuilder builder, ActorUdpOptions options)
+    {
         var settings = new SettingsSection(options.Configuration, options);
         UdpSettings.ThrowIfAny(settings.Problems);
         builder.AddHocon(settings.ToHocon(), HoconAddMode.Prepend);
@@ -71,16 +84,15 @@ public static class ActorUdpHostingExtensions
         TlsHosting.Add(builder, options, settings);
         if (options.Settings is { } change)
             builder.AddHocon(change(settings.Settings).ToConfig(settings.Settings), HoconAddMode.Prepend);
-        return WithProvider(builder);
     }
 
-    private static AkkaConfigurationBuilder WithProvider(AkkaConfigurationBuilder builder)
+    private static AkkaConfigurationBuilder WithProvider(AkkaConfigurationBuilder builder, ActorUdpOptions options)
     {
+        UnassignedSection.OnCall(builder, options);
+
         // WithClustering may follow, and doesn't replace the provider. Without it, Akka.Cluster starts, but joins no cluster.
-        var provider = typeof(UdpClusterActorRefProvider);
-        var name = $"{provider.FullName}, {provider.Assembly.GetName().Name}";
         return builder
-            .WithActorRefProvider(new ProviderSelection.Custom(name, "cluster", hasCluster: true))
+            .WithActorRefProvider(Provider)
             .WithHealthCheck(HealthCheck, new UdpHealthCheck(), tags: ["ready", HealthCheck])
             .AddStartup((system, _) => TlsHosting.RefuseIgnoredSecret(system))
             .AddStartup((system, _) => WebRequests.FinishFirst(builder, system))

@@ -14,6 +14,7 @@ public sealed partial class ActorUdpOptions
     /// <summary>
     /// Settings from appsettings.json, environment variables and other sources of .NET, usually
     /// <c>builder.Configuration.GetSection("ActorUdp")</c>. The section may be absent. Unknown keys are logged at the start.
+    /// Null: the section <c>ActorUdp</c> is only read if it has the node's only secret. Otherwise, it causes a warning.
     /// </summary>
     public IConfigurationSection? Configuration { get; set; }
 

@@ -1,4 +1,5 @@
 using Akka.Cluster;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -30,9 +31,11 @@ internal sealed class HostedNode : IAsyncDisposable
 
     public Address Address => ((ExtendedActorSystem)System).Provider.DefaultAddress;
 
-    public static async Task<HostedNode> Start(Action<AkkaConfigurationBuilder> configure, string systemName = "shop")
+    public static async Task<HostedNode> Start(
+        Action<AkkaConfigurationBuilder> configure, string systemName = "shop", Dictionary<string, string?>? configuration = null)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration.AddInMemoryCollection(configuration);
         builder.Logging.ClearProviders();
         builder.Services.AddHealthChecks();
         builder.Services.AddAkka(systemName, akka =>

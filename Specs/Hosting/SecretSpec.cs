@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using ActorUdp.Configuration;
 using ActorUdp.Security;
 using ActorUdp.TestKit;
@@ -49,9 +50,9 @@ public sealed class SecretSpec
 
     [Theory]
     [Trait("Category", "Slow")]
-    [InlineData("ActorUdp:Tls:Secret")]
+    [InlineData("Actor-Udp:Tls:Secret")]
     [InlineData("Actor-Udp:Tls:Secrets:0")]
-    public async Task A_secret_in_a_section_that_is_not_passed_on_does_not_start_a_node_without_TLS(string key)
+    public async Task A_secret_in_a_misspelt_section_does_not_start_a_node_without_TLS(string key)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration.AddInMemoryCollection([new(key, _secret)]);
@@ -102,6 +103,49 @@ public sealed class SecretSpec
         var health = (await node.Health()).Entries["actor-udp"];
         Assert.Equal(status, health.Status);
         Assert.Contains(text, health.Description, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("damaged", "isn't a secret")]
+    [InlineData(null, "Step 1 is missing")]
+    public async Task A_file_that_is_not_used_shows_in_the_health_check_and_a_metric_until_it_is_good(string? text, string cause)
+    {
+        using var folder = new TempFolder();
+        File.WriteAllText(folder["secret"], _secret);
+        await using var node = await Start(
+            options => (options.TlsSecretFile, options.TlsRefreshInterval) = (folder["secret"], TimeSpan.FromHours(1)));
+        var core = UdpTransport.Get(node.System).Core;
+
+        // One read isn't enough for a change, and doesn't end a problem.
+        Assert.Contains(cause, await Read(text ?? Secret.Create(), times: 2, HealthStatus.Degraded), StringComparison.Ordinal);
+        await Read(Secret.Create(), times: 1, HealthStatus.Degraded);
+        await Read(_secret, times: 2, HealthStatus.Healthy);
+
+        async Task<string?> Read(string content, int times, HealthStatus status)
+        {
+            File.WriteAllText(folder["secret"], content);
+            for (var i = 0; i < times; i++)
+                core.Tls!.Refresh();
+            var health = (await node.Health()).Entries["actor-udp"];
+            Assert.Equal((status, status == HealthStatus.Degraded ? 1 : 0), (health.Status, KeyProblems(core.Metered.Address)));
+            return health.Description;
+        }
+    }
+
+    private static long KeyProblems(string address)
+    {
+        long sum = 0;
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Name == "actorudp.tls.key.problems")
+                listener.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<long>(
+            (_, value, tags, _) => sum += tags.ToArray().Any(tag => address.Equals(tag.Value)) ? value : 0);
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return sum;
     }
 
     private static IConfigurationSection Section(string key, string value) =>

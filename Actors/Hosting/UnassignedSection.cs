@@ -1,0 +1,120 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using ActorUdp.Configuration;
+using ActorUdp.Remote;
+using ActorUdp.Security;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.DependencyInjection;
+using Akka.Event;
+using Akka.Hosting;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace ActorUdp.Hosting;
+
+/// <summary>
+/// The section <c>ActorUdp</c> of a program that passes no section to <c>WithActorUdp</c>. It is read if the node can't start
+/// without it, because it has the node's only keys. Otherwise, it is ignored with a warning: earlier releases ignore it, so a
+/// <c>ClusterId</c> in it would split the cluster during an upgrade.
+/// </summary>
+internal sealed class UnassignedSection
+{
+    private const string Name = "ActorUdp";
+
+    private static readonly ConditionalWeakTable<AkkaConfigurationBuilder, UnassignedSection> _ofBuilders = [];
+
+    private readonly AkkaConfigurationBuilder _builder;
+    private readonly List<ActorUdpOptions> _calls = [];
+
+    private UnassignedSection(AkkaConfigurationBuilder builder)
+    {
+        _builder = builder;
+        builder.AddStartup((system, _) => WarnIfIgnored(system));
+        if (FindConfiguration(builder)?.GetSection(Name) is { } section && (HasSecret(section) || section.GetSection("Tls").Exists()))
+            builder.WithExtensions(new WhenComplete(() => ReadIfNeeded(section)));
+    }
+
+    private bool IsAssigned => _calls.Exists(options => options.Configuration is not null);
+
+    /// <summary>Notes a call of <c>WithActorUdp</c>.</summary>
+    public static void OnCall(AkkaConfigurationBuilder builder, ActorUdpOptions options) =>
+        _ofBuilders.GetValue(builder, _ => new(builder))._calls.Add(options);
+
+    // The builder has no public way to the application's services. If this fails, a node refuses to start without its secret.
+    private static IConfiguration? FindConfiguration(AkkaConfigurationBuilder builder)
+    {
+        var services = typeof(AkkaConfigurationBuilder).GetField("ServiceCollection", BindingFlags.Instance | BindingFlags.NonPublic)
+            ?.GetValue(builder) as IServiceCollection;
+        var found = services?.LastOrDefault(service => service.ServiceType == typeof(IConfiguration) && !service.IsKeyedService);
+        try
+        {
+            // The factories of .NET's hosts return an object that exists already.
+            using var none = new ServiceCollection().BuildServiceProvider();
+            return (found?.ImplementationInstance ?? found?.ImplementationFactory?.Invoke(none)) as IConfiguration;
+        }
+        catch (Exception)
+        {
+            return null;
+        }
+    }
+
+    private static bool HasSecret(IConfigurationSection section) => section.AsEnumerable(makePathsRelative: true)
+        .Any(entry => entry.Value is [_, ..] && MisspeltSecrets.Meant(entry.Key.Replace(':', '.'), entry.Value) is not null);
+
+    private void ReadIfNeeded(IConfigurationSection section)
+    {
+        if (IsAssigned || !IsNeeded(section))
+            return;
+
+        // Values from code replace those of the section.
+        _calls[0].Configuration = section;
+        _calls.ForEach(options => ActorUdpHostingExtensions.Apply(_builder, options));
+    }
+
+    private bool IsNeeded(IConfigurationSection section)
+    {
+        var config = _builder.Configuration.GetOrElse(Config.Empty);
+        var options = _builder.Setups.OfType<TlsSetup>().LastOrDefault()?.Options ?? new();
+        var settings = options.Apply(SettingsValidator.Read(SettingKeys.SectionOf(config), []));
+        var hasKeys = ModeRules.HasSecret(settings, options) || ModeRules.HasCertificate(settings, options)
+            || config.GetStringList("akka.remote.enabled-transports", [])
+                .Select(transport => $"{transport}.enable-ssl").Append(RemotingInternals.EnableSsl)
+                .Any(key => config.GetBoolean(key, false));
+        return !hasKeys && ReferenceEquals(_builder.ActorRefProvider.GetOrElse(null!), ActorUdpHostingExtensions.Provider)
+            && (HasSecret(section) || settings.TlsMode != TlsMode.Auto || settings.TlsEnabled);
+    }
+
+    private void WarnIfIgnored(ActorSystem system)
+    {
+        if (!IsAssigned && DependencyResolver.For(system).Resolver.GetService<IConfiguration>()?.GetSection(Name).Exists() == true)
+        {
+            TransportLog.Of(system).Warning(
+                "WithActorUdp ignores the section ActorUdp of the application's configuration. To use it, call "
+                + "WithActorUdp(options => options.Configuration = configuration.GetSection(\"ActorUdp\")). First check its "
+                + "values: nodes with another ClusterId or ApplicationVersion reject each other.");
+        }
+    }
+
+    /// <summary>
+    /// Runs code when the builder is complete, because later calls can still provide keys. Akka.Hosting has no event for that. But
+    /// it asks for the names of the extensions just before it creates the actor system.
+    /// </summary>
+    private sealed class WhenComplete(Action action) : TypeDelegator(typeof(Marker))
+    {
+        public override string? AssemblyQualifiedName
+        {
+            get
+            {
+                action();
+                return base.AssemblyQualifiedName;
+            }
+        }
+    }
+
+    /// <summary>The extension of <see cref="WhenComplete"/>. It does nothing.</summary>
+    internal sealed class Marker : ExtensionIdProvider<Marker>, IExtension
+    {
+        public override Marker CreateExtension(ExtendedActorSystem system) => this;
+    }
+}
