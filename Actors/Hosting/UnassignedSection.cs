@@ -31,8 +31,11 @@ internal sealed class UnassignedSection
     {
         _builder = builder;
         builder.AddStartup((system, _) => WarnIfIgnored(system));
-        if (FindConfiguration(builder)?.GetSection(Name) is { } section && (HasSecret(section) || section.GetSection("Tls").Exists()))
+        if (FindConfiguration(builder)?.GetSection(Name) is { } section
+            && (HasSecret(section) || section.GetSection("Tls").Exists()))
+        {
             builder.WithExtensions(new WhenComplete(() => ReadIfNeeded(section)));
+        }
     }
 
     private bool IsAssigned => _calls.Exists(options => options.Configuration is not null);
@@ -44,8 +47,8 @@ internal sealed class UnassignedSection
     // The builder has no public way to the application's services. If this fails, a node refuses to start without its secret.
     private static IConfiguration? FindConfiguration(AkkaConfigurationBuilder builder)
     {
-        var services = typeof(AkkaConfigurationBuilder).GetField("ServiceCollection", BindingFlags.Instance | BindingFlags.NonPublic)
-            ?.GetValue(builder) as IServiceCollection;
+        var services = typeof(AkkaConfigurationBuilder)
+            .GetField("ServiceCollection", BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(builder) as IServiceCollection;
         var found = services?.LastOrDefault(service => service.ServiceType == typeof(IConfiguration) && !service.IsKeyedService);
         try
         {
@@ -87,7 +90,8 @@ internal sealed class UnassignedSection
 
     private void WarnIfIgnored(ActorSystem system)
     {
-        if (!IsAssigned && DependencyResolver.For(system).Resolver.GetService<IConfiguration>()?.GetSection(Name).Exists() == true)
+        var configuration = IsAssigned ? null : DependencyResolver.For(system).Resolver.GetService<IConfiguration>();
+        if (configuration?.GetSection(Name).Exists() == true)
         {
             TransportLog.Of(system).Warning(
                 "WithActorUdp ignores the section ActorUdp of the application's configuration. To use it, call "
@@ -97,8 +101,8 @@ internal sealed class UnassignedSection
     }
 
     /// <summary>
-    /// Runs code when the builder is complete, because later calls can still provide keys. Akka.Hosting has no event for that. But
-    /// it asks for the names of the extensions just before it creates the actor system.
+    /// Runs code when the builder is complete, because later calls can still provide keys. Akka.Hosting has no event for that.
+    /// But it asks for the names of the extensions just before it creates the actor system.
     /// </summary>
     private sealed class WhenComplete(Action action) : TypeDelegator(typeof(Marker))
     {

@@ -1,6 +1,5 @@
 using ActorUdp.Configuration;
 using ActorUdp.Security;
-using ActorUdp.TestKit;
 using Akka.Configuration;
 
 namespace ActorUdp.Specs.Hosting;

@@ -1,4 +1,3 @@
-using ActorUdp.Protocol;
 using ActorUdp.Security;
 
 namespace ActorUdp.Endpoints;
@@ -103,6 +102,14 @@ internal sealed class PeerSecurity(TransportCore core) : IDisposable
         return missing is [] ? null : $"these nodes aren't connected in both directions: {KeyRotation.List(missing)}";
     }
 
+    /// <summary>Why this node itself doesn't have the protection that all its peers have; null if it does.</summary>
+    private string? FindOwnLag(Connection any) =>
+        any.Used is not { Peer.RootKey: var key } ? null
+        : !core.Tls!.DialsTls ? "this node dials without TLS"
+        : key is not null && core.Tls.Keys?.Issuer is { RootKey: { } own, Name: var name } && own != key
+            ? $"this node uses {name}"
+        : null;
+
     private void Check()
     {
         using var locked = _lock.EnterScope();
@@ -129,9 +136,7 @@ internal sealed class PeerSecurity(TransportCore core) : IDisposable
         // Members that join or fail later don't undo a round that has ended.
         if (_summary == (protection, false))
             return;
-        var missing = issuers is not [var only] ? null
-            : FindMissing(connections.ToLookup(one => one.Peer))
-                ?? (only != Issuer.None && !core.Tls!.DialsTls ? "this node dials without TLS" : null);
+        var missing = issuers is [_] ? FindMissing(connections.ToLookup(one => one.Peer)) ?? FindOwnLag(connections[0]) : null;
         if (_summary == (protection, missing is not null))
             return;
         _summary = (protection, missing is not null);

@@ -2,7 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace ActorUdp.Security;
 
-/// <summary>What the connections with another node say about its keys, which are named as in <see cref="Issuer.KeyOf"/>.</summary>
+/// <summary>What the connections with another node say about its keys. Keys are as in <see cref="Issuer.KeyOf"/>.</summary>
 /// <param name="Name">Its address.</param>
 /// <param name="IsKnown">Whether it has answered this node. Otherwise, it may use any key.</param>
 /// <param name="Uses">The keys that have issued its certificates.</param>
@@ -58,14 +58,16 @@ internal sealed class KeyRotation
     {
         var (listed, own, next) = (files.Authorities.Keys, _accepted.Issuer.RootKey, files.Issuer.RootKey);
         _replaced.UnionWith(_kept.Select(KeyOf).Where(listed.Contains));
-        if (own is null || next is null || next == own || _added.Contains(next) || (_replaced.Contains(own) && !listed.Contains(own)))
+        var isOwnRemoved = own is null || (_replaced.Contains(own) && !listed.Contains(own));
+        if (isOwnRemoved || next is null || next == own || _added.Contains(next))
         {
             _accepted = files;
             if (next is null || _added.Contains(next))
                 _replaced.UnionWith(((string?[])[own, _files.Issuer.RootKey]).OfType<string>().Where(listed.Contains));
         }
         _kept.Clear();
-        _kept.AddRange(InUse.Authorities.Certificates.Where(one => !listed.Contains(KeyOf(one)) && !_replaced.Contains(KeyOf(one))));
+        _kept.AddRange(InUse.Authorities.Certificates
+            .Where(one => !listed.Contains(KeyOf(one)) && !_replaced.Contains(KeyOf(one))));
         _replaced.RemoveWhere(key => key == next || !listed.Contains(key));
         _added.IntersectWith(listed);
         _added.UnionWith(listed.Where(key => key != next));
@@ -78,7 +80,7 @@ internal sealed class KeyRotation
     public void Settle(KeyUsers users, DateTimeOffset now)
     {
         // A node without a connection may already refuse the old certificate, so it only counts if it was seen with the old key.
-        string[] refusing = _accepted == _files || NodeCertificate.ProblemOfDates(_accepted.Certificate.Certificate, now) is not null
+        string[] refusing = _accepted == _files || _accepted.Certificate.Certificate.NotAfter <= now.LocalDateTime
             ? []
             : [.. users.Nodes
                 .Where(node => node.Uses.Count > 0 || _waitsFor.Contains(node.Name))
@@ -121,7 +123,7 @@ internal sealed class KeyRotation
     private string SecondStepIsMissing(IEnumerable<KeyUser> nodes) =>
         "The rotation of the TLS keys has skipped step 2: "
         + (_files.AreSecrets ? "swap the lines of the secrets" : "replace the certificates")
-        + $", on all nodes, before you remove {string.Join(", ", _kept.Select(Issuer.NameOf).Distinct())}. This node still trusts "
-        + $"that key while these nodes may use it: {List(nodes.Select(node => node.Name))}. If it was stolen, add it again as the "
-        + "last entry, wait until this node has read that, and then remove it.";
+        + $", on all nodes, before you remove {string.Join(", ", _kept.Select(Issuer.NameOf).Distinct())}. This node still "
+        + $"trusts that key while these nodes may use it: {List(nodes.Select(node => node.Name))}. If it was stolen, add it "
+        + "again as the last entry, wait until this node has read that, and then remove it.";
 }

@@ -14,7 +14,7 @@ public sealed class ClusterRotationSpec : SecretsSpec
     {
         await using var cluster = new ClusterOfNodes();
         RemoteNode a = await Add(cluster, "a", path), b = await Add(cluster, "b", path);
-        TestProbe warnings = a.Subscribe(typeof(Warning)), infos = a.Subscribe(typeof(Info));
+        TestProbe warnings = a.Subscribe(typeof(Warning)), infos = b.Subscribe(typeof(Info));
         Change("a", a, Old, New);
         Change("b", b, Old, New);
 
@@ -22,6 +22,7 @@ public sealed class ClusterRotationSpec : SecretsSpec
 
         await Logs(warnings, "skipped step 2");
         await HasIssuers(b, TlsOf(a).Keys!.Issuer.Name);
+        await Logs(infos, $"but this node uses {TlsOf(b).Keys!.Issuer.Name}");
         await b.Reaches(a);
         Change("b", b, New);
         await Logs(infos, $"All connections now have TLS ({TlsOf(a).Keys!.Issuer.Name})");
@@ -85,7 +86,8 @@ public sealed class ClusterRotationSpec : SecretsSpec
         Change("b", b, New, Old);
 
         var protection = $"have TLS ({TlsOf(a).Keys!.Issuer.Name})";
-        var line = await log.FishForMessageAsync(info => Regex.IsMatch($"{info}", $"(now|far) {Regex.Escape(protection)}"), Patience);
+        var line = await log.FishForMessageAsync(
+            info => Regex.IsMatch($"{info}", $"(now|far) {Regex.Escape(protection)}"), Patience);
         Assert.Matches($"both directions: .*:{address.Port}", $"{line}");
         Cluster.Get(a.System).Down(address);
         await Logs(log, $"All connections now {protection}");

@@ -33,7 +33,7 @@ public abstract class SecretsSpec : NodesSpec, IDisposable
         return Eventually.Holds(() => Issuers().ToHashSet().SetEquals(names), () => string.Join(", ", Issuers()));
     }
 
-    /// <summary>Writes a node's file, and returns its settings. The node only reads it again in <see cref="TlsContext.Refresh"/>.</summary>
+    /// <summary>Writes a node's file, and returns its settings. The node only reads it again in <c>Change</c>.</summary>
     private protected string Write(string node, params string[] secrets)
     {
         File.WriteAllLines(Folder[node], secrets);
