@@ -7,6 +7,12 @@ namespace ActorUdp.Specs.Remote.Security;
 [Trait("Category", "Slow")]
 public sealed class ClusterRotationSpec : SecretsSpec
 {
+    // A node that ends stays a member. One that tried to leave would wait for members that it has cut off.
+    private const string Settings = """
+        akka.cluster.downing-provider-class = ""
+        akka.coordinated-shutdown.run-by-actor-system-terminate = off
+        """;
+
     [Theory]
     [InlineData("udp")]
     [InlineData("tcp")]
@@ -72,13 +78,9 @@ public sealed class ClusterRotationSpec : SecretsSpec
     public async Task A_round_ends_only_when_all_members_are_connected()
     {
         await using var cluster = new ClusterOfNodes();
-        const string Settings = """
-            akka.cluster.downing-provider-class = ""
-            akka.coordinated-shutdown.run-by-actor-system-terminate = off
-            """;
-        RemoteNode a = await cluster.Add(Remoting.Udp, settings: Write("a", Old, New) + Settings),
-            b = await cluster.Add(Remoting.Udp, settings: Write("b", Old, New) + Settings),
-            absent = await cluster.Add(Remoting.Udp, settings: Write("c", Old, New) + Settings);
+        RemoteNode a = await Add(cluster, "a"), b = await Add(cluster, "b"), absent = await Add(cluster, "c");
+        Change("a", a, Old, New);
+        Change("b", b, Old, New);
         var (address, log) = (absent.Address, a.Subscribe(typeof(Info)));
         await absent.System.Terminate();
 
@@ -102,5 +104,5 @@ public sealed class ClusterRotationSpec : SecretsSpec
         () => string.Join('\n', nodes.Select(node => $"{TlsOf(node).Keys}: {TlsOf(node).Warning}")));
 
     private Task<RemoteNode> Add(ClusterOfNodes cluster, string file, string path = "udp") =>
-        cluster.Add(Remoting.Udp, settings: $"{Write(file, Old)}actor-udp.path = {path}");
+        cluster.Add(Remoting.Udp, settings: $"{Write(file, Old)}actor-udp.path = {path}\n{Settings}");
 }
