@@ -91,7 +91,7 @@ internal sealed class UnassignedSection
     private void WarnIfIgnored(ActorSystem system)
     {
         var configuration = IsAssigned ? null : DependencyResolver.For(system).Resolver.GetService<IConfiguration>();
-        if (configuration?.GetSection(Name).Exists() == true)
+        if (configuration?.GetSection(Name).GetChildren().Any() == true)
         {
             TransportLog.Of(system).Warning(
                 "WithActorUdp ignores the section ActorUdp of the application's configuration. To use it, call "
