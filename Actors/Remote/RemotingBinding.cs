@@ -40,8 +40,7 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
 
     public string Section => remoting.Provider.RemoteSettings.TransportNames[0];
 
-    public UdpSettings Defaults =>
-        field ??= RemoteDefaults.Create(remoting.System.Settings.Config, Section, remoting.DefaultAddress);
+    public UdpSettings Defaults => field ??= RemoteDefaults.Create(remoting);
 
     public IReadOnlyList<PeerAddress> Addresses => field ??=
     [
@@ -50,7 +49,7 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
     ];
 
     public bool HasUnknownPort =>
-        remoting.System.Settings.Config.GetConfig(Section) is var akka && akka.GetInt("port") == 0 && akka.GetInt("public-port") > 0;
+        remoting.Config.GetConfig(Section) is var akka && akka.GetInt("port") == 0 && akka.GetInt("public-port") > 0;
 
     public IEnumerable<PeerAddress> PlainPeers => remoting.Peers.Where(peer => peer.Snapshot.IsPlain).Select(peer => peer.Name);
 
@@ -58,7 +57,11 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
 
     public IReadOnlyList<MemberView> Members => remoting.Cluster?.Describe() ?? [];
 
-    public UdpSettings InForce(UdpSettings settings) => UnusedSettings.Apply(remoting, settings);
+    public UdpSettings InForce(UdpSettings settings)
+    {
+        NodeWarnings.Log(remoting, settings);
+        return UnusedSettings.Apply(remoting, settings);
+    }
 
     public Features FeaturesWith(UdpSettings settings) =>
         Features.Liveness | Features.Barriers

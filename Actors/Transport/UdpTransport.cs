@@ -36,6 +36,11 @@ public sealed class UdpTransport : IExtension
         Settings = UdpSettings.CreateFromRoot(system.Settings.Config, remoting?.Defaults ?? new(), out var warnings);
         foreach (var warning in warnings)
             TransportLog.Of(system).Warning("{Problem}", warning);
+        if (remoting is null && system.Provider.DefaultAddress is { HasGlobalScope: true }
+            && Oversights.FindTlsBesideAkka(system.Settings.Config) is { } unprotected)
+        {
+            TransportLog.Of(system).Warning("{Problem}", unprotected);
+        }
         Settings = remoting?.InForce(Settings) ?? Settings;
         _core = new TransportCore(system, Settings, remoting);
         if (Settings.Compression != _core.Compression)

@@ -64,7 +64,7 @@ internal static class RemotingInternals
         Essentials(remoting.System).Require(Remedy);
         if (remoting.Tls?.Keys is not null)
             OwnTcp(remoting.System).Require(Remedy);
-        if (remoting.Tls is not null && remoting.System.Settings.Config.GetBoolean(EnableSsl))
+        if (remoting.Tls is not null && remoting.Config.GetBoolean(EnableSsl))
             Tls(remoting.System).Require(Remedy);
     }
 
@@ -102,6 +102,9 @@ internal static class RemotingInternals
         Setting(system.Settings.Config, InternalDispatcher),
 
         AkkaEntry.Later($"the settings hostname, port, connection-timeout and dns-use-ipv6 in {Tcp}"),
+
+        // LegacySectionSpec checks it.
+        AkkaEntry.Later("the section akka.remote.helios.tcp, which overrides that of DotNetty"),
         AkkaEntry.Later("the protocol akka.tcp, which UdpAddressTransport uses, too"),
 
         // LifecycleEventsSpec checks it.

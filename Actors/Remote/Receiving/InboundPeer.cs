@@ -12,8 +12,6 @@ namespace ActorUdp.Remote;
 /// </summary>
 internal sealed class InboundPeer
 {
-    private const int MaximumSetAside = 20_000;
-
     private readonly InboundLane?[] _lanes;
     private readonly Lock _lock = new();
     private ulong _openGate;
@@ -146,7 +144,7 @@ internal sealed class InboundPeer
     {
         lock (_lock)
         {
-            if (!_hasEnded && _afterMarker.Count < MaximumSetAside && !HavePassed(marker))
+            if (!_hasEnded && _afterMarker.Count < Remoting.Limits.SystemMessages && !HavePassed(marker))
             {
                 _afterMarker.Enqueue(deliver, marker);
                 return;

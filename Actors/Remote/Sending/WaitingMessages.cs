@@ -26,14 +26,14 @@ internal sealed class WaitingMessages(UdpRemoting remoting, RemotePeer peer)
             return null;
         var limit = remoting.Core.Settings.OverflowQueue;
         var (own, all) = (Interlocked.Add(ref _bytes, record.Size) - extra, remoting.Peers.Memory.Add(record.Size) - extra);
-        if (isForced || (own <= limit && all <= RemoteDefaults.MaximumWaiting))
+        if (isForced || (own <= limit && all <= remoting.Limits.Waiting))
             return null;
         Release(record);
         return new(UnsentReason.QueueFull, own > limit
             ? $"{SettingUnits.Format(limit)} of messages already wait for this node (actor-udp.send-queue.overflow)"
                 + (HasDeadLetters ? ", or for the subscribers to dead letters" : "")
             : $"waiting messages already use half of this process's memory, "
-                + SettingUnits.Format(RemoteDefaults.MaximumWaiting));
+                + SettingUnits.Format(remoting.Limits.Waiting));
     }
 
     /// <summary>A record no longer waits.</summary>

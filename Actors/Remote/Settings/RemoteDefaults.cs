@@ -65,15 +65,14 @@ internal static class RemoteDefaults
         !transport.GetString("transport-class", "").Contains(nameof(UdpAddressTransport), StringComparison.Ordinal);
 
     /// <summary>Creates the defaults for section <c>actor-udp</c>.</summary>
-    /// <param name="config">The configuration of the actor system.</param>
-    /// <param name="section">The path of the settings of Akka's transport.</param>
-    /// <param name="local">This node's address.</param>
     /// <exception cref="ConfigurationException">The address is invalid.</exception>
-    public static UdpSettings Create(Config config, string section, Address local)
+    public static UdpSettings Create(UdpRemoting remoting)
     {
-        var defaults = AddressOf(config.GetConfig(section), local);
-        UdpSettings.ThrowIfAny([.. CheckAddress(defaults, section)]);
-        return AkkaTls.Add(defaults, config, section);
+        var (config, section) = (remoting.Config, remoting.Binding.Section);
+        var defaults = AddressOf(config.GetConfig(section), remoting.DefaultAddress);
+        UdpSettings.ThrowIfAny(
+            [.. CheckAddress(defaults, section).Select(problem => TransportSections.AsWritten(remoting.System.Settings.Config, problem))]);
+        return AkkaTls.Add(remoting.Limits.Apply(defaults), config, section);
     }
 
     /// <summary>Adds a node's address to the defaults.</summary>
@@ -82,7 +81,7 @@ internal static class RemoteDefaults
     public static UdpSettings AddressOf(Config transport, Address local)
     {
         var port = transport.GetInt("port");
-        var hostname = AkkaAddresses.WithoutBrackets(transport.GetString("hostname", ""));
+        var hostname = AkkaAddresses.WithoutBrackets(transport.GetString("hostname", "")?.Trim() ?? "");
         return Settings with
         {
             Hostname = hostname.Length == 0 ? "0.0.0.0" : hostname,
@@ -113,12 +112,13 @@ internal static class RemoteDefaults
     /// <summary>How long messages wait for a node that doesn't answer: as long as with Akka's own transport.</summary>
     /// <param name="config">The configuration of the actor system, without the defaults of ActorUdp.</param>
     /// <param name="settings">Akka's settings.</param>
-    public static Patience PatienceOf(Config config, RemoteSettings settings)
+    /// <param name="limits">Akka's limits.</param>
+    public static Patience PatienceOf(Config config, RemoteSettings settings, RaisedLimits limits)
     {
         // An application may have set it for ActorUdp alone.
-        var key = config.HasPath(HandshakeTimeout) ? HandshakeTimeout : $"{settings.TransportNames[0]}.connection-timeout";
+        var answer = config.HasPath(HandshakeTimeout) ? config.GetTimeSpan(HandshakeTimeout) : limits.FirstAnswer;
         return new Patience(
-            MonotonicNanos.ToNanos(config.GetTimeSpan(key, TimeSpan.FromSeconds(15))),
+            MonotonicNanos.ToNanos(answer),
             MonotonicNanos.ToNanos(settings.RetryGateClosedFor),
             MonotonicNanos.ToNanos(settings.InitialSysMsgDeliveryTimeout));
     }

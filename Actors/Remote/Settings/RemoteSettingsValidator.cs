@@ -5,7 +5,6 @@ namespace ActorUdp.Remote;
 /// <summary>Finds settings of Akka.Remote and Akka.Cluster that don't work with ActorUdp.</summary>
 internal static class RemoteSettingsValidator
 {
-    private const string Transports = "akka.remote.enabled-transports";
     private const string QuarantineAfterSilence = RemotingInternals.QuarantineAfterSilence;
     private const string TlsEnabled = "actor-udp.tls.enabled";
     public const string SeedNodes = "akka.cluster.seed-nodes";
@@ -20,8 +19,13 @@ internal static class RemoteSettingsValidator
     {
         if (transports.Count == 0)
         {
-            yield return Wrong(Transports, "[]", "must name a transport, because it has the address of this node");
+            yield return Wrong(TransportSections.Enabled, "[]", "must name a transport, because it has the address of this node");
             yield break;
+        }
+        foreach (var name in transports.Where(name => string.IsNullOrWhiteSpace(config.GetString($"{name}.transport-class", ""))))
+        {
+            yield return Wrong(
+                TransportSections.Enabled, name, $"this section has no transport-class. Akka's transport is {TransportSections.Default}");
         }
         var silence = config.GetTimeSpan(QuarantineAfterSilence);
         if (silence < RemoteDefaults.Never)
@@ -60,10 +64,50 @@ internal static class RemoteSettingsValidator
     public static IEnumerable<ConfigurationProblem> CheckSeedNodes(Config config, IReadOnlyCollection<string> protocols) => config
         .GetStringList(SeedNodes, [])
         .Where(seed => !protocols.Contains(seed.Split("://")[0]))
-        .Select(seed => Wrong(SeedNodes, seed, seed.StartsWith("akka.", StringComparison.Ordinal)
-            ? $"the address of this node begins with {protocols.First()}://. Use TLS on all nodes or on none."
-            : $"must be an address such as {protocols.First()}://SYSTEM@HOST:PORT"));
+        .Select(seed => Wrong(SeedNodes, seed, AdviceFor(seed, protocols)));
+
+    /// <summary>Finds seed nodes that a node starts with, but never joins.</summary>
+    public static IEnumerable<ConfigurationProblem> CheckSeedNames(Config config)
+    {
+        var seeds = config.GetStringList(SeedNodes, []).Where(seed => seed.Contains("://", StringComparison.Ordinal)).ToList();
+        Address?[] addresses = [.. seeds.Select(seed => Address.TryParse(seed, out var address) ? address : null)];
+        if (Array.FindIndex(addresses, address => address?.Port is null) is >= 0 and var wrong)
+            yield return Wrong(SeedNodes, seeds[wrong], "must be an address such as akka.tcp://SYSTEM@HOST:PORT");
+        else if (addresses.DistinctBy(address => address!.System).Count() > 1)
+            yield return Wrong(SeedNodes, string.Join(", ", seeds), "all seed nodes must have the name of the same actor system");
+    }
+
+    /// <summary>The protocols that a node's addresses will have. Null: adapters or transports of the application decide that.</summary>
+    /// <param name="config">The result of <see cref="TransportSections.Resolve"/>.</param>
+    public static string[]? ProtocolsOf(Config config)
+    {
+        List<string> protocols = [];
+        foreach (var section in TransportSections.Names(config))
+        {
+            var transport = config.GetConfig(section);
+            var isTcp = RemoteDefaults.IsTcp(transport);
+            if (transport.GetStringList("applied-adapters", []).Count > 0 || (isTcp && !TransportSections.IsDotNetty(config, section)))
+                return null;
+            protocols.Add(isTcp && transport.GetBoolean("enable-ssl", false) ? "akka.ssl.tcp" : "akka.tcp");
+        }
+        return [.. protocols];
+    }
+
+    /// <summary>A provider as the value of <c>akka.actor.provider</c>.</summary>
+    public static string NameOf(Type provider) => $"\"{provider.FullName}, {provider.Assembly.GetName().Name}\"";
 
     public static ConfigurationProblem Wrong(string key, string value, string message) =>
         new(ProblemSeverity.Error, key, value, message, ProblemKind.Relation);
+
+    private static string AdviceFor(string seed, IReadOnlyCollection<string> protocols)
+    {
+        var own = protocols.First();
+        if (seed.Split("://", 2) is not [var protocol, var node] || !node.Contains('@', StringComparison.Ordinal))
+            return $"must be an address such as {own}://SYSTEM@HOST:PORT";
+        return protocols.Any(other => WithoutTls(other) == WithoutTls(protocol))
+            ? $"the address of this node begins with {own}://. Use TLS on all nodes or on none."
+            : $"the address of this node begins with {own}://, also when messages use UDP. Write {own}://{node}";
+
+        static string WithoutTls(string protocol) => protocol.Replace(".ssl.", ".", StringComparison.Ordinal);
+    }
 }

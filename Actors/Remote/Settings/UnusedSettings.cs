@@ -5,12 +5,9 @@ namespace ActorUdp.Remote;
 /// <summary>Finds the settings of section <c>actor-udp</c> that have no effect on an Akka node.</summary>
 internal static class UnusedSettings
 {
-    /// <summary>Logs the warnings of a node that starts, and returns the settings in force.</summary>
+    /// <summary>Returns the settings in force at a node that starts.</summary>
     public static UdpSettings Apply(UdpRemoting remoting, UdpSettings settings)
     {
-        var config = remoting.System.Settings.Config;
-        foreach (var problem in Find(config, remoting.HasTcp, remoting.Cluster is not null, remoting.Tls is not null))
-            remoting.Log.Warning("{Problem}", problem);
         if (settings.Path == PathKind.Auto)
             return settings;
         if (!remoting.HasTcp)

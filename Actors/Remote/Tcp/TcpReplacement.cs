@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using ActorUdp.Configuration;
 
 namespace ActorUdp.Remote;
 
@@ -12,19 +13,25 @@ internal static class TcpReplacement
 
     /// <summary>Called before Akka's remoting starts.</summary>
     /// <exception cref="ConfigurationException">A transport can't be replaced, and would be a way around TLS.</exception>
-    public static void Validate(UdpRemoting remoting)
+    public static void Validate(UdpRemoting remoting) => Validate(remoting.Config, remoting.Tls!.Mode);
+
+    /// <summary>Like the other overload, for the result of <see cref="TransportSections.Resolve"/>.</summary>
+    public static void Validate(Config config, TlsMode mode)
     {
-        foreach (var (section, transport) in Replaced(remoting))
+        foreach (var section in TransportSections.Names(config).Where(section => RemoteDefaults.IsTcp(config.GetConfig(section))))
         {
-            if (!PduInternals.IsDotNetty(transport.TransportClass))
+            var transport = config.GetConfig(section);
+            if (transport.GetString("transport-class", "") is var type && !PduInternals.IsDotNetty(type))
             {
                 throw new ConfigurationException(
-                    $"{section}.transport-class = {transport.TransportClass}: a secret or actor-udp.tls.mode can't protect this "
+                    $"{section}.transport-class = {type}: a secret or actor-udp.tls.mode can't protect this "
                     + "transport. Remove it from akka.remote.enabled-transports.");
             }
-            AkkaTls.RequireNotWeaker(remoting.Tls!.Mode, transport.Config, section);
-            new TcpSettings(transport.Config).Validate(section);
+            AkkaTls.RequireNotWeaker(mode, transport, section);
+            new TcpSettings(transport).Validate(section);
         }
+        if (RemoteSettingsValidator.ProtocolsOf(config) is { } protocols)
+            UdpSettings.ThrowIfAny([.. RemoteSettingsValidator.CheckSeedNodes(config, protocols)]);
     }
 
     /// <summary>Called for each new actor. Changes the one that creates Akka's transports.</summary>
@@ -33,8 +40,9 @@ internal static class TcpReplacement
         if (remoting.Tls?.Keys is null || !RemotingInternals.IsEndpointManager(path) || !Replaced(remoting).Any())
             return props;
         var type = typeof(TcpTransport).AssemblyQualifiedName;
-        var lines = Replaced(remoting).Select(one => $"{one.Section}.transport-class = \"{type}\"");
-        return RemotingInternals.WithSettings(props, ConfigurationFactory.ParseString(string.Join('\n', lines)));
+        var own = ConfigurationFactory.ParseString($"transport-class = \"{type}\"");
+        return Replaced(remoting).Aggregate(props, (changed, one) =>
+            RemotingInternals.WithSettings(changed, TransportSections.At(one.Section, own.WithFallback(one.Transport.Config))));
     }
 
     public static void OnCreated(UdpRemoting remoting) => _created.GetOrCreateValue(remoting).Value++;

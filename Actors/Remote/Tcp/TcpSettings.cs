@@ -10,8 +10,10 @@ internal sealed class TcpSettings(Config config)
     /// <summary>Akka's lower limit for <c>maximum-frame-size</c>.</summary>
     public const int SmallestFrameLimit = 32_000;
 
+    public const int DefaultFrameLimit = 128_000;
+
     public ClassicFrames Frames { get; } = new(
-        SizeOf(config, "maximum-frame-size") ?? 128_000,
+        SizeOf(config, "maximum-frame-size") ?? DefaultFrameLimit,
         config.GetString("byte-order", "").Equals("big-endian", StringComparison.OrdinalIgnoreCase));
 
     public string Scheme => config.GetBoolean("enable-ssl") ? "ssl.tcp" : "tcp";

@@ -10,6 +10,9 @@ public enum ProblemSeverity
 
     /// <summary>The transport refuses to start, or it ignores a setting or reads another value than intended.</summary>
     Error,
+
+    /// <summary>The setting works, but there is something to know about it. A node logs it at the level Info.</summary>
+    Note,
 }
 
 /// <summary>The kind of a problem.</summary>
@@ -36,7 +39,7 @@ public enum ProblemKind
     /// <summary>A limit of this machine is below the value. Warning.</summary>
     MachineLimit,
 
-    /// <summary>The file alone doesn't show whether the setting works, because that depends on the program. Warning.</summary>
+    /// <summary>The file alone doesn't show whether the setting works, because that depends on the program. Warning or note.</summary>
     Unverified,
 }
 
@@ -53,6 +56,13 @@ public sealed record ConfigurationProblem(ProblemSeverity Severity, string Key, 
     /// <summary>Key, value and message in one line.</summary>
     public override string ToString() =>
         Secret.Mask(Value is null ? $"{Key}: {Message}" : $"{Key} = {Shortened(Value)}: {Message}");
+
+    /// <summary>A doubtful setting. The program may have a reason for it, so it isn't a mistake.</summary>
+    internal static ConfigurationProblem Warning(string key, string? value, string message) =>
+        new(ProblemSeverity.Warning, key, value, message, ProblemKind.Unverified);
+
+    internal static ConfigurationProblem Note(string key, string? value, string message) =>
+        new(ProblemSeverity.Note, key, value, message, ProblemKind.Unverified);
 
     private static string Shortened(string value) => value.Length <= 100 ? value : value[..100] + "…";
 }

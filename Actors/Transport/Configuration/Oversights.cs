@@ -45,6 +45,21 @@ internal static class Oversights
         return problems;
     }
 
+    /// <summary>Finds a setting of TLS at a node whose provider is another one, so that Akka's messages stay unencrypted.</summary>
+    /// <param name="root">The whole configuration.</param>
+    public static ConfigurationProblem? FindTlsBesideAkka(Config root)
+    {
+        string[] keys = ["tls.secret-file", "tls.mode", "tls.enabled"];
+        var section = SettingKeys.SectionOf(root);
+        bool IsOn(string key) => section.GetString(key, "") is not (null or "" or "auto" or "off" or "false" or "no");
+        return !section.IsEmpty && keys.FirstOrDefault(IsOn) is { } found
+            && !TransportSections.Names(root).All(name => TransportSections.HasSsl(TransportSections.Resolve(root), name))
+            ? ConfigurationProblem.Warning(
+                $"{SettingKeys.Section}.{found}", null,
+                "Akka's messages aren't encrypted at all, because only ActorUdp's provider applies this setting to them")
+            : null;
+    }
+
     /// <summary>All settings and sections, without following substitutions, which may refer to themselves.</summary>
     internal static IEnumerable<(string Path, string Key, HoconValue Value)> Settings(HoconValue section, string prefix)
     {

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using ActorUdp.Configuration;
 using ActorUdp.Hosting;
+using ActorUdp.Remote;
 using ActorUdp.Security;
 using Akka.Hosting.Configuration;
 using Microsoft.Extensions.Configuration;
@@ -102,10 +103,13 @@ internal static partial class AppSettings
             var hocon = SettingKeys.SectionOf(ConfigurationFactory.ParseString(settings.ToHocon()));
             var types = ProgramFolder.CheckFastMessages(path, hocon)
                 .Select(problem => problem with { Key = $"{section.Path}:{nameof(UdpSettings.FastMessages)}" });
-            var units = FileCheck.FindMissingUnits(key => Sections(section)
-                .Where(item => Simplify(item.Path.Replace(':', '.')) == Simplify($"{section.Path.Replace(':', '.')}.{key.Name}"))
-                .Select(item => (item.Path, item.Value)).FirstOrDefault());
-            return [.. misread, .. types, .. units, .. settings.Warnings];
+            IConfigurationSection? ItemOf(string key) => Sections(section).FirstOrDefault(
+                item => Simplify(item.Path[section.Path.Length..].Replace(':', '.')) == Simplify(key[SettingKeys.Section.Length..]));
+            var units = SettingKeys.All
+                .Select(key => ItemOf(key.FullName) is { } item ? MissingUnits.Check(key, item.Path, item.Value) : null)
+                .OfType<ConfigurationProblem>();
+            var risks = RiskySettings.OfTls(settings.Settings).Select(problem => problem with { Key = ItemOf(problem.Key)?.Path ?? problem.Key });
+            return [.. misread, .. types, .. risks, .. units.Union(settings.Warnings)];
         }
         catch (ConfigurationException e)
         {

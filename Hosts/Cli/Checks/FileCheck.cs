@@ -1,5 +1,5 @@
-using System.Globalization;
 using ActorUdp.Configuration;
+using ActorUdp.Remote;
 
 namespace ActorUdp.Cli.Checks;
 
@@ -42,30 +42,19 @@ internal static class FileCheck
     public static IReadOnlyList<ConfigurationProblem> CheckHocon(string path, Config config)
     {
         var general = NodeFile.CheckContent(config, path);
+        var usesActorUdp = NodeFile.UsesActorUdp(config);
+        var akka = AkkaKeys.Find(config);
         var types = ForeignTypes.Remove(config, path, out var isComplete);
-        IReadOnlyList<ConfigurationProblem> keys = [.. AkkaKeys.Find(config), .. types];
+        IReadOnlyList<ConfigurationProblem> keys = [.. akka, .. types];
 
-        // What names the key replaces what names only its section.
-        List<ConfigurationProblem> problems =
-            [.. general.Where(other => !keys.Any(problem => problem.Key.StartsWith(other.Key, StringComparison.Ordinal))), .. keys];
+        // What names the key replaces an error that names only its section.
+        bool IsReplaced(ConfigurationProblem other) => other.Severity == ProblemSeverity.Error
+            && keys.Any(problem => problem.Severity == ProblemSeverity.Error && problem.Key.StartsWith(other.Key, StringComparison.Ordinal));
+        List<ConfigurationProblem> problems = [.. general.Where(other => !IsReplaced(other)).Union(keys)];
         if (!config.IsEmpty && !problems.Any(problem => problem.Severity == ProblemSeverity.Error))
-        {
-            problems.AddRange(FindMissingUnits(key => (key.FullName, config.GetString(key.FullName))));
-
-            // Without some types, a node may fail for another reason than that of the program.
-            problems.AddRange(TrialNode.Start(config).Select(
-                problem => isComplete ? problem : problem with { Severity = ProblemSeverity.Warning, Kind = ProblemKind.Unverified }));
-        }
+            problems.AddRange(TrialNode.Start(config, usesActorUdp, isComplete));
         return problems;
     }
-
-    /// <summary>Finds durations without a unit in section <c>actor-udp</c>. They are valid, but few people mean milliseconds.</summary>
-    /// <param name="read">Returns the name and value of a key as the file has them.</param>
-    public static IEnumerable<ConfigurationProblem> FindMissingUnits(Func<UdpSettingKey, (string? Name, string? Text)> read) =>
-        SettingKeys.All.Where(key => key.Kind.Units is ["ms", ..]).Select(read)
-            .Where(found => double.TryParse(found.Text, CultureInfo.InvariantCulture, out var number) && number > 0)
-            .Select(found => new ConfigurationProblem(
-                ProblemSeverity.Warning, found.Name!, found.Text, $"the unit is missing, so it means {found.Text} ms. Add one, such as ms or s", ProblemKind.Unverified));
 
     /// <summary>The file can't be read, or isn't what the command checks.</summary>
     public static ConfigurationProblem Refuse(string path, string message) => new(ProblemSeverity.Error, path, null, message, ProblemKind.Syntax);

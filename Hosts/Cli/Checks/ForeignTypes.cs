@@ -15,6 +15,10 @@ internal static partial class ForeignTypes
     public static IReadOnlyList<ConfigurationProblem> Remove(Config config, string file, out bool isComplete)
     {
         List<ConfigurationProblem> problems = [];
+
+        // Akka doesn't load the class of a transport that isn't enabled, such as that of the legacy section.
+        if (!config.IsEmpty && !TransportSections.Names(config).Contains(TransportSections.Legacy))
+            config.GetValue(TransportSections.Legacy)?.GetObject()?.Items.Remove("transport-class");
         isComplete = config.IsEmpty || !Remove(config.Root, "", file, problems);
         return [.. problems.DistinctBy(problem => problem.Message)];
     }

@@ -25,19 +25,11 @@ internal static class NodeFile
     /// <param name="file">The content of the file.</param>
     /// <param name="path">Its path.</param>
     public static IReadOnlyList<ConfigurationProblem> CheckContent(Config file, string path) => SettingsValidator.OrMissing(
-        UsesActorUdp(file) ? CheckNode(file, path) : SettingsValidator.CheckNode(file),
+        [
+            .. CheckProvider(file).Concat(UsesActorUdp(file) ? CheckNode(file, path) : SettingsValidator.CheckNode(file))
+                .OrderBy(problem => problem.Severity != ProblemSeverity.Error),
+        ],
         !file.IsEmpty && (file.HasPath("akka") || file.HasPath(SettingKeys.Section)));
-
-    /// <summary>Finds seed nodes that a node starts with, but never joins.</summary>
-    private static IEnumerable<ConfigurationProblem> CheckSeedNames(Config config)
-    {
-        var seeds = config.GetStringList(SeedNodes, []).Where(seed => seed.Contains("://", StringComparison.Ordinal)).ToList();
-        Address?[] addresses = [.. seeds.Select(seed => Address.TryParse(seed, out var address) ? address : null)];
-        if (Array.FindIndex(addresses, address => address?.Port is null) is >= 0 and var wrong)
-            yield return Wrong(SeedNodes, seeds[wrong], "must be an address such as akka.tcp://SYSTEM@HOST:PORT");
-        else if (addresses.DistinctBy(address => address!.System).Count() > 1)
-            yield return Wrong(SeedNodes, string.Join(", ", seeds), "all seed nodes must have the name of the same actor system");
-    }
 
     /// <summary>
     /// With Akka.Hosting, <c>WithActorUdp</c> replaces Akka's providers. A program that sets the address of ActorUdp uses channels beside
@@ -47,45 +39,63 @@ internal static class NodeFile
         ? provider.Contains("Udp", StringComparison.Ordinal)
         : (file.HasPath(Provider) || file.HasPath("akka.remote") || file.HasPath("akka.cluster")) && !AddressKeys.Any(file.HasPath));
 
+    /// <summary>Without a provider in the file, Akka.Hosting sets one that has Akka.Cluster.</summary>
+    public static bool HasCluster(Config file) =>
+        file.GetString(Provider, "")?.Split(',', StringSplitOptions.TrimEntries) switch
+        {
+            ["remote"] => false,
+            [var type, _, ..] => !type.EndsWith("RemoteActorRefProvider", StringComparison.Ordinal),
+            _ => true,
+        };
+
     private static bool IsOfAkka(string provider) =>
         provider is "cluster" or "remote" || provider.StartsWith("Akka.Cluster.", StringComparison.Ordinal) || provider.StartsWith("Akka.Remote.", StringComparison.Ordinal);
 
     private static IReadOnlyList<ConfigurationProblem> CheckNode(Config file, string path)
     {
-        List<ConfigurationProblem> problems = [.. SettingsValidator.Check(file, RemoteDefaults.Settings)];
-        if (file.GetString(Provider, "") is { Length: > 0 } provider && CheckProvider(provider) is { } wrong)
-            problems.Insert(0, wrong);
+        List<ConfigurationProblem> problems = [];
+        var defaults = RemoteDefaults.Settings;
+        IReadOnlyList<ConfigurationProblem>? own = null;
+        bool IsValid() => !HasErrors(problems) && !HasErrors(own ??= SettingsValidator.Check(file, defaults));
         try
         {
-            var config = file.WithFallback(RemoteDefaults.Fallback).WithFallback(_akka.Value);
+            var written = file.WithFallback(RemoteDefaults.Fallback).WithFallback(_akka.Value);
+            var config = TransportSections.Resolve(written);
             var akka = new Akka.Remote.RemoteSettings(config);
-            problems.InsertRange(0, Check(config, akka.TransportNames));
+            void Add(IEnumerable<ConfigurationProblem> found) =>
+                problems.AddRange(found.Select(problem => TransportSections.AsWritten(written, problem)));
+            Add(Check(config, akka.TransportNames));
+            if (akka.TransportNames is not [var section, ..])
+                return [.. problems, .. SettingsValidator.Check(file, defaults)];
+            defaults = new RaisedLimits(config).Apply(defaults);
+            var resolved = TransportSections.Resolve(file);
 
-            // Adapters change the protocol. With Akka.Hosting, code may turn on TLS.
-            if (akka.Transports.Length > 0
-                && akka.Transports.All(transport => transport.Adapters.Count == 0)
-                && (file.HasPath(Provider) || file.HasPath($"{akka.TransportNames[0]}.enable-ssl")))
+            // With Akka.Hosting, code may turn on TLS.
+            if (ProtocolsOf(config) is { } protocols)
             {
-                problems.InsertRange(0, CheckSeedNodes(config, [.. akka.Transports.Select(ProtocolOf)]));
+                var isKnown = file.HasPath(Provider) || resolved.HasPath($"{section}.enable-ssl");
+                Add(CheckSeedNodes(config, isKnown ? protocols : [.. protocols, "akka.ssl.tcp"]));
             }
-            if (!HasErrors(problems))
-                problems.InsertRange(0, CheckSeedNames(config));
-            if (!HasErrors(problems))
+            if (IsValid())
             {
-                var transport = akka.Transports[0].Config;
-                problems.InsertRange(0, RemoteDefaults.CheckAddress(RemoteDefaults.AddressOf(transport, AddressOf(transport)), akka.TransportNames[0]));
-                problems.InsertRange(0, ProgramFolder.CheckFastMessages(path, SettingKeys.SectionOf(file)));
-
-                // Code may add a cluster and a certificate.
-                problems.AddRange(UnusedSettings.Find(file, RemoteDefaults.IsTcp(transport), hasCluster: true, hasCertificate: true));
+                var transport = config.GetConfig(section);
+                Add(RemoteDefaults.CheckAddress(RemoteDefaults.AddressOf(transport, AddressOf(transport)), section));
+                Add(ProgramFolder.CheckFastMessages(path, SettingKeys.SectionOf(file)));
             }
 
             // Code may set the certificate instead.
-            if (!HasErrors(problems)
-                && (file.HasPath($"{akka.TransportNames[0]}.ssl.certificate") || file.HasPath("actor-udp.tls.certificate")
-                    || file.HasPath("actor-udp.tls.secret-file")))
+            string[] certificates = [$"{section}.ssl.certificate", "actor-udp.tls.certificate", "actor-udp.tls.secret-file"];
+            var hasCertificate = certificates.Any(resolved.HasPath);
+            if (IsValid() && hasCertificate)
+                Add(CheckCertificates(config, section));
+            if (!HasErrors(own ??= SettingsValidator.Check(file, defaults)) && problems.All(problem => problem.Kind != ProblemKind.WrongValue))
             {
-                problems.InsertRange(0, CheckCertificates(config, akka.TransportNames[0]));
+                var settings = SettingsValidator.Read(SettingKeys.SectionOf(file), [], AkkaTls.Add(defaults, config, section));
+                if (!hasCertificate && NodeWarnings.FindUnusedTls(config) is { } unused)
+                    Add([unused]);
+                problems.AddRange([.. NodeWarnings.Find(written, settings, HasCluster(file), hasCertificate: true)
+                    .Where(warning => !problems.Any(problem => problem.Key == warning.Key))]);
+                problems.AddRange(CheckCoordinator(file));
             }
         }
         catch (Exception e)
@@ -93,34 +103,73 @@ internal static class NodeFile
             // Akka, which would throw the same when it starts, has no exception type for values of the wrong type.
             problems.Insert(0, new(ProblemSeverity.Error, "akka.remote", null, e.Message, ProblemKind.WrongValue));
         }
-        return problems;
+        return [.. problems, .. own ?? SettingsValidator.Check(file, defaults)];
     }
 
-    private static ConfigurationProblem? CheckProvider(string provider)
+    /// <summary>A node with another provider doesn't run ActorUdp's code, so it may be unable to warn.</summary>
+    private static IEnumerable<ConfigurationProblem> CheckProvider(Config file)
     {
-        var own = NameOf(typeof(UdpClusterActorRefProvider));
-        if (IsOfAkka(provider))
+        if (file.IsEmpty || file.GetString(Provider, "") is not { Length: > 0 } provider
+            || provider == "local" || provider.StartsWith("Akka.Actor.", StringComparison.Ordinal))
         {
-            var problem = $"messages use Akka's own transport, unless the program calls WithActorUdp(). Without Akka.Hosting, set {own}.";
-            return new(ProblemSeverity.Warning, Provider, provider, problem, ProblemKind.Unverified);
+            yield break;
+        }
+        var (cluster, remote) = (NameOf(typeof(UdpClusterActorRefProvider)), NameOf(typeof(UdpRemoteActorRefProvider)));
+        if (provider.Contains("Udp", StringComparison.Ordinal))
+        {
+            // Akka looks for types without an assembly in its own one.
+            if (Type.GetType(provider, null, (assembly, name, _) => (assembly ?? typeof(ActorSystem).Assembly).GetType(name)) is null)
+                yield return Wrong(Provider, provider, $"there is no such type. Set {cluster}, or {remote} for a node without Akka.Cluster.");
+            yield break;
         }
 
-        // Akka looks for types without an assembly in its own one.
-        return Type.GetType(provider, null, (assembly, name, _) => (assembly ?? typeof(ActorSystem).Assembly).GetType(name)) is null
-            ? Wrong(Provider, provider, $"there is no such type. Set {own}, or {NameOf(typeof(UdpRemoteActorRefProvider))} for a node without Akka.Cluster.")
-            : null;
-
-        static string NameOf(Type type) => $"\"{type.FullName}, {type.Assembly.GetName().Name}\"";
+        var remedy = $"Without Akka.Hosting, set {(HasCluster(file) ? cluster : remote)}.";
+        var unprotected = Oversights.FindTlsBesideAkka(file);
+        if (AddressKeys.Any(file.HasPath))
+        {
+            // Such a program only wants ActorUdp for its channels.
+            if (unprotected is not null)
+                yield return unprotected;
+        }
+        else if (unprotected is not null)
+        {
+            var message = $"{unprotected.Message}, and {Provider} is {provider}. {remedy} "
+                + $"With Akka.Hosting, call WithActorUdp(), and remove {Provider}.";
+            yield return unprotected with { Severity = ProblemSeverity.Error, Kind = ProblemKind.Relation, Message = message };
+        }
+        else
+        {
+            yield return ConfigurationProblem.Warning(Provider, provider, IsOfAkka(provider)
+                ? $"messages use Akka's own transport, unless the program calls WithActorUdp(). {remedy}"
+                : "with this provider, messages don't use ActorUdp. ActorUdp is a provider, too, and an actor system can only have one. "
+                    + remedy);
+        }
     }
 
-    private static bool HasErrors(List<ConfigurationProblem> problems) => problems.Any(problem => problem.Severity == ProblemSeverity.Error);
+    /// <summary>Code may change these settings. So this is a note, and the node warns when it knows (<see cref="CoordinatorCheck"/>).</summary>
+    private static IEnumerable<ConfigurationProblem> CheckCoordinator(Config file)
+    {
+        const string Sharding = "akka.cluster.sharding", Mode = $"{Sharding}.state-store-mode", Memory = "akka.persistence.journal.inmem";
+        string?[] journals = [file.GetString($"{Sharding}.journal-plugin-id", ""), file.GetString("akka.persistence.journal.plugin", ""), Memory];
+        if (HasCluster(file) && file.HasPath(Sharding)
+            && string.Equals(file.GetString(Mode, "persistence"), "persistence", StringComparison.OrdinalIgnoreCase)
+            && journals.First(journal => !string.IsNullOrEmpty(journal)) == Memory)
+        {
+            yield return ConfigurationProblem.Note(
+                Mode, "persistence",
+                "unless the program sets another store, the shard coordinator keeps its state in the in-memory journal, and entities "
+                    + "can run on two nodes at once. Set ddata, or use a shared journal (docs/guide/deployments.md#prepare-sharding)");
+        }
+    }
+
+    private static bool HasErrors(IEnumerable<ConfigurationProblem> problems) => problems.Any(problem => problem.Severity == ProblemSeverity.Error);
 
     /// <summary>The address that a node will have. The operating system chooses a missing part.</summary>
     private static Address AddressOf(Config transport)
     {
         string[] hosts = [transport.GetString("public-hostname", ""), transport.GetString("hostname", ""), "localhost"];
         int[] ports = [transport.GetInt("public-port"), transport.GetInt("port"), 1];
-        return new Address("akka.tcp", "check", hosts.First(host => !string.IsNullOrEmpty(host)), ports.First(port => port != 0));
+        return new Address("akka.tcp", "check", hosts.First(host => !string.IsNullOrWhiteSpace(host)), ports.First(port => port != 0));
     }
 
     private static IEnumerable<ConfigurationProblem> CheckCertificates(Config config, string transport)
@@ -130,6 +179,8 @@ internal static class NodeFile
         {
             // Akka starts with certificates that other nodes refuse.
             using var tls = AkkaTls.Create(ActorSystemSetup.Empty, config, transport, NoLogger.Instance, TimeProvider.System);
+            if (tls?.Keys is not null)
+                TcpReplacement.Validate(config, tls.Mode);
             problem = tls?.Shared is null ? null : tls.Warning;
         }
         catch (ConfigurationException e)
@@ -138,10 +189,7 @@ internal static class NodeFile
         }
 
         // The message begins with the key.
-        var section = problem?.StartsWith(transport, StringComparison.Ordinal) == true ? $"{transport}.ssl" : $"{SettingKeys.Section}.tls";
+        var section = problem?.StartsWith($"{transport}.ssl", StringComparison.Ordinal) == true ? $"{transport}.ssl" : $"{SettingKeys.Section}.tls";
         return problem is null ? [] : [new(ProblemSeverity.Error, section, null, problem.Replace($"{section}.", "", StringComparison.Ordinal), ProblemKind.Certificate)];
     }
-
-    private static string ProtocolOf(Akka.Remote.RemoteSettings.TransportSettings transport) =>
-        RemoteDefaults.IsTcp(transport.Config) && transport.Config.GetBoolean("enable-ssl", false) ? "akka.ssl.tcp" : "akka.tcp";
 }

@@ -26,14 +26,12 @@ internal sealed class TrialNode
     private readonly List<ConfigurationProblem> _problems = [];
     private readonly Stopwatch _searching = Stopwatch.StartNew();
 
-    private TrialNode(Config file)
+    private TrialNode(Config file, bool hasRemoting)
     {
-        _file = file;
-        _hasRemoting = NodeFile.UsesActorUdp(file);
-        var transports = file.GetStringList("akka.remote.enabled-transports", []);
-        if (transports.Count == 0)
-            transports = ["akka.remote.dot-netty.tcp"];
+        (_file, _hasRemoting) = (file, hasRemoting);
+        var transports = TransportSections.Names(file) is [_, ..] names ? names : [TransportSections.Default];
         _transport = transports[0];
+        var resolved = TransportSections.Resolve(file);
         var text = """
             akka {
               loglevel = OFF
@@ -45,24 +43,31 @@ internal sealed class TrialNode
             actor-udp.fast-messages = []
 
             """;
-        foreach (var section in _hasRemoting ? transports : [.. transports, SettingKeys.Section])
+        var sections = _hasRemoting ? transports : [.. transports, SettingKeys.Section];
+        foreach (var section in file.HasPath(TransportSections.Legacy) ? [.. sections, TransportSections.Legacy] : sections)
             text += $"{section} {{ hostname = \"127.0.0.1\", port = 0, public-hostname = \"\", public-port = 0 }}\n";
+
+        // This command lacks the transports and adapters of the program.
+        foreach (var section in transports)
+        {
+            if (!section.StartsWith("akka.remote.dot-netty.", StringComparison.Ordinal) && !file.HasPath($"{section}.transport-class"))
+                text += $"{section}.transport-class = {RemoteSettingsValidator.NameOf(typeof(UdpAddressTransport))}\n";
+            if (file.GetStringList($"{section}.applied-adapters", []).Any(name => name is not ("trttl" or "gremlin")))
+                text += $"{section}.applied-adapters = []\n";
+        }
         if (_hasRemoting)
         {
-            var provider = file.GetString(Provider, "");
-            var type = provider == "remote" || provider.Contains(nameof(RemoteActorRefProvider), StringComparison.Ordinal)
-                ? typeof(UdpRemoteActorRefProvider)
-                : typeof(UdpClusterActorRefProvider);
-            text += $"{Provider} = \"{type.FullName}, {type.Assembly.GetName().Name}\"\n";
+            var type = NodeFile.HasCluster(file) ? typeof(UdpClusterActorRefProvider) : typeof(UdpRemoteActorRefProvider);
+            text += $"{Provider} = {RemoteSettingsValidator.NameOf(type)}\n";
             string[] keys = [$"{_transport}.ssl.certificate", "actor-udp.tls.certificate", "actor-udp.tls.secret-file"];
-            if (file.GetString("actor-udp.tls.mode", "auto") is not "auto" and var mode && !keys.Any(file.HasPath))
+            if (file.GetString("actor-udp.tls.mode", "auto") is not "auto" and var mode && !keys.Any(resolved.HasPath))
             {
                 text += "actor-udp.tls.mode = auto\n";
                 Warn("actor-udp.tls.mode", mode, "the file names no secret. A node only starts if the program sets one");
             }
-            if (file.GetString($"{_transport}.enable-ssl", "") is "on" or "true" && !keys.Any(file.HasPath))
+            if (resolved.GetString($"{_transport}.enable-ssl", "") is "on" or "true" && !keys.Any(resolved.HasPath))
             {
-                text += $"{_transport}.enable-ssl = off\nactor-udp.tls.enabled = off";
+                text += $"{TransportSections.AsWritten(file, $"{_transport}.enable-ssl")} = off\nactor-udp.tls.enabled = off";
                 Warn($"{_transport}.enable-ssl", "on", "the file names no certificate. A node only starts if the program sets one");
             }
         }
@@ -70,13 +75,20 @@ internal sealed class TrialNode
     }
 
     /// <param name="file">The content of a file without other errors.</param>
+    /// <param name="hasRemoting">Whether Akka's messages use ActorUdp.</param>
+    /// <param name="isComplete">Whether the file still has all its types. If not, a node may fail although the program starts.</param>
     /// <returns>What prevents the start.</returns>
-    public static IReadOnlyList<ConfigurationProblem> Start(Config file)
+    public static IReadOnlyList<ConfigurationProblem> Start(Config file, bool hasRemoting, bool isComplete)
     {
-        var node = new TrialNode(file);
+        var node = new TrialNode(file, hasRemoting);
         node.CheckHostname();
         if (node.TryStart() is { } reason)
-            node._problems.Add(new(ProblemSeverity.Error, node.FindCause(file.Root, ""), null, $"a node fails with this setting: {reason}", ProblemKind.WrongValue));
+        {
+            var key = node.FindCause(file.Root, "");
+            node._problems.Add(isComplete
+                ? new(ProblemSeverity.Error, key, null, $"a node fails with this setting: {reason}", ProblemKind.WrongValue)
+                : ConfigurationProblem.Warning(key, null, $"without the program's types, a node fails with this setting: {reason}"));
+        }
         return node._problems;
     }
 
@@ -101,7 +113,9 @@ internal sealed class TrialNode
             Exception cause = e;
             while (cause.InnerException is { } inner)
                 cause = inner;
-            return cause.Message.ReplaceLineEndings(" ");
+            return cause is ArgumentNullException or NullReferenceException
+                ? "a value that Akka needs is missing"
+                : cause.Message.ReplaceLineEndings(" ");
         }
     }
 
@@ -125,7 +139,7 @@ internal sealed class TrialNode
     private void CheckHostname()
     {
         var key = $"{(_hasRemoting ? _transport : SettingKeys.Section)}.hostname";
-        var hostname = _file.GetString(key, "");
+        var hostname = TransportSections.Resolve(_file).GetString(key, "")?.Trim() ?? "";
         if (hostname.Length == 0 || hostname.StartsWith("unix:", StringComparison.Ordinal) || hostname.Equals("localhost", StringComparison.OrdinalIgnoreCase)
             || hostname.Equals(Environment.MachineName, StringComparison.OrdinalIgnoreCase))
         {
@@ -141,5 +155,5 @@ internal sealed class TrialNode
         NetworkInterface.GetAllNetworkInterfaces().SelectMany(card => card.GetIPProperties().UnicastAddresses).Any(own => own.Address.Equals(address));
 
     private void Warn(string key, string value, string message) =>
-        _problems.Add(new(ProblemSeverity.Warning, key, value, message, ProblemKind.Unverified));
+        _problems.Add(ConfigurationProblem.Warning(TransportSections.AsWritten(_file, key), value, message));
 }

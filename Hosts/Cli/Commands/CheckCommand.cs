@@ -32,7 +32,7 @@ internal static class CheckCommand
     {
         foreach (var problem in problems)
             yield return $"{problem.Severity.ToString().ToLowerInvariant()}: {Human.Clean(problem.ToString())}";
-        var isUnverified = problems.Any(problem => problem.Kind == ProblemKind.Unverified);
+        var isUnverified = problems.Any(problem => problem is { Kind: ProblemKind.Unverified, Severity: ProblemSeverity.Warning });
         if (!problems.Any(IsMistake))
             yield return $"{file}: {(isUnverified ? "works unless a warning applies" : "no mistakes found")}";
         else if (isOneOfSeveral)

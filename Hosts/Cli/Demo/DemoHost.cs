@@ -27,7 +27,7 @@ internal static class DemoHost
     /// <summary>How often Akka checks whether entities should move to another node.</summary>
     public static readonly TimeSpan RebalanceInterval = TimeSpan.FromSeconds(1);
 
-    // DotNetty limits messages to 128 KB by default. ActorUdp doesn't use this setting.
+    // DotNetty limits messages to 128 KB by default.
     private const int FrameSize = LargeMessage.Size + 64 * 1024;
 
     /// <summary>Short times, so that the demo takes seconds. In production, Akka's defaults tolerate longer pauses.</summary>

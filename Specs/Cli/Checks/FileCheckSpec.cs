@@ -90,7 +90,7 @@ public sealed class FileCheckSpec : IDisposable
     [Theory]
     [InlineData("akka.actor.fast-messages = [Shop]", "Did you mean actor-udp.fast-messages?")]
     [InlineData("akka.remote.dot-netty.tcp.publichostname = shop", "Did you mean akka.remote.dot-netty.tcp.public-hostname?")]
-    [InlineData("akka.remote.helios.tcp.port = 0", "Did you mean akka.remote.dot-netty?")]
+    [InlineData("akka.remote.helios.tcp.publichostname = shop", "Did you mean akka.remote.helios.tcp.public-hostname?")]
     [InlineData("akka.provider = cluster", "Did you mean akka.actor.provider?")]
     [InlineData("akka.remote.cluster.roles = [web]", "Did you mean akka.cluster?")]
     [InlineData("cluster { roles = [web] }", "Did you mean akka.cluster?")]

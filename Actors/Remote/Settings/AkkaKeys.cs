@@ -1,10 +1,9 @@
 using System.Globalization;
-using System.Reflection;
 using System.Text.RegularExpressions;
 using ActorUdp.Configuration;
 using Akka.Configuration.Hocon;
 
-namespace ActorUdp.Cli.Checks;
+namespace ActorUdp.Remote;
 
 /// <summary>
 /// Finds settings of Akka that a node ignores or can't read, by comparing them with Akka's own configurations. Plugins may have any other key, so only
@@ -14,29 +13,29 @@ internal static partial class AkkaKeys
 {
     private const string Akka = "akka";
 
-    // An old name, which many examples still have.
-    private const string Helios = "akka.remote.helios";
+    private const string Helios = "akka.remote.helios", DotNetty = "akka.remote.dot-netty";
+
+    // The application chooses the names in these sections.
+    private static readonly string[] _free =
+    [
+        "akka.actor.serializers", "akka.actor.serialization-bindings", "akka.actor.serialization-identifiers",
+        "akka.actor.serialization-settings", "akka.actor.deployment", "akka.actor.mailbox.requirements", "akka.remote.adapters",
+    ];
 
     private static readonly string[] _levels = ["akka.loglevel", "akka.stdout-loglevel"];
 
-    // The trial node replaces these switches, so its start doesn't show wrong values.
+    // The trial node of `actorudp check` replaces these switches, so its start doesn't show wrong values.
     private static readonly string[] _switches =
         ["akka.coordinated-shutdown.exit-clr", "akka.coordinated-shutdown.run-by-clr-shutdown-hook"];
-
-    /// <summary>All keys and sections, and their defaults.</summary>
-    private static readonly Lazy<Dictionary<string, HoconValue>> _known = new(Load);
-
-    /// <summary>The names in each section.</summary>
-    private static readonly Lazy<ILookup<string, string>> _names = new(() => _known.Value.Keys
-        .Where(key => key.Contains('.', StringComparison.Ordinal))
-        .ToLookup(key => key[..key.LastIndexOf('.')], key => key[(key.LastIndexOf('.') + 1)..]));
 
     /// <summary>Words that have a meaning for some settings, in place of a number.</summary>
     private static readonly string[] _words = ["", "on", "off", "infinite", "unlimited", "undefined", "default", "auto", "none"];
 
     /// <summary>Whether a key or a section of Akka has this name.</summary>
-    public static bool IsName(string name) => _names.Value.Any(names => names.Contains(name, StringComparer.OrdinalIgnoreCase));
+    public static bool IsName(string name) =>
+        AkkaReference.All.Names.Any(names => names.Contains(name, StringComparer.OrdinalIgnoreCase));
 
+    /// <param name="file">A configuration, with or without Akka's defaults.</param>
     public static IReadOnlyList<ConfigurationProblem> Find(Config file)
     {
         List<ConfigurationProblem> problems = [];
@@ -44,10 +43,10 @@ internal static partial class AkkaKeys
         {
             if (key == Akka)
             {
-                Find(value, Akka, problems);
+                Find(value, Akka, Akka, problems);
             }
             else if (key != SettingKeys.Section && FindSection(key, value) is { } section
-                && !file.Substitutions.Any(other => other.Path.StartsWith(key, StringComparison.Ordinal)))
+                && file.Substitutions?.Any(other => other.Path.StartsWith(key, StringComparison.Ordinal)) != true)
             {
                 problems.Add(Unknown(key, section));
             }
@@ -55,25 +54,36 @@ internal static partial class AkkaKeys
         return problems;
     }
 
-    private static void Find(HoconValue section, string path, List<ConfigurationProblem> problems)
+    /// <param name="section">The section.</param>
+    /// <param name="path">The path of the section whose keys it has.</param>
+    /// <param name="written">Its own path.</param>
+    /// <param name="problems">Receives the problems.</param>
+    private static void Find(HoconValue section, string path, string written, List<ConfigurationProblem> problems)
     {
         foreach ((var key, var value) in section.GetObject()?.Items ?? [])
         {
-            var name = $"{path}.{key}";
-            if (!_known.Value.TryGetValue(name, out var known))
+            var name = $"{written}.{key}";
+            var usual = $"{path}.{key}" switch
             {
-                if (Suggest(path, key, value) is { } other)
-                    problems.Add(Unknown(name, other));
+                Helios => DotNetty,
+                $"{DotNetty}.udp" => TransportSections.Default,
+                var other => other,
+            };
+            var reference = AkkaReference.Core.Defaults.ContainsKey(usual) || _free.Contains(path) ? AkkaReference.Core : AkkaReference.All;
+            if (!reference.Defaults.TryGetValue(usual, out var known))
+            {
+                if (!_free.Contains(path) && Suggest(path, key, value) is { } other)
+                    problems.Add(Unknown(name, other.Replace($"{path}.", $"{written}.", StringComparison.Ordinal)));
             }
             else if (value.IsObject())
             {
-                // Other sections are free.
-                if (_names.Value.Contains(name))
-                    Find(value, name, problems);
+                // Other sections are free, and so are those that copy another one.
+                if (reference.Names.Contains(usual) && !known.Values.Any(element => element is HoconSubstitution))
+                    Find(value, usual, name, problems);
                 else if (known.IsString() && known.GetString() is { Length: > 0 } example)
                     problems.Add(new(ProblemSeverity.Error, name, null, $"is a section, but must be a value such as {example}", ProblemKind.WrongValue));
             }
-            else if (CheckValue(name, value, known) is { } problem)
+            else if (AkkaReference.TextOf(value) != AkkaReference.TextOf(known) && CheckValue(name, value, known) is { } problem)
             {
                 problems.Add(problem);
             }
@@ -83,26 +93,41 @@ internal static partial class AkkaKeys
     /// <summary>Finds the section of Akka that a top-level key is meant to be.</summary>
     private static string? FindSection(string key, HoconValue value) =>
         EditDistance.Between(key.ToLowerInvariant(), Akka) <= 1 && HasKnown(Akka, value) ? Akka
-        : HasKnown($"{Akka}.{key}", value) || _levels.Contains($"{Akka}.{key}") ? $"{Akka}.{key}"
+        : _levels.Contains($"{Akka}.{key}") || (!RemoteDefaults.Fallback.HasPath(key) && HasKnown($"{Akka}.{key}", value)) ? $"{Akka}.{key}"
         : null;
 
-    private static bool HasKnown(string path, HoconValue section) => section.GetObject() is { } items && items.Items.Keys.Any(key => _known.Value.ContainsKey($"{path}.{key}"));
+    private static bool HasKnown(string path, HoconValue section) =>
+        section.GetObject() is { } items && items.Items.Keys.Any(key => AkkaReference.All.Defaults.ContainsKey($"{path}.{key}"));
 
     /// <summary>Finds the key that was probably meant: a similar one of the same section, or the same one of another section.</summary>
     private static string? Suggest(string path, string key, HoconValue value)
     {
-        if ($"{path}.{key}" == Helios)
-            return "akka.remote.dot-netty";
         var isSection = value.IsObject();
-        if (EditDistance.Nearest(key.ToLowerInvariant(), _names.Value[path]) is { } near && (!isSection || HasKnown($"{path}.{near}", value)))
+
+        // A section with a class or a type defines a transport, a plugin or a dispatcher of the application.
+        if (isSection && value.GetObject().Items.Keys.Any(name => name is "transport-class" or "class" or "type" or "mailbox-type"))
+            return null;
+        var others = AkkaReference.All.Defaults.Keys
+            .Where(known => known.EndsWith($".{key}", StringComparison.Ordinal) && (!isSection || HasKnown(known, value))).ToList();
+        if (others.Any(other => Inherits(path, other[..^(key.Length + 1)])))
+            return null;
+        if (EditDistance.Nearest(key.ToLowerInvariant(), AkkaReference.All.Names[path]) is { } near
+            && (!isSection || HasKnown($"{path}.{near}", value)))
+        {
             return $"{path}.{near}";
-        var others = _known.Value.Keys.Where(known => known.EndsWith($".{key}", StringComparison.Ordinal) && (!isSection || HasKnown(known, value))).ToList();
+        }
         var inside = others.Where(known => known.StartsWith($"{path}.", StringComparison.Ordinal)).ToList();
         return inside is [var single] ? single
             : others is [var only] ? only
             : !isSection && others.Count == 0 && key.Contains('-', StringComparison.Ordinal) && SettingKeys.Names.Contains(key) ? $"{SettingKeys.Section}.{key}"
             : null;
     }
+
+    /// <summary>Whether a section also takes the keys of another one: one of the same kind, or the fallback of plugins.</summary>
+    private static bool Inherits(string section, string other) =>
+        (other.Contains("-plugin-fallback", StringComparison.Ordinal) && section.StartsWith("akka.persistence.", StringComparison.Ordinal))
+        || ((string[])["dispatcher", "executor", "failure-detector", "distributed-data"]).Any(
+            kind => section.EndsWith(kind, StringComparison.Ordinal) && other.EndsWith(kind, StringComparison.Ordinal));
 
     private static ConfigurationProblem? CheckValue(string key, HoconValue value, HoconValue known)
     {
@@ -157,21 +182,6 @@ internal static partial class AkkaKeys
         {
             return true;
         }
-    }
-
-    private static Dictionary<string, HoconValue> Load()
-    {
-        Dictionary<string, HoconValue> known = new(StringComparer.Ordinal);
-        foreach (var file in Directory.EnumerateFiles(AppContext.BaseDirectory, "Akka*.dll"))
-        {
-            var assembly = Assembly.Load(Path.GetFileNameWithoutExtension(file));
-            foreach (var resource in assembly.GetManifestResourceNames().Where(name => name.EndsWith(".conf", StringComparison.Ordinal)))
-            {
-                foreach ((var path, _, var value) in Oversights.Settings(ConfigurationFactory.FromResource(resource, assembly).Root, ""))
-                    known.TryAdd(path, value);
-            }
-        }
-        return known;
     }
 
     private static ConfigurationProblem Unknown(string key, string other) =>

@@ -1,0 +1,64 @@
+using ActorUdp.Configuration;
+
+namespace ActorUdp.Remote;
+
+/// <summary>
+/// What is doubtful in the configuration of an Akka node that starts. The node logs this list, and <c>actorudp check</c> prints it.
+/// <see cref="SettingsValidator.ReadRoot"/> does the same for what concerns every node.
+/// </summary>
+internal static class NodeWarnings
+{
+    /// <param name="config">The configuration as it is written, with the defaults of Akka.Remote.</param>
+    /// <param name="settings">The settings of ActorUdp that result from it.</param>
+    /// <param name="hasCluster">Whether the provider has Akka.Cluster.</param>
+    /// <param name="hasCertificate">Whether the node has a secret or a certificate.</param>
+    public static IEnumerable<ConfigurationProblem> Find(Config config, UdpSettings settings, bool hasCluster, bool hasCertificate)
+    {
+        var resolved = TransportSections.Resolve(config);
+        var hasTcp = RemoteDefaults.IsTcp(resolved.GetConfig(TransportSections.Names(config)[0]));
+        return
+        [
+            .. hasCluster ? RemoteSettingsValidator.CheckSeedNames(config) : [],
+            .. AkkaKeys.Find(config),
+            .. RiskySettings.Find(config, settings, hasCluster),
+            .. new RaisedLimits(resolved).FindStricter(settings).Select(problem => TransportSections.AsWritten(config, problem)),
+            .. UnusedSettings.Find(config, hasTcp, hasCluster, hasCertificate),
+            .. TcpOnlySettings.Find(config),
+        ];
+    }
+
+    /// <summary>Finds Akka's TLS at a node without TCP. The message is a whole line for the log.</summary>
+    /// <param name="resolved">The result of <see cref="TransportSections.Resolve"/>.</param>
+    public static ConfigurationProblem? FindUnusedTls(Config resolved) =>
+        !RemoteDefaults.IsTcp(resolved.GetConfig(TransportSections.Names(resolved)[0]))
+        && TransportSections.HasSsl(resolved, TransportSections.Default)
+            ? ConfigurationProblem.Warning(
+                RemotingInternals.EnableSsl, "on",
+                $"This node doesn't encrypt its messages: {RemotingInternals.EnableSsl} has no effect without that transport. "
+                    + "Configure actor-udp.tls instead.")
+            : null;
+
+    /// <summary>Logs the list. Nothing in it prevents the start.</summary>
+    public static void Log(UdpRemoting remoting, UdpSettings settings)
+    {
+        var (config, log) = (remoting.System.Settings.Config, remoting.MessageLog);
+        try
+        {
+            // Reading such a value would overflow the stack.
+            if (Substitutions.FindProblem(config.Root) is { } substitution)
+                throw new ConfigurationException(substitution);
+            foreach (var problem in Find(config, settings, remoting.Cluster is not null, remoting.Tls is not null))
+            {
+                if (problem.Severity == ProblemSeverity.Note)
+                    log.Info("{Problem}", problem);
+                else
+                    log.Warning("{Problem}", problem);
+            }
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // Akka has no exception type for values of the wrong type.
+            log.Warning("The settings weren't checked: {Cause}", e.Message);
+        }
+    }
+}

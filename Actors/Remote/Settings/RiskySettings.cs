@@ -1,0 +1,98 @@
+using ActorUdp.Configuration;
+using static ActorUdp.Configuration.ConfigurationProblem;
+
+namespace ActorUdp.Remote;
+
+/// <summary>Finds the settings that the guide warns about.</summary>
+internal static class RiskySettings
+{
+    private const string StableAfter = "akka.cluster.split-brain-resolver.stable-after";
+    private const string Margin = "akka.cluster.down-removal-margin";
+    private const string Downing = "akka.cluster.downing-provider-class";
+    private const string Serializers = "akka.actor.serializers";
+
+    // Akka's default.
+    private static readonly TimeSpan _margin = TimeSpan.FromSeconds(20);
+
+    // A longer pause is meant for a debugger.
+    private static readonly TimeSpan _longestPause = TimeSpan.FromMinutes(5);
+
+    private static readonly string[] _ownAssemblies = ["Akka", "ActorUdp.Remote", "ActorUdp.Hyperion", "ActorUdp.FastMessages"];
+
+    public static IEnumerable<ConfigurationProblem> Find(Config config, UdpSettings settings, bool hasCluster) =>
+    [
+        .. hasCluster ? OfCluster(config, settings) : CheckSeedsWithoutCluster(config),
+        .. OfPause(config, "akka.remote.watch-failure-detector"),
+        .. OfTls(settings),
+        .. config.HasPath("phobos")
+            ? [Warning("phobos", null, "Phobos and ActorUdp are both providers, and an actor system can only have one")]
+            : (ConfigurationProblem[])[],
+        .. OfSerializers(config),
+    ];
+
+    /// <summary>Finds TLS that still accepts plain connections.</summary>
+    public static IEnumerable<ConfigurationProblem> OfTls(UdpSettings settings)
+    {
+        const string Open = "anyone can still send to this node's actors without TLS";
+        if (settings.TlsMode is TlsMode.Accept or TlsMode.Use)
+        {
+            yield return Warning(
+                "actor-udp.tls.mode", settings.TlsMode == TlsMode.Use ? "use" : "accept",
+                $"{Open}. Continue with the rounds until the mode is require (docs/guide/security.md#secure-a-running-cluster)");
+        }
+        else if (settings is { TlsAcceptPlain: true, TlsEnabled: true, TlsMode: TlsMode.Auto })
+        {
+            yield return Warning("actor-udp.tls.accept-plain", "on", $"{Open}. Turn it off when all nodes have TLS");
+        }
+    }
+
+    private static IEnumerable<ConfigurationProblem> CheckSeedsWithoutCluster(Config config)
+    {
+        if (config.GetStringList(RemoteSettingsValidator.SeedNodes, []).Count > 0)
+        {
+            yield return Warning(
+                RemoteSettingsValidator.SeedNodes, null,
+                "has no effect, because the provider has no Akka.Cluster. To join the cluster, set akka.actor.provider = "
+                    + RemoteSettingsValidator.NameOf(typeof(UdpClusterActorRefProvider)));
+        }
+    }
+
+    private static IEnumerable<ConfigurationProblem> OfCluster(Config config, UdpSettings settings)
+    {
+        // Akka falls back to stable-after if the margin is off or zero.
+        var downing = config.HasPath(Downing) ? config.GetString(Downing, "") ?? "" : null;
+        var hasResolver = downing is null || downing.Contains("SplitBrainResolver", StringComparison.Ordinal);
+        var key = AkkaReference.DurationOf(config.GetValue(Margin)) > TimeSpan.Zero ? Margin : hasResolver ? StableAfter : null;
+        if (key is not null && AkkaReference.DurationOf(config.GetValue(key)) < _margin)
+        {
+            yield return Warning(
+                key, config.GetString(key),
+                "a removed node only gets this time to stop its actors, so an entity can run on two nodes at once. "
+                    + $"Set {Margin} = 20 s (docs/guide/crashes.md#why-akka-waits)");
+        }
+        if (settings.FastFailover && downing is not null && string.IsNullOrWhiteSpace(downing))
+        {
+            yield return Warning(
+                Downing, "\"\"",
+                "fast failover only removes a member whose process has ended. Keep the split-brain resolver for all other failures");
+        }
+        foreach (var problem in OfPause(config, "akka.cluster.failure-detector"))
+            yield return problem;
+    }
+
+    private static IEnumerable<ConfigurationProblem> OfPause(Config config, string detector)
+    {
+        var key = $"{detector}.acceptable-heartbeat-pause";
+        if (AkkaReference.DurationOf(config.GetValue(key)) > _longestPause)
+            yield return Warning(key, config.GetString(key), "Akka needs this long to notice a failed machine. Don't use it in production");
+    }
+
+    private static IEnumerable<ConfigurationProblem> OfSerializers(Config config) =>
+        from item in config.GetValue(Serializers)?.GetObject()?.Items ?? []
+        let type = AkkaReference.TextOf(item.Value) ?? ""
+        where type[(type.LastIndexOf(']') + 1)..].Split(',', StringSplitOptions.TrimEntries) is [_, var assembly, ..]
+            && !_ownAssemblies.Contains(assembly) && !assembly.StartsWith("Akka.", StringComparison.Ordinal)
+        select Note(
+            $"{Serializers}.{item.Key}", type,
+            "this serializer must be thread-safe, because ActorUdp calls it on many threads at once. Otherwise, messages arrive changed");
+}

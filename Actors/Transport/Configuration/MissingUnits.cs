@@ -1,0 +1,23 @@
+using System.Globalization;
+
+namespace ActorUdp.Configuration;
+
+/// <summary>Finds durations without a unit. They are valid, but few people mean milliseconds.</summary>
+internal static class MissingUnits
+{
+    /// <param name="section">Section <c>actor-udp</c>, with valid values.</param>
+    public static IEnumerable<ConfigurationProblem> InSection(Config section) => section.IsEmpty
+        ? []
+        : SettingKeys.All.Where(IsDuration)
+            .Select(key => Check(key, key.FullName, section.GetString(key.Name, null))).OfType<ConfigurationProblem>();
+
+    /// <param name="key">The setting.</param>
+    /// <param name="name">Its name as it is written.</param>
+    /// <param name="text">Its value as it is written.</param>
+    public static ConfigurationProblem? Check(SettingKey key, string name, string? text) =>
+        IsDuration(key) && double.TryParse(text, CultureInfo.InvariantCulture, out var number) && number > 0
+            ? ConfigurationProblem.Warning(name, text, $"the unit is missing, so it means {text} ms. Add one, such as ms or s")
+            : null;
+
+    private static bool IsDuration(SettingKey key) => key.Kind.Units is ["ms", ..];
+}
