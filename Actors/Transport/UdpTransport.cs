@@ -36,7 +36,8 @@ public sealed class UdpTransport : IExtension
         Settings = UdpSettings.CreateFromRoot(system.Settings.Config, remoting?.Defaults ?? new(), out var warnings);
         foreach (var warning in warnings)
             TransportLog.Of(system).Warning("{Problem}", warning);
-        if (remoting is null && system.Provider.DefaultAddress is { HasGlobalScope: true }
+        if (remoting is null && system.Provider.DefaultAddress is { HasGlobalScope: true } address
+            && !address.Protocol.Contains(".ssl.", StringComparison.Ordinal)
             && Oversights.FindTlsBesideAkka(system.Settings.Config) is { } unprotected)
         {
             TransportLog.Of(system).Warning("{Problem}", unprotected);

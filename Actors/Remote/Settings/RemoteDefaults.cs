@@ -69,7 +69,10 @@ internal static class RemoteDefaults
     public static UdpSettings Create(UdpRemoting remoting)
     {
         var (config, section) = (remoting.Config, remoting.Binding.Section);
-        var defaults = AddressOf(config.GetConfig(section), remoting.DefaultAddress);
+        var defaults = AddressOf(config.GetConfig(section), remoting.DefaultAddress) with
+        {
+            PrefersIPv6 = TransportSections.PrefersIPv6(config),
+        };
         UdpSettings.ThrowIfAny(
             [.. CheckAddress(defaults, section).Select(problem => TransportSections.AsWritten(remoting.System.Settings.Config, problem))]);
         return AkkaTls.Add(remoting.Limits.Apply(defaults), config, section);

@@ -85,7 +85,7 @@ internal static class TcpOnlySettings
         return name switch
         {
             "log-transport" => ConfigurationProblem.Warning(key, text, OnlyDotNetty),
-            "enforce-ip-family" => ConfigurationProblem.Warning(
+            "enforce-ip-family" => ConfigurationProblem.Note(
                 key, text, $"{NotOnUdp}. If a host name lacks the preferred kind of address, they use the other kind"),
             "write-buffer-high-water-mark" or "write-buffer-low-water-mark" =>
                 ConfigurationProblem.Note(key, text, $"{OnlyDotNetty}. {Queues}"),

@@ -45,7 +45,7 @@ internal static class Oversights
         return problems;
     }
 
-    /// <summary>Finds a setting of TLS at a node whose provider is another one, so that Akka's messages stay unencrypted.</summary>
+    /// <summary>Finds a setting of TLS that can't protect Akka's messages. For a node with another provider, and without Akka's TLS.</summary>
     /// <param name="root">The whole configuration.</param>
     public static ConfigurationProblem? FindTlsBesideAkka(Config root)
     {
@@ -53,7 +53,6 @@ internal static class Oversights
         var section = SettingKeys.SectionOf(root);
         bool IsOn(string key) => section.GetString(key, "") is not (null or "" or "auto" or "off" or "false" or "no");
         return !section.IsEmpty && keys.FirstOrDefault(IsOn) is { } found
-            && !TransportSections.Names(root).All(name => TransportSections.HasSsl(TransportSections.Resolve(root), name))
             ? ConfigurationProblem.Warning(
                 $"{SettingKeys.Section}.{found}", null,
                 "Akka's messages aren't encrypted at all, because only ActorUdp's provider applies this setting to them")

@@ -219,6 +219,9 @@ public sealed record UdpSettings : ProtocolSettings
     [Setting("restart.maximum-backoff", "1 ms", "5 m")]
     public TimeSpan RestartMaximumBackoff { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>The setting <c>dns-use-ipv6</c> of the transport that has this node's address. Null without Akka.Remote.</summary>
+    internal bool? PrefersIPv6 { get; init; }
+
     /// <summary>The reference configuration, akka.hocon, with section <c>actor-udp</c> at its root.</summary>
     public static Config DefaultConfig()
     {

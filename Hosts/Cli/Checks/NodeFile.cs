@@ -124,7 +124,9 @@ internal static class NodeFile
         }
 
         var remedy = $"Without Akka.Hosting, set {(HasCluster(file) ? cluster : remote)}.";
-        var unprotected = Oversights.FindTlsBesideAkka(file);
+        var resolved = TransportSections.Resolve(file);
+        var hasSsl = TransportSections.Names(file).All(section => TransportSections.HasSsl(resolved, section));
+        var unprotected = hasSsl ? null : Oversights.FindTlsBesideAkka(file);
         if (AddressKeys.Any(file.HasPath))
         {
             // Such a program only wants ActorUdp for its channels.

@@ -5,7 +5,6 @@ using ActorUdp.Configuration;
 using ActorUdp.Remote;
 using Akka.Cluster;
 using Akka.Configuration.Hocon;
-using Akka.Remote;
 
 namespace ActorUdp.Cli.Checks;
 

@@ -1,4 +1,3 @@
-using ActorUdp.Configuration;
 using ActorUdp.Remote;
 using ActorUdp.Specs.Remote.Security;
 
@@ -64,7 +63,7 @@ public sealed class LegacySectionSpec(Certificates certificates) : SettingsSpec,
 
     [Fact]
     public void It_chooses_the_kind_of_address() =>
-        Assert.True(TransportSections.PrefersIPv6(ConfigurationFactory.ParseString($"{Helios}.dns-use-ipv6 = on")));
+        Assert.True(UdpRemoting.Of(Start("a", Remoting.Udp, $"{Helios}.dns-use-ipv6 = on").System)!.Core.Settings.PrefersIPv6);
 
     [Theory]
     [InlineData("enable-ssl = on", "actor-udp.tls.mode = accept")]

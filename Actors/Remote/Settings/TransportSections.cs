@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
+using ActorUdp.Configuration;
 
-namespace ActorUdp.Configuration;
+namespace ActorUdp.Remote;
 
 /// <summary>
 /// The settings of Akka's transports as DotNetty reads them: the legacy section overrides the section of each of its transports.
@@ -12,13 +13,11 @@ internal static class TransportSections
     public const string Legacy = "akka.remote.helios.tcp";
     public const string Enabled = "akka.remote.enabled-transports";
 
-    private const string DotNetty = "Akka.Remote.Transport.DotNetty.";
-
     /// <summary>The paths of the enabled transports. The first one has the address of the node.</summary>
     public static IList<string> Names(Config root) => root.HasPath(Enabled) ? root.GetStringList(Enabled, []) : [Default];
 
     public static bool IsDotNetty(Config root, string section) => root.GetString($"{section}.transport-class", null) is { } type
-        ? type.TrimStart().StartsWith(DotNetty, StringComparison.Ordinal)
+        ? PduInternals.IsDotNetty(type)
         : section == Default;
 
     /// <param name="resolved">The result of <see cref="Resolve"/>.</param>
@@ -57,12 +56,9 @@ internal static class TransportSections
     }
 
     /// <summary>Whether a host name with both kinds of address stands for its IPv6 address.</summary>
-    public static bool PrefersIPv6(Config root)
-    {
-        const string Key = "dns-use-ipv6";
-        var resolved = Resolve(root, key => key == Key);
-        return resolved.GetBoolean($"{Names(root).Append(Default).First()}.{Key}", resolved.GetBoolean($"{Default}.{Key}"));
-    }
+    /// <param name="resolved">The result of <see cref="Resolve"/>.</param>
+    public static bool PrefersIPv6(Config resolved) =>
+        resolved.GetBoolean($"{Names(resolved)[0]}.dns-use-ipv6", resolved.GetBoolean($"{Default}.dns-use-ipv6"));
 
     /// <summary>Replaces each key in a text by that of the legacy section, if its value comes from there.</summary>
     public static string AsWritten(Config root, string text) => root.IsEmpty || !HasLegacy(root)
