@@ -87,7 +87,8 @@ internal static class RiskySettings
             yield return Warning(key, config.GetString(key), "Akka needs this long to notice a failed machine. Don't use it in production");
     }
 
-    private static IEnumerable<ConfigurationProblem> OfSerializers(Config config) =>
+    /// <summary>Names the serializers of the application.</summary>
+    public static IEnumerable<ConfigurationProblem> OfSerializers(Config config) =>
         from item in config.GetValue(Serializers)?.GetObject()?.Items ?? []
         let type = AkkaReference.TextOf(item.Value) ?? ""
         where type[(type.LastIndexOf(']') + 1)..].Split(',', StringSplitOptions.TrimEntries) is [_, var assembly, ..]

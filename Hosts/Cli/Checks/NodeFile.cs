@@ -26,7 +26,7 @@ internal static class NodeFile
     /// <param name="path">Its path.</param>
     public static IReadOnlyList<ConfigurationProblem> CheckContent(Config file, string path) => SettingsValidator.OrMissing(
         [
-            .. CheckProvider(file).Concat(UsesActorUdp(file) ? CheckNode(file, path) : SettingsValidator.CheckNode(file))
+            .. CheckProvider(file).Concat(UsesActorUdp(file) ? CheckNode(file, path) : CheckOther(file))
                 .OrderBy(problem => problem.Severity != ProblemSeverity.Error),
         ],
         !file.IsEmpty && (file.HasPath("akka") || file.HasPath(SettingKeys.Section)));
@@ -50,6 +50,10 @@ internal static class NodeFile
 
     private static bool IsOfAkka(string provider) =>
         provider is "cluster" or "remote" || provider.StartsWith("Akka.Cluster.", StringComparison.Ordinal) || provider.StartsWith("Akka.Remote.", StringComparison.Ordinal);
+
+    /// <summary>With Akka.Hosting, code may set everything that shows remoting. So the serializers may still be those of such a node.</summary>
+    private static IEnumerable<ConfigurationProblem> CheckOther(Config file) => SettingsValidator.CheckNode(file).Concat(
+        file.IsEmpty || file.HasPath(Provider) || AddressKeys.Any(file.HasPath) ? [] : RiskySettings.OfSerializers(file));
 
     private static IReadOnlyList<ConfigurationProblem> CheckNode(Config file, string path)
     {

@@ -29,7 +29,7 @@ public sealed class AdviceSpec : IDisposable
     [InlineData("akka.remote { enabled-transports = [akka.remote.own], own.port = 1 }", "has no transport-class", "null")]
     [InlineData("akka.actor.provider = remote\nakka.cluster.seed-nodes = [\"akka.tcp://a@b:1\"]", "has no Akka.Cluster", "error")]
     [InlineData("akka.cluster.seed-nodes = [\"akka.udp://a@b:1\"]", "Write akka.tcp://a@b:1", "TLS")]
-    [InlineData("akka.actor.serializers.own = \"Shop.Own, Shop\"\nakka.remote.untrusted-mode = on", "Shop: this serializer must be thread-safe", "error")]
+    [InlineData("akka.actor.serializers.own = \"Shop.Own, Shop\"", "Shop: this serializer must be thread-safe", "error")]
     [InlineData("akka.cluster.sharding.role = shop", "in-memory journal", "error")]
     [InlineData("akka.cluster.sharding.state-store-mode = ddata", "no mistakes found", "journal")]
     public void A_file_gets_its_advice(string text, string expected, string wrong)
