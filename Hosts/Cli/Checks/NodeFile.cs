@@ -119,7 +119,7 @@ internal static class NodeFile
             yield break;
         }
         var (cluster, remote) = (NameOf(typeof(UdpClusterActorRefProvider)), NameOf(typeof(UdpRemoteActorRefProvider)));
-        if (provider.Contains("Udp", StringComparison.Ordinal))
+        if (provider.Contains("Udp", StringComparison.Ordinal) || !(IsOfAkka(provider) || provider.Contains(',', StringComparison.Ordinal)))
         {
             // Akka looks for types without an assembly in its own one.
             if (Type.GetType(provider, null, (assembly, name, _) => (assembly ?? typeof(ActorSystem).Assembly).GetType(name)) is null)

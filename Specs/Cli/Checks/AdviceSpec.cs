@@ -17,6 +17,7 @@ public sealed class AdviceSpec : IDisposable
     [InlineData("akka.actor.provider = remote", "UdpRemoteActorRefProvider", "UdpClusterActorRefProvider")]
     [InlineData("akka.actor.provider = \"Akka.Remote.RemoteActorRefProvider, Akka.Remote\"", "UdpRemoteActorRefProvider", "UdpCluster")]
     [InlineData("akka.actor.provider = cluster", "UdpClusterActorRefProvider", "UdpRemoteActorRefProvider")]
+    [InlineData("akka.actor.provider = Remote", "there is no such type", "only have one")]
     [InlineData(Phobos, "messages don't use ActorUdp", "WithActorUdp")]
     [InlineData(
         "akka.remote.helios.tcp { transport-class = \"Akka.Remote.Transport.Helios.HeliosTcpTransport, Akka.Remote\", port = 1 }",
