@@ -36,14 +36,15 @@ internal static partial class AkkaKeys
         AkkaReference.All.Names.Any(names => names.Contains(name, StringComparer.OrdinalIgnoreCase));
 
     /// <param name="file">A configuration, with or without Akka's defaults.</param>
-    public static IReadOnlyList<ConfigurationProblem> Find(Config file)
+    /// <param name="isHosted">Whether it may contain the options of Akka.Hosting, which writes durations without a unit.</param>
+    public static IReadOnlyList<ConfigurationProblem> Find(Config file, bool isHosted = false)
     {
         List<ConfigurationProblem> problems = [];
         foreach ((var key, var value) in file.IsEmpty ? [] : file.Root.GetObject()?.Items ?? [])
         {
             if (key == Akka)
             {
-                Find(value, Akka, Akka, problems);
+                Find(value, Akka, Akka, isHosted, problems);
             }
             else if (key != SettingKeys.Section && FindSection(key, value) is { } section
                 && file.Substitutions?.Any(other => other.Path.StartsWith(key, StringComparison.Ordinal)) != true)
@@ -57,8 +58,9 @@ internal static partial class AkkaKeys
     /// <param name="section">The section.</param>
     /// <param name="path">The path of the section whose keys it has.</param>
     /// <param name="written">Its own path.</param>
+    /// <param name="isHosted">As in the other overload.</param>
     /// <param name="problems">Receives the problems.</param>
-    private static void Find(HoconValue section, string path, string written, List<ConfigurationProblem> problems)
+    private static void Find(HoconValue section, string path, string written, bool isHosted, List<ConfigurationProblem> problems)
     {
         foreach ((var key, var value) in section.GetObject()?.Items ?? [])
         {
@@ -79,16 +81,23 @@ internal static partial class AkkaKeys
             {
                 // Other sections are free, and so are those that copy another one.
                 if (reference.Names.Contains(usual) && !known.Values.Any(element => element is HoconSubstitution))
-                    Find(value, usual, name, problems);
+                    Find(value, usual, name, isHosted, problems);
                 else if (known.IsString() && known.GetString() is { Length: > 0 } example)
                     problems.Add(new(ProblemSeverity.Error, name, null, $"is a section, but must be a value such as {example}", ProblemKind.WrongValue));
             }
-            else if (AkkaReference.TextOf(value) != AkkaReference.TextOf(known) && CheckValue(name, value, known) is { } problem)
+            else if (AkkaReference.TextOf(value) != AkkaReference.TextOf(known) && !(isHosted && IsUsualDuration(value, known))
+                && CheckValue(name, value, known) is { } problem)
             {
                 problems.Add(problem);
             }
         }
     }
+
+    /// <summary>Whether a duration can be meant as it is read. Seconds without a unit are far below the default.</summary>
+    private static bool IsUsualDuration(HoconValue value, HoconValue known) =>
+        DurationPattern().IsMatch(AkkaReference.TextOf(known) ?? "")
+        && double.TryParse(AkkaReference.TextOf(value), CultureInfo.InvariantCulture, out var milliseconds)
+        && (milliseconds >= 1000 || milliseconds * 10 >= AkkaReference.DurationOf(known)?.TotalMilliseconds);
 
     /// <summary>Finds the section of Akka that a top-level key is meant to be.</summary>
     private static string? FindSection(string key, HoconValue value) =>

@@ -12,14 +12,16 @@ internal static class NodeWarnings
     /// <param name="settings">The settings of ActorUdp that result from it.</param>
     /// <param name="hasCluster">Whether the provider has Akka.Cluster.</param>
     /// <param name="hasCertificate">Whether the node has a secret or a certificate.</param>
-    public static IEnumerable<ConfigurationProblem> Find(Config config, UdpSettings settings, bool hasCluster, bool hasCertificate)
+    /// <param name="isHosted">Whether the configuration may contain the options of Akka.Hosting.</param>
+    public static IEnumerable<ConfigurationProblem> Find(
+        Config config, UdpSettings settings, bool hasCluster, bool hasCertificate, bool isHosted = false)
     {
         var resolved = TransportSections.Resolve(config);
         var hasTcp = RemoteDefaults.IsTcp(resolved.GetConfig(TransportSections.Names(config)[0]));
         return
         [
             .. hasCluster ? RemoteSettingsValidator.CheckSeedNames(config) : [],
-            .. AkkaKeys.Find(config),
+            .. AkkaKeys.Find(config, isHosted),
             .. RiskySettings.Find(config, settings, hasCluster),
             .. new RaisedLimits(resolved).FindStricter(settings).Select(problem => TransportSections.AsWritten(config, problem)),
             .. UnusedSettings.Find(config, hasTcp, hasCluster, hasCertificate),
@@ -47,7 +49,10 @@ internal static class NodeWarnings
             // Reading such a value would overflow the stack.
             if (Substitutions.FindProblem(config.Root) is { } substitution)
                 throw new ConfigurationException(substitution);
-            foreach (var problem in Find(config, settings, remoting.Cluster is not null, remoting.Tls is not null))
+
+            // WithActorUdp sets the provider in this way.
+            var isHosted = remoting.System.Settings.Setup.Get<BootstrapSetup>() is { HasValue: true, Value.ActorRefProvider.HasValue: true };
+            foreach (var problem in Find(config, settings, remoting.Cluster is not null, remoting.Tls is not null, isHosted))
             {
                 if (problem.Severity == ProblemSeverity.Note)
                     log.Info("{Problem}", problem);

@@ -1,4 +1,5 @@
 using ActorUdp.Configuration;
+using ActorUdp.Remote;
 
 namespace ActorUdp.Specs.Remote.AkkaSettings;
 
@@ -75,6 +76,19 @@ public sealed class NodeWarningsSpec : SettingsSpec
             isClustered: true);
 
         Assert.DoesNotContain(log, line => line.Level >= LogLevel.WarningLevel);
+    }
+
+    /// <summary>Akka.Hosting writes the durations of its options in milliseconds, without a unit.</summary>
+    [Theory]
+    [InlineData("acceptable-heartbeat-pause = 5000", false)]
+    [InlineData("heartbeat-interval = 500", false)]
+    [InlineData("acceptable-heartbeat-pause = 120", true)]
+    public void With_Akka_Hosting_only_an_unusual_duration_needs_a_unit(string setting, bool warns)
+    {
+        var config = ConfigurationFactory.ParseString($"akka.cluster.failure-detector.{setting}");
+
+        Assert.Equal(warns, AkkaKeys.Find(config, isHosted: true).Count == 1);
+        Assert.Single(AkkaKeys.Find(config));
     }
 
     [Theory]
