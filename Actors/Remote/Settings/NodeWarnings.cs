@@ -51,7 +51,8 @@ internal static class NodeWarnings
                 throw new ConfigurationException(substitution);
 
             // WithActorUdp sets the provider in this way.
-            var isHosted = remoting.System.Settings.Setup.Get<BootstrapSetup>() is { HasValue: true, Value.ActorRefProvider.HasValue: true };
+            var isHosted = remoting.System.Settings.Setup.Get<BootstrapSetup>()
+                is { HasValue: true, Value.ActorRefProvider.HasValue: true };
             foreach (var problem in Find(config, settings, remoting.Cluster is not null, remoting.Tls is not null, isHosted))
             {
                 if (problem.Severity == ProblemSeverity.Note)

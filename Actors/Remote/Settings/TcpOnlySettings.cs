@@ -56,7 +56,8 @@ internal static class TcpOnlySettings
         };
 
         static bool IsKept(string key, HoconValue value) => !IsChanged(key, value)
-            || (AkkaReference.Core.Defaults.TryGetValue(key, out var usual) && AkkaReference.DurationOf(value) > AkkaReference.DurationOf(usual));
+            || (AkkaReference.Core.Defaults.TryGetValue(key, out var usual)
+                && AkkaReference.DurationOf(value) > AkkaReference.DurationOf(usual));
     }
 
     private static ConfigurationProblem? OfTransport(Config config, string section, string name, HoconValue value)
@@ -106,7 +107,8 @@ internal static class TcpOnlySettings
             : name is "maximum-frame-size" or "send-buffer-size" or "receive-buffer-size" or "connection-timeout" or "dns-use-ipv6");
         return isKept
             ? null
-            : ConfigurationProblem.Note($"{section}.{name}", text, $"has no effect, because {TransportSections.Enabled} lacks this transport");
+            : ConfigurationProblem.Note(
+                $"{section}.{name}", text, $"has no effect, because {TransportSections.Enabled} lacks this transport");
     }
 
     private static bool IsTestAdapter(Config config, string name) => config.GetValue($"{Remote}.adapters.{name}") is { } type

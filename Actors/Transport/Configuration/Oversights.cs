@@ -45,7 +45,7 @@ internal static class Oversights
         return problems;
     }
 
-    /// <summary>Finds a setting of TLS that can't protect Akka's messages. For a node with another provider, and without Akka's TLS.</summary>
+    /// <summary>Finds a setting of TLS at a node with another provider, and without Akka's TLS.</summary>
     /// <param name="root">The whole configuration.</param>
     public static ConfigurationProblem? FindTlsBesideAkka(Config root)
     {

@@ -108,7 +108,8 @@ internal static partial class AppSettings
             var units = SettingKeys.All
                 .Select(key => ItemOf(key.FullName) is { } item ? MissingUnits.Check(key, item.Path, item.Value) : null)
                 .OfType<ConfigurationProblem>();
-            var risks = RiskySettings.OfTls(settings.Settings).Select(problem => problem with { Key = ItemOf(problem.Key)?.Path ?? problem.Key });
+            var risks = RiskySettings.OfTls(settings.Settings)
+                .Select(problem => problem with { Key = ItemOf(problem.Key)?.Path ?? problem.Key });
             return [.. misread, .. types, .. risks, .. units.Union(settings.Warnings)];
         }
         catch (ConfigurationException e)

@@ -49,7 +49,8 @@ internal static class FileCheck
 
         // What names the key replaces an error that names only its section.
         bool IsReplaced(ConfigurationProblem other) => other.Severity == ProblemSeverity.Error
-            && keys.Any(problem => problem.Severity == ProblemSeverity.Error && problem.Key.StartsWith(other.Key, StringComparison.Ordinal));
+            && keys.Any(problem => problem.Severity == ProblemSeverity.Error
+                && problem.Key.StartsWith(other.Key, StringComparison.Ordinal));
         List<ConfigurationProblem> problems = [.. general.Where(other => !IsReplaced(other)).Union(keys)];
         if (!config.IsEmpty && !problems.Any(problem => problem.Severity == ProblemSeverity.Error))
             problems.AddRange(TrialNode.Start(config, usesActorUdp, isComplete));

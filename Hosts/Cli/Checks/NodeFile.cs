@@ -51,7 +51,7 @@ internal static class NodeFile
     private static bool IsOfAkka(string provider) =>
         provider is "cluster" or "remote" || provider.StartsWith("Akka.Cluster.", StringComparison.Ordinal) || provider.StartsWith("Akka.Remote.", StringComparison.Ordinal);
 
-    /// <summary>With Akka.Hosting, code may set everything that shows remoting. So the serializers may still be those of such a node.</summary>
+    /// <summary>With Akka.Hosting, code may add remoting, so the serializers still matter.</summary>
     private static IEnumerable<ConfigurationProblem> CheckOther(Config file) => SettingsValidator.CheckNode(file).Concat(
         file.IsEmpty || file.HasPath(Provider) || AddressKeys.Any(file.HasPath) ? [] : RiskySettings.OfSerializers(file));
 
@@ -92,7 +92,8 @@ internal static class NodeFile
             var hasCertificate = certificates.Any(resolved.HasPath);
             if (IsValid() && hasCertificate)
                 Add(CheckCertificates(config, section));
-            if (!HasErrors(own ??= SettingsValidator.Check(file, defaults)) && problems.All(problem => problem.Kind != ProblemKind.WrongValue))
+            if (!HasErrors(own ??= SettingsValidator.Check(file, defaults))
+                && problems.All(problem => problem.Kind != ProblemKind.WrongValue))
             {
                 var settings = SettingsValidator.Read(SettingKeys.SectionOf(file), [], AkkaTls.Add(defaults, config, section));
                 if (!hasCertificate && NodeWarnings.FindUnusedTls(config) is { } unused)
@@ -152,11 +153,12 @@ internal static class NodeFile
         }
     }
 
-    /// <summary>Code may change these settings. So this is a note, and the node warns when it knows (<see cref="CoordinatorCheck"/>).</summary>
+    /// <summary>A note, because code may set the store. At a node, <see cref="CoordinatorCheck"/> warns.</summary>
     private static IEnumerable<ConfigurationProblem> CheckCoordinator(Config file)
     {
         const string Sharding = "akka.cluster.sharding", Mode = $"{Sharding}.state-store-mode", Memory = "akka.persistence.journal.inmem";
-        string?[] journals = [file.GetString($"{Sharding}.journal-plugin-id", ""), file.GetString("akka.persistence.journal.plugin", ""), Memory];
+        string?[] journals =
+            [file.GetString($"{Sharding}.journal-plugin-id", ""), file.GetString("akka.persistence.journal.plugin", ""), Memory];
         if (HasCluster(file) && file.HasPath(Sharding)
             && string.Equals(file.GetString(Mode, "persistence"), "persistence", StringComparison.OrdinalIgnoreCase)
             && journals.First(journal => !string.IsNullOrEmpty(journal)) == Memory)
@@ -168,7 +170,8 @@ internal static class NodeFile
         }
     }
 
-    private static bool HasErrors(IEnumerable<ConfigurationProblem> problems) => problems.Any(problem => problem.Severity == ProblemSeverity.Error);
+    private static bool HasErrors(IEnumerable<ConfigurationProblem> problems) =>
+        problems.Any(problem => problem.Severity == ProblemSeverity.Error);
 
     /// <summary>The address that a node will have. The operating system chooses a missing part.</summary>
     private static Address AddressOf(Config transport)
@@ -195,7 +198,9 @@ internal static class NodeFile
         }
 
         // The message begins with the key.
-        var section = problem?.StartsWith($"{transport}.ssl", StringComparison.Ordinal) == true ? $"{transport}.ssl" : $"{SettingKeys.Section}.tls";
+        var section = problem?.StartsWith($"{transport}.ssl", StringComparison.Ordinal) == true
+            ? $"{transport}.ssl"
+            : $"{SettingKeys.Section}.tls";
         return problem is null ? [] : [new(ProblemSeverity.Error, section, null, problem.Replace($"{section}.", "", StringComparison.Ordinal), ProblemKind.Certificate)];
     }
 }
