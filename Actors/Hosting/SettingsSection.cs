@@ -113,6 +113,8 @@ internal sealed partial class SettingsSection
                 _problems.Add(Error(item, item.Value, "is not allowed, because ActorUdp uses the address of WithRemoting. Remove the setting."));
             else if (!_found.TryAdd(key, (item.Path, ToHocon(key.Kind, item))))
                 _problems.Add(Error(item, key.Kind.Masked(item.Value ?? ""), $"is also set as {_found[key].Path}. Use one spelling."));
+            else if (MissingUnits.Check(key, item.Path, item.Value) is { } unit)
+                _warnings.Add(unit);
         }
         else if (_sections.Contains(Simplify(name)))
         {

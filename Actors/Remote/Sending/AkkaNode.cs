@@ -11,9 +11,6 @@ namespace ActorUdp.Remote;
 /// </summary>
 internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNode
 {
-    /// <summary>The maximum number of system messages that wait for a peer. As many as in Akka.Remote.</summary>
-    private const int MaximumSystem = 20_000;
-
     private volatile RemotePeer[] _peers = [];
 
     // The system that has answered that it doesn't have ActorUdp.
@@ -173,9 +170,9 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
             {
                 more = true;
             }
-            else if (backlog.SystemMessages > MaximumSystem && Uid.IsKnown)
+            else if (backlog.SystemMessages > remoting.Limits.SystemMessages && Uid.IsKnown)
             {
-                remoting.Quarantines.Begin(_peers, Uid, $"more than {MaximumSystem} system messages wait for it");
+                remoting.Quarantines.Begin(_peers, Uid, $"more than {remoting.Limits.SystemMessages} system messages wait for it");
                 GiveUp(peer, new(UnsentReason.Quarantined, ReasonText.NodeQuarantined), includesSystem: true);
             }
             else if (work.HasFlag(RouteWork.GiveUp) && peer.IsHolding)
@@ -184,7 +181,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
                 var isOverdue = backlog.HoldsSystemMessageSince(now.Value - remoting.Patience.System);
                 GiveUp(peer, peer.Report.WhyGivenUp(this), isOverdue || work.HasFlag(RouteWork.GiveUpSystem));
             }
-            var refuses = backlog.SystemMessages >= MaximumSystem && !Uid.IsKnown && link.Route.IsUndecided;
+            var refuses = backlog.SystemMessages >= remoting.Limits.SystemMessages && !Uid.IsKnown && link.Route.IsUndecided;
             if (refuses != peer.Snapshot.RefusesSystemMessages)
                 peer.Snapshot = peer.Snapshot with { RefusesSystemMessages = refuses };
             backlog.RenewOutdated();

@@ -22,7 +22,8 @@ internal sealed class ListenerSocket(TransportCore core) : IDatagramSocket
     public bool IsOpen => _current is not null;
 
     /// <summary>The preferred kind of addresses for host names: that of Akka's TCP transport, which has the same names. IPv4 by default.</summary>
-    public AddressFamily NameFamily => core.System.Settings.Config.GetBoolean("akka.remote.dot-netty.tcp.dns-use-ipv6")
+    public AddressFamily NameFamily => core.Settings.PrefersIPv6
+        ?? core.System.Settings.Config.GetBoolean("akka.remote.dot-netty.tcp.dns-use-ipv6")
         ? AddressFamily.InterNetworkV6
         : AddressFamily.InterNetwork;
 
