@@ -44,11 +44,9 @@ internal sealed class UnassignedSection
     public static void OnCall(AkkaConfigurationBuilder builder, ActorUdpOptions options) =>
         _ofBuilders.GetValue(builder, _ => new(builder))._calls.Add(options);
 
-    // The builder has no public way to the application's services. If this fails, a node refuses to start without its secret.
     private static IConfiguration? FindConfiguration(AkkaConfigurationBuilder builder)
     {
-        var services = typeof(AkkaConfigurationBuilder)
-            .GetField("ServiceCollection", BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(builder) as IServiceCollection;
+        var services = HostingInternals.ServicesOf(builder) as IServiceCollection;
         var found = services?.LastOrDefault(service => service.ServiceType == typeof(IConfiguration) && !service.IsKeyedService);
         try
         {

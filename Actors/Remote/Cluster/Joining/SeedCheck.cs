@@ -1,4 +1,3 @@
-using ActorUdp.Endpoints;
 using Akka.Dispatch.MessageQueues;
 
 namespace ActorUdp.Remote;
