@@ -15,6 +15,9 @@ internal sealed class AkkaSecondPath(
 {
     private const string Supervisor = "actor-udp";
 
+    // Without TLS, a port that stays silent for so long may belong to another program. Twice Akka's default connection-timeout.
+    private const long LongestSilence = 30 * MonotonicNanos.PerSecond;
+
     // The systems for which the answer to the open question was that there is no supervisor.
     private readonly HashSet<Address> _empty = [];
 
@@ -56,7 +59,7 @@ internal sealed class AkkaSecondPath(
 
     /// <summary>Whether the node gets Akka's <c>connection-timeout</c>, although its UDP port may be closed.</summary>
     private bool MayAnswer => _expectedSince is { } since
-        && Core.Clock.Now.Value - since < remoting.Patience.Answer
+        && Core.Clock.Now.Value - since < Math.Min(remoting.Patience.Answer, remoting.Tls is null ? LongestSilence : long.MaxValue)
         && !(remoting.Departed.LeftAt(Link.Peer) > since);
 
     /// <summary>An answer has arrived at this node's supervisor: whether an actor exists. Any thread.</summary>
