@@ -1,17 +1,20 @@
 using System.Runtime.CompilerServices;
+using Akka.Dispatch.SysMsg;
 
 namespace ActorUdp.Remote;
 
 /// <summary>
-/// Finds the shard of a message that a region forwards. Types are known by name, because the application may lack the package.
-/// Thread-safe.
+/// Finds the shard that a message to a region belongs to. Types are known by name, because the application may lack the
+/// package. Thread-safe.
 /// </summary>
 internal sealed class ShardInternals(Config config, ILoggingAdapter log)
 {
     private const string Sharding = AkkaEntry.Sharding;
     private const string Region = $"{Sharding}.ShardRegion";
     private const string Extractor = $"{Sharding}.IMessageExtractor";
-    private const string Envelope = $"{Sharding}.ShardingEnvelope";
+    private const string StartEntity = $"{Region}+StartEntity";
+    private const string HandOff = $"{Sharding}.ShardCoordinator+HandOff";
+    private const string Coordinator = "Coordinator/singleton/coordinator";
     private const string ExtractorField = "_messageExtractor";
     private const string NameField = "_typeName";
 
@@ -27,35 +30,69 @@ internal sealed class ShardInternals(Config config, ILoggingAdapter log)
         AkkaEntry.That($"the field {Region}.{NameField}", () => TypeOf(NameField) == typeof(string), Sharding),
         AkkaEntry.Member(Extractor, "EntityId", Sharding),
         AkkaEntry.Member(Extractor, "ShardId", Sharding),
-        AkkaEntry.Type(Envelope, Sharding),
+        HandOffInternals.Field(StartEntity, "EntityId", typeof(string)),
+        HandOffInternals.Field(HandOff, "Shard", typeof(string)),
         AkkaEntry.Method(typeof(ActorCell), "get_Actor", typeof(ActorBase)),
 
         // SlowSerializerSpec fails without them.
-        AkkaEntry.Later("the paths /system/sharding/NAME and /system/sharding/NAMECoordinator/singleton/coordinator", Sharding));
+        AkkaEntry.Later($"the paths NAME, NAMEProxy and NAME{Coordinator} in /system/sharding", Sharding));
+
+    /// <summary>Whether a path is that of a region, or of its proxy. Both paths have no address.</summary>
+    public static bool IsRegionOrProxy(string path, string region) =>
+        path.StartsWith(region, StringComparison.Ordinal) && path.AsSpan(region.Length) is "" or "Proxy";
 
     /// <summary>Whether a path, without an address, is that of a coordinator, of a region, or of an actor beside it.</summary>
     public bool IsSharding(string path) => path.StartsWith(_guardian, StringComparison.Ordinal)
-        && (path.IndexOf('/', _guardian.Length) < 0 || path.EndsWith("/singleton/coordinator", StringComparison.Ordinal));
+        && (path.IndexOf('/', _guardian.Length) < 0 || path.EndsWith(Coordinator, StringComparison.Ordinal));
 
-    /// <returns>Null unless the calling thread runs a region or proxy that forwards a message of the application.</returns>
-    public string? ShardOf(object message, ActorPath recipient)
+    /// <summary>The shards whose earlier messages a message must follow: one, all of its region, or none.</summary>
+    /// <param name="message">A message to an actor for which <see cref="IsSharding"/> is true.</param>
+    /// <param name="sender">Its sender.</param>
+    /// <param name="recipient">The path of the reference that it is sent to.</param>
+    /// <param name="region">That actor's path without an address.</param>
+    public Flow FlowOf(object message, IActorRef? sender, ActorPath recipient, string region)
     {
+        // System messages also overtake those in a local mailbox. A fence only concerns the messages in the other direction.
+        if (message is ISystemMessage || Fence.NumberOf(message) is not null)
+            return default;
+
+        // Without a UID, a later process could get the messages again, and their barriers would be missing.
+        if (recipient.Uid != ActorCell.UndefinedUid && ShardOf(message, recipient) is { } shard)
+            return new(region, shard);
+
+        // The coordinator forwards nothing, and its messages must keep their own order.
+        return IsOfCoordinator(TracedSender.Remove(sender)) ? default : new(region, Name: null);
+    }
+
+    private static Type? TypeOf(string field) => AkkaEntry.FindType(Region, Sharding)?.GetField(field, AkkaEntry.Any)?.FieldType;
+
+    // Its children move the shards.
+    private bool IsOfCoordinator(IActorRef? sender) => sender?.Path is { Depth: 5 or 6 } path
+        && path.ToStringWithoutAddress() is var text
+        && text.StartsWith(_guardian, StringComparison.Ordinal) && text.Contains(Coordinator, StringComparison.Ordinal);
+
+    /// <returns>Null unless the calling thread runs a region or proxy that forwards the message, or moves a shard.</returns>
+    private string? ShardOf(object message, ActorPath recipient)
+    {
+        // Some extractors find an entity for every message, but a region never forwards this one.
+        if (message is Identify question)
+            return Fence.ShardOf(question);
         try
         {
             if (InternalCurrentActorCellKeeper.Current is not { } cell || TraceInternals.ActorOf(cell) is not { } actor)
                 return null;
             if (!_regions.TryGetValue(actor, out var region))
                 _regions.Add(actor, region = actor.GetType().FullName == Region && _works.Value ? new(actor) : null);
-            return region?.ShardOf(message, recipient);
+            return region is not null ? region.ShardOf(message, recipient)
+                : message.GetType().FullName == HandOff && _works.Value ? HandOffInternals.ShardOf(message)
+                : null;
         }
         catch (Exception)
         {
-            // The extractor belongs to the application. Without a shard, the message stays in order with all others.
+            // The extractor belongs to the application. Without a shard, the message follows all others.
             return null;
         }
     }
-
-    private static Type? TypeOf(string field) => AkkaEntry.FindType(Region, Sharding)?.GetField(field, AkkaEntry.Any)?.FieldType;
 
     /// <summary>Owned by the region's turn.</summary>
     private sealed class LocalRegion(ActorBase region)
@@ -63,17 +100,16 @@ internal sealed class ShardInternals(Config config, ILoggingAdapter log)
         private readonly string _name = Uri.EscapeDataString((string)Read(region, NameField));
         private readonly Func<object, string?> _entityOf = Method<Func<object, string?>>(region, "EntityId");
         private readonly Func<string, object, string?> _shardOf = Method<Func<string, object, string?>>(region, "ShardId");
-
-        // That of the last message of the application. Most regions get few types.
-        private Type? _ordinary;
+        private readonly Type _startEntity = AkkaEntry.FindType(StartEntity, Sharding)!;
 
         public string? ShardOf(object message, ActorPath recipient)
         {
-            var type = message.GetType();
-            if (recipient.Name != _name || (type != _ordinary && IsInternal(type)))
+            if (recipient.Name != _name)
                 return null;
-            _ordinary = type;
-            return _entityOf(message) is { } entity ? _shardOf(entity, message) : null;
+            var entity = message.GetType() == _startEntity
+                ? HandOffInternals.Read<string>(message, "EntityId")
+                : _entityOf(message);
+            return entity is null ? null : _shardOf(entity, message);
         }
 
         private static object Read(ActorBase owner, string field) =>
@@ -83,10 +119,5 @@ internal sealed class ShardInternals(Config config, ILoggingAdapter log)
             where T : Delegate =>
             TypeOf(ExtractorField)!.GetMethod(name, typeof(T).GenericTypeArguments[..^1])!
                 .CreateDelegate<T>(Read(owner, ExtractorField));
-
-        // Some extractors find an entity for every message.
-        private bool IsInternal(Type type) => type.Assembly == region.GetType().Assembly
-            ? type.FullName != Envelope
-            : type.Assembly == typeof(Identify).Assembly || type.Assembly == typeof(ShardInternals).Assembly;
     }
 }

@@ -3,10 +3,18 @@ using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Remote;
 
-/// <summary>Messages that must stay in order, and that may change their lane together.</summary>
+/// <summary>Messages that must stay in order, and that may change their lane together. Others have the default value.</summary>
 /// <param name="Region">The path of a shard region; null for the answers to an <c>Ask</c>.</param>
-/// <param name="Name">The shard, or the name of the caller. Null: all shards of the region.</param>
-internal readonly record struct Flow(string? Region, string? Name);
+/// <param name="Name">The shard, or the name of the caller. Null: the message follows all shards of the region.</param>
+internal readonly record struct Flow(string? Region, string? Name)
+{
+    public bool IsNone => Region is null && Name is null;
+
+    public bool IsShard => Region is not null && Name is not null;
+
+    // Paths are long, and a node has few regions.
+    public override int GetHashCode() => HashCode.Combine(Name, Region?.Length);
+}
 
 /// <summary>
 /// Moves a shard or a caller with a large message to another lane, so that the others don't wait. Regions and callers have their

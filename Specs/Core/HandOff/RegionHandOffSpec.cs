@@ -134,7 +134,7 @@ public sealed class RegionHandOffSpec
 
         public void Acknowledge(string shard, string begin) => Done.Add("acknowledged");
 
-        public bool TryFence(string home, long number) => true;
+        public bool TryFence(string home, string? shard, long number) => true;
 
         public bool TryAnnounceLeave() => true;
 

@@ -27,31 +27,39 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Only_its_shard_waits_and_what_must_follow_all_messages()
+    public async Task Only_its_shard_waits_and_what_must_follow_all_messages_of_its_region()
     {
         await BeginAsync();
         var observer = _host.Probe();
         var watched = _client.Echo("watched");
-        var remote = await _host.Resolve(_client, "watched");
+        var (remote, proxy) = (await _host.Resolve(_client, "watched"), await AtHost(_proxy));
         await observer.WatchAsync(remote);
+        await observer.WatchAsync(proxy);
         var echo = _client.Provider.ResolveActorRef(_host.Echo("echo").Path.ToStringWithAddress(_host.Address));
 
         _proxy.Tell(_slow with { Number = 2 });
         _proxy.Tell(new ShardingEnvelope("other", new Numbered("other", 1)));
         await _entities.ExpectMsgAsync(new Numbered("other", 1), _timeout);
+        var fence = Resolve("entities");
         await watched.GracefulStop(_timeout);
-        Task[] fences = [.. ((string[])["entities", "entitiesCoordinator/singleton/coordinator"]).Select(
-            name => _client.System.ActorSelection($"{_host.Address}/system/sharding/{name}").ResolveOne(_timeout))];
+        await observer.ExpectTerminatedAsync(remote, _timeout);
+        await Task.WhenAll(Resolve("others"), Resolve("hostReplicator"), Resolve("entitiesCoordinator/singleton/coordinator"));
         _proxy.Tell(new Numbered("other", 2));
-        await RegionAnswers();
+        await _entities.ExpectMsgAsync(new Numbered("other", 2), _timeout);
+        await _proxy.GracefulStop(_timeout);
         await echo.Ask("an ordinary actor doesn't wait", _timeout);
 
-        Assert.False(observer.HasMessages || _entities.HasMessages || fences.Any(fence => fence.IsCompleted));
+        Assert.False(observer.HasMessages || _entities.HasMessages || fence.IsCompleted);
         _mayEnd.SetResult();
-        await Task.WhenAll(fences);
-        await observer.ExpectTerminatedAsync(remote, _timeout);
-        var received = _entities.ReceiveN(3, _timeout).Cast<Numbered>();
-        Assert.Equal([1, 2], received.Where(message => message.Entity == _slow.Entity).Select(message => message.Number));
+        await fence;
+        await observer.ExpectTerminatedAsync(proxy, _timeout);
+        Assert.Equal([_slow, _slow with { Number = 2 }], _entities.ReceiveN(2, _timeout));
+
+        Task<IActorRef> Resolve(string name) =>
+            _client.System.ActorSelection($"{_host.Address}/system/sharding/{name}").ResolveOne(_timeout);
+
+        Task<IActorRef> AtHost(IActorRef actor) =>
+            _host.System.ActorSelection(actor.Path.ToStringWithAddress(_client.Address)).ResolveOne(_timeout);
     }
 
     [Fact]
@@ -79,20 +87,34 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Slow")]
-    public async Task At_the_limit_the_region_waits_and_nothing_is_lost()
+    public async Task While_serializers_do_not_return_no_Tell_blocks_no_thread_is_started_and_nothing_is_lost()
     {
         await BeginAsync();
-        Numbered[] all = [.. Enumerable.Range(1, 2 * RegionQueue.MaximumMessages).Select(i => _slow with { Number = i })];
-        var mailbox = ((ActorRefWithCell)_proxy).Underlying;
+        var (inside, ownThreads) = (1, 0);
+        ObservedSerializer.Observer.Of(_client.System).Serializing = _ =>
+        {
+            Interlocked.Add(ref ownThreads, Thread.CurrentThread.IsThreadPoolThread ? 0 : 1);
+            Interlocked.Increment(ref inside);
+            _mayEnd.Task.Wait();
+        };
+        string[] entities = [_slow.Entity, "other", .. Enumerable.Range(0, 8).Select(i => $"{i}")];
+        Numbered[] all = [.. Enumerable.Range(2, 2_000).SelectMany(i => entities.Select(entity => new Numbered(entity, i)))];
 
-        Array.ForEach(all[1..RegionQueue.MaximumMessages], _proxy.Tell);
+        Array.ForEach(all, _proxy.Tell);
+
+        // The region has passed all messages on.
+        await Eventually.Holds(
+            () => Waiting() == all.Length + 1 && inside > 1, () => $"{Waiting()} messages wait, {inside} in serializers.");
         await RegionAnswers();
-        Array.ForEach(all[RegionQueue.MaximumMessages..], _proxy.Tell);
         await _client.Reaches(_host);
-
-        Assert.InRange(mailbox.NumberOfMessages, RegionQueue.MaximumMessages - 1, int.MaxValue);
+        Assert.Equal(ShardQueues.MaximumServed, inside);
         _mayEnd.SetResult();
-        Assert.Equal(all, _entities.ReceiveN(all.Length, _timeout));
+        var received = _entities.ReceiveN(all.Length + 1, _timeout).Cast<Numbered>();
+        Assert.Equal(all.Prepend(_slow).OrderBy(one => one.Entity), received.OrderBy(one => one.Entity));
+        Assert.Equal(0, ownThreads);
+        await Eventually.Holds(() => Waiting() == 0, () => $"{Waiting()} messages wait.");
+
+        long Waiting() => UdpRemoting.Of(_client.System)!.Peers.Sum(peer => peer.Forwarded.Count);
     }
 
     [Theory]
@@ -153,8 +175,11 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
         _proxy.Tell(new Numbered("other", 0));
         _otherProxy.Tell(_slow with { Number = 0 });
         _entities.ReceiveN(3, _timeout);
-        ObservedSerializer.Observer.Of(_client.System).Serializing = message => _mayEnd.Task.Wait(message == _slow ? -1 : 0);
+        var hasBegun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        ObservedSerializer.Observer.Of(_client.System).Serializing = message =>
+            _mayEnd.Task.Wait(message == _slow && hasBegun.TrySetResult() ? -1 : 0);
         _proxy.Tell(_slow);
+        await hasBegun.Task.WaitAsync(_timeout);
         await RegionAnswers();
     }
 
