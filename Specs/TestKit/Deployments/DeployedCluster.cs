@@ -191,6 +191,9 @@ internal sealed class Placement(string node) : IShardAllocationStrategy
 {
     private volatile string _node = node;
 
+    /// <summary>False: only a shard without a home goes to the node.</summary>
+    public bool Rebalances { get; set; } = true;
+
     public void MoveTo(string next) => _node = next;
 
     public Task<IActorRef> AllocateShard(
@@ -200,7 +203,7 @@ internal sealed class Placement(string node) : IShardAllocationStrategy
     public Task<IImmutableSet<string>> Rebalance(
         IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations,
             IImmutableSet<string> rebalanceInProgress) =>
-        Task.FromResult<IImmutableSet<string>>(currentShardAllocations.Keys.Any(IsHome)
+        Task.FromResult<IImmutableSet<string>>(Rebalances && currentShardAllocations.Keys.Any(IsHome)
             ? [.. currentShardAllocations.Where(region => !IsHome(region.Key)).SelectMany(region => region.Value)]
             : []);
 

@@ -1,5 +1,6 @@
 using ActorUdp.Remote;
 using ActorUdp.Specs.TestKit.Failover;
+using Akka.Cluster;
 
 namespace ActorUdp.Specs.TestKit.Deployments;
 
@@ -226,6 +227,55 @@ public sealed class HandOffSpec
         Assert.Empty(await cluster.Settle());
         Assert.InRange(cluster.LongestWait.TotalSeconds, 0, 0.5);
         Assert.Empty(cluster.Lives.Duplicates);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task A_region_reports_late_that_its_shard_has_stopped_and_that_only_counts_if_the_move_has_timed_out()
+    {
+        await using var cluster = await Start("akka.cluster.sharding.handoff-timeout = 500 ms");
+        var (first, owner) = (cluster.Network["a"].System, cluster.Network["b"]);
+        var path = $"{Cluster.Get(first).SelfAddress}/system/sharding/{DeployedCluster.Type}Coordinator/singleton/coordinator";
+        var coordinator = (ActorRefWithCell)await cluster.Network.Until(
+            first.ActorSelection(path).ResolveOne(TimeSpan.FromMinutes(1)), TimeSpan.FromMinutes(1));
+        var stopped = Type.GetType("Akka.Cluster.Sharding.ShardCoordinator+ShardStopped, Akka.Cluster.Sharding")!;
+        cluster.Network.OneWay("p", "a").Delay(TimeSpan.FromMilliseconds(100));
+
+        // The move is completed, and gives the shard back.
+        await MoveOnce(to: "b");
+        _placement.MoveTo("c");
+        owner.System.ActorSelection(path).Tell(Activator.CreateInstance(stopped, "0"), cluster.RegionOf("b"));
+        await cluster.Pass(_slow);
+        await ExpectNoEntityOn("c");
+
+        // The entity needs longer than the move may take.
+        await cluster.Pass(TimeSpan.FromSeconds(10));
+        cluster.Database.Delay = TimeSpan.FromSeconds(2.5);
+        cluster.Send("b", 0, EntityKind.Persistent);
+        await MoveOnce(to: "c");
+        await cluster.Pass(TimeSpan.FromSeconds(3));
+        await cluster.Settle();
+        cluster.Forgive();
+        await ExpectNoEntityOn("b");
+        Assert.Contains(cluster.Warnings, line => line.Contains("deallocation didn't complete", StringComparison.Ordinal));
+
+        async Task MoveOnce(string to)
+        {
+            _placement.MoveTo("c");
+            _placement.Rebalances = true;
+            Assert.True(await cluster.Pass(TimeSpan.FromSeconds(5), () => coordinator.Children.Any()));
+            _placement.Rebalances = false;
+            _placement.MoveTo(to);
+            await cluster.Pass(TimeSpan.FromSeconds(1));
+        }
+
+        async Task ExpectNoEntityOn(string node)
+        {
+            cluster.Staying.ForEach(sender => cluster.Send(sender, 0, EntityKind.Plain));
+            Assert.Empty(await cluster.Settle());
+            Assert.Empty(cluster.Lives.Duplicates);
+            Assert.Empty(cluster.Lives.On(cluster.Network[node]));
+        }
     }
 
     [Theory]
