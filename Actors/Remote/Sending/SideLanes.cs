@@ -90,10 +90,11 @@ internal sealed class SideLanes(UdpRemoting remoting, RemotePeer peer)
 
     private Side MoveAside(Flow flow, int home)
     {
+        // Shards would wait for this message. Callers seldom get a second one.
         var side = Sides.MinBy(side => (LoadOf(side), side.HasShards, side.LastLarge))!;
 
-        // Shards would wait for this message. Callers seldom get a second one.
-        if (side.Flows.Count >= MaximumFlows || (side.HasShards && LoadOf(side) == 0))
+        // Otherwise, the flows share the lane. The peer may still be deserializing what it has confirmed.
+        if (side.Flows.Count >= MaximumFlows)
             Return(side, _ => true);
         Order(first: home, then: side.Lane);
         side.Flows.Add((flow, home));

@@ -86,6 +86,28 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Large_messages_share_a_side_lane_whose_messages_are_confirmed_but_not_deserialized()
+    {
+        await BeginAsync("actor-udp.ordinary-lanes = 2");
+        var (large, small) = (new Numbered(new string('x', SideLanes.LargeMessage), 1), new Numbered("other", 1));
+        var (peer, serialized) = (UdpRemoting.Of(_client.System)!.Peers.Find(_host.Address)!, 0);
+        ObservedSerializer.Observer.Of(_host.System).Deserializing = message => _mayEnd.Task.Wait(message == large ? -1 : 0);
+        ObservedSerializer.Observer.Of(_client.System).Serializing = _ => Interlocked.Increment(ref serialized);
+
+        foreach (var count in (int[])[1, 2])
+        {
+            _proxy.Tell(new ShardingEnvelope($"large-{count}", large));
+            await Eventually.Holds(
+                () => serialized == count && peer.Forwarded.Count == 1
+                    && peer.Snapshot.Link!.Connection.Stats.OrdinaryQueuedBytes < SideLanes.LargeMessage,
+                () => "The message isn't confirmed.");
+        }
+        _proxy.Tell(small);
+
+        await _entities.ExpectMsgAsync(small, _timeout);
+    }
+
+    [Fact]
     [Trait("Category", "Slow")]
     public async Task While_serializers_do_not_return_no_Tell_blocks_no_thread_is_started_and_nothing_is_lost()
     {
