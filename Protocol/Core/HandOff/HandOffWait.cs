@@ -33,7 +33,7 @@ internal static class HandOffLimits
     /// <summary>How many messages a relay or a singleton's proxy holds back. It is Akka's default for a region.</summary>
     public const int Held = 100_000;
 
-    /// <summary>The limit in nanoseconds. That of a drain begins again with each progress.</summary>
+    /// <summary>The limit in nanoseconds. Those of drains and fences begin again with each progress.</summary>
     public static long Limit(this HandOffWait wait) => MonotonicNanos.PerSecond * wait switch
     {
         HandOffWait.Fence or HandOffWait.Start => 2,

@@ -79,6 +79,39 @@ public sealed class RegionHandOffSpec
         Assert.False(_handOff.IsWaiting);
     }
 
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    public void A_fence_is_repeated_while_the_owner_makes_progress_but_only_within_the_time_of_Akka(bool leaves, bool stalls)
+    {
+        var wait = leaves ? HandOffWait.Farewell : HandOffWait.Fence;
+        var latest = leaves ? _region.LatestEnd - _now.Value : _region.MoveTime;
+        (_region.Home, _region.HasProgress, _region.Shards) = ("owner", true, 0);
+        if (leaves)
+        {
+            (_region.IsLeaving, _region.Coordinator) = (true, null);
+            _handOff.OnLast("last", beginsLeave: true, endsShard: false, _now);
+        }
+        else
+        {
+            _handOff.OnBeginHandOff("1", "begin", _now);
+        }
+
+        _handOff.Poll(_now.Plus(wait.Limit()));
+        _handOff.Poll(_now.Plus(2 * wait.Limit()));
+        _region.HasProgress = !stalls;
+        var end = stalls ? 3 * wait.Limit() : latest;
+        _handOff.Poll(_now.Plus(end - 1));
+        Assert.True(_handOff.IsWaiting);
+        _handOff.Poll(_now.Plus(end));
+
+        Assert.Equal(Enumerable.Repeat((leaves ? null : "1", 1L), stalls ? 3 : 4), _region.Fences);
+        Assert.Contains($"{wait} timed out", _region.Done);
+        Assert.False(_handOff.IsWaiting);
+    }
+
     [Fact]
     public void All_limits_together_end_before_Akka_stops_a_region_that_leaves() =>
         Assert.InRange(Enum.GetValues<HandOffWait>().Sum(wait => wait.Limit()), 1, (9 * MonotonicNanos.PerSecond) - 1);
@@ -98,7 +131,15 @@ public sealed class RegionHandOffSpec
     {
         public List<string> Done { get; } = [];
 
+        public List<(string? Shard, long Number)> Fences { get; } = [];
+
         public string? Home { get; set; }
+
+        public bool HasProgress { get; set; }
+
+        public long MoveTime => 54 * MonotonicNanos.PerSecond;
+
+        public long LatestEnd => 9 * MonotonicNanos.PerSecond;
 
         public bool Stops { get; set; }
 
@@ -106,11 +147,11 @@ public sealed class RegionHandOffSpec
 
         public string? Coordinator { get; set; } = "coordinator";
 
-        public IEnumerable<string> Homes => [];
+        public IEnumerable<string> Homes => Home is null ? [] : [Home];
 
         public bool IsLeaving { get; set; }
 
-        public int Shards => 1;
+        public int Shards { get; set; } = 1;
 
         public bool HasBuffers => false;
 
@@ -134,12 +175,18 @@ public sealed class RegionHandOffSpec
 
         public void Acknowledge(string shard, string begin) => Done.Add("acknowledged");
 
-        public bool TryFence(string home, string? shard, long number) => true;
+        public bool TryFence(string home, string? shard, long number)
+        {
+            Fences.Add((shard, number));
+            return true;
+        }
+
+        public bool MakesProgress(string home, long since) => HasProgress;
 
         public bool TryAnnounceLeave() => true;
 
         public void Ask(string coordinator) => Done.Add("question");
 
-        public void OnTimeout(HandOffWait wait, string? shard) => Done.Add($"{wait} timed out");
+        public void OnTimeout(HandOffWait wait, string? shard, long waited) => Done.Add($"{wait} timed out");
     }
 }

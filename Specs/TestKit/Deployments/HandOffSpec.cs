@@ -46,6 +46,24 @@ public sealed class HandOffSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [InlineData("b")]
+    [InlineData("p")]
+    public Task Messages_need_longer_than_the_limit_of_a_fence(string leaving) => Check(isOn: true, "", async cluster =>
+    {
+        cluster.Network.OneWay("p", "b").Throttle(50_000, queue: 5_000);
+        cluster.Send("p", 0, EntityKind.Plain, count: 1_000);
+        await cluster.Pass(_slow);
+        cluster.Leave(leaving);
+        await cluster.Pass(_slow);
+        cluster.Send("p", 0, EntityKind.Plain);
+        await cluster.AllHaveLeft();
+
+        Assert.InRange(cluster.LongestWait.TotalSeconds, 3, 8);
+        Assert.DoesNotContain(cluster.Warnings, line => line.Contains("may be lost", StringComparison.Ordinal));
+    });
+
+    [Theory]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(BusyEntities))]
     public Task An_entity_has_not_finished(bool isOn, EntityKind kind) => Check(isOn, "", async cluster =>
     {
