@@ -74,7 +74,8 @@ public sealed class ShardLanesSpec : IAsyncLifetime
                 _ = Cluster.Get(_network["first"].System).LeaveAsync();
             await _network.AtOnce(() =>
             {
-                for (var count = random.Next(30); count > 0; count--)
+                // A burst needs several turns of the shards' queues.
+                for (var count = random.Next(100) == 0 ? 600 : random.Next(30); count > 0; count--)
                 {
                     var (shard, size) = (random.Next(Shards), random.Next(30) == 0 ? random.Next(200_000) : random.Next(200));
                     _proxy.Tell(new Parcel(shard, ++sent[shard], new string('x', size)));
