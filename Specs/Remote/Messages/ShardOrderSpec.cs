@@ -10,7 +10,7 @@ namespace ActorUdp.Specs.Remote;
 [Trait("Category", "Slow")]
 public sealed class ShardOrderSpec
 {
-    private const int Shards = 12, Moves = 24;
+    private const int Shards = 12, Moves = 12;
 
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 

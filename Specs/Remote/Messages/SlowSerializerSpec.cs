@@ -9,6 +9,8 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
     private static readonly Numbered _slow = new("slow", 1);
+    private static readonly IMessageExtractor _extractor =
+        HashCodeMessageExtractor.Create(1_000, message => (message as Numbered)?.Entity);
 
     private readonly TaskCompletionSource _mayEnd = new();
     private readonly RemoteNode _host = Start("host");
@@ -60,6 +62,28 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
 
         Task<IActorRef> AtHost(IActorRef actor) =>
             _host.System.ActorSelection(actor.Path.ToStringWithAddress(_client.Address)).ResolveOne(_timeout);
+    }
+
+    [Fact]
+    public async Task A_fence_only_waits_for_its_shard_and_neither_its_answer_nor_the_coordinator_for_any()
+    {
+        await BeginAsync();
+        var path = ClusterSharding.Get(_host.System).ShardRegion("entities").Path;
+        var region = _client.Provider.ResolveActorRef(path.ToSerializationFormatWithAddress(_host.Address));
+        var coordinator = _client.Provider.ResolveActorRef(
+            $"{_client.Address}/system/sharding/entitiesCoordinator/singleton/coordinator");
+        var answer = new ActorIdentity(Fence.Question(3, "1").MessageId, null);
+
+        var late = region.Ask(Fence.Question(1, _extractor.ShardId(_slow.Entity)), _timeout);
+        await region.Ask(Fence.Question(2, _extractor.ShardId("other")), _timeout);
+        region.Tell(answer);
+        region.Tell(new Numbered("other", 1), coordinator);
+
+        await _entities.ExpectMsgAsync(new Numbered("other", 1), _timeout);
+        await Eventually.Holds(() => Waiting() == 2, () => $"{Waiting()} messages wait.");
+        Assert.False(late.IsCompleted);
+        _mayEnd.SetResult();
+        await late;
     }
 
     [Fact]
@@ -135,8 +159,6 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
         Assert.Equal(all.Prepend(_slow).OrderBy(one => one.Entity), received.OrderBy(one => one.Entity));
         Assert.Equal(0, ownThreads);
         await Eventually.Holds(() => Waiting() == 0, () => $"{Waiting()} messages wait.");
-
-        long Waiting() => UdpRemoting.Of(_client.System)!.Peers.Sum(peer => peer.Forwarded.Count);
     }
 
     [Theory]
@@ -176,23 +198,24 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
             """,
         isClustered: true);
 
+    private long Waiting() => UdpRemoting.Of(_client.System)!.Peers.Sum(peer => peer.Forwarded.Count);
+
     private Task<object> RegionAnswers() => _proxy.Ask(new Identify(0), _timeout);
 
     private async Task BeginAsync(string settings = "")
     {
         (_client, _entities) = (Start("client", settings), _host.Probe());
-        var extractor = HashCodeMessageExtractor.Create(1_000, message => (message as Numbered)?.Entity);
         await Cluster.Get(_host.System).JoinAsync(_host.Address).WaitAsync(_timeout);
         foreach (var name in (string[])["entities", "others"])
         {
             var region = await ClusterSharding.Get(_host.System).StartAsync(
-                name, Props.Create(() => new Entity(_entities)), ClusterShardingSettings.Create(_host.System), extractor);
+                name, Props.Create(() => new Entity(_entities)), ClusterShardingSettings.Create(_host.System), _extractor);
             region.Tell(_slow);
             await _entities.ExpectMsgAsync(_slow, _timeout);
         }
         await Cluster.Get(_client.System).JoinAsync(_host.Address).WaitAsync(_timeout);
-        _proxy = await ClusterSharding.Get(_client.System).StartProxyAsync("entities", "host", extractor);
-        _otherProxy = await ClusterSharding.Get(_client.System).StartProxyAsync("others", "host", extractor);
+        _proxy = await ClusterSharding.Get(_client.System).StartProxyAsync("entities", "host", _extractor);
+        _otherProxy = await ClusterSharding.Get(_client.System).StartProxyAsync("others", "host", _extractor);
         _proxy.Tell(_slow with { Number = 0 });
         _proxy.Tell(new Numbered("other", 0));
         _otherProxy.Tell(_slow with { Number = 0 });
