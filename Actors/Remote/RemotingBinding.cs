@@ -36,6 +36,8 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
 
     public long WaitingBytes => remoting.Peers.Memory.Bytes;
 
+    public long UnserializedMessages => remoting.Peers.Sum(peer => (long)peer.Forwarded.Count);
+
     public Patience Patience => remoting.Patience;
 
     public string Section => remoting.Provider.RemoteSettings.TransportNames[0];

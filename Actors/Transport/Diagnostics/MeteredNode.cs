@@ -30,6 +30,8 @@ internal sealed class MeteredNode
     /// <summary>The size of the messages that wait outside the send queues.</summary>
     public required Func<long> WaitingBytes { get; init; }
 
+    public required Func<long> UnserializedMessages { get; init; }
+
     public required Func<long> BusyPeers { get; init; }
 
     public required SecurityFigures Security { get; init; }

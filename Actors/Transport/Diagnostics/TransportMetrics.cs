@@ -75,6 +75,8 @@ internal static class TransportMetrics
         Counter("actorudp.packet.lost", "{packet}", "Datagrams of these that were lost.", node => node.SendTotals.Read().Lost);
         Counter("actorudp.message.retransmitted", "By", "Bytes of messages that were sent again.", node => node.SendTotals.Read().Retransmitted);
         Gauge("actorudp.queue.size", "By", "Messages that wait to be sent or confirmed.", "actorudp.queue.name", Queues);
+        Gauge("actorudp.message.unserialized", "{message}", "Messages of shard regions that wait for a serializer.", node =>
+            node.UnserializedMessages());
         Gauge("actorudp.peer.connected", "{peer}", "Peers that this node can send to.", "network.transport", Connected);
         Gauge("actorudp.peer.disconnected", "{peer}", "Peers that don't answer.", node =>
             node.Peers().Count(peer => !IsConnected(peer.Stats)));

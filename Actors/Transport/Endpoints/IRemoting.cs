@@ -25,6 +25,9 @@ internal interface IRemoting
     /// </summary>
     long WaitingBytes { get; }
 
+    /// <summary>How many messages shard regions have forwarded that aren't serialized yet. Thread-safe.</summary>
+    long UnserializedMessages { get; }
+
     /// <summary>The hosts and ports of the actor system's addresses, that of the default address first.</summary>
     IReadOnlyList<PeerAddress> Addresses { get; }
 

@@ -199,6 +199,7 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
             BusyThreads = () => (Threads?.All ?? []).Select(thread => (thread.Name, thread.BusyTime)),
             InboundConnections = () => Connections.InboundCount,
             WaitingBytes = () => Remoting?.WaitingBytes ?? 0,
+            UnserializedMessages = () => Remoting?.UnserializedMessages ?? 0,
             BusyPeers = () => Remoting?.BusyPeers ?? 0,
             Security = new(Tls, Security.Issuers),
             SystemName = System.Name,

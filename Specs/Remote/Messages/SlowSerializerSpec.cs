@@ -135,6 +135,7 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
     [Trait("Category", "Slow")]
     public async Task While_serializers_do_not_return_no_Tell_blocks_no_thread_is_started_and_nothing_is_lost()
     {
+        using var metrics = new CollectedMetrics();
         await BeginAsync();
         var (inside, ownThreads) = (1, 0);
         ObservedSerializer.Observer.Of(_client.System).Serializing = _ =>
@@ -154,6 +155,8 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
         await RegionAnswers();
         await _client.Reaches(_host);
         Assert.Equal(ShardQueues.MaximumServed, inside);
+        var address = UdpTransport.Get(_client.System).LocalAddress;
+        Assert.Equal(all.Length + 1, metrics.Read("actorudp.message.unserialized", address));
         _mayEnd.SetResult();
         var received = _entities.ReceiveN(all.Length + 1, _timeout).Cast<Numbered>();
         Assert.Equal(all.Prepend(_slow).OrderBy(one => one.Entity), received.OrderBy(one => one.Entity));
