@@ -30,6 +30,23 @@ public sealed class AskSpec : NodesSpec
         Assert.Equal([true, isOld, isOld], contained);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Only_the_answer_to_an_Ask_has_no_sender(bool isAsk)
+    {
+        using var peer = new ManualListener("127.0.0.1");
+        var node = Start("node", Remoting.Udp);
+        var provider = ((ExtendedActorSystem)node.System).Provider;
+        var name = (isAsk ? provider.CreateFutureRef(new TaskCompletionSource<string>()).Path : provider.TempPath()).Name;
+
+        provider.ResolveActorRef($"akka.tcp://other@{peer.Address}/temp/{name}").Tell("answer", node.Echo("entity"));
+        peer.Run(() => peer.Messages > 0);
+
+        Assert.True(Callers.IsUnique(name));
+        Assert.Equal(!isAsk, peer.LastMessage.AsSpan().IndexOf("/user/entity"u8) >= 0);
+    }
+
     [Fact]
     public async Task Many_questions_are_answered_at_the_same_time()
     {
