@@ -44,7 +44,8 @@ public sealed class TlsCaptureSpec
         Akka.Cluster.Cluster.Get(other.System).Join(node.Address);
         await Task.WhenAll(node.HasMembers(2), other.HasMembers(2));
         node.System.ActorOf(Props.Create<Echo>(), ActorName);
-        var answer = await other.System.ActorSelection(new RootActorPath(node.Address) / "user" / ActorName).Ask<KnownMessage>(new KnownMessage(Payload), _timeout);
+        var echo = await other.System.ActorSelection(new RootActorPath(node.Address) / "user" / ActorName).ResolveOne(_timeout);
+        var answer = await echo.Ask<KnownMessage>(new KnownMessage(Payload), _timeout);
         Assert.Equal(Payload, answer.Text);
         await other.HasPath(node, path);
 

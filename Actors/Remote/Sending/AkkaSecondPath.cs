@@ -81,8 +81,8 @@ internal sealed class AkkaSecondPath(
             return;
         }
 
-        // A node that has left a question open may require TLS.
-        Action<string>? mismatch = _question is null ? null : problem =>
+        // A node that has left a question open may require TLS. The first seed node has no time for a second attempt.
+        Action<string>? mismatch = _question is null && Observer is null ? null : problem =>
         {
             Observer?.OnAnsweredOverTcp();
             Link.Post(now => OnTlsFailed(problem, now));

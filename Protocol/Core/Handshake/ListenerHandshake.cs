@@ -164,9 +164,9 @@ internal sealed class ListenerHandshake
         Span<byte> cookie = stackalloc byte[Cookie.Size];
         Cookie.Create(cookie, keys.Current, source, header.ConnectionId, hello.Uid, now.Value);
 
-        // With TLS, names only travel inside it.
+        // With TLS, names only travel inside it. A node without TLS has none to hide.
         var fields = hello.MaximumVersion < HandshakeFields.FirstVersion ? default
-            : hello.IsSecure || Tls == TlsPolicy.Required ? new HandshakeFields { Version = HighestVersion }
+            : Tls == TlsPolicy.Required || (hello.IsSecure && Tls == TlsPolicy.Allowed) ? new HandshakeFields { Version = HighestVersion }
             : new HandshakeFields { Version = HighestVersion, Address = _names.Address, System = _names.System };
         return new RetryMessage { Uid = _identity.Uid, Cookie = cookie, Fields = fields }
             .Write(reply, header.ConnectionId, header.PacketNumber);

@@ -77,6 +77,16 @@ public sealed class LegacySectionSpec(Certificates certificates) : SettingsSpec,
     }
 
     [Theory]
+    [InlineData("hostname = 192.0.2.1")]
+    [InlineData("port = 70000")]
+    public async Task A_node_with_a_secret_still_starts_if_it_can_not_listen_at_that_address(string legacy)
+    {
+        var log = await LogOfStart($"{Write("a", Old)}{Helios}.{legacy}");
+
+        Assert.Contains(log, line => line.Text.StartsWith($"ActorUdp ignores {Helios}, because", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData($"{Helios}.port = 70000", $"{Helios}.port = 70000: must be an integer")]
     [InlineData($"{Helios} {{ enable-ssl = on, ssl.certificate.path = none }}", $"{Helios}.ssl: certificate.path = \"none\"")]
     [InlineData($"{Helios}.port = 1, {Tcp}.port = 2", $"{Tcp}.port = 2: has no effect, because {Helios}.port overrides it")]

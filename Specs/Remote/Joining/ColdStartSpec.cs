@@ -46,6 +46,7 @@ public sealed class ColdStartSpec : SeedNodesSpec
             cases.Add(($"{stranger} in another system", StartKind("plain"), StartKind(stranger, "", "billing").Address.WithSystem("shop")));
             cases.Add(($"{stranger} with another address", StartKind("plain"), StartKind(stranger).Address.WithHost("localhost")));
         }
+        cases.Add(("another system without TLS", StartKind("require", Short), StartKind("plain", "", "billing").Address.WithSystem("shop")));
 
         await Task.WhenAll(cases.Select(one =>
         {
