@@ -42,6 +42,10 @@ internal sealed class AkkaSecondPath(
         IsUnknown = Link.Connection.RemoteUid == 0,
         IsRemoved = node.IsRemovedMember,
         HasDialedOnSecondPath = PathOfDialer is not null,
+
+        // A join over TCP needs three TLS handshakes in a row. With a mode, the first one does no harm if UDP answers after all.
+        PreparesSecondPath = remoting.Tls is { DialsTls: true, Keys: not null }
+            && remoting.Cluster is { Members: [] } cluster && cluster.Reserves(Link.Peer),
     };
 
     public PeerAddress Peer => Link.Peer;

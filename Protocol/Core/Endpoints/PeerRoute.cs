@@ -43,9 +43,12 @@ internal enum SecondPathUse
 /// <param name="IsRemoved">Whether the cluster has removed the peer.</param>
 /// <param name="IsRejecting">Whether the peer answers over UDP, but rejects the connection.</param>
 /// <param name="HasDialedOnSecondPath">Whether the peer has just connected to this node on the second path.</param>
+/// <param name="PreparesSecondPath">
+/// Whether the first attempt begins within the head start of UDP. The second path is still only used after that time.
+/// </param>
 internal readonly record struct RouteFacts(
     bool AllowsSecondPath, long? PausedUntil, bool IsRefused, bool IsUnknown, bool IsRemoved, bool IsRejecting,
-    bool HasDialedOnSecondPath = false);
+    bool HasDialedOnSecondPath = false, bool PreparesSecondPath = false);
 
 /// <summary>How long messages wait for a peer that doesn't answer, in nanoseconds.</summary>
 /// <param name="Answer">While the first answer of the peer is missing.</param>
@@ -156,6 +159,8 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         RouteState.AskedOnSecondPath or RouteState.SecondPathSilent => _silentSince + SecondPathPatience,
         RouteState.Asked when _checksSoon && !_isTrying && Facts.AllowsSecondPath =>
             Math.Max(_triedAt + CheckInterval, _tlsFailedAt + TlsPause),
+        RouteState.Asked when Facts.PreparesSecondPath && _triedAt == Never && !_wasProving && !_holdsRefusal =>
+            Math.Max(_silentSince + Math.Min(Grace, CheckInterval), AttemptAt),
         _ => Math.Max(_holdsRefusal ? Never : _silentSince + Grace, AttemptAt),
     };
 
@@ -235,6 +240,10 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     {
         var isNeeded = _holdsRefusal || now.Value - _silentSince >= Grace;
         (_isTrying, _holdsRefusal) = (false, false);
+
+        // It was found too early, so the next attempt follows as soon as UDP has had its time.
+        if (!isNeeded && Facts.PreparesSecondPath)
+            _triedAt = now.Value - AttemptInterval;
         if (!isNeeded || RouteTable.Next(_state, SecondPathFound) is null)
             return SecondPathUse.None;
         if (_wasMissing && AllowsUdp && !Facts.HasDialedOnSecondPath)

@@ -32,6 +32,17 @@ public sealed class PeerRouteSpec
     }
 
     [Fact]
+    public void A_second_path_that_is_prepared_early_is_only_used_after_the_head_start()
+    {
+        Assert.Equal(RouteWork.TrySecondPath, Poll(_facts with { PreparesSecondPath = true }, At(0.05)));
+        Assert.Equal(SecondPathUse.None, _route.OnSecondPathFound(At(0.1)));
+
+        Assert.Equal(At(0.2), _route.NextTimeout);
+        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(At(0.2)));
+        Assert.Equal(SecondPathUse.Now, _route.OnSecondPathFound(At(0.25)));
+    }
+
+    [Fact]
     public void Channels_give_UDP_a_whole_second() =>
         Assert.Equal(At(1), new PeerRoute(patience: null, At(0)) { Facts = _facts }.NextTimeout);
 
