@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace ActorUdp.Configuration;
 
-/// <summary>Finds durations without a unit. They are valid, but few people mean milliseconds.</summary>
+/// <summary>
+/// Finds durations without a unit. They are valid, but few people mean milliseconds. Nodes and the command report them. The public
+/// <see cref="SettingsValidator"/> doesn't, because programs take each of its problems for a mistake.
+/// </summary>
 internal static class MissingUnits
 {
     /// <param name="section">Section <c>actor-udp</c>, with valid values.</param>

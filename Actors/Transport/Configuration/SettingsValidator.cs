@@ -40,8 +40,7 @@ public static class SettingsValidator
         problems.AddRange(MisspeltSecrets.BesideSection(root, () => settings));
         warnings = root.IsEmpty
             ? []
-            : [.. Oversights.Find(root).Concat(UnknownKeys.InPlaceOfSection(root)).Concat(UnknownKeys.InSection(section))
-                .Concat(problems.Count == 0 ? MissingUnits.InSection(section) : []).DistinctBy(problem => problem.Key)];
+            : [.. Oversights.Find(root).Concat(UnknownKeys.InPlaceOfSection(root)).Concat(UnknownKeys.InSection(section)).DistinctBy(problem => problem.Key)];
         return settings;
     }
 

@@ -269,7 +269,11 @@ public sealed record UdpSettings : ProtocolSettings
         List<ConfigurationProblem> problems = [];
         var settings = SettingsValidator.ReadRoot(root, problems, defaults, out var found);
         ThrowIfAny(problems);
-        warnings = [.. found.Select(problem => problem with { Severity = ProblemSeverity.Warning })];
+        warnings =
+        [
+            .. found.Select(problem => problem with { Severity = ProblemSeverity.Warning }),
+            .. MissingUnits.InSection(SettingKeys.SectionOf(root)),
+        ];
         return settings;
     }
 

@@ -24,12 +24,15 @@ internal static class NodeFile
     /// <summary>Like <see cref="CheckFile"/>, for text that is already read.</summary>
     /// <param name="file">The content of the file.</param>
     /// <param name="path">Its path.</param>
-    public static IReadOnlyList<ConfigurationProblem> CheckContent(Config file, string path) => SettingsValidator.OrMissing(
-        [
-            .. CheckProvider(file).Concat(UsesActorUdp(file) ? CheckNode(file, path) : CheckOther(file))
-                .OrderBy(problem => problem.Severity != ProblemSeverity.Error),
-        ],
-        !file.IsEmpty && (file.HasPath("akka") || file.HasPath(SettingKeys.Section)));
+    public static IReadOnlyList<ConfigurationProblem> CheckContent(Config file, string path)
+    {
+        List<ConfigurationProblem> problems = [.. CheckProvider(file), .. UsesActorUdp(file) ? CheckNode(file, path) : CheckOther(file)];
+        if (!HasErrors(problems))
+            problems.AddRange(MissingUnits.InSection(SettingKeys.SectionOf(file)));
+        return SettingsValidator.OrMissing(
+            [.. problems.OrderBy(problem => problem.Severity != ProblemSeverity.Error)],
+            !file.IsEmpty && (file.HasPath("akka") || file.HasPath(SettingKeys.Section)));
+    }
 
     /// <summary>
     /// With Akka.Hosting, <c>WithActorUdp</c> replaces Akka's providers. A program that sets the address of ActorUdp uses channels beside

@@ -129,7 +129,8 @@ internal sealed class WatchedSeed(UdpRemoting remoting, Address address, PeerAdd
         return who.Uid == remoting.Core.Uid
             || who.Lacks(address.System)
             || (link.Connection.State == OutboundState.BackingOff && link.Waits.Unavailable?.Reject is { } reason
-                && (reason == RejectReason.WrongAddress || (PeerAddress.TryParseReceived(who.Address, out var own) && !own.IsSameAs(name))));
+                && (reason == RejectReason.WrongAddress
+                    || (PeerAddress.TryParseReceived(who.Address, out var own) && !own.IsSameAs(name))));
     }
 
     private bool IsHost(IPAddress? source) => source is not null && source.MapToIPv6().Equals(_host?.MapToIPv6());
