@@ -5,9 +5,9 @@ using Akka.Dispatch.MessageQueues;
 namespace ActorUdp.Remote;
 
 /// <summary>
-/// The mailbox of the actor with which the first seed node joins. While the <see cref="SeedRule"/> holds for another seed node, it
-/// withholds the ticks that would start a new cluster, and asks the seed nodes in the actor's place. All answers pass. It decides
-/// on the actor's thread.
+/// The mailbox of the actor with which the first seed node joins. While the <see cref="SeedRule"/> holds, it withholds the
+/// ticks that would start a new cluster. It then asks the seed nodes in the actor's place. All answers pass. It decides on the
+/// actor's thread.
 /// </summary>
 internal sealed class FirstSeedQueue(UdpRemoting remoting, SeedCheck check, WatchedSeed[] seeds, IActorRef actor) : IMessageQueue
 {
