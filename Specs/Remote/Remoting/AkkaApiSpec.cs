@@ -25,9 +25,7 @@ public sealed class AkkaApiSpec
             probe.Watch(echo);
             node.System.Stop(echo);
             probe.ExpectTerminated(echo, _timeout);
-
-            // Its parent may learn it later.
-            await Eventually.Holds(() => node.Provider.Guardian.GetSingleChild("echo").IsNobody(), () => "The name is still in use.");
+            await node.HasFreeName("echo");
 
             Assert.NotEqual(missing, echo);
             Assert.Equal(echo, found);

@@ -113,6 +113,7 @@ public sealed class MessagingSpec : IAsyncLifetime
 
         await first.GracefulStop(_timeout);
         await probe.ExpectTerminatedAsync(old, _timeout);
+        await _b.HasFreeName("echo");
         _b.Echo("echo");
 
         Assert.Equal(2, await selection.Ask<int>(2, _timeout));

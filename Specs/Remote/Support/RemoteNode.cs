@@ -77,6 +77,10 @@ internal sealed class RemoteNode : IAsyncDisposable
     /// <summary>Creates an actor that replies with each message.</summary>
     public IActorRef Echo(string name) => System.ActorOf(Props.Create(() => new EchoActor()), name);
 
+    /// <summary>Waits until the name of a stopped actor can be used again. Its parent may hear of the end after its watchers.</summary>
+    public Task HasFreeName(string name) =>
+        Eventually.Holds(() => !Provider.Guardian.Cell.ChildrenContainer.TryGetByName(name, out _), () => $"{name} is still in use.");
+
     /// <summary>Returns a reference to an actor of another node.</summary>
     public async Task<IActorRef> Resolve(RemoteNode other, string name) =>
         await System.ActorSelection(new RootActorPath(other.Address) / "user" / name).ResolveOne(_timeout);
