@@ -17,6 +17,9 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer
     // Messages and stored events contain it, also if Akka's configuration doesn't.
     private const int DefaultIdentifier = 1;
 
+    // This class answers it with itself. For other serializers, it is ordinary JSON.
+    private static readonly byte[] _whoReads = "{}"u8.ToArray();
+
     private readonly JsonConverter? _numbers;
     private readonly WatchedResolver? _resolver;
 
@@ -69,14 +72,37 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer
 
     public override int Identifier { get; }
 
+    /// <summary>Returns the serializer that has read a message with this identifier, if it is one of this class.</summary>
+    public static AkkaJsonSerializer? ReaderOf(object message, int identifier, Serialization serialization)
+    {
+        try
+        {
+            // A serializer of the application may have the same identifier. Only Akka knows which one reads.
+            return serialization.FindSerializerFor(message) is AkkaJsonSerializer json && json.Identifier == identifier
+                ? serialization.Deserialize(_whoReads, identifier, manifest: null) as AkkaJsonSerializer
+                : null;
+        }
+        catch (Exception)
+        {
+            return null;
+        }
+    }
+
     public override byte[] ToBinary(object obj)
     {
-        if (HasAkkasSettings(out var converters) && TryWrite(obj, converters) is { } bytes)
-            return bytes;
+        using var text = Write(obj);
+        return text.ToArray();
+    }
+
+    /// <summary>Like <see cref="ToBinary"/>, but usually without an array.</summary>
+    public JsonText Write(object message)
+    {
+        if (HasAkkasSettings(out var converters) && TryWrite(message, converters) is { } output)
+            return new(output, array: null);
         var outer = UseResolver();
         try
         {
-            return base.ToBinary(obj);
+            return new(output: null, base.ToBinary(message));
         }
         finally
         {
@@ -85,20 +111,16 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer
         }
     }
 
-    public override object FromBinary(byte[] bytes, Type type)
-    {
-        if (HasAkkasSettings(out var converters) && TryRead(bytes, converters, out var message))
-            return message!;
-        var outer = UseResolver();
-        try
-        {
-            return base.FromBinary(bytes, type);
-        }
-        finally
-        {
-            WatchedResolver.Use(outer);
-        }
-    }
+    public override object FromBinary(byte[] bytes, Type type) => bytes == _whoReads ? this
+        : HasAkkasSettings(out var converters) && TryRead(JsonInput.Rent(system, bytes, converters)) is (true, var message) ? message!
+        : ReadWithNewtonsoft(bytes, type);
+
+    /// <summary>Reads a message without a manifest as Akka would, but usually without an array.</summary>
+    public object Read(ReadOnlySpan<byte> bytes) => HasAkkasSettings(out var converters)
+        && Serialization.WithTransport(system, (Json: this, Input: JsonInput.Rent(system, bytes, converters)), static state => state.Json.TryRead(state.Input))
+            is (true, var message)
+            ? message!
+            : Serialization.WithTransport(system, (Json: this, Bytes: bytes.ToArray()), static state => state.Json.ReadWithNewtonsoft(state.Bytes, null));
 
     private static int IdentifierIn(Config config) => config.GetConfig("akka.actor.serialization-identifiers")?.AsEnumerable()
         .FirstOrDefault(row => Type.GetType(row.Key) == typeof(NewtonSoftJsonSerializer)).Value?.GetInt() ?? DefaultIdentifier;
@@ -162,44 +184,65 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer
     }
 
     /// <summary>Returns null if only Newtonsoft can write the message, or knows why it can't be written.</summary>
-    private byte[]? TryWrite(object message, List<JsonConverter>? converters)
+    /// <remarks>The caller disposes the result.</remarks>
+    private JsonOutput? TryWrite(object message, List<JsonConverter>? converters)
     {
-        using var output = JsonOutput.Rent(system, converters);
+        var output = JsonOutput.Rent(system, converters);
+        var isWritten = false;
         try
         {
             _message!.Write(output, message, hasNumber: true);
-            if (!output.HasFailed)
-                return output.ToArray();
+            isWritten = !output.HasFailed;
         }
         catch (Exception) when (!output.IsCalling)
         {
             // Newtonsoft throws another one.
         }
-        RecordedGetter.Use(output.Values);
-        return null;
+        finally
+        {
+            if (!isWritten)
+            {
+                if (!output.IsCalling)
+                    RecordedGetter.Use(output.Values);
+                output.Dispose();
+            }
+        }
+        return isWritten ? output : null;
     }
 
-    /// <summary>Returns false if only Newtonsoft can read the message, or knows why it can't be read.</summary>
-    private bool TryRead(byte[] bytes, List<JsonConverter>? converters, out object? message)
+    /// <summary>Disposes the input. Fails if only Newtonsoft can read the message, or knows why it can't be read.</summary>
+    private (bool IsRead, object? Message) TryRead(JsonInput rented)
     {
-        message = null;
-        using var input = JsonInput.Rent(system, bytes, converters);
+        using var input = rented;
         try
         {
-            message = _message!.Read(input);
+            var message = _message!.Read(input);
             if (input.HasFailed || !input.IsAtEnd)
-                return false;
+                return default;
             if (input.HasSkippedCode)
             {
                 input.Restart();
                 message = _message.Read(input);
             }
-            return true;
+            return (true, message);
         }
         catch (Exception) when (!input.RunsCode)
         {
             // Newtonsoft throws another one.
-            return false;
+            return default;
+        }
+    }
+
+    private object ReadWithNewtonsoft(byte[] bytes, Type? type)
+    {
+        var outer = UseResolver();
+        try
+        {
+            return base.FromBinary(bytes, type);
+        }
+        finally
+        {
+            WatchedResolver.Use(outer);
         }
     }
 }

@@ -53,6 +53,8 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
         AskRecord,
         AskText,
         .. WithEntities,
+        new("entity-tells", $"Sharding: {100 * Actors:#,0} entities answer one actor, {Callers} at a time, requests/s",
+            o => WithEntities[1].Options(o) with { Tells = true }),
         .. WithProtobuf,
     ];
 

@@ -118,6 +118,12 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
     public async Task<JsonObject> PingPongAsync(Questions questions, CancellationToken cancellationToken)
     {
         var limit = ProtobufMessages.Timeout;
+        if (_queries.Length > 0 && options.Tells)
+        {
+            if (_clients is [])
+                _clients.Add(node.System.ActorOf(Props.Create(() => new PingPongClient(_targets[0], _queries))));
+            return await PingPongClient.MeasureAsync(_clients, questions.Clients, questions.Time);
+        }
         if (_queries.Length > 0)
             return await questions.AskAsync(entity => _targets[0].Ask<object>(_queries[entity], limit), _queries.Length);
         if (options.Recipients > 0)
