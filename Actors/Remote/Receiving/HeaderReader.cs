@@ -46,7 +46,7 @@ internal sealed class HeaderReader
                 : null;
     }
 
-    private static bool TryReadKnown(
+    private bool TryReadKnown(
         ReadOnlySpan<byte> bytes, ref int position, InboundNumbers<InboundPart> numbers, out InboundPart? part)
     {
         part = null;
@@ -62,7 +62,7 @@ internal sealed class HeaderReader
         // The length of the name is one byte.
         if (bytes[position..] is not [< 0x40 and var name, ..] || name >= bytes.Length - position)
             return false;
-        part = numbers.Find((int)(head - InboundReference.FirstSibling) / 2)?.Sibling(bytes.Slice(position + 1, name));
+        part = FindSibling(numbers.Find((int)(head - InboundReference.FirstSibling) / 2), bytes.Slice(position + 1, name));
         position += 1 + name;
         return part is not null;
     }
@@ -72,7 +72,7 @@ internal sealed class HeaderReader
     {
         var known = reference.Number == 0 ? null : numbers.Find(reference.Number);
         if (reference.IsSibling)
-            return known?.Sibling(reference.Text);
+            return FindSibling(known, reference.Text);
         if (reference.IsNumberOnly || known?.Is(reference.Text) == true)
             return known;
         if (reference is { Number: 0, Text.Length: <= Messaging.Envelope.MaximumNumberedLength })
@@ -83,10 +83,21 @@ internal sealed class HeaderReader
         return part;
     }
 
-    /// <summary>A sender that has used up its numbers writes paths in full. Finding their actors each time is slow.</summary>
     private InboundPart FindUnnumbered(ReadOnlySpan<byte> text)
     {
-        ref var recent = ref (_unnumbered ??= new InboundPart?[MaximumUnnumbered])[Crc32C.Compute(text) % MaximumUnnumbered];
+        ref var recent = ref Recent(text);
         return recent?.Is(text) == true ? recent : recent = new InboundPart(text.ToArray());
     }
+
+    private InboundPart? FindSibling(InboundPart? known, ReadOnlySpan<byte> name)
+    {
+        if (known is null || !InboundPart.IsChildName(name))
+            return known?.Sibling(name);
+        ref var recent = ref Recent(name);
+        return recent?.IsChild(known, name) == true ? recent : recent = known.Child(name);
+    }
+
+    /// <summary>A sender that has used up its numbers repeats paths or names. Finding their actors each time is slow.</summary>
+    private ref InboundPart? Recent(ReadOnlySpan<byte> text) =>
+        ref (_unnumbered ??= new InboundPart?[MaximumUnnumbered])[Crc32C.Compute(text) % MaximumUnnumbered];
 }

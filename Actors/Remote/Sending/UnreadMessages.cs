@@ -49,8 +49,8 @@ internal sealed class UnreadMessages(UdpRemoting remoting, PeerLink link, Remote
         try
         {
             var message = PartOf(record.Type, headings).Deserialize(remoting, PayloadOf(record));
-            var sender = record.Sender.IsNone ? null : PartOf(record.Sender, senders).Actor(remoting.Provider, temporary);
-            var recipient = (UdpActorRef)PartOf(record.Recipient, headings).Actor(remoting.Provider, temporary);
+            var sender = record.Sender.IsNone ? null : PartOf(record.Sender, senders).Actor(remoting, temporary);
+            var recipient = (UdpActorRef)PartOf(record.Recipient, headings).Actor(remoting, temporary);
             var trace = TraceFormat.Read(record.Trace);
             return remoting.Encoder.Encode(message, trace is null ? sender : new TracedSender(sender, trace), recipient);
         }

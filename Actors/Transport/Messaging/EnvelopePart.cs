@@ -26,10 +26,12 @@ internal sealed class EnvelopePart
     /// </param>
     public EnvelopePart(byte[] bytes, bool isLasting) => (_bytes, _isUsed) = (bytes, isLasting);
 
-    /// <summary>The path of an actor that is probably used only once, and that has many others beside it.</summary>
+    /// <summary>The path of an actor that may have many others beside it.</summary>
     /// <param name="container">What their paths begin with, up to the last slash.</param>
     /// <param name="name">The rest.</param>
-    public EnvelopePart(EnvelopePart container, string name) => (Container, Name) = (container, name);
+    /// <param name="isLasting">False if it is probably used only once.</param>
+    public EnvelopePart(EnvelopePart container, string name, bool isLasting = false) =>
+        (Container, Name, IsLastingChild, _isUsed) = (container, name, isLasting, isLasting);
 
     public byte[] Bytes => _bytes ??= [.. Container!.Bytes, .. Encoding.UTF8.GetBytes(Name)];
 
@@ -38,6 +40,9 @@ internal sealed class EnvelopePart
 
     /// <summary>What follows the <see cref="Container"/>.</summary>
     public string Name { get; } = "";
+
+    /// <summary>Whether it only uses its <see cref="Container"/> if it gets no number of its own.</summary>
+    public bool IsLastingChild { get; }
 
     /// <summary>Returns the number that the receiver knows this part by; 0 if the part must be written in full.</summary>
     public int AnnouncedIn(NumberTable table)
@@ -65,7 +70,7 @@ internal sealed class EnvelopePart
         }
         if (_hash == 0)
             _hash = NumberTable.HashOf(Bytes);
-        var number = table.NumberOf(Bytes, _hash);
+        var number = table.NumberOf(Bytes, _hash, hasContainer: Container is not null);
         return known?.TableKey > table.Key ? number : _number = number;
     }
 

@@ -11,6 +11,9 @@ internal sealed class NumberTable
     /// <summary>The number of values of <see cref="Slot"/>.</summary>
     public const int Slots = 16;
 
+    // The remaining numbers are for parts that have no shorter form, and for the containers of those that have.
+    private const int LastWithContainer = Envelope.MaximumNumber * 3 / 4;
+
     private static long _lastKey;
 
     private readonly ConcurrentDictionary<Content, AssignedNumber> _byBytes = new(concurrencyLevel: 1, capacity: 4);
@@ -39,16 +42,18 @@ internal sealed class NumberTable
     /// </summary>
     /// <param name="part">The full encoding of the part.</param>
     /// <param name="hash">Its <see cref="HashOf"/>, if the caller knows it.</param>
-    public AssignedNumber NumberOf(byte[] part, int? hash = null)
+    /// <param name="hasContainer">Whether it has an <see cref="EnvelopePart.Container"/>.</param>
+    public AssignedNumber NumberOf(byte[] part, int? hash = null, bool hasContainer = false)
     {
+        var limit = hasContainer ? LastWithContainer : Envelope.MaximumNumber;
         var content = new Content(part, hash ?? HashOf(part));
         if (_byBytes.TryGetValue(content, out var known))
             return known;
-        if (part.Length > Envelope.MaximumNumberedLength || Volatile.Read(ref _last) >= Envelope.MaximumNumber)
+        if (part.Length > Envelope.MaximumNumberedLength || Volatile.Read(ref _last) >= limit)
             return _none;
         lock (_byBytes)
         {
-            if (!_byBytes.TryGetValue(content, out known) && _last < Envelope.MaximumNumber)
+            if (!_byBytes.TryGetValue(content, out known) && _last < limit)
             {
                 known = new AssignedNumber(Key, _last + 1);
                 _byBytes[content] = known;

@@ -13,8 +13,8 @@ internal readonly struct OutboundReference
     /// <summary>The most bytes that <see cref="TryWriteKnown"/> writes.</summary>
     public const int MaximumKnownLength = 3 + MaximumName;
 
-    // Akka's names of temporary actors have up to 11 characters.
-    private const int MaximumName = 16;
+    // Its length fits into one byte.
+    private const int MaximumName = 63;
 
     private readonly EnvelopePart? _part;
     private readonly AssignedNumber? _number;
@@ -24,7 +24,8 @@ internal readonly struct OutboundReference
     public OutboundReference(EnvelopePart? part, NumberTable table, bool allowsSiblings)
     {
         _part = part;
-        _container = allowsSiblings && part?.Bytes.Length <= Envelope.MaximumNumberedLength ? part.Container : null;
+        var hasOwnNumber = part is { IsLastingChild: true } && part.NumberIn(table)!.Number != 0;
+        _container = allowsSiblings && !hasOwnNumber && part?.Bytes.Length <= Envelope.MaximumNumberedLength ? part.Container : null;
         _number = (_container ?? part)?.NumberIn(table);
         _isAnnounced = _number is { IsAnnounced: true };
     }
@@ -37,9 +38,11 @@ internal readonly struct OutboundReference
     /// <returns>The number of bytes; 0 if the part needs more.</returns>
     public static int TryWriteKnown(EnvelopePart part, NumberTable table, bool allowsSiblings, Span<byte> target)
     {
-        if (part.Container is not { } container)
-            return part.AnnouncedIn(table) is > 0 and var own ? VarInt.Write(target, 2 * (ulong)own) : 0;
+        if (part is { Container: null } or { IsLastingChild: true } && part.AnnouncedIn(table) is > 0 and var own)
+            return VarInt.Write(target, 2 * (ulong)own);
         if (!allowsSiblings
+            || part.Container is not { } container
+            || (part.IsLastingChild && part.NumberIn(table)!.Number != 0)
             || container.Bytes.Length > Envelope.MaximumNumberedLength - MaximumName
             || container.AnnouncedIn(table) is not (> 0 and var number))
         {

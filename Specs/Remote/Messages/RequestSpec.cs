@@ -43,6 +43,41 @@ public sealed class RequestSpec
     }
 
     [Theory]
+    [InlineData("off")]
+    [InlineData("lz4")]
+    public async Task Records_of_all_sizes_stay_in_order_and_run_their_getters_once(string compression)
+    {
+        var settings = $"actor-udp.compression = {compression}";
+        await using RemoteNode a = RemoteNode.Start("a", settings: settings), b = RemoteNode.Start("b", settings: settings);
+        var (inbox, random) = (b.Probe("inbox"), new Random((int)SpecSeed.Value));
+        var target = a.Provider.ResolveActorRef(inbox.Ref.Path.ToSerializationFormatWithAddress(b.Address));
+
+        // Only Newtonsoft writes a queue.
+        Counting[] messages = [.. Enumerable.Range(0, 3_000).Select(_ =>
+            new Counting(new('x', random.Next(random.Next(50) == 0 ? 150_000 : 2_000)), random.Next(10) == 0 ? new() : null))];
+        foreach (var message in messages)
+        {
+            target.Tell(message);
+            if (random.Next(100) == 0)
+                await target.Ask<ActorIdentity>(new Identify(0), _timeout);
+        }
+
+        foreach (var message in messages)
+            Assert.Equal((message.Text, 1), ((await inbox.ExpectMsgAsync<Counting>(_timeout)).Text, message.Reads));
+    }
+
+    [Fact]
+    public async Task A_serializer_that_takes_the_identifier_of_JSON_reads_all_its_messages()
+    {
+        await using RemoteNode a = RemoteNode.Start("a"), b = RemoteNode.Start("b");
+        b.System.Serialization.AddSerializer("other", new OtherJson((ExtendedActorSystem)b.System));
+        var echo = await a.Resolve(b, b.Echo("echo").Path.Name);
+
+        for (var i = 0; i < 300; i++)
+            Assert.Equal("other", (await echo.Ask<Counting>(new Counting("text", null), _timeout)).Text);
+    }
+
+    [Theory]
     [InlineData(Remoting.Udp)]
     [InlineData(Remoting.DotNetty)]
     public async Task A_second_answer_is_a_dead_letter(Remoting remoting)
@@ -142,6 +177,26 @@ public sealed class RequestSpec
             callers.Add(new WeakReference(caller));
             return new Int64Value();
         }
+    }
+
+    /// <summary>Counts how often a serializer has read it.</summary>
+    public sealed class Counting(string text, Queue<int>? rest)
+    {
+        [Newtonsoft.Json.JsonIgnore]
+        public int Reads { get; private set; }
+
+        public int Read => ++Reads;
+
+        public string Text { get; } = text;
+
+        public Queue<int>? Rest { get; } = rest;
+    }
+
+    private sealed class OtherJson(ExtendedActorSystem system) : NewtonSoftJsonSerializer(system)
+    {
+        public override int Identifier => 1;
+
+        public override object FromBinary(byte[] bytes, Type type) => new Counting("other", null);
     }
 
     /// <summary>Adds a mark to each text.</summary>

@@ -45,8 +45,15 @@ internal sealed class SerializerPair : IDisposable
         AssertSame(seed, Message(seed).GetType(), () => Akkas.ToBinary(Message(seed)), () => Ours.ToBinary(Message(seed)), Encoding.UTF8.GetString);
 
     /// <summary>Fails unless both read the same object from bytes, or throw the same exception.</summary>
-    public void CompareResults(int seed, byte[] bytes) =>
-        AssertSame(seed, Encoding.UTF8.GetString(bytes), () => Akkas.FromBinary(bytes, null!), () => Ours.FromBinary(bytes, null!), ObjectText.Of);
+    public void CompareResults(int seed, byte[] bytes)
+    {
+        var text = Encoding.UTF8.GetString(bytes);
+        AssertSame(seed, text, () => Akkas.FromBinary(bytes, null!), () => Ours.FromBinary(bytes, null!), ObjectText.Of);
+
+        // Reading without an array shares most of that code, so a part of the messages is enough.
+        if (seed % 4 == 0)
+            AssertSame(seed, text, () => Akkas.FromBinary(bytes, null!), () => ((AkkaJsonSerializer)Ours).Read(bytes), ObjectText.Of);
+    }
 
     /// <summary>Returns the bytes of a generated message; null: it can't be serialized.</summary>
     public byte[]? TrySerialize(int seed)
