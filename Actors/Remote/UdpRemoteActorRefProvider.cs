@@ -55,14 +55,14 @@ public sealed class UdpRemoteActorRefProvider : RemoteActorRefProvider, IRemoteA
     /// <inheritdoc/>
     protected override IActorRef CreateRemoteWatcher(ActorSystemImpl system)
     {
-        // Akka's own transport has just started. No remote reference exists yet.
-        RemotingInternals.Require(_remoting!);
+        // Akka's own transport has just started.
         _remoting!.Open();
         return base.CreateRemoteWatcher(system);
     }
 
     /// <inheritdoc/>
-    protected override IInternalActorRef CreateRemoteRef(ActorPath actorPath, Address localAddress) => new UdpActorRef(_remoting!, localAddress, actorPath);
+    protected override IInternalActorRef CreateRemoteRef(ActorPath actorPath, Address localAddress) =>
+        new UdpActorRef(_remoting!.Opened(), localAddress, actorPath);
 
     /// <inheritdoc/>
     protected override IInternalActorRef CreateRemoteRef(
