@@ -81,6 +81,9 @@ public sealed partial class ActorUdpOptions
     /// <inheritdoc cref="UdpSettings.BusyNodePatience"/>
     public TimeSpan? BusyNodePatience { get; set; }
 
+    /// <inheritdoc cref="UdpSettings.GracePeriod"/>
+    public TimeSpan? GracePeriod { get; set; }
+
     /// <inheritdoc cref="UdpSettings.LosslessHandOff"/>
     public bool? LosslessHandOff { get; set; }
 

@@ -24,7 +24,8 @@ internal static class WebRequests
     public static void FinishFirst(AkkaConfigurationBuilder builder, ActorSystem system)
     {
         if ((builder.Configuration.HasValue && builder.Configuration.Value.HasPath(Hook))
-            || UdpRemoting.Of(system)?.Core.Settings.LosslessHandOff != true || Type.GetType(Server) is not { } type)
+            || UdpRemoting.Of(system) is not { Core.Settings.LosslessHandOff: true } remoting
+            || Type.GetType(Server) is not { } type)
         {
             return;
         }
@@ -39,8 +40,12 @@ internal static class WebRequests
             // A node that was downed must not wait. The host stops after the actor system in any case.
             if (shutdown.ShutdownReason is CoordinatedShutdown.ClrExitReason && host.ApplicationStarted.IsCancellationRequested)
             {
+                // They get a third of the time for all waits, because a WebSocket always uses that up.
                 var phase = shutdown.Timeout(CoordinatedShutdown.PhaseBeforeServiceUnbind) * 0.8;
-                await Task.WhenAny(Task.Run(StopAsync), Task.Delay(phase < _limit ? phase : _limit)).ConfigureAwait(false);
+                var limit = new[] { _limit, phase, remoting.Core.Settings.GracePeriod / 9 }.Min();
+                var stopped = Task.WhenAny(Task.Run(StopAsync), Task.Delay(limit));
+                var budget = (remoting.Cluster as ClusterFeatures)?.HandOff?.Budget;
+                await (budget?.UntilAsync(() => stopped.IsCompleted) ?? (Task)stopped).ConfigureAwait(false);
             }
             return Done.Instance;
         });

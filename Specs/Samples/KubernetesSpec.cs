@@ -80,10 +80,11 @@ public sealed class KubernetesSpec(ITestOutputHelper output)
     [Fact]
     public void The_grace_period_is_longer_than_a_shutdown()
     {
-        // Open requests, ActorUdp's waits, and the phases of Akka's shutdown.
-        const int Shutdown = 3 + 31 + 50;
+        var afterSigterm = Set.Spec.Template.Spec.TerminationGracePeriodSeconds - Container.Lifecycle.PreStop.Sleep.Seconds;
 
-        Assert.True(Set.Spec.Template.Spec.TerminationGracePeriodSeconds > Container.Lifecycle.PreStop.Sleep.Seconds + Shutdown);
+        // ActorUdp's waits, and the phases of Akka's shutdown.
+        Assert.True(afterSigterm > (afterSigterm / 3.0) + 50);
+        Assert.Equal($"{afterSigterm} s", Container.Env.Single(variable => variable.Name == "ActorUdp__GracePeriod").Value);
         Assert.Contains("50 s for `akka.coordinated-shutdown`", _document, StringComparison.Ordinal);
     }
 

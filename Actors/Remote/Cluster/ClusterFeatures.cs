@@ -86,7 +86,11 @@ internal sealed class ClusterFeatures(UdpRemoting remoting) : IClusterFeatures
         remoting.Liveness.Start(new(cluster.FailureDetector, cluster.Settings.FailureDetectorConfig, IsOfCluster: true));
         _members = remoting.System.SystemActorOf(ClusterPeers.Props(remoting), "actor-udp-cluster");
         if (HandOff is not null)
+        {
             remoting.System.SystemActorOf(OrdinaryDispatcher.For(AkkaProps.Create<NodeGate.Actor>()), NodeGate.Name);
+            if (GracePeriodNote.For(remoting.System.Settings.Config, GracePeriodNote.IsInContainer) is { } note)
+                remoting.Log.Info(note);
+        }
         if (!remoting.Core.Settings.FastFailover)
             return;
         FailoverInternals.Feature(remoting.System).Require();

@@ -3,12 +3,14 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using ActorUdp.Protocol;
+using Akka.Dispatch.MessageQueues;
+using Akka.Pattern;
 
 namespace ActorUdp.Remote;
 
 /// <summary>
-/// How <c>lossless-hand-off</c> sees the work of an application's actor. Any thread may call it. It only reads, and an actor that
-/// has run meanwhile counts as running.
+/// How <c>lossless-hand-off</c> sees the work of an application's actor. Any thread may call it. An actor that has run
+/// meanwhile counts as running.
 /// </summary>
 internal static class ActorInternals
 {
@@ -24,6 +26,8 @@ internal static class ActorInternals
         AkkaEntry.Method(typeof(Mailbox), "CurrentStatus", typeof(int)),
         AkkaEntry.Method(typeof(ActorCell), "get_Actor", typeof(ActorBase)),
         AkkaEntry.Field(typeof(AbstractStash), "_theStash", typeof(LinkedList<Envelope>)),
+        AkkaEntry.Field(typeof(UnboundedMessageQueue), "_queue", typeof(ConcurrentQueue<Envelope>)),
+        AkkaEntry.Field(typeof(DequeWrapperMessageQueue), "MessageQueue", typeof(IMessageQueue)),
         HandOffInternals.Field(Timers, "_timers", typeof(IDictionary), AkkaEntry.Core),
         HandOffInternals.Field($"{Timers}+Timer", Repeats, typeof(bool), AkkaEntry.Core),
         .. TraceInternals.FieldsOfPersistent(),
@@ -34,14 +38,44 @@ internal static class ActorInternals
 
     public static IEnumerable<IActorRef> ChildrenOf(IActorRef actor) => (actor as ActorRefWithCell)?.Children ?? [];
 
-    public static bool IsPersistent(IActorRef? actor) => actor is ActorRefWithCell { Underlying.Props.Type: var type }
-        && Array.Exists(FieldsOf(type), field => field.FieldType.IsAssignableTo(typeof(ICollection)));
+    /// <summary>The local parent of an actor, its parent, and so on.</summary>
+    public static IEnumerable<IActorRef> AncestorsOf(IActorRef? actor) =>
+        actor is ActorRefWithCell { Path.Depth: > 1, Parent: var parent } ? AncestorsOf(parent).Prepend(parent) : [];
+
+    /// <summary>Whether an actor is persistent or has children. Otherwise, a stop message waits behind its work.</summary>
+    public static bool CanBeOvertaken(IActorRef? actor) => actor is ActorRefWithCell { Underlying.Props.Type: var type } own
+        && (Array.Exists(FieldsOf(type), field => field.FieldType.IsAssignableTo(typeof(ICollection))) || own.Children.Any());
 
     /// <summary>Whether an actor has work that a stop message would overtake.</summary>
-    public static bool HasWorkOutsideMailbox(IActorRef actor) => LoadOf(actor) is { Stashed: > 0 } or { Writes: > 0 }
-        || ChildrenOf(actor).Any(child => LoadOf(child) is { Work: > 0 } or { IsRunning: true } || HasWorkOutsideMailbox(child));
+    public static bool HasWorkOutsideMailbox(IActorRef? actor) => actor is not null
+        && (LoadOf(actor).Kept > 0 || ChildrenOf(actor).Any(child => LoadOf(child).Work > 0 || HasWorkOutsideMailbox(child)));
 
-    public static ActorLoad LoadOf(IActorRef actor)
+    /// <summary>Whether <see cref="DropMessages"/> would find anything.</summary>
+    public static bool MayHaveLeft(ActorCell stopped, ActorBase instance) => stopped.HasMessages || WritesOf(instance) > 0;
+
+    /// <summary>
+    /// Makes dead letters of the mailbox of an actor that has stopped, as Akka would do next. It doesn't count Akka's messages,
+    /// those of timers, or the single one of a loop. Call it on the actor's thread.
+    /// </summary>
+    public static (int Messages, int Writes) DropMessages(ActorCell stopped, ActorBase instance)
+    {
+        var unread = new UnboundedMessageQueue();
+        stopped.Mailbox!.MessageQueue.CleanUp(stopped.Self, unread);
+        var left = QueueOf(unread).Where(envelope => !TraceInternals.IsOfAkka(envelope.Message.GetType())
+            || (envelope.Message is IWrappedMessage && !IsTimer(envelope))).ToArray();
+        unread.CleanUp(stopped.Self, stopped.System.Mailboxes.DeadLetterMailbox.MessageQueue);
+        return (left is [var one] && IsOwn(one, stopped.Self) ? 0 : left.Length, WritesOf(instance));
+    }
+
+    /// <summary>Begins to watch entities or singletons.</summary>
+    /// <param name="now">The current time.</param>
+    /// <param name="passivates">Whether the entity has asked to stop, so that its timers and its stash don't count.</param>
+    public static FamilyDrain<IActorRef> Drain(MonotonicNanos now, bool passivates = false) =>
+        new(ChildrenOf, actor => LoadOf(actor, skipsIdle: passivates), now);
+
+    /// <param name="actor">The actor.</param>
+    /// <param name="skipsIdle">Whether to ignore the stash and the timers of an actor that has no other work.</param>
+    public static ActorLoad LoadOf(IActorRef actor, bool skipsIdle = false)
     {
         if (actor is not ActorRefWithCell { Underlying: var underlying })
             return default;
@@ -52,21 +86,47 @@ internal static class ActorInternals
             return new(turns);
         if (TraceInternals.ActorOf(cell) is not { } instance)
             return new(turns, IsRunning: true);
-        var (queued, stashed, writes) = (cell.NumberOfMessages, 0, 0);
-        foreach (var value in FieldsOf(instance.GetType()).Select(field => field.GetValue(instance)))
+        var (queued, stashed, writes, isOwn) = (cell.NumberOfMessages, 0, WritesOf(instance), actor.Equals(cell.Sender));
+        var isIdle = queued + writes == 0;
+
+        // A loop has one message to itself, which a persistent actor stashes during its one write.
+        var loops = queued == 1 && TryPeek(mailbox.MessageQueue, out var next) && IsOwn(next, actor);
+        queued -= loops ? 1 : 0;
+        foreach (var stash in FieldsOf(instance.GetType()).Select(field => field.GetValue(instance)).OfType<IStash>())
         {
-            // A persistent actor that works in a loop stashes its own next message during each write.
-            if (value is AbstractStash { Count: 1 } one && actor.Equals(TraceInternals.MessagesOf(one).First?.Value.Sender))
-                queued++;
-            else if (value is IStash stash)
+            var only = stash is AbstractStash { Count: 1 } one ? TraceInternals.MessagesOf(one).First : null;
+            if (only is not null && IsOwn(only.Value, actor))
+                loops = true;
+            else
                 stashed += stash.Count;
-            else if (value is ICollection handlers)
-                writes += handlers.Count;
         }
-        var hasTimer = status == Open && HasSingleTimer(instance);
+        if (writes == 1 && isOwn)
+            (loops, writes) = (true, 0);
+        var hasOwnWork = loops || (status == Open && HasSingleTimer(instance));
         Interlocked.MemoryBarrier();
         var runs = status != Open || StatusOf(mailbox) != Open || cell.CurrentEnvelopeId != turns;
-        return new(turns, runs, queued, stashed, writes, hasTimer, IsOwn: actor.Equals(cell.Sender));
+        var isWrapper = instance is BackoffSupervisorBase || MailboxGate.Of(actor) is not null;
+        return skipsIdle && isIdle && !runs ? new(turns, IsWrapper: isWrapper)
+            : new(turns, runs, queued, stashed + writes, hasOwnWork, isOwn, isWrapper);
+    }
+
+    private static bool IsTimer(Envelope envelope) =>
+        HandOffInternals.KindOf(envelope.Message.GetType()) == ShardingMessage.Timer;
+
+    private static bool IsOwn(Envelope envelope, IActorRef actor) => actor.Equals(TracedSender.Remove(envelope.Sender));
+
+    private static int WritesOf(ActorBase instance) => FieldsOf(instance.GetType())
+        .Sum(field => field.GetValue(instance) is ICollection handlers and not IStash ? handlers.Count : 0);
+
+    private static bool TryPeek(IMessageQueue queue, out Envelope next)
+    {
+        next = default;
+        return queue switch
+        {
+            Messaging.IWrappedQueue wrapped => TryPeek(wrapped.Inner, out next),
+            DequeWrapperMessageQueue deque => TryPeek(InnerOf(deque), out next),
+            _ => queue is UnboundedMessageQueue plain && QueueOf(plain).TryPeek(out next),
+        };
     }
 
     private static FieldInfo[] FieldsOf(Type actor) =>
@@ -89,4 +149,10 @@ internal static class ActorInternals
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "CurrentStatus")]
     private static extern int StatusOf(Mailbox mailbox);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_queue")]
+    private static extern ref ConcurrentQueue<Envelope> QueueOf(UnboundedMessageQueue queue);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "MessageQueue")]
+    private static extern ref IMessageQueue InnerOf(DequeWrapperMessageQueue queue);
 }

@@ -48,6 +48,7 @@ internal static class UnusedSettings
             "busy-node-patience" when isTcp => "on a blocked thread pool with actor-udp.path = tcp, because TCP needs that pool",
             "send-socket" or "batch-io" or "socket-receive-buffer" or "socket-send-buffer" when isTcp =>
                 "with actor-udp.path = tcp, because this node has no UDP socket",
+            "grace-period" when !settings.LosslessHandOff => "with actor-udp.lossless-hand-off = off",
             "trace-message-types" when !settings.Traces => "without actor-udp.traces = on",
             "fixed-window" when settings.CongestionControl != CongestionControl.Fixed =>
                 "without actor-udp.congestion-control = fixed",

@@ -51,8 +51,7 @@ internal sealed class VirtualTime : NetworkTime
 
     public override MonotonicNanos Now => new(Clock.Now);
 
-    // The timeouts of a shutdown are so long that they don't expire in virtual time. At the exit of the process, the time doesn't
-    // advance, so no shutdown must wait for it there.
+    // At the exit of the process, the time doesn't advance, so no shutdown must wait for it there.
     public override Config Config => ConfigurationFactory.ParseString($$"""
         {{Key}} = "{{_id}}"
         akka {
@@ -62,20 +61,12 @@ internal sealed class VirtualTime : NetworkTime
             internal-dispatcher.executor = "{{NameOf<TurnsExecutorConfigurator>()}}"
             default-blocking-io-dispatcher.executor = "{{NameOf<TurnsExecutorConfigurator>()}}"
           }
-          coordinated-shutdown {
-            default-phase-timeout = 24 h
-            run-by-clr-shutdown-hook = off
-            phases {
-              cluster-sharding-shutdown-region.timeout = 24 h
-              cluster-exiting.timeout = 24 h
-              actor-system-terminate.timeout = 24 h
-            }
-          }
+          coordinated-shutdown.run-by-clr-shutdown-hook = off
         }
         """);
 
     // Akka measures retry-unsuccessful-join-after and the limit of down-all-when-unstable in real time. With 0 ms, it repeats a
-    // join at its next tick on any machine. A node that reaches no other one can't leave its cluster, so this has a limit.
+    // join at its next tick on any machine.
     public override Config RemotingConfig => ConfigurationFactory.ParseString($$"""
         akka {
           remote {
@@ -88,13 +79,6 @@ internal sealed class VirtualTime : NetworkTime
             downing-provider-class = "{{NameOf<VirtualDowningProvider>()}}"
             retry-unsuccessful-join-after = 0 ms
             split-brain-resolver.down-all-when-unstable = off
-          }
-          coordinated-shutdown.phases {
-            cluster-sharding-shutdown-region.timeout = 300 s
-            cluster-leave.timeout = 300 s
-            cluster-exiting.timeout = 300 s
-            cluster-exiting-done.timeout = 300 s
-            cluster-shutdown.timeout = 300 s
           }
         }
         """);

@@ -134,6 +134,13 @@ public sealed record UdpSettings : ProtocolSettings
     [Setting("busy-node-patience", "1 s", "1 h", MayBeOff = true)]
     public TimeSpan BusyNodePatience { get; init; }
 
+    /// <summary>
+    /// How long the platform lets a node live after SIGTERM. The waits of <see cref="LosslessHandOff"/> use at most a third
+    /// of it.
+    /// </summary>
+    [Setting("grace-period", "1 s", "1 h")]
+    public TimeSpan GracePeriod { get; init; } = TimeSpan.FromSeconds(90);
+
     /// <summary>Whether Akka.Cluster.Sharding loses no message when a shard moves.</summary>
     [Setting("lossless-hand-off")]
     public bool LosslessHandOff { get; init; } = true;

@@ -24,11 +24,8 @@ internal static class HandOffLimits
     /// <summary>How often a relay checks that its target stays, in nanoseconds.</summary>
     public const long RelayInterval = 10 * Interval;
 
-    /// <summary>The limit of a drain that keeps making progress, in nanoseconds.</summary>
+    /// <summary>The limit of a drain that keeps making progress outside a shutdown, in nanoseconds.</summary>
     public const long LongestDrain = 8 * MonotonicNanos.PerSecond;
-
-    /// <summary>The limit for an entity that waits for a shard that is stopping, in nanoseconds.</summary>
-    public const long Blocked = 800 * MonotonicNanos.PerMillisecond;
 
     /// <summary>How many messages a relay or a singleton's proxy holds back. It is Akka's default for a region.</summary>
     public const int Held = 100_000;

@@ -141,6 +141,8 @@ public sealed class RegionHandOffSpec
 
         public long LatestEnd => 9 * MonotonicNanos.PerSecond;
 
+        public bool MayDelayEnd(long since) => true;
+
         public bool Stops { get; set; }
 
         public string Self => "self";

@@ -210,7 +210,7 @@ public sealed class HandOffSpec
 
         Assert.InRange((cluster.Network.Elapsed - start).TotalSeconds, 3, 6);
         Assert.Contains(
-            "unfinished: orders: Shard 0 must move, but the entities 0-Stashing haven't finished their messages within 3 s.",
+            "unfinished: orders: /system/sharding/orders/0/0-Stashing was stopped before it had finished (unread messages: 1,",
             Assert.Single(cluster.Warnings));
         Assert.Equal([1], metrics.Recorded("actorudp.handoff.timeouts", cluster.Network[_owner].Address));
     }

@@ -5,8 +5,7 @@ using Akka.Cluster.SBR;
 namespace ActorUdp.Specs.TestKit.Failover;
 
 /// <summary>
-/// Akka's own split-brain resolver with <c>down-all-when-unstable</c>, and its own timeouts of a shutdown, in virtual time. The
-/// TestKit normally replaces these.
+/// Akka's own split-brain resolver with <c>down-all-when-unstable</c> in virtual time. The TestKit normally replaces it.
 /// </summary>
 internal sealed class AkkasTimes(ActorSystem system, Cluster cluster) : IDowningProvider
 {
@@ -16,19 +15,12 @@ internal sealed class AkkasTimes(ActorSystem system, Cluster cluster) : IDowning
     public static string Settings { get; } = $"""
         akka.cluster.downing-provider-class = "{typeof(AkkasTimes).FullName}, {typeof(AkkasTimes).Assembly.GetName().Name}"
         akka.cluster.split-brain-resolver.down-all-when-unstable = on
-        {string.Concat(TimeoutsOfPhases())}
+
         """;
 
     public TimeSpan DownRemovalMargin => _provider.DownRemovalMargin;
 
     public Props DowningActorProps => Props.Create(() => new ResolverClock(_provider));
-
-    private static IEnumerable<string> TimeoutsOfPhases()
-    {
-        var shutdown = ConfigurationFactory.Default().GetConfig("akka.coordinated-shutdown");
-        return shutdown.GetConfig("phases").AsEnumerable().Select(phase => $"phases.{phase.Key}.timeout").Select(key =>
-            $"akka.coordinated-shutdown.{key} = {shutdown.GetString(shutdown.HasPath(key) ? key : "default-phase-timeout")}\n");
-    }
 
     /// <summary>
     /// The resolver compares two points in time with the real clock. This actor keeps them in the far future until they have

@@ -10,8 +10,7 @@ internal sealed class CoordinatorGate(HandOffContext context, IActorRef coordina
     private readonly HashSet<string> _moved = [];
 
     /// <summary>Whether a shard is moving, or requests wait. Any thread.</summary>
-    public bool IsBusy => ActorInternals.LoadOf(Self) is { Work: > 0 } or { IsRunning: true }
-        || Cell.GetChildren().Any(HandOffInternals.MovesShard);
+    public bool IsBusy => ActorInternals.LoadOf(Self).Work > 0 || Cell.GetChildren().Any(HandOffInternals.MovesShard);
 
     protected override bool Passes(in Envelope envelope)
     {

@@ -13,8 +13,11 @@ internal sealed class Departure(HandOffContext context)
 {
     private const string Shards = "actor-udp-shards", Singletons = "actor-udp-singletons", Relays = "actor-udp-relays";
     private const long Second = MonotonicNanos.PerSecond;
-    private const long PredecessorLimit = 6 * Second, MovesLimit = 6 * Second, ExitLimit = 8 * Second, RelayLimit = 2 * Second;
-    private const long GossipInterval = Second / 10, GossipLimit = 3 * Second;
+    private const long RelayLimit = 2 * Second, GossipInterval = Second / 10, GossipLimit = 3 * Second;
+
+    // Long enough for a coordinator or a singleton to move. An exiting node is removed as soon as it is unreachable, which by
+    // default takes longer than the short limit.
+    private const long MovePatience = 6 * Second, ShortLimit = 3 * Second;
 
     // The proxies must still hold their messages when this node becomes Leaving.
     private const long SingletonLimit = ProxyHold.StepLimit - Second;
@@ -22,20 +25,22 @@ internal sealed class Departure(HandOffContext context)
     private readonly ConcurrentQueue<Relay> _relays = [];
     private int _isPrepared;
     private long _deadline = long.MaxValue;
-    private volatile bool _hasBegun, _hasMovedShards, _hasStoppedRegions, _isReadyToExit;
+
+    // The roles of the regions that had shards when the shutdown began. Null: it hasn't begun.
+    private volatile string?[]? _regionRoles;
+    private volatile bool _hasMovedShards, _hasStoppedRegions, _isReadyToExit;
 
     public Neighbours Neighbours { get; } = new(context);
+
+    public ReplicatorExit Replicators { get; } = new(context);
 
     public bool HasStoppedRegions => _hasStoppedRegions;
 
     /// <summary>Whether this node no longer waits for any other one before it becomes Leaving.</summary>
     public bool IsReadyToExit => _isReadyToExit;
 
-    /// <summary>
-    /// Whether a shard may wait for its entities. If the whole cluster stops, they would finish requests whose next step has no
-    /// recipient.
-    /// </summary>
-    public bool MayDrain => Members.MayWait && !_hasMovedShards && (!_hasBegun || Neighbours.AnyStays());
+    /// <summary>Whether Akka waits for the leader to make this node Exiting. Other waits cost no time meanwhile.</summary>
+    public bool IsAkkaWaiting => _isReadyToExit && Members.Find(Members.Cluster.SelfAddress) is not null && Members.MayWait;
 
     /// <summary>Whether Akka alone would have stopped the regions by now, and others may be waiting for that.</summary>
     public bool IsOverdue => context.Now.Value >= Volatile.Read(ref _deadline) && !Members.MayWait;
@@ -48,68 +53,90 @@ internal sealed class Departure(HandOffContext context)
 
     private Membership Members => context.Membership;
 
+    private WaitBudget Budget => context.Budget;
+
+    private IEnumerable<string?> Roles => (_regionRoles ?? []).Union(context.Singletons.Own.Select(manager => manager.Role));
+
+    // Without a successor, actors would finish requests whose next step has no recipient.
+    private bool MayFinishWork => Budget.AllowsWork && Roles.Any(Neighbours.AnyStays);
+
+    private IEnumerable<IActorRef> OwnSingletons => context.Singletons.Own.Select(one => one.Singleton).OfType<IActorRef>();
+
     private IEnumerable<Member> LeavingHosts => context.Gates<NodeGate>().SelectMany(node => node.Hosts);
+
+    /// <summary>Whether a shard with a role may still wait for its entities, after some nanoseconds.</summary>
+    public bool MayDrain(string? role, long waited) => Members.MayWait
+        && (_regionRoles is null ? waited < HandOffLimits.LongestDrain : !_hasMovedShards && Neighbours.AnyStays(role));
 
     /// <summary>This node uses sharding or singletons.</summary>
     public void Prepare()
     {
         if (Interlocked.Exchange(ref _isPrepared, 1) == 1)
             return;
-        ShutdownInternals.AddPhase(Shutdown, Shards, CoordinatedShutdown.PhaseClusterShardingShutdownRegion, ShardsLeave.Limit);
-        ShutdownInternals.AddPhase(
-            Shutdown, Singletons, CoordinatedShutdown.PhaseClusterLeave, PredecessorLimit + MovesLimit + SingletonLimit);
+        ShutdownInternals.AddPhase(Shutdown, Shards, CoordinatedShutdown.PhaseClusterShardingShutdownRegion, Budget.Total);
+        ShutdownInternals.AddPhase(Shutdown, Singletons, CoordinatedShutdown.PhaseClusterLeave, Budget.Total);
         ShutdownInternals.AddPhase(Shutdown, Relays, CoordinatedShutdown.PhaseActorSystemTerminate, RelayLimit);
         AddTask(Shards, MoveShardsAsync);
         AddTask(Singletons, DrainSingletonsAsync);
         AddTask(CoordinatedShutdown.PhaseClusterExiting, ExitAsync);
+        AddTask(CoordinatedShutdown.PhaseClusterExiting, Replicators.WaitUntilSeenAsync);
+        AddTask(CoordinatedShutdown.PhaseClusterShutdown, Replicators.LingerAsync);
         AddTask(Relays, SettleRelaysAsync);
     }
 
-    /// <param name="phase">The phase of the shutdown.</param>
-    /// <param name="task">Gets the nanoseconds that it may take without a timeout of that phase.</param>
-    public void AddTask(string phase, Func<long, Task> task) => Shutdown.AddTask(phase, "actor-udp-hand-off", async () =>
+    /// <summary>Lets a relay take over when its actor stops.</summary>
+    public void Arm(Relay relay)
+    {
+        if (relay.TryArm())
+            _relays.Enqueue(relay);
+    }
+
+    // The task gets the nanoseconds that it may take without a timeout of its phase.
+    private void AddTask(string phase, Func<long, Task> task) => Shutdown.AddTask(phase, "actor-udp-hand-off", async () =>
     {
         await task(MonotonicNanos.ToNanos(Shutdown.Timeout(phase)) / 5 * 4).ConfigureAwait(false);
         return Done.Instance;
     });
 
-    /// <summary>Lets a relay take over when its actor stops.</summary>
-    public void Arm(Relay relay)
-    {
-        if (relay.IsArmed)
-            return;
-        relay.Arm();
-        _relays.Enqueue(relay);
-    }
-
     /// <summary>Moves the shards away while all regions still run, until each entity has got its stop message.</summary>
     private async Task MoveShardsAsync(long _)
     {
-        var leave = new ShardsLeave(context.Now);
+        var (start, progressAt, unmoved) = (context.Now.Value, context.Now.Value, 0);
         Volatile.Write(ref _deadline, RegionTime > 0 ? context.Now.Value + RegionTime : long.MaxValue);
         var regions = context.Gates<RegionGate>().ToList();
+        _regionRoles = [.. regions.Where(region => region.ShardActors.Any()).Select(region => region.Relay.Role)];
         if (!Members.Cluster.IsTerminated && (Members.IsUp || Members.HasLeft))
         {
             regions.ForEach(region => Arm(region.Relay));
             context.Gates<ProxyGate>().ToList().ForEach(proxy => Arm(proxy.Relay));
-
-            // Shards without a next node finish their backlog together, while they can still send to each other.
-            var last = regions.Where(region => !Members.Others(region.Relay.Role).Any());
-            var drain = new ActorDrain<IActorRef>(ActorInternals.ChildrenOf, ActorInternals.LoadOf, context.Now);
-            await UntilAsync(() => IsLate() || drain.Poll(
-                last.SelectMany(region => region.ShardActors).SelectMany(ActorInternals.ChildrenOf), kept: 0, context.Now));
+            await UntilAsync(() => Roles.Count() < 2 || Neighbours.HaveAnswered, Neighbours.Interval);
 
             // An entity may need the singleton to finish.
-            _hasBegun = true;
-            await UntilAsync(() => IsLate() || !context.IsProxyHolding || !Members.IsUp || !Neighbours.AnyStays());
-            leave.OnProgress(context.Now);
-            regions.ForEach(region => region.MoveShards());
-            await UntilAsync(() => IsLate() || !Neighbours.AnyStays() || regions.TrueForAll(region => region.HasMovedShards));
+            await UntilAsync(() => IsLate() || !context.IsProxyHolding || !Members.IsUp || !MayFinishWork);
+            progressAt = context.Now.Value;
+            var (moving, last) = (regions.FindAll(HasSuccessor), regions.FindAll(region => !HasSuccessor(region)));
+            moving.ForEach(region => region.MoveShards());
+            await UntilAsync(() => IsLate() || moving.TrueForAll(region => region.HasMovedShards || !HasSuccessor(region)));
+
+            // Actors without a successor have run so far. They finish together, while they can still send to each other.
+            var drain = ActorInternals.Drain(context.Now);
+            await UntilAsync(() => !Members.IsUp || !MayFinishWork || Roles.All(Neighbours.AnyStays)
+                || drain.IsOver(last.Select(region => region.Self).Concat(OwnSingletons), context.Now));
+            last.ForEach(region => region.MoveShards());
         }
         _hasMovedShards = true;
 
-        bool IsLate() =>
-            leave.IsLate(new(context.Drained, context.IsDraining, Members.IsUp, Members.AreAllReachable), context.Now);
+        bool HasSuccessor(RegionGate region) => Neighbours.AnyStays(region.Relay.Role);
+
+        // Each region must agree to a move, so all members must be reachable.
+        bool IsLate()
+        {
+            var (now, left) = (context.Now.Value, regions.Sum(region => region.Unmoved.Count()));
+            if (left != unmoved || context.IsDraining)
+                (progressAt, unmoved) = (now, left);
+            return !Budget.AllowsWork || (!Members.IsUp && now - start >= ShortLimit)
+                || now - progressAt >= (Members.AreAllReachable ? MovePatience : ShortLimit);
+        }
     }
 
     /// <summary>
@@ -118,14 +145,12 @@ internal sealed class Departure(HandOffContext context)
     private async Task DrainSingletonsAsync(long _)
     {
         _hasStoppedRegions = true;
-        var singletons = context.Singletons;
-        var moving = singletons.Managers.Where(manager => Neighbours.AnyStays(manager.Role));
+        var moving = context.Singletons.Managers.Where(manager => Neighbours.AnyStays(manager.Role));
 
         // A singleton moves to the next oldest node. If that one leaves meanwhile, Akka waits for the margin.
-        await WhileUpAsync(
-            () => !moving.Any(manager => manager.Singleton is null && IsOnItsWay(manager.Role)), PredecessorLimit);
+        await WhileUpAsync(() => !moving.Any(manager => manager.Singleton is null && IsOnItsWay(manager.Role)), MovePatience);
         moving = moving.Where(manager => manager.Singleton is not null);
-        await WhileUpAsync(() => !moving.Any() || !context.Gates<CoordinatorGate>().Any(gate => gate.IsBusy), MovesLimit);
+        await WhileUpAsync(() => !moving.Any() || !context.Gates<CoordinatorGate>().Any(gate => gate.IsBusy), MovePatience);
         if (moving.Any() && Members is { IsUp: true, IsStuck: false })
             await HoldProxiesAsync(moving).ConfigureAwait(false);
         _isReadyToExit = true;
@@ -138,30 +163,21 @@ internal sealed class Departure(HandOffContext context)
         var holds = Members.Cluster.State.Members.Where(member => member.Status != MemberStatus.Down)
             .Select(member => (member.Address, Answer: Neighbours.Ask(member.Address, NodeGate.Hold))).ToArray();
         var silent = holds.Where(hold => !hold.Answer.IsCompleted && Members.Find(hold.Address) is not null);
-        var own = moving.Where(manager => !manager.IsOfCoordinator).Select(manager => manager.Singleton).OfType<IActorRef>();
-        var awaits = new LongAwaits<IActorRef>(ActorInternals.LoadOf);
-        var isFenced = await WhileUpAsync(() => !silent.Any() || !moving.Any() || IsBlocked(), SingletonLimit);
 
-        // As one family, because they may give each other work.
-        var all = ActorRefs.Nobody;
-        var drain = new ActorDrain<IActorRef>(
-            actor => actor == all ? own : ActorInternals.ChildrenOf(actor), ActorInternals.LoadOf, context.Now);
-        await WhileUpAsync(
-            () => IsBlocked() || drain.Poll([all], kept: 0, context.Now), start + SingletonLimit - context.Now.Value);
-        foreach (var singleton in own)
-        {
-            if (drain.Busy.Count > 0 && ActorInternals.HasWorkOutsideMailbox(singleton))
-                Report(HandOffWait.Drain, singleton, "hasn't finished its messages");
-            else if (!isFenced)
-                Report(HandOffWait.Fence, singleton, $"{silent.FirstOrDefault().Address} hasn't confirmed its last messages");
-        }
+        // As one family, because they may give each other work. A handler may await a message that a proxy holds, so only those
+        // get patience whose work a stop message could overtake.
+        var drain = ActorInternals.Drain(context.Now);
+        drain.NeedsPatience = actor => !OwnSingletons.Contains(actor) || ActorInternals.CanBeOvertaken(actor);
 
-        // The answer may depend on a message that a proxy holds. A stop message waits for the handler and the mailbox anyway.
-        bool IsBlocked() => awaits.Any(own, context.Now) && !own.Any(ActorInternals.HasWorkOutsideMailbox);
-
-        void Report(HandOffWait wait, IActorRef singleton, string problem) =>
-            context.OnTimeout(
-                wait, singleton.Path.Parent, null, $"The singleton must move, but {problem}", context.Now.Value - start);
+        // The proxies' questions wait in the mailbox of a singleton that is stuck.
+        var isOver = await WhileUpAsync(
+            () => !moving.Any() || (drain.IsOver(OwnSingletons, context.Now)
+                ? !silent.Any() || OwnSingletons.Any(one => ActorInternals.LoadOf(one) is { IsRunning: true, Queued: > 0 })
+                : !silent.Any() && !MayFinishWork),
+            SingletonLimit);
+        var problem = $"The singleton must move, but {silent.FirstOrDefault().Address} hasn't confirmed its last messages";
+        foreach (var manager in context.Singletons.Own.Intersect(moving).Where(_ => !isOver && silent.Any()))
+            context.Report(HandOffWait.Fence, manager.Actor.Path, shard: null, problem, context.Now.Value - start);
     }
 
     /// <summary>Whether an older node is handing over the singletons of a role, or this node is about to start them.</summary>
@@ -173,12 +189,15 @@ internal sealed class Departure(HandOffContext context)
             || (older.Count > 0 && older.TrueForAll(member => member.Status is MemberStatus.Leaving or MemberStatus.Exiting));
     }
 
-    /// <summary>Spreads the news while proxies wait for it, and lets this node's proxies find the next singleton.</summary>
+    /// <summary>
+    /// Spreads the news while proxies wait for it, and lets this node's proxies find the next singleton. The other actors keep
+    /// the time that Akka's slower gossip would have given them.
+    /// </summary>
     private async Task ExitAsync(long limit)
     {
         var start = context.Now.Value;
         var gossipAt = start;
-        await context.UntilAsync(
+        await Budget.UntilAsync(
             () =>
             {
                 if (!Members.MayWait || !Members.AreAllReachable || !Neighbours.AnyStays())
@@ -189,16 +208,15 @@ internal sealed class Departure(HandOffContext context)
                     gossipAt = now + GossipInterval + ((now - start) / 4);
                     Members.Gossip();
                 }
-                return isExiting && !context.IsProxyHolding;
+                return isExiting && !context.IsProxyHolding && (now >= Members.UnhurriedExit || !Budget.AllowsWork);
             },
-            Math.Min(limit, ExitLimit)).ConfigureAwait(false);
+            limit).ConfigureAwait(false);
     }
 
-    private async Task SettleRelaysAsync(long _)
+    private async Task SettleRelaysAsync(long limit)
     {
         // This node may be removed by now, so actors that haven't stopped must end at once.
-        await context.UntilAsync(() => context.HostsActors || _relays.All(relay => relay.IsSettled), RelayLimit)
-            .ConfigureAwait(false);
+        await Budget.UntilAsync(() => context.HostsActors || _relays.All(one => one.IsSettled), limit).ConfigureAwait(false);
         _relays.ToList().ForEach(relay => relay.Finish());
     }
 
@@ -206,8 +224,8 @@ internal sealed class Departure(HandOffContext context)
     private ConfiguredTaskAwaitable<bool> WhileUpAsync(Func<bool> isOver, long limit) =>
         UntilAsync(() => !Members.IsUp || Members.IsStuck || isOver(), limit);
 
-    private ConfiguredTaskAwaitable<bool> UntilAsync(Func<bool> isOver, long limit = ShardsLeave.Limit) =>
-        context.UntilAsync(
+    private ConfiguredTaskAwaitable<bool> UntilAsync(Func<bool> isOver, long limit = long.MaxValue) =>
+        Budget.UntilAsync(
             () =>
             {
                 if (!Members.MayWait)

@@ -11,17 +11,12 @@ internal sealed class LocalSingletons
 
     public IEnumerable<Manager> Running => Managers.Where(manager => manager.Singleton is not null);
 
-    /// <summary>Whether a singleton or one of its descendants runs on this thread.</summary>
-    public bool IsCalling
-    {
-        get
-        {
-            var path = InternalCurrentActorCellKeeper.Current?.Self.Path.Parent;
-            while (path is not null && !Managers.Any(manager => manager.Actor.Path.Equals(path)))
-                path = path.Parent;
-            return path is not null;
-        }
-    }
+    /// <summary>The running singletons of the application.</summary>
+    public IEnumerable<Manager> Own => Running.Where(manager => MailboxGate.Of(manager.Parent) is null);
+
+    /// <summary>The manager of a singleton, or of one of its descendants; otherwise null.</summary>
+    public IActorRef? ManagerOf(IActorRef? actor) =>
+        ActorInternals.AncestorsOf(actor).FirstOrDefault(ancestor => Managers.Any(manager => manager.Actor.Equals(ancestor)));
 
     /// <summary>A manager is being created.</summary>
     public void Add(IInternalActorRef parent, string name, string? role) => ImmutableInterlocked.Update(
@@ -34,8 +29,6 @@ internal sealed class LocalSingletons
 
         /// <summary>Null if it doesn't run here.</summary>
         public IActorRef? Singleton => ActorInternals.ChildrenOf(Actor).FirstOrDefault(HandOffInternals.IsSingleton);
-
-        public bool IsOfCoordinator => MailboxGate.Of(Parent) is not null;
 
         // Its name is reserved while it is being created.
         public bool HasStopped =>

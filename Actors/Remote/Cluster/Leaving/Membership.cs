@@ -1,3 +1,4 @@
+using ActorUdp.Protocol;
 using Akka.Cluster;
 
 namespace ActorUdp.Remote;
@@ -6,6 +7,7 @@ namespace ActorUdp.Remote;
 internal sealed class Membership(UdpRemoting remoting)
 {
     private volatile Member[] _last = [];
+    private long _unhurriedExit = long.MinValue;
 
     public Cluster Cluster => field ??= Cluster.Get(remoting.System);
 
@@ -28,6 +30,9 @@ internal sealed class Membership(UdpRemoting remoting)
     /// as soon as it is unreachable.
     /// </summary>
     public bool MayWait => IsUp || (!Cluster.IsTerminated && HasLeft && AreAllReachable);
+
+    /// <summary>When this node would have exited without <see cref="Gossip"/>, in nanoseconds. It is an estimate.</summary>
+    public long UnhurriedExit => Volatile.Read(ref _unhurriedExit);
 
     /// <summary>The other members that haven't left, the oldest first. After this node's exit: the last known ones.</summary>
     /// <param name="role">Null or empty: any.</param>
@@ -55,6 +60,11 @@ internal sealed class Membership(UdpRemoting remoting)
     public void Gossip()
     {
         var state = Cluster.State;
+
+        // Each round of Akka's gossip doubles the members that know. Then the leader must take its turn.
+        var rounds = Math.Ceiling(Math.Log2(Math.Max(state.Members.Count, 1)));
+        var time = MonotonicNanos.ToNanos((rounds * Cluster.Settings.GossipInterval) + Cluster.Settings.LeaderActionsInterval);
+        Interlocked.CompareExchange(ref _unhurriedExit, remoting.Core.Clock.Now.Value + time, long.MinValue);
         var daemon = remoting.System.ActorSelection(FailoverInternals.ClusterDaemon);
         foreach (var other in state.Members.Select(member => member.Address).Where(other => other != Cluster.SelfAddress))
         {

@@ -10,10 +10,12 @@ namespace ActorUdp.Remote;
 /// </summary>
 internal sealed class Neighbours(HandOffContext context)
 {
-    private const long Interval = 250 * MonotonicNanos.PerMillisecond;
+    public const long Interval = 250 * MonotonicNanos.PerMillisecond;
 
     private readonly ConcurrentDictionary<Member, Task<object>> _answers = [];
     private long _askAt = long.MinValue;
+
+    public bool HaveAnswered => _answers.Values.All(answer => answer.IsCompleted);
 
     /// <summary>Whether a member hasn't said that it leaves.</summary>
     public bool Stays(Member member) => _answers.GetValueOrDefault(member) is not

@@ -113,7 +113,7 @@ internal sealed class ProxyGate(HandOffContext context, IActorRef proxy, Relay r
 
         // After Cluster.Leave, the shutdown only begins when all members know. Until then, their proxies wait.
         if (_isHolding && now.Value >= _gossipAt && host == members.Cluster.SelfAddress
-            && !Context.Singletons.Running.Any(one => one.Singleton is { } own && ActorInternals.HasWorkOutsideMailbox(own)))
+            && !Context.Singletons.Running.Any(one => ActorInternals.HasWorkOutsideMailbox(one.Singleton)))
         {
             _gossipAt = now.Value + GossipInterval;
             members.Gossip();

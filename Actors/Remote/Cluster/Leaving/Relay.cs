@@ -54,8 +54,8 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
         }
     }
 
-    /// <summary>The node leaves in an orderly way.</summary>
-    public void Arm() => _isArmed = true;
+    /// <summary>The node leaves in an orderly way. Returns false if that was known.</summary>
+    public bool TryArm() => !Interlocked.Exchange(ref _isArmed, true);
 
     /// <summary>Answers the search of another relay. Returns false for any other message.</summary>
     public bool TryAnswer(in Envelope envelope)
@@ -70,7 +70,8 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
     /// <summary>A message for the actor, once this is armed.</summary>
     public void Tell(object message, IActorRef? sender)
     {
-        var isOfSingleton = !_isRegion && !_context.Departure.IsReadyToExit && _context.Singletons.IsCalling;
+        var isOfSingleton = !_isRegion && !_context.Departure.IsReadyToExit
+            && _context.Singletons.ManagerOf(InternalCurrentActorCellKeeper.Current?.Self) is not null;
         lock (_lock)
         {
             if (HandOffInternals.OfApplication(message) is not { } content)

@@ -9,44 +9,30 @@ namespace ActorUdp.Remote;
 /// </summary>
 internal sealed class ReplicatorExit(HandOffContext context)
 {
-    private const long Limit = 4 * MonotonicNanos.PerSecond;
     private const long SettleTime = 100 * MonotonicNanos.PerMillisecond;
 
-    private int _isStarted;
-    private volatile bool _remembersEntities;
-    private volatile bool _lingers;
+    private volatile bool _remembersEntities, _lingers;
 
     private Cluster Cluster => context.Membership.Cluster;
-
-    /// <summary>Returns the gate for a replicator of Akka's sharding.</summary>
-    public MailboxGate NewGate(IActorRef replicator)
-    {
-        if (Interlocked.Exchange(ref _isStarted, 1) == 0)
-        {
-            context.Departure.AddTask(CoordinatedShutdown.PhaseClusterExiting, WaitUntilSeenAsync);
-            context.Departure.AddTask(CoordinatedShutdown.PhaseClusterShutdown, LingerAsync);
-        }
-        return new ReplicatorGate(context, replicator, this);
-    }
 
     /// <summary>A region stores its remembered entities with the replicators.</summary>
     public void OnRemembersEntities() => _remembersEntities = true;
 
     /// <summary>A coordinator leaves this node out of its writes when its own node has seen that this one exits.</summary>
-    private async Task WaitUntilSeenAsync(long limit)
+    public async Task WaitUntilSeenAsync(long limit)
     {
         _lingers = _remembersEntities;
 
         // A little longer, because the view of the cluster changes in steps, and for the writes that have just begun.
         var unseenAt = context.Now.Value;
-        await context.UntilAsync(
+        await context.Budget.UntilAsync(
             () =>
             {
                 if (Cluster.SelfMember.Status != MemberStatus.Exiting || !Others().All(Cluster.State.SeenBy.Contains))
                     unseenAt = context.Now.Value;
                 return !Others().Any() || context.Now.Value - unseenAt >= SettleTime;
             },
-            Math.Min(limit, 2 * Limit)).ConfigureAwait(false);
+            limit).ConfigureAwait(false);
         _lingers &= Others().Any();
     }
 
@@ -54,28 +40,27 @@ internal sealed class ReplicatorExit(HandOffContext context)
     /// The stores of remembered entities count on this node until they have seen its removal. It can't know when that is, because
     /// it has left the cluster. So it waits for the leader's next turn and three rounds of gossip.
     /// </summary>
-    private async Task LingerAsync(long limit)
+    public async Task LingerAsync(long limit)
     {
         var wait = MonotonicNanos.ToNanos(Cluster.Settings.LeaderActionsInterval + (3 * Cluster.Settings.GossipInterval));
 
         // Actors that haven't stopped must end at once, because the margin runs from the removal.
-        await context.UntilAsync(() => !_lingers || context.HostsActors, Math.Min(wait, Math.Min(limit, Limit)))
-            .ConfigureAwait(false);
+        await context.Budget.UntilAsync(() => !_lingers || context.HostsActors, Math.Min(wait, limit)).ConfigureAwait(false);
         _lingers = false;
     }
 
-    /// <summary>The members that stay; none unless this node leaves a cluster whose members are all reachable.</summary>
+    /// <summary>The members that stay; none unless this node has a replicator, and all members are reachable.</summary>
     /// <remarks>Akka's view may still say that this node is Up.</remarks>
     private IEnumerable<Address> Others() =>
         context.Membership is { MayWait: true, AreAllReachable: true } members && context.Departure.Neighbours.AnyStays()
+            && context.Gates<Gate>().Any()
             ? members.Others().Where(member => member.Status == MemberStatus.Up).Select(member => member.Address)
             : [];
 
     /// <summary>
     /// When the cluster ends, Akka tells its subscribers that all members were removed. That would stop the replicator.
     /// </summary>
-    private sealed class ReplicatorGate(HandOffContext context, IActorRef replicator, ReplicatorExit exit) : MailboxGate(
-        context, replicator)
+    public sealed class Gate(HandOffContext context, IActorRef replicator, ReplicatorExit exit) : MailboxGate(context, replicator)
     {
         private readonly List<Envelope> _removals = [];
 

@@ -1,0 +1,203 @@
+using System.Collections.Concurrent;
+using ActorUdp.Specs.TestKit.Failover;
+using Akka;
+using Akka.Cluster;
+using Akka.Cluster.Sharding;
+using Akka.Cluster.Tools.Singleton;
+
+namespace ActorUdp.Specs.TestKit.Deployments;
+
+/// <summary>Runs the deployment of an <see cref="Application"/> in virtual time, and keeps what has happened.</summary>
+internal sealed class ApplicationRun
+{
+    private static readonly TimeSpan _limit = TimeSpan.FromMinutes(5);
+
+    // ActorUdp's phases of a shutdown, each with the next one.
+    private static readonly (string Own, string Next)[] _phases =
+    [
+        ("actor-udp-shards", CoordinatedShutdown.PhaseClusterShardingShutdownRegion),
+        ("actor-udp-singletons", CoordinatedShutdown.PhaseClusterLeave),
+        ("actor-udp-relays", CoordinatedShutdown.PhaseActorSystemTerminate),
+    ];
+
+    private readonly Application _application;
+    private readonly SimulatedNetwork _network;
+    private readonly Database _database = new();
+    private readonly Lives _lives;
+    private readonly ConcurrentQueue<(Order Order, int Stage, OrderStep Step)> _steps = [];
+    private readonly ConcurrentDictionary<(int Node, int Stage), IActorRef> _entrances = [];
+    private readonly ConcurrentDictionary<(int Node, string Phase), TimeSpan> _begun = [];
+    private readonly ConcurrentQueue<string> _warnings = [];
+
+    private ApplicationRun(Application application, SimulatedNetwork network) =>
+        (_application, _network, _lives) = (application, network, new(network));
+
+    /// <summary>The warnings about losses.</summary>
+    public string[] Warnings { get; private set; } = [];
+
+    public Duplicate[] Duplicates => _lives.Duplicates;
+
+    /// <summary>The seconds until the last leaving node has ended.</summary>
+    public double Duration { get; private set; }
+
+    /// <summary>The orders that haven't passed the last stage.</summary>
+    public int Unfinished => (_application.Orders * _application.Entities) - Finished;
+
+    /// <summary>The unfinished orders that the first stage has accepted.</summary>
+    public int HalfDone => Count(0, OrderStep.Accepted) - Finished;
+
+    public bool HasRepeated =>
+        _steps.Where(step => step.Step == OrderStep.Passed).CountBy(step => step).Any(step => step.Value > 1);
+
+    /// <summary>The stages that have lost an order which was waiting in a mailbox, a stash or a write.</summary>
+    public IEnumerable<string> LosingStages => _steps.GroupBy(step => (step.Order, step.Stage))
+        .Where(order => order.Last().Step is OrderStep.Received or OrderStep.Accepted)
+        .Select(order => NameOf(order.Key.Stage)).Distinct();
+
+    private int Finished => Count(_application.Stages.Length - 1, OrderStep.Passed);
+
+    public static async Task<ApplicationRun> Of(Application application, int seed = 1, bool isOn = true)
+    {
+        await using var network = new SimulatedNetwork(seed, SimulatedTime.Virtual, TimeSpan.FromMinutes(2));
+        var run = new ApplicationRun(application, network);
+        await run.Deploy($"lossless-hand-off = {(isOn ? "on" : "off")}, grace-period = {application.GracePeriod} s");
+        return run;
+    }
+
+    /// <summary>The most seconds that a leaving node has spent in the first of ActorUdp's phases.</summary>
+    public double Waited(int phases = 3) => _application.Leaving.Max(node => _phases.Take(phases).Sum(phase =>
+        _begun.TryGetValue((node, phase.Own), out var start) ? (_begun[(node, phase.Next)] - start).TotalSeconds : 0));
+
+    private static string NameOf(int stage) => $"stage{stage}";
+
+    private int Count(int stage, OrderStep step) => _steps.Count(one => one.Stage == stage && one.Step == step);
+
+    private async Task Deploy(string settings)
+    {
+        var application = _application;
+        _database.Delay = TimeSpan.FromMilliseconds(application.Write);
+        List<SimulatedNode> nodes = [];
+        for (var index = 0; index < application.Nodes.Length; index++)
+        {
+            nodes.Add(StartNode(index, settings));
+            var cluster = Cluster.Get(nodes[^1].System);
+            cluster.Join(Cluster.Get(nodes[0].System).SelfAddress);
+            await _network.Until(() => cluster.SelfMember.Status == MemberStatus.Up, _limit);
+        }
+        await _network.Advance(TimeSpan.FromSeconds(3));
+
+        // Through each node, so that all know where the first stage is.
+        int[] senders = [.. _entrances.Keys.Select(entrance => entrance.Node).Distinct().Order()];
+        await _network.AtOnce(() => Array.ForEach(senders, sender => Send(sender, -1 - sender)));
+        await _network.Until(() => Finished == senders.Length * application.Entities, _limit);
+        await _network.Advance(TimeSpan.FromSeconds(1));
+        _steps.Clear();
+
+        await _network.AtOnce(() =>
+        {
+            for (var number = 0; number < application.Orders; number++)
+                Send(senders[number % senders.Length], number);
+        });
+        await _network.Advance(TimeSpan.FromMilliseconds(application.Lead));
+        var start = _network.Elapsed;
+        _network.Alone(() => Array.ForEach(application.Leaving, index => Leave(index, nodes[index].System)));
+        await _network.Until(() => application.Leaving.All(index => !nodes[index].IsRunning), _limit);
+        Duration = (_network.Elapsed - start).TotalSeconds;
+
+        // Until nothing has happened for longer than Akka needs to repeat a request.
+        for (var seen = -1; Unfinished > 0 && seen != _steps.Count;)
+        {
+            seen = _steps.Count;
+            await _network.Advance(TimeSpan.FromSeconds(application.IsGuaranteed ? 30 : 6));
+        }
+        Warnings = [.. _warnings.Where(line => line.Contains("may be lost", StringComparison.Ordinal))];
+    }
+
+    private void Send(int node, int number)
+    {
+        for (var entity = 0; entity < _application.Entities; entity++)
+            _entrances[(node, 0)].Tell(new Order($"{entity}", number), ActorRefs.NoSender);
+    }
+
+    private void Leave(int node, ActorSystem system)
+    {
+        var shutdown = CoordinatedShutdown.Get(system);
+        var hasPhases = system.Settings.Config.GetBoolean("actor-udp.lossless-hand-off") && _application.Nodes[node] != "";
+        foreach (var phase in _phases.Where(_ => hasPhases).SelectMany(phase => (string[])[phase.Own, phase.Next]))
+        {
+            shutdown.AddTask(phase, "note", () =>
+            {
+                _begun[(node, phase)] = _network.Elapsed;
+                return Task.FromResult(Done.Instance);
+            });
+        }
+        _ = shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance);
+    }
+
+    private SimulatedNode StartNode(int index, string settings)
+    {
+        var roles = _application.Nodes[index];
+        var node = _network.CreateNode($"n{index}", $$"""
+            akka { actor.provider = cluster, loggers = [], log-dead-letters = off }
+            akka.cluster.roles = [{{string.Join(',', roles.ToCharArray())}}]
+            akka.cluster.sharding { state-store-mode = ddata, passivate-idle-entity-after = off, rebalance-interval = 1 h }
+            akka.cluster.sharding.distributed-data.durable.keys = []
+            {{AkkasTimes.Settings}}
+            {{Database.Settings}}
+            actor-udp { {{settings}} }
+            """);
+        _database.Attach(node.System);
+        node.System.EventStream.Subscribe(new Listener(_warnings, node), typeof(Warning));
+        for (var stage = 0; stage < _application.Stages.Length && roles != ""; stage++)
+            _entrances[(index, stage)] = StartStage(index, node, stage);
+        return node;
+    }
+
+    private IActorRef StartStage(int index, SimulatedNode node, int number)
+    {
+        var (stage, name, system) = (_application.Stages[number], NameOf(number), node.System);
+        var hosts = _application.Nodes[index].Contains(stage.Role, StringComparison.Ordinal);
+        var sharding = ClusterSharding.Get(system);
+        if (!stage.IsSingleton)
+        {
+            var extractor = HashCodeMessageExtractor.Create(10, message => (message as Order)?.Entity);
+            var options = ClusterShardingSettings.Create(system).WithRole(stage.Role);
+            var placement = _application.IsOnOldest ? new Placement("a") : sharding.DefaultShardAllocationStrategy(options);
+            return hosts
+                ? sharding.Start(name, PropsOf, options, extractor, placement, PoisonPill.Instance)
+                : sharding.StartProxy(name, stage.Role, extractor);
+        }
+        var settings = ClusterSingletonManagerSettings.Create(system).WithRole(stage.Role);
+        if (hosts)
+            system.ActorOf(ClusterSingletonManager.Props(PropsOf("singleton"), settings), name);
+        return system.ActorOf(
+            ClusterSingletonProxy.Props($"/user/{name}", ClusterSingletonProxySettings.Create(system).WithRole(stage.Role)),
+            $"proxy{number}");
+
+        Props PropsOf(string id) => stage.PropsOf(new(OnStep, starts => OnLife($"{name}/{id}", starts), _network.Clock));
+
+        void OnLife(string id, bool starts) =>
+            (starts ? (Action<string, SimulatedNode>)_lives.OnStarted : _lives.OnStopped)(id, node);
+
+        void OnStep(Order order, OrderStep step)
+        {
+            // The await of an actor that has stopped may still end.
+            if (!node.IsRunning)
+                return;
+            _steps.Enqueue((order, number, step));
+            if (step == OrderStep.Passed)
+                _entrances.GetValueOrDefault((index, number + 1))?.Tell(order, ActorRefs.NoSender);
+        }
+    }
+
+    /// <summary>Not an actor, because that would stop before the last warnings.</summary>
+    private sealed class Listener(ConcurrentQueue<string> lines, SimulatedNode node) : MinimalActorRef
+    {
+        public override IActorRefProvider Provider { get; } = ((ExtendedActorSystem)node.System).Provider;
+
+        public override ActorPath Path => field ??= Provider.TempPath();
+
+        protected override void TellInternal(object message, IActorRef sender) =>
+            lines.Enqueue($"{node.Name}: {((LogEvent)message).Message}");
+    }
+}

@@ -1,0 +1,98 @@
+using ActorUdp.Remote;
+
+namespace ActorUdp.Specs.TestKit.Deployments;
+
+/// <summary>What a leaving node waits for, and for how long. The node with index 0 is the oldest one.</summary>
+public sealed class ApplicationsSpec
+{
+    private static readonly Stage _stored = new("x") { IsPersistent = true };
+
+    [Fact]
+    public async Task A_slower_child_finishes_the_orders_of_its_entity() =>
+        IsFlawless(await ApplicationRun.Of(new(["x", "x"], [0], _stored with { Child = 130 })));
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_entity_under_a_supervisor_finishes_before_it_passivates(bool isPersistent)
+    {
+        var stage = new Stage("x") { IsPersistent = isPersistent, Await = 700, IsSupervised = true, Passivates = true };
+
+        IsFlawless(await ApplicationRun.Of(new(["x", "x"], [0], stage) { Orders = 6 }));
+    }
+
+    [Fact]
+    public async Task A_child_in_a_long_await_costs_half_a_second_for_the_shards_and_for_the_singleton()
+    {
+        var polls = new Stage("x") { Loop = 60_000 };
+
+        var run = await ApplicationRun.Of(new(["x", "x"], [0], polls, polls with { IsSingleton = true }));
+
+        IsFlawless(run);
+        Assert.InRange(run.Waited(phases: 2), 1, 1.3);
+    }
+
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData("", "x", "x")]
+    [InlineData("x")]
+    public async Task Without_a_successor_no_order_is_begun_and_the_entity_is_named(params string[] nodes)
+    {
+        int[] workers = [.. Enumerable.Range(0, nodes.Length).Where(node => nodes[node] != "")];
+
+        var run = await ApplicationRun.Of(new(nodes, workers, _stored, _stored));
+
+        Assert.InRange(run.HalfDone, 0, 1);
+        Assert.Single(run.Warnings, line => line.Contains("/stage0/", StringComparison.Ordinal)
+            && line.Contains("before it had finished (unread messages: 18, open writes: 1)", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Actors_without_a_successor_run_until_the_others_have_finished(bool isSingleton) =>
+        IsFlawless(await ApplicationRun.Of(
+            new(["xy", "x"], [0], _stored, new("y") { Await = 50, Child = 200, IsSingleton = isSingleton }) { Orders = 8 }));
+
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData(10)]
+    [InlineData(90)]
+    public async Task The_grace_period_decides_whether_a_long_backlog_is_finished(int seconds)
+    {
+        var run = await ApplicationRun.Of(new(["x", "x"], [0], _stored) { Orders = 150, GracePeriod = seconds });
+
+        Assert.InRange(run.Waited(), 2, seconds / 3.0);
+        if (seconds == 90)
+            IsFlawless(run);
+        else
+            Assert.Contains("actor-udp.grace-period = 10 s", Assert.Single(run.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task A_node_whose_singleton_moves_quickly_ends_no_sooner_than_with_Akka_alone()
+    {
+        var application = new Application(["x", "x", "x", "x", "x"], [0], new Stage("x") { IsSingleton = true });
+
+        var (on, off) = (await ApplicationRun.Of(application), await ApplicationRun.Of(application, isOn: false));
+
+        Assert.InRange(on.Duration, off.Duration, 5);
+    }
+
+    [Theory]
+    [InlineData("", true, true)]
+    [InlineData("", false, false)]
+    [InlineData("actor-udp.grace-period = 90 s", true, false)]
+    public void Only_a_node_in_a_container_without_the_setting_names_the_usual_grace_periods(
+        string settings, bool isInContainer, bool names) =>
+        Assert.Equal(names, GracePeriodNote.For(settings, isInContainer)?.Contains("Docker", StringComparison.Ordinal) == true);
+
+    private static void IsFlawless(ApplicationRun run)
+    {
+        Assert.Empty(run.Warnings);
+        Assert.Equal((0, false), (run.Unfinished, run.HasRepeated));
+        Assert.Empty(run.Duplicates);
+    }
+}
