@@ -1,3 +1,4 @@
+using System.Text;
 using ActorUdp.Protocol.Wire;
 using Google.Protobuf;
 
@@ -6,6 +7,9 @@ namespace ActorUdp.Remote;
 /// <summary>What ActorUdp knows of the payloads of Akka's TCP frames. They are a part of Akka's wire format.</summary>
 internal static class PduInternals
 {
+    private const uint Instruction = 0x12, Command = 0x08, Handshake = 0x12, Origin = 0x0A;
+    private const uint SystemName = 0x0A, Host = 0x12, Port = 0x18, Protocol = 0x22;
+
     public static ReadOnlySpan<byte> Disassociate => [0x12, 2, 8, 2];
 
     /// <summary>As a first frame, Akka answers it with <see cref="Disassociate"/>.</summary>
@@ -14,20 +18,38 @@ internal static class PduInternals
     /// <summary><see cref="Disassociate"/> with the text "TLS" in field 15, which Akka skips.</summary>
     public static ReadOnlySpan<byte> TlsRequired => [0x12, 2, 8, 2, 0x7A, 3, 0x54, 0x4C, 0x53];
 
+    /// <summary>The sender has shut down. Akka then ends the connection without a warning.</summary>
+    public static ReadOnlySpan<byte> ShuttingDown => [0x12, 2, 8, 4];
+
+    /// <summary>The first frame of a dialer. Akka answers it with the same frame for its own address.</summary>
+    public static byte[] Associate(Address origin)
+    {
+        byte[] address =
+        [
+            .. Field(SystemName, Encoding.ASCII.GetBytes(origin.System)), .. Field(Host, Encoding.ASCII.GetBytes(origin.Host!)),
+            (byte)Port, checked((byte)(sbyte)origin.Port!), .. Field(Protocol, Encoding.ASCII.GetBytes(origin.Protocol)),
+        ];
+        return Field(Instruction, [(byte)Command, 1, .. Field(Handshake, Field(Origin, address))]);
+
+        static byte[] Field(uint tag, byte[] value) => [(byte)tag, checked((byte)(sbyte)value.Length), .. value];
+    }
+
     /// <summary>Whether <c>transport-class</c> names the transport that uses these frames.</summary>
     public static bool IsDotNetty(string? transport) =>
         transport?.Split(',')[0].Trim() == "Akka.Remote.Transport.DotNetty.TcpTransport";
 
-    /// <summary>The address that a dialer claims in its first frame; null if there is none. Any bytes are allowed.</summary>
-    public static PeerAddress? OriginIn(ByteString payload)
+    /// <summary>The address that a node claims in its first frame; null if there is none. Any bytes are allowed.</summary>
+    public static PeerAddress? OriginIn(ByteString payload) => NodeIn(payload)?.Address;
+
+    /// <summary><see cref="OriginIn"/>, with the actor system.</summary>
+    public static (PeerAddress Address, string System)? NodeIn(ByteString payload)
     {
-        const uint Instruction = 0x12, Handshake = 0x12, Origin = 0x0A, Host = 0x12, Port = 0x18;
         try
         {
             var origin = Part(Part(Part(payload, Instruction), Handshake), Origin);
             return Part(origin, Host) is { Length: <= byte.MaxValue } host && WireText.IsValid(host.Span)
                 && PeerAddress.TryParseReceived($"{host.ToStringUtf8()}:{Find(origin, Port)?.ReadUInt32()}", out var peer)
-                    ? peer
+                    ? (peer, Part(origin, SystemName).ToStringUtf8())
                     : null;
         }
         catch (InvalidProtocolBufferException)

@@ -20,4 +20,7 @@ internal interface IPeerObserver
 
     /// <summary>The TCP port has sent something that only a node sends. Any thread.</summary>
     void OnAnsweredOverTcp();
+
+    /// <summary>The node at the TCP port has named its address and its actor system. Any thread.</summary>
+    void OnNamedOverTcp(PeerAddress own, string system);
 }

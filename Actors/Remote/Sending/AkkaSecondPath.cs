@@ -194,7 +194,10 @@ internal sealed class AkkaSecondPath(
             return default;
         var isOpen = false;
         var result = await PortCheck.RunAsync(remoting, Link.Peer, OnOpen, mismatch, Keep).ConfigureAwait(false);
-        if (result is { TlsProblem: not null, IsNode: true })
+        var named = result.IsPlain && Observer is not null ? await PortCheck.AskForNameAsync(remoting, Peer).ConfigureAwait(false) : null;
+        if (named is var (address, system))
+            Observer?.OnNamedOverTcp(address, system);
+        else if (result is { TlsProblem: not null, IsNode: true })
             Observer?.OnAnsweredOverTcp();
         else if (isOpen)
             Observer?.OnPortOpen();

@@ -13,7 +13,7 @@ internal sealed class SeedRule(bool hasTcp, bool usesTls, long patience)
     private const long Never = long.MinValue;
 
     private (ulong Uid, long At) _life = (0, Never);
-    private ulong _other;
+    private ulong? _other;
     private long? _openSince;
     private bool _hasDialFailed;
     private bool _hasPortFailed;
@@ -26,7 +26,7 @@ internal sealed class SeedRule(bool hasTcp, bool usesTls, long patience)
     public bool Holds => ShowsLife || (usesTls && IsOnlyOpen && !_hasPortFailed);
 
     /// <summary>Whether its port has accepted connections, but nothing has shown who is there. It may be a proxy.</summary>
-    public bool IsOnlyOpen => !_hasAnswered && _life.At == Never && _other == 0 && _openSince is not null;
+    public bool IsOnlyOpen => !_hasAnswered && _life.At == Never && _other is null && _openSince is not null;
 
     /// <summary>A process at the seed node's address has sent something, whether it was accepted or not.</summary>
     /// <param name="uid">The process; 0 if it isn't known.</param>
@@ -40,9 +40,10 @@ internal sealed class SeedRule(bool hasTcp, bool usesTls, long patience)
     }
 
     /// <summary>The address leads to this node, or to another node or system. That is the result of a whole attempt.</summary>
+    /// <param name="uid">The process; 0 if it isn't known.</param>
     public void OnOther(ulong uid)
     {
-        (_other, _hasDialFailed, _hasPortFailed) = (uid, true, true);
+        (_other, _hasDialFailed, _hasPortFailed) = (uid == 0 ? _other ?? 0 : uid, true, true);
         if (_life.Uid == uid)
             _life = (0, Never);
     }

@@ -43,10 +43,18 @@ public sealed class ColdStartSpec : SeedNodesSpec
         }
         foreach (var stranger in (string[])["DotNetty", "another cluster-id"])
         {
-            cases.Add(($"{stranger} in another system", StartKind("plain"), StartKind(stranger, "", "billing").Address.WithSystem("shop")));
-            cases.Add(($"{stranger} with another address", StartKind("plain"), StartKind(stranger).Address.WithHost("localhost")));
+            var (billing, shop) = (StartKind(stranger, "", "billing").Address, StartKind(stranger).Address);
+            foreach (var kind in _kinds)
+            {
+                cases.Add(($"{kind} beside {stranger} in another system", StartKind(kind, Short), billing.WithSystem("shop")));
+                cases.Add(($"{kind} beside {stranger} with another address", StartKind(kind, Short), shop.WithHost("localhost")));
+            }
         }
-        cases.Add(("another system without TLS", StartKind("require", Short), StartKind("plain", "", "billing").Address.WithSystem("shop")));
+        foreach (var dropsUdp in (bool[])[false, true])
+        {
+            var billing = StartKind("plain", NewPath(dropsUdp).Settings, "billing").Address;
+            cases.Add(($"another system without TLS ({dropsUdp})", StartKind("require", Short), billing.WithSystem("shop")));
+        }
 
         await Task.WhenAll(cases.Select(one =>
         {

@@ -116,6 +116,15 @@ internal sealed class WatchedSeed(UdpRemoting remoting, Address address, PeerAdd
             OnLife(0, "responds over TCP");
     }
 
+    void IPeerObserver.OnNamedOverTcp(PeerAddress own, string system)
+    {
+        using var locked = _lock.EnterScope();
+        if (own.IsSameAs(name) && system == address.System)
+            OnLife(0, "responds over TCP");
+        else
+            _rule.OnOther(uid: 0);
+    }
+
     private void OnLife(ulong uid, string sign)
     {
         _sign = $"{address} {sign}";
