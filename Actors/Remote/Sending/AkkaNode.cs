@@ -166,6 +166,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
             if (peer.Client is null)
                 Router.Route(peer, now);
             Publish(peer);
+            peer.Report.CheckThrottle();
             if (backlog.Move(link.Route.State))
             {
                 more = true;

@@ -12,11 +12,15 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
     private bool _hasTlsFailed;
     private bool _isQuarantinedThere;
     private bool _isBlocked;
+    private bool _isThrottled;
 
     private Address Address => peer.Address;
 
     // The end of a client says nothing about others with its address.
     private PeerAddress LinkName => peer.Claimant?.Alias ?? peer.Name;
+
+    /// <summary>Describes <see cref="PeerSnapshot.Throttle"/>; null if there is none. Any thread.</summary>
+    public string? ThrottleProblem => peer.Snapshot.Throttle is { } throttle ? ReasonText.OfThrottle(Address.ToString(), throttle) : null;
 
     /// <summary>Why waiting messages are given up.</summary>
     public Rejection WhyGivenUp(AkkaNode node) => true switch
@@ -104,6 +108,15 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
             remoting.Log.Warning(ReasonText.OfTcp(Address.ToString(), Address.Port, hasSmallMtu));
         }
         _isBlocked = !responds;
+    }
+
+    /// <summary>Called in each turn.</summary>
+    public void CheckThrottle()
+    {
+        var isThrottled = peer.Snapshot.Throttle is not null;
+        if (isThrottled && !_isThrottled)
+            remoting.Log.Warning(ThrottleProblem);
+        _isThrottled = isThrottled;
     }
 
     private void PublishQuarantine() =>

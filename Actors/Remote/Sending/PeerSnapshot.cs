@@ -43,6 +43,9 @@ internal sealed record PeerSnapshot
     /// <summary>Whether Akka's own remoting carries the messages.</summary>
     public bool IsPlain => State == RouteState.Plain;
 
+    /// <summary>Set if the path over UDP carries little, and loses much.</summary>
+    public Throttle? Throttle => State == RouteState.Udp ? Link?.Connection.Throttle : null;
+
     /// <summary>The process that gets the messages now; null if that isn't known.</summary>
     public Incarnation? Reader => IsConnected ? Incarnation : null;
 }

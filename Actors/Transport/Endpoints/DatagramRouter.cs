@@ -60,6 +60,8 @@ internal sealed class DatagramRouter(TransportCore core, IDatagramSocket socket,
     public void OnNetworkError(SocketError error)
     {
         core.Counters.NetworkError();
+        if (error == SocketError.MessageSize && !IsSpare)
+            owner?.Post(_ => owner.Connection.OnSizeHint());
         if (error is not (SocketError.ConnectionRefused or SocketError.ConnectionReset))
             return;
         Refused?.TrySetResult();

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using ActorUdp.Configuration;
+using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp;
@@ -85,6 +86,12 @@ internal static class ReasonText
 
     public static string OfBusy(string peers) =>
         $"The processes of {peers} answer, but their actors don't. These nodes are busy. The log says why.";
+
+    /// <summary>Messages to a node wait for a slow path that loses many datagrams.</summary>
+    public static string OfThrottle(string peer, Throttle throttle) => FormattableString.Invariant(
+        $"Messages to {peer} have waited for seconds, while the network has lost {100 * throttle.Loss:0} % of the UDP datagrams, ")
+        + FormattableString.Invariant($"and carried {throttle.Rate / 1_000:0} kB/s. ")
+        + "If it limits UDP, but not TCP, set actor-udp.path = tcp.";
 
     /// <summary>Messages to nodes use TCP.</summary>
     public static string OfTcp(string peers) =>

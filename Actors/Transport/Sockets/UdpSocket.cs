@@ -151,7 +151,7 @@ internal abstract class UdpSocket : IDatagramSocket
 
 /// <summary>
 /// Disables IP fragmentation. Datagrams above the path MTU are then lost or refused (EMSGSIZE), which path MTU discovery needs.
-/// The socket also ignores path MTU information from ICMP, because it can be forged.
+/// The socket also ignores the sizes that ICMP reports, because they can be forged.
 /// </summary>
 internal static class Fragmentation
 {

@@ -36,9 +36,6 @@ internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMa
     /// <summary>The growth with which a flow recovers from heavy random loss (loss-extreme).</summary>
     private const double RecoveryBoost = 1 / 8.0;
 
-    /// <summary>Without a queue, small windows act as if the RTT were at least this long (pol-senders).</summary>
-    private const double PolicedRtt = 20 * MonotonicNanos.PerMillisecond;
-
     /// <summary>On short paths, larger windows grow by a constant for each acknowledged datagram (tcp-lan).</summary>
     private const double ScalableWindow = 32;
 
@@ -52,11 +49,14 @@ internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMa
     private const long ShortPathWindow = 1 << 20;
 
     private readonly QueueBound _queue = new(isSameMachine);
+    private readonly LeastRate _least = new();
     private State _state = new();
     private State? _undo;
+    private State? _beforeDoubt;
     private int _size = datagramSize;
     private long _now;
     private long _limitedAt;
+    private double _limitedBound;
     private long _pausedAt = long.MinValue;
     private bool _isUsed = true;
 
@@ -69,12 +69,14 @@ internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMa
     public long? CatchUp =>
         IsWary ? (long)Math.Min(QueueBound.ShortestRound / 2, WaryBurst * _queue.Round / (_state.Window * _size)) : null;
 
+    public long Slowness => (long)(_least.Period - LeastRate.UsualPeriod);
+
     private long Largest => _queue.IsShort ? Math.Min(maximum, ShortPathWindow) : maximum;
 
     private bool IsWary => !_queue.IsLocal && _now - _state.ReducedAt < WaryTime;
 
     // On a short path, this is less than the minimum window. It then lowers only the pacing rate (pol-senders).
-    private double Least => CongestionWindow.MinimumDatagrams * Math.Min(1, _queue.Round / PolicedRtt);
+    private double Least => CongestionWindow.MinimumDatagrams * Math.Min(1, _queue.Round / _least.Period);
 
     public double PacingRate(RttEstimator rtt)
     {
@@ -85,7 +87,7 @@ internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMa
     public void OnDatagramSize(int size)
     {
         var scale = (double)_size / size;
-        (_size, _undo) = (size, null);
+        (_size, _undo, _beforeDoubt) = (size, null, null);
         _state.Begin(scale * _state.Window, scale * _state.Peak);
     }
 
@@ -95,15 +97,20 @@ internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMa
         if (sample.Now - _queue.HeardAt > Math.Max(Pause, _queue.Slack) && rtt > _queue.Standing + Pause)
             _pausedAt = sample.Now;
         _now = sample.Now;
-        if (_queue.OnAcknowledged(sample) is { } delivered)
+        var isQuiet = sample.SentAt - _limitedAt > RestTime + 4 * Slowness;
+        if (_queue.OnAcknowledged(sample, isQuiet) is { } delivered)
             OnRound(delivered, sample.IsWindowLimited);
         if (_queue.TryEndDip(sample, _state.Window * _size) is var (excess, isShared))
             OnDip(excess / _size, isShared);
         _restart += packets;
-        if (sample.SentAt - _limitedAt > RestTime && _state.Window < CongestionWindow.InitialDatagrams)
+        FitLeast(0, packets);
+        if (isQuiet && _state.Window < CongestionWindow.InitialDatagrams)
             _state.Begin(CongestionWindow.InitialDatagrams, _state.Peak);
+        // The window was found for a shorter round trip, so the search begins again.
+        if (isQuiet && _queue.Standing > _limitedBound && _now - _state.ReducedAt >= QuietTime)
+            _state.Boost = 1;
         if (sample.IsWindowLimited)
-            _limitedAt = _now;
+            (_limitedAt, _limitedBound) = (_now, _queue.Allowed);
         _state.Allowance.OnDelivered(Math.Max(1, packets), sample.Followers, _queue.IsDelayed);
         if (sample.SentAt > _state.ReducedAt && sample.IsWindowLimited && _isUsed && rtt <= _queue.Allowed)
             Grow(packets, sample.Rtt);
@@ -113,6 +120,8 @@ internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMa
     {
         if (packet.SentAt <= _pausedAt || _state.Allowance.Covers(isIsolated && !_queue.IsDelayed))
             return;
+        if (!isIsolated)
+            FitLeast((double)packet.Size / _size, 0);
         if (packet.SentAt > _state.ReducedAt)
         {
             Reduce();
@@ -136,6 +145,20 @@ internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMa
         _undo = null;
     }
 
+    public void OnSizeInDoubt() => _beforeDoubt = _state;
+
+    public void OnBlackHole()
+    {
+        (_undo, _restart) = (_beforeDoubt, double.PositiveInfinity);
+        OnSpuriousCongestion();
+    }
+
+    private void FitLeast(double lost, double delivered)
+    {
+        if (_least.TryLower(lost, delivered, _state.Window / Least, _queue.Round, _now))
+            _state.Begin(Math.Min(_state.Window, Least), peak: 0);
+    }
+
     private void OnRound(long delivered, bool isLimited)
     {
         // A window that is mostly unused must not grow (RFC 9002 section 7.8).
@@ -145,7 +168,7 @@ internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMa
         if (_queue.Standing <= _queue.Allowed)
             _state.Seconds += _queue.Round / MonotonicNanos.PerSecond;
         var isQuiet = _queue.Standing <= _queue.Empty
-            && _now - _state.ReducedAt >= Math.Min(QuietTime, QuietRounds * _queue.Round);
+            && _now - _state.ReducedAt >= Math.Min(QuietTime, QuietRounds * (_queue.Round + Slowness));
         _state.Boost = isQuiet ? Math.Clamp((IsWary ? WaryBoostGain : 2) * _state.Boost, LeastBoost, 1) : 0;
     }
 
@@ -161,8 +184,9 @@ internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMa
     {
         // A round may have several round trips. The rate of a large window must then still grow as fast as that of TCP.
         var (window, part) = (_state.Window, Math.Min(1, (double)rtt.Smoothed / QueueBound.ShortestRound));
-        var stretch = _queue.IsQueued ? 1 : Math.Max(1, PolicedRtt / _queue.Round);
-        var divisor = Math.Max(window * part * part, Math.Min(window * stretch * stretch, ScalableWindow));
+        var stretch = _queue.IsQueued ? 1 : Math.Max(1, _least.Period / _queue.Round);
+        var scalable = ScalableWindow * _least.Period / LeastRate.UsualPeriod;
+        var divisor = Math.Max(window * part * part, Math.Min(window * stretch * stretch, scalable));
         _state.Reno += 3 * (1 - _state.Beta) / (1 + _state.Beta) * packets / divisor;
         var ahead = _queue.Standing / MonotonicNanos.PerSecond;
         var target = CubicFunction.Target(_state.Seconds, ahead, _state.K, _state.Peak, window);

@@ -33,7 +33,7 @@ internal sealed class QueueBound(bool isSameMachine)
 
     private const double None = double.PositiveInfinity;
 
-    private (long At, long Delivered, double Lowest) _round = (0, 0, None);
+    private (long At, long Delivered, double Lowest, bool IsQuiet) _round = (0, 0, None, false);
     private (double Lowest, double Rate) _lastRound = (None, 0);
     private (double Previous, double Current, long End) _base = (None, None, 0);
     private (long End, double Rate, double Lowest, double From, double Base)? _dip;
@@ -86,11 +86,14 @@ internal sealed class QueueBound(bool isSameMachine)
 
     public double? DipRate(long now) => _dip is { } dip && now < dip.End ? dip.Rate : null;
 
+    /// <param name="sample">The acknowledgement.</param>
+    /// <param name="isQuiet">Whether the flow hasn't needed its window for a while.</param>
     /// <returns>The bytes that a round has delivered, if it has ended.</returns>
-    public long? OnAcknowledged(in AckSample sample)
+    public long? OnAcknowledged(in AckSample sample, bool isQuiet)
     {
         var (now, rtt) = (sample.Now, (double)sample.Rtt.LatestAdjusted);
         _round.Lowest = Math.Min(_round.Lowest, rtt);
+        _round.IsQuiet |= isQuiet;
         _base.Current = Math.Min(_base.Current, rtt);
         // The queue may have grown until the dip began.
         if (_dip is { } dip)
@@ -103,18 +106,22 @@ internal sealed class QueueBound(bool isSameMachine)
         var bytes = sample.TotalDelivered - _round.Delivered;
         var rate = (double)bytes / (now - _round.At);
         Standing = Math.Min(_round.Lowest, _lastRound.Lowest);
-        _floor = Math.Min(_floor, Standing);
         if (now > _base.End)
             _base = (_base.Current, Standing, now + BasePeriod);
+        _floor = Math.Min(Math.Max(_floor, Base), Standing);
+        // A quiet flow has no queue of its own, so its round is as good as a dip.
+        if (isQuiet && Standing > Base + Slack / 2)
+            (_floor, _lastDip.Next) = (Standing, NextDip(now, Standing));
         var isDue = now >= _lastDip.Next || Standing > Allowed + Slack;
-        if (isDue && sample.IsWindowLimited && !IsDipping && Standing > Base + Slack / 2)
+        // Half of a quiet round's rate would stop the flow.
+        if (isDue && sample.IsWindowLimited && !_round.IsQuiet && !IsDipping && Standing > Base + Slack / 2)
         {
             // Long enough to empty the queue if it is all the flow's own, even if it has just doubled.
             var queue = Math.Min(rtt - Base, 2 * (_round.Lowest - Base));
             var end = now + (long)(2 * queue + Base / 4) + ShortestRound / 2;
             _dip = (end, Math.Max(rate, _lastRound.Rate) / 2, None, _round.Lowest, Base);
         }
-        (_lastRound, _round) = ((_round.Lowest, rate), (now, sample.TotalDelivered, None));
+        (_lastRound, _round) = ((_round.Lowest, rate), (now, sample.TotalDelivered, None, isQuiet));
         return bytes;
     }
 
@@ -131,7 +138,9 @@ internal sealed class QueueBound(bool isSameMachine)
         var isShared = _floor < (_lastDip.Lowest ?? dip.Base) - Noise - _silence;
         // The dip may have been too short if it follows slow start, or the base was too high, or the queue far too long.
         var isDoubtful = _lastDip.Lowest is null || _floor < dip.Base - Noise || dip.From > Allowed + Slack;
-        _lastDip = (sample.Now + (isDoubtful ? 0 : (long)Math.Max(DipInterval, DipRounds * dip.From)), _floor);
+        _lastDip = (isDoubtful ? sample.Now : NextDip(sample.Now, dip.From), _floor);
         return (Math.Max(0, dip.From - Allowed) * Math.Min(window / dip.From, 2 * dip.Rate), isShared);
     }
+
+    private static long NextDip(long now, double rtt) => now + (long)Math.Max(DipInterval, DipRounds * rtt);
 }

@@ -378,7 +378,7 @@ internal sealed class InboundConnection
             Apply(frame);
         }
         if (isAckEliciting)
-            _acks.OnPacket(isInOrder, header.AckThreshold, _now);
+            _acks.OnPacket(isInOrder, header.AckThreshold, header.AckPatience, _now);
     }
 
     private void Apply(in Frame frame)

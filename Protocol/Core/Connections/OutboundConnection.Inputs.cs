@@ -143,7 +143,8 @@ internal sealed partial class OutboundConnection
             rttSample,
             welcome.Features | (isCompressed ? Features.Compression : Features.None),
             IsSameMachine,
-            protection);
+            protection,
+            KnowsPatience: welcome.Version >= HandshakeFields.FirstVersion);
         _peerMaximumMessage = (int)Math.Min(welcome.MaximumMessageSize, int.MaxValue);
         Answerer = Answerer.Of(welcome.Uid, welcome.Fields);
         _peerAddress = welcome.Fields.Address.ToArray();

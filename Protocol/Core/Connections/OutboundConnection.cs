@@ -347,6 +347,12 @@ internal sealed partial class OutboundConnection
     /// <param name="now">The current time.</param>
     public void OnTooLarge(int size, MonotonicNanos now) => _session?.OnTooLarge(size, now.Value);
 
+    /// <inheritdoc cref="ThrottleWatch.Current"/>
+    public Throttle? Throttle => _session?.Throttle;
+
+    /// <inheritdoc cref="PathMtuDiscovery.OnHint"/>
+    public void OnSizeHint() => _session?.Mtu.OnHint();
+
     /// <summary>Handles expired timers. Has no effect if none has expired.</summary>
     /// <param name="now">The current time.</param>
     public void OnTimeout(MonotonicNanos now)

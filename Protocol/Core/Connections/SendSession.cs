@@ -14,7 +14,8 @@ internal readonly record struct SessionTerms(
     long RttSample,
     Features Features,
     bool IsSameMachine,
-    PacketProtection Protection);
+    PacketProtection Protection,
+    bool KnowsPatience);
 
 /// <summary>
 /// The sending side of one established connection: builds datagrams within the limits of congestion control, pacing and flow
@@ -60,6 +61,9 @@ internal sealed class SendSession
     /// <summary>The most bytes of a conversation that are under way: a quarter of the smallest send queue.</summary>
     private const int ConversationBytes = 16 << 10;
 
+    /// <summary>On a long path, a conversation gets at least so many acknowledgements in a round trip.</summary>
+    private const int ConversationAcks = 3;
+
     /// <summary>After a loss, small datagrams are acknowledged in pairs for so long, so that further losses show early.</summary>
     private const long CautionAfterLoss = 10 * MonotonicNanos.PerSecond;
 
@@ -71,6 +75,7 @@ internal sealed class SendSession
     private readonly BlockedChannels _blocked;
     private readonly PathMtuDiscovery _mtu;
     private readonly SlowHost _host = new();
+    private readonly ThrottleWatch _throttle = new();
     private Heartbeat _heartbeat;
     private int _datagramSize;
     private int _ackThreshold = AckThreshold.Minimum;
@@ -115,6 +120,8 @@ internal sealed class SendSession
     public long CongestionWindow => _congestion.Window;
 
     public PathMtuDiscovery Mtu => _mtu;
+
+    public Throttle? Throttle => _throttle.Current;
 
     /// <summary>When the oldest datagram without a response was sent, or <see cref="Deadline.Never"/>.</summary>
     public long UnansweredSince { get; private set; } = Deadline.Never;
@@ -168,6 +175,7 @@ internal sealed class SendSession
                 _askedSince = Deadline.Never;
             if (Terms.IsSameMachine)
                 _host.OnAck(_loss.Delivered, _loss.PacketsLost, _channels.HasSendable ? _datagramSize : 0, now);
+            _throttle.OnAck(_loss, _rtt, _channels.HasSendable, now);
             ChooseDatagramSize(now);
             ChooseAckThreshold();
             if (_packetsLost != _loss.PacketsLost)
@@ -189,7 +197,10 @@ internal sealed class SendSession
         UnansweredSince = Deadline.Never;
         _wasCaughtUp = false;
         if (IsSuspended)
+        {
             _loss.ReduceBackoff();
+            _throttle.OnOutage();
+        }
         IsSuspended = false;
     }
 
@@ -287,6 +298,7 @@ internal sealed class SendSession
         _blocked.Write(ref writer, now);
         if (_pathToken is { } token && writer.TryPathResponse(token))
             _pathToken = null;
+        _loss.OnPatience(0);
         var isTail = mode is Mode.Data or Mode.Control && FillFromChannels(ref writer, ref packet, mode);
         if (now >= _closeAt && writer.TryClose(_closeReason.GetValueOrDefault()))
         {
@@ -319,6 +331,11 @@ internal sealed class SendSession
         {
             writer.AckThreshold = ConversationThreshold;
         }
+        else if (!isProbe && PatienceAt(packet.SentAt) is > 0 and var patience)
+        {
+            (writer.AckThreshold, writer.AckPatience) = (ConversationThreshold, patience);
+            _loss.OnPatience(patience);
+        }
         return !isProbe && packet.RangeCount > 0 && writer.Remaining > FullTolerance && _loss.ShouldWatchTail(packet.SentAt)
             && writer.TryPing();
     }
@@ -332,6 +349,18 @@ internal sealed class SendSession
         && now - _lastSent < RttEstimator.LocalPath
         && now >= _conversationFrom
         && _loss.BytesInFlight < Math.Min(_congestion.Window / AcksPerLocalWindow, ConversationBytes);
+
+    /// <summary>
+    /// How long the acknowledgement of a small datagram may wait on a long path; 0 unless another datagram is likely to share it.
+    /// Losses don't end that, because they may come from a limit on packets, which also counts acknowledgements.
+    /// </summary>
+    private long PatienceAt(long now) =>
+        Terms.KnowsPatience
+        && AckPatience.AtMost(_rtt.Minimum / ConversationAcks) is var patience
+        && now - _lastSent < patience
+        && _loss.BytesInFlight < Math.Min(_congestion.Window / 2, ConversationBytes)
+            ? patience
+            : 0;
 
     // The PING that follows reveals the loss of the probe within a round trip.
     private int WritePathProbe(Span<byte> target, long now)

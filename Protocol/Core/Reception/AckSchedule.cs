@@ -4,7 +4,7 @@ namespace ActorUdp.Protocol;
 
 /// <summary>
 /// Decides when to acknowledge: immediately after a gap, a reordered packet, a pause, or a number of packets; at the end of a
-/// batch if the dialer's threshold is reached; otherwise after the maximum delay. Nanoseconds.
+/// batch if the dialer's threshold is reached; otherwise after the maximum delay, or the dialer's patience. Nanoseconds.
 /// </summary>
 internal sealed class AckSchedule(int maximumPackets, long maximumDelay)
 {
@@ -28,8 +28,9 @@ internal sealed class AckSchedule(int maximumPackets, long maximumDelay)
     /// <summary>An ack-eliciting packet arrived.</summary>
     /// <param name="isInOrder">Whether its number follows the highest so far.</param>
     /// <param name="threshold">How many packets the dialer lets wait.</param>
+    /// <param name="patience">How long the dialer lets this one wait, if that is longer than the maximum delay.</param>
     /// <param name="now">The current time.</param>
-    public void OnPacket(bool isInOrder, int threshold, long now)
+    public void OnPacket(bool isInOrder, int threshold, long patience, long now)
     {
         _pending++;
         _packetsAfterGapLeft = isInOrder ? Math.Max(_packetsAfterGapLeft - 1, 0) : PacketsAfterGap;
@@ -37,8 +38,7 @@ internal sealed class AckSchedule(int maximumPackets, long maximumDelay)
         if (!isInOrder || _pending >= maximumPackets || now >= _pausesAt)
             _isDueNow = true;
         _pausesAt = now + Pause;
-        if (Deadline == Protocol.Deadline.Never)
-            Deadline = now + maximumDelay;
+        Deadline = Math.Min(Deadline, now + Math.Max(maximumDelay, _packetsAfterGapLeft > 0 ? 0 : patience));
     }
 
     /// <summary>Acknowledges with the next datagram.</summary>

@@ -4,7 +4,7 @@ namespace ActorUdp.Protocol;
 
 /// <summary>
 /// Finds the largest datagram that a path carries (RFC 8899, RFC 9000 section 14.3), and detects black holes: sizes that the path
-/// no longer carries. Only the peer's acknowledgements confirm a size; ICMP is ignored. Bytes and nanoseconds.
+/// no longer carries. Only the peer's acknowledgements confirm a size, and only losses disprove it. Bytes and nanoseconds.
 /// </summary>
 internal sealed class PathMtuDiscovery
 {
@@ -41,6 +41,7 @@ internal sealed class PathMtuDiscovery
     private int _smallestLostSize = int.MaxValue;
     private long _countLossesFrom;
     private int _losses;
+    private bool _hasHint;
 
     /// <summary>Starts after a handshake.</summary>
     /// <param name="baseSize">The configured size, which is used immediately (BASE_PLPMTU).</param>
@@ -67,6 +68,9 @@ internal sealed class PathMtuDiscovery
 
     /// <summary>Whether <see cref="Size"/> is not the result of a search, but known. Nothing changes it.</summary>
     public bool IsKnown { get; private set; }
+
+    /// <summary>Whether large datagrams were lost, and none has arrived since.</summary>
+    public bool IsInDoubt => _losses > 0;
 
     /// <summary>The size to probe (PROBED_SIZE), or 0.</summary>
     public int ProbeSize { get; private set; }
@@ -139,12 +143,17 @@ internal sealed class PathMtuDiscovery
         Reject(size, now);
     }
 
+    /// <summary>
+    /// ICMP has reported a datagram that is too large. Anybody can forge that, so it only lets one loss indicate a black hole.
+    /// </summary>
+    public void OnHint() => _hasHint |= _probeInFlight == 0;
+
     /// <summary>A datagram with data was acknowledged.</summary>
     public void OnAcknowledged(long number, int size)
     {
         if (size <= HandshakeSize)
             return;
-        if (size >= _smallestLostSize)
+        if (size >= Math.Min(_smallestLostSize, Size))
             ResetBlackHoleDetection();
         if (size < _largestAcknowledgedSize)
             return;
@@ -166,7 +175,7 @@ internal sealed class PathMtuDiscovery
             return false;
         _countLossesFrom = next;
         _smallestLostSize = Math.Min(_smallestLostSize, size);
-        if (++_losses < BlackHoleLosses)
+        if (++_losses < BlackHoleLosses && !_hasHint)
             return false;
         Reject(_smallestLostSize, now);
         return true;
@@ -229,7 +238,7 @@ internal sealed class PathMtuDiscovery
 
     private void ResetBlackHoleDetection()
     {
-        _losses = 0;
+        (_losses, _hasHint) = (0, false);
         _smallestLostSize = int.MaxValue;
     }
 

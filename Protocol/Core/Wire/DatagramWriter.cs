@@ -59,6 +59,12 @@ internal ref struct DatagramWriter
         set => _target[PacketHeader.FlagsOffset] = Wire.AckThreshold.ToFlags(value);
     }
 
+    /// <summary>The dialer's <see cref="Wire.AckPatience"/>. Set it after the threshold.</summary>
+    internal readonly long AckPatience
+    {
+        set => _target[PacketHeader.FlagsOffset] |= Wire.AckPatience.ToFlags(value);
+    }
+
     /// <summary>The size of a STREAM frame without its data, in bytes.</summary>
     /// <param name="offset">The offset of the data.</param>
     /// <param name="length">The length of the data in bytes.</param>

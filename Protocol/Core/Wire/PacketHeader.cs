@@ -19,15 +19,16 @@ namespace ActorUdp.Protocol.Wire;
 /// Data and Sealed from a dialer: its acknowledgement threshold, a result of <see cref="Wire.AckThreshold.AtMost"/>. Otherwise
 /// the minimum.
 /// </param>
+/// <param name="AckPatience">Data and Sealed from a dialer: a result of <see cref="Wire.AckPatience.AtMost"/>. Otherwise 0.</param>
 internal readonly record struct PacketHeader(
-    PacketType Type, ulong ConnectionId, ulong PacketNumber, int AckThreshold = Wire.AckThreshold.Minimum)
+    PacketType Type, ulong ConnectionId, ulong PacketNumber, int AckThreshold = Wire.AckThreshold.Minimum, long AckPatience = 0)
 {
     /// <summary>'A', 'U' in memory order.</summary>
     public const ushort Magic = 0x5541;
 
     /// <summary>
     /// The version in the header. Hello, Retry and Reject always have version 1, so that nodes without a common version can
-    /// report the mismatch. Version 2 only adds <see cref="HandshakeFields"/>, and keeps the header.
+    /// report the mismatch. Version 2 only adds <see cref="HandshakeFields"/> and <see cref="AckPatience"/>.
     /// </summary>
     public const byte Version = 1;
 
@@ -38,8 +39,8 @@ internal readonly record struct PacketHeader(
     public const int VersionAndTypeOffset = 2;
 
     /// <summary>
-    /// The offset of the flags: u8. In Data and Sealed, bits 1 to 3 are the <see cref="AckThreshold"/>. In Sealed, bit 0 changes
-    /// with each key. All other bits are reserved and must be 0.
+    /// The offset of the flags: u8. In Data and Sealed, bits 1 to 3 are the <see cref="AckThreshold"/>, and bits 4 to 6 the
+    /// <see cref="AckPatience"/>. In Sealed, bit 0 changes with each key. All other bits are reserved and must be 0.
     /// </summary>
     public const int FlagsOffset = 3;
 
@@ -79,8 +80,8 @@ internal readonly record struct PacketHeader(
         var flags = datagram[FlagsOffset];
         var allowed = type switch
         {
-            PacketType.Data => Wire.AckThreshold.Mask,
-            PacketType.Sealed => Wire.AckThreshold.Mask | PacketSeal.PhaseFlag,
+            PacketType.Data => Wire.AckThreshold.Mask | Wire.AckPatience.Mask,
+            PacketType.Sealed => Wire.AckThreshold.Mask | Wire.AckPatience.Mask | PacketSeal.PhaseFlag,
             _ => 0,
         };
         if ((flags & ~allowed) != 0)
@@ -96,7 +97,8 @@ internal readonly record struct PacketHeader(
             type,
             BinaryPrimitives.ReadUInt64LittleEndian(datagram[ConnectionIdOffset..]),
             packetNumber,
-            Wire.AckThreshold.OfFlags(flags));
+            Wire.AckThreshold.OfFlags(flags),
+            Wire.AckPatience.OfFlags(flags));
         return Verdict.Ok;
     }
 
@@ -114,7 +116,7 @@ internal readonly record struct PacketHeader(
             throw new ArgumentException($"The target has {target.Length} bytes; a header needs {Size}.", nameof(target));
         BinaryPrimitives.WriteUInt16LittleEndian(target[MagicOffset..], Magic);
         target[VersionAndTypeOffset] = (byte)((Version << 4) | (byte)Type);
-        target[FlagsOffset] = Wire.AckThreshold.ToFlags(AckThreshold);
+        target[FlagsOffset] = (byte)(Wire.AckThreshold.ToFlags(AckThreshold) | Wire.AckPatience.ToFlags(AckPatience));
         BinaryPrimitives.WriteUInt64LittleEndian(target[ConnectionIdOffset..], ConnectionId);
         BinaryPrimitives.WriteUInt64LittleEndian(target[PacketNumberOffset..], PacketNumber);
     }

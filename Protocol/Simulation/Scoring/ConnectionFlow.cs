@@ -4,7 +4,7 @@ using static ActorUdp.Simulation.Scoring.SharedPath;
 
 namespace ActorUdp.Simulation.Scoring;
 
-/// <summary>Both ends of a real connection. It sends large messages, and perhaps 500 requests a second on another lane.</summary>
+/// <summary>Both ends of a real connection. It sends large messages, and perhaps small requests on another lane.</summary>
 internal sealed class ConnectionFlow : Flow
 {
     public const int Large = 65_536;
@@ -60,6 +60,20 @@ internal sealed class ConnectionFlow : Flow
 
     public long Arrived { get; set; }
 
+    /// <summary>The bytes of the datagrams that have arrived, also if their message is incomplete.</summary>
+    public long Received => _in.BytesReceived;
+
+    /// <summary>The datagrams that the receiver has sent.</summary>
+    public long Answers => _in.Stats.PacketsSent;
+
+    public Throttle? Throttle => _out.Throttle;
+
+    /// <summary>The time between two requests.</summary>
+    public long AskInterval { get; set; } = Ms(2);
+
+    /// <summary>Adds no more large messages to those that the connection has accepted.</summary>
+    public void Rest() => Wanted = _sent;
+
     public void Add(int messages)
     {
         Wanted += messages;
@@ -85,7 +99,7 @@ internal sealed class ConnectionFlow : Flow
             Asked.Enqueue(_path.Now);
         if (wake)
             _sender.Wake(_path.Now);
-        _path.Clock.At(_path.Now + Ms(2), Ask);
+        _path.Clock.At(_path.Now + AskInterval, Ask);
     }
 
     private MonotonicNanos? SenderTurn()

@@ -23,6 +23,10 @@ internal sealed record Figure(string Name, bool IsCost = false)
 
     public static Figure Later { get; } = new("later bursts");
 
+    public static Figure OfLimit { get; } = new("time/limit", IsCost: true);
+
+    public static Figure Recovery { get; } = new("recovery, s", IsCost: true);
+
     public Target Worst(double limit) => IsCost ? new(this, false, null, limit) : new(this, false, limit, null);
 
     public Target Median(double? least = null, double? most = null) => new(this, true, least, most);

@@ -43,10 +43,13 @@ internal static class Scoreboard
             .Bursts(1, (int)t.Draw(16, 128), t.Draw(0.5, 6))),
         new("senders", [], t => t.Link(t.Draw(64e3, 1e6)).Senders()),
         new("starved-senders", [], t => t.Starved().Link(t.Draw(64e3, 1e6)).Senders()),
+        new("wakes", [OfLimit.Worst(1)], QuietSender.Wakes),
+        new("recovers", [Recovery.Worst(QuietSender.RecoverySeconds)], QuietSender.Recovers),
 
         new("pol-deep", _policed, t => t.Policed(t.Draw(0.1, 1)).Alone(3, 5)),
         new("pol-shallow", _policed, t => t.Policed(t.Draw(0.004, 0.008)).Alone(3, 5)),
         new("pol-slow", [], t => t.Policed(t.Draw(0.05, 1), 400e3, 3e6).Alone(3, 10)),
+        new("pol-trickle", [Rate.Worst(0.7), Dropped.Median(most: 25)], t => t.Policed(t.Draw(0.1, 1), 40e3, 250e3).Trickle()),
         new("pol-loss", [], t => t.Policed(t.Draw(0.005, 1)).With(Losing(0.01)).Alone(3, 5)),
         new("pol-senders", [Wait.Worst(100), Dropped.Median(most: 5)], t => t.Policed(t.Draw(0.005, 1)).Senders()),
         new("pol-senders-busy", [], t => t.Starved().Policed(t.Draw(0.005, 1)).Senders()),

@@ -58,6 +58,9 @@ internal sealed class SharedPath
 
     public long Jitter { get; set; }
 
+    /// <summary>Larger datagrams vanish without a message.</summary>
+    public int LargestDatagram { get; set; } = Packet.Largest;
+
     /// <summary>The share of datagrams that are late by <see cref="ReorderDelay"/>.</summary>
     public double Reordering { get; set; }
 
@@ -101,7 +104,7 @@ internal sealed class SharedPath
     public void Send(Packet packet)
     {
         packet.Flow.Offered++;
-        if (_loss.Loses(Loss, Clock.Now))
+        if (_loss.Loses(Loss, Clock.Now) || (packet.Length > LargestDatagram && packet.Flow is ConnectionFlow))
         {
             Free(packet);
             return;

@@ -25,6 +25,11 @@ internal sealed class Trial(CongestionControl control, int seed)
 
     public double Draw(double least, double most) => least * Math.Pow(most / least, _draw.NextDouble());
 
+    public bool OneIn(int cases) => _draw.Next(cases) == 0;
+
+    /// <summary>A new run with the same draws.</summary>
+    public Trial Twin(CongestionControl other) => new(other, seed);
+
     public Trial With(Action<SharedPath> change)
     {
         change(Path);
@@ -57,6 +62,14 @@ internal sealed class Trial(CongestionControl control, int seed)
     {
         AddOwn();
         Report(Measure(warmUp, seconds));
+    }
+
+    /// <summary>A transfer on a path that is too slow for many requests.</summary>
+    public void Trickle()
+    {
+        AddOwn().AskInterval = Ms(500);
+        var period = Measure(3, 30);
+        Figures.AddRange((Figure.Rate, period.Own[0]), (Figure.Dropped, Dropped()));
     }
 
     public void BesideTcp(bool afterwards = false, double seconds = 10)
@@ -139,6 +152,13 @@ internal sealed class Trial(CongestionControl control, int seed)
         Report(Measure(3, 3));
     }
 
+    public ConnectionFlow AddOwn()
+    {
+        _own.Add(new ConnectionFlow(Path, control, NewHost(), asks: _own.Count == 0));
+        Path.Flows.Add(_own[^1]);
+        return _own[^1];
+    }
+
     // A busy host waits for a processor every 20 ms on average: for up to 2 ms, and one time in ten for up to 12 ms.
     private Host NewHost()
     {
@@ -148,12 +168,6 @@ internal sealed class Trial(CongestionControl control, int seed)
         return new Host(IsBusy ? () => (Exponential(20), random.NextDouble() * (random.Next(10) == 0 ? 12 : 2)) : null);
 
         double Exponential(double mean) => -mean * Math.Log(1 - random.NextDouble());
-    }
-
-    private void AddOwn()
-    {
-        _own.Add(new ConnectionFlow(Path, control, NewHost(), asks: _own.Count == 0));
-        Path.Flows.Add(_own[^1]);
     }
 
     private Period Measure(double warmUp, double seconds)

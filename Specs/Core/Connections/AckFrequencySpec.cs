@@ -43,6 +43,16 @@ public class AckFrequencySpec
     }
 
     [Fact]
+    public void The_dialers_patience_delays_the_acknowledgement_until_a_packet_has_none()
+    {
+        Arrive(_next++, 16, patience: 8 * MonotonicNanos.PerMillisecond);
+        Assert.Equal(_wired.Now + (8 * _delay), Inbound.NextTimeout);
+
+        Arrive(_next++, 16);
+        Assert.Equal(_wired.Now + _delay, Inbound.NextTimeout);
+    }
+
+    [Fact]
     public void The_listeners_limit_of_packets_applies_to_any_threshold()
     {
         for (var i = 1; i < EveryPackets; i++)
@@ -190,9 +200,9 @@ public class AckFrequencySpec
         return _wired.Answers().Count > 0;
     }
 
-    private void Arrive(ulong number, int threshold)
+    private void Arrive(ulong number, int threshold, long patience = 0)
     {
-        var writer = new DatagramWriter(_buffer, Inbound.LocalConnectionId, number) { AckThreshold = threshold };
+        var writer = new DatagramWriter(_buffer, Inbound.LocalConnectionId, number) { AckThreshold = threshold, AckPatience = patience };
         writer.TryDatagram(1, out _);
         Assert.Equal(Verdict.Ok, Inbound.OnDatagram(new(_buffer.AsSpan(0, writer.Finish()), _wired.Now)));
         while (Inbound.PollMessage(out _))

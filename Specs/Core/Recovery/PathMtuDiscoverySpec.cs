@@ -239,6 +239,27 @@ public class PathMtuDiscoverySpec
         Assert.Equal((PathMtuPhase.Error, HandshakeSize), (path.Phase, path.Size));
     }
 
+    [Fact]
+    public void A_hint_from_ICMP_changes_nothing_until_a_large_datagram_is_lost()
+    {
+        var path = At(1_472);
+        path.OnHint();
+        Assert.Equal(1_472, path.Size);
+
+        Assert.True(LoseData(path, 1_472));
+        Assert.Equal(1_200, path.Size);
+    }
+
+    [Fact]
+    public void A_large_datagram_that_arrives_disproves_a_hint()
+    {
+        var path = At(1_472);
+        path.OnHint();
+        path.OnAcknowledged(_number++, 1_472);
+
+        Assert.False(LoseData(path, 1_472));
+    }
+
     private static PathMtuDiscovery Searching(int baseSize, int maximum)
     {
         var path = new PathMtuDiscovery(baseSize, maximum);

@@ -13,7 +13,8 @@ internal static class Describe
         if (verdict != Verdict.Ok)
             return [verdict.ToString()];
         var first = $"{(isSealed ? PacketType.Sealed : header.Type)} connection={header.ConnectionId:x16} number={header.PacketNumber}"
-            + (header.AckThreshold == AckThreshold.Minimum ? "" : $" threshold={header.AckThreshold}");
+            + (header.AckThreshold == AckThreshold.Minimum ? "" : $" threshold={header.AckThreshold}")
+            + (header.AckPatience == 0 ? "" : $" patience={header.AckPatience / 1_000_000}ms");
         var rest = header.Type switch
         {
             PacketType.Hello => Hello(body),

@@ -2,7 +2,7 @@ using ActorUdp.Simulation.Scoring;
 
 namespace ActorUdp.Specs.Simulation.Efficiency;
 
-/// <summary>The scenarios in which a controller can collapse: busy hosts, incast, and a crowded policer.</summary>
+/// <summary>The scenarios in which a controller can collapse: busy hosts, incast, policers, and paths that change.</summary>
 [Trait("Category", "Slow")]
 public class ScoreboardSpec
 {
@@ -12,8 +12,17 @@ public class ScoreboardSpec
     [InlineData("ack-bunches")]
     [InlineData("incast")]
     [InlineData("pol-senders")]
+    [InlineData("pol-trickle")]
     public void The_default_controller_meets_its_targets(string scenario) =>
         Assert.All(
             Scoreboard.Named(scenario).Run(ProtocolSettings.Default.CongestionControl, firstSeed: 0, seeds: 12, jobs: 1),
+            score => Assert.True(score.Holds, $"{score}"));
+
+    [Theory]
+    [InlineData("wakes", 100)]
+    [InlineData("recovers", 160)]
+    public void A_quiet_connection_is_fast_when_it_wakes_up(string scenario, int firstSeed) =>
+        Assert.All(
+            Scoreboard.Named(scenario).Run(ProtocolSettings.Default.CongestionControl, firstSeed, seeds: 40, jobs: 1),
             score => Assert.True(score.Holds, $"{score}"));
 }

@@ -1,0 +1,54 @@
+using ActorUdp.Simulation.Network;
+using ActorUdp.Simulation.Scoring;
+
+namespace ActorUdp.Specs.Simulation.Efficiency;
+
+/// <summary>Paths that limit the packets or the rate of UDP.</summary>
+public class LimitedPathSpec
+{
+    private readonly Trial _trial = new(CongestionControl.Bounded, seed: 0);
+
+    [Theory]
+    [InlineData(30, 400, 0.3)]
+    [InlineData(100, 100, 0.3)]
+    public void Requests_on_a_long_path_share_acknowledgements(int rtt, int perSecond, double most)
+    {
+        var flow = _trial.Link(1e6, rtt).AddOwn();
+        (flow.Wanted, flow.AskInterval) = (0, SharedPath.Ms(1000.0 / perSecond));
+
+        _trial.Path.Run(5);
+
+        Assert.InRange(flow.Answers, 1, most * 5 * perSecond);
+        Assert.InRange(flow.Offered, 5 * perSecond, (5 * perSecond) + 10);
+        Assert.InRange(flow.Latencies.Max(), 0, SharedPath.Ms((rtt / 2.0) + 1));
+    }
+
+    [Fact]
+    public void A_slow_policer_is_reported_until_it_has_gone()
+    {
+        var flow = _trial.Link(1e6, 2, 2e6).With(path => path.Policer = new Policer(125e3, 30e3)).AddOwn();
+        flow.AskInterval = SharedPath.Ms(100);
+
+        _trial.Path.Run(11);
+        Assert.InRange(flow.Throttle?.Rate ?? 0, 100e3, 135e3);
+
+        _trial.Path.Policer = null;
+        _trial.Path.Run(21);
+        Assert.Null(flow.Throttle);
+    }
+
+    [Theory]
+    [InlineData(125e3, 6e3, 0)]
+    [InlineData(125e3, 100e3, 0)]
+    [InlineData(500e3, 100e3, 0.01)]
+    [InlineData(2e6, 100e3, 0.1)]
+    public void A_path_that_is_full_or_carries_much_is_not_reported(double rate, double queue, double loss)
+    {
+        var flow = _trial.Link(queue, 2, rate).With(path => path.Loss = LossModel.Random(loss)).AddOwn();
+        flow.AskInterval = SharedPath.Ms(100);
+
+        _trial.Path.Run(16);
+
+        Assert.Null(flow.Throttle);
+    }
+}
