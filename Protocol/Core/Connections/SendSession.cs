@@ -81,6 +81,7 @@ internal sealed class SendSession
     private int _ackThreshold = AckThreshold.Minimum;
     private long _packetsLost;
     private long _conversationFrom = long.MinValue;
+    private long _lastFull = long.MinValue / 2;
     private long _pathProbe;
     private long _lastSent;
     private long _pacedUntil = Deadline.Never;
@@ -324,7 +325,7 @@ internal sealed class SendSession
         // The last datagram of a flight must be acknowledged soon, because no other follows.
         if (!isProbe && writer.Remaining <= FullTolerance)
         {
-            writer.AckThreshold = _ackThreshold;
+            (writer.AckThreshold, _lastFull) = (_ackThreshold, packet.SentAt);
             _conversationFrom = Math.Max(_conversationFrom, packet.SentAt + RttEstimator.LocalPath);
         }
         else if (!isProbe && IsConversation(packet.SentAt))
@@ -358,6 +359,7 @@ internal sealed class SendSession
         Terms.KnowsPatience
         && AckPatience.AtMost(_rtt.Minimum / ConversationAcks) is var patience
         && now - _lastSent < patience
+        && now - _lastFull >= patience
         && _loss.BytesInFlight < Math.Min(_congestion.Window / 2, ConversationBytes)
             ? patience
             : 0;
