@@ -21,7 +21,7 @@ internal enum SingletonHost
 internal sealed class ProxyHold
 {
     /// <summary>How long a step of the leave may take while the singleton still runs.</summary>
-    public const long StepLimit = 6 * MonotonicNanos.PerSecond;
+    private const long StepLimit = 6 * MonotonicNanos.PerSecond;
 
     // Longer than Akka's default down-removal-margin, which applies if the hand-over fails.
     private const long SearchLimit = 30 * MonotonicNanos.PerSecond;
@@ -33,8 +33,8 @@ internal sealed class ProxyHold
     /// <summary>Whether <see cref="Update"/> must be called again soon.</summary>
     public bool IsActive => _since is not null;
 
-    /// <summary>The host has made a step towards its exit.</summary>
-    public void OnStep(MonotonicNanos now) => _since = now.Value;
+    /// <summary>The host has made a step towards its exit. The next one begins at a time, when its singletons have finished.</summary>
+    public void OnStep(MonotonicNanos next) => _since = next.Value;
 
     /// <param name="host">What the proxy knows.</param>
     /// <param name="held">How many messages wait.</param>

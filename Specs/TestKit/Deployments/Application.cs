@@ -153,8 +153,7 @@ internal sealed record Application(string[] Nodes, int[] Leaving, params Stage[]
         Stages.Count(stage => Nodes.Where((_, node) => !Leaving.Contains(node)).Any(roles => roles.Contains(stage.Role)));
 
     /// <summary>Whether the guide promises that all orders are finished. Akka's moves get 5 s of the time for work.</summary>
-    public bool IsGuaranteed => Successors == Stages.Length && Stages.Sum(WorkOf) + 5 <= GracePeriod / 4.0
-        && Stages.Where(stage => stage.IsSingleton).Sum(WorkOf) <= 4;
+    public bool IsGuaranteed => Successors == Stages.Length && Stages.Sum(WorkOf) + 5 <= GracePeriod / 4.0;
 
     public static Application Draw(Random random)
     {

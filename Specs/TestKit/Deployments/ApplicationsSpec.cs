@@ -70,6 +70,17 @@ public sealed class ApplicationsSpec
             Assert.Contains("actor-udp.grace-period = 10 s", Assert.Single(run.Warnings), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_singleton_gets_as_much_of_the_grace_period_as_an_entity(bool isPersistent)
+    {
+        var stage = new Stage("x") { IsSingleton = true, IsPersistent = isPersistent, Await = 100 };
+
+        IsFlawless(await ApplicationRun.Of(new(["x", "x"], [0], stage) { Orders = 150 }));
+    }
+
     [Fact]
     [Trait("Category", "Slow")]
     public async Task A_node_whose_singleton_moves_quickly_ends_no_sooner_than_with_Akka_alone()

@@ -17,10 +17,7 @@ internal sealed class Departure(HandOffContext context)
 
     // Long enough for a coordinator or a singleton to move. An exiting node is removed as soon as it is unreachable, which by
     // default takes longer than the short limit.
-    private const long MovePatience = 6 * Second, ShortLimit = 3 * Second;
-
-    // The proxies must still hold their messages when this node becomes Leaving.
-    private const long SingletonLimit = ProxyHold.StepLimit - Second;
+    private const long MovePatience = 6 * Second, ShortLimit = 3 * Second, HoldLimit = 5 * Second;
 
     private readonly ConcurrentQueue<Relay> _relays = [];
     private int _isPrepared;
@@ -159,7 +156,7 @@ internal sealed class Departure(HandOffContext context)
     /// <summary>Asks all proxies to hold their messages, and waits until the singletons have finished the earlier ones.</summary>
     private async Task HoldProxiesAsync(IEnumerable<LocalSingletons.Manager> moving)
     {
-        var start = context.Now.Value;
+        var workedAt = context.Now.Value;
         var holds = Members.Cluster.State.Members.Where(member => member.Status != MemberStatus.Down)
             .Select(member => (member.Address, Answer: Neighbours.Ask(member.Address, NodeGate.Hold))).ToArray();
         var silent = holds.Where(hold => !hold.Answer.IsCompleted && Members.Find(hold.Address) is not null);
@@ -168,16 +165,21 @@ internal sealed class Departure(HandOffContext context)
         // get patience whose work a stop message could overtake.
         var drain = ActorInternals.Drain(context.Now);
         drain.NeedsPatience = actor => !OwnSingletons.Contains(actor) || ActorInternals.CanBeOvertaken(actor);
-
-        // The proxies' questions wait in the mailbox of a singleton that is stuck.
-        var isOver = await WhileUpAsync(
-            () => !moving.Any() || (drain.IsOver(OwnSingletons, context.Now)
-                ? !silent.Any() || OwnSingletons.Any(one => ActorInternals.LoadOf(one) is { IsRunning: true, Queued: > 0 })
-                : !silent.Any() && !MayFinishWork),
-            SingletonLimit);
+        await WhileUpAsync(() => !moving.Any() || IsOver(context.Now.Value));
         var problem = $"The singleton must move, but {silent.FirstOrDefault().Address} hasn't confirmed its last messages";
-        foreach (var manager in context.Singletons.Own.Intersect(moving).Where(_ => !isOver && silent.Any()))
-            context.Report(HandOffWait.Fence, manager.Actor.Path, shard: null, problem, context.Now.Value - start);
+        foreach (var manager in context.Singletons.Own.Intersect(moving).Where(_ => IsUnconfirmed()))
+            context.Report(HandOffWait.Fence, manager.Actor.Path, shard: null, problem, context.Now.Value - workedAt);
+
+        // The proxies' questions may only wait in the mailbox of a singleton.
+        bool IsUnconfirmed() => Members is { IsUp: true, IsStuck: false } && silent.Any()
+            && !OwnSingletons.Any(one => ActorInternals.LoadOf(one) is { IsRunning: true, Queued: > 0 });
+
+        bool IsOver(long now)
+        {
+            var works = !drain.IsOver(OwnSingletons, context.Now) && MayFinishWork;
+            workedAt = works ? now : workedAt;
+            return !works && (!IsUnconfirmed() || now - workedAt >= HoldLimit);
+        }
     }
 
     /// <summary>Whether an older node is handing over the singletons of a role, or this node is about to start them.</summary>
@@ -221,10 +223,10 @@ internal sealed class Departure(HandOffContext context)
     }
 
     // The leader moves no member while one is unreachable, so nothing is about to be handed over then.
-    private ConfiguredTaskAwaitable<bool> WhileUpAsync(Func<bool> isOver, long limit) =>
+    private ConfiguredTaskAwaitable WhileUpAsync(Func<bool> isOver, long limit = long.MaxValue) =>
         UntilAsync(() => !Members.IsUp || Members.IsStuck || isOver(), limit);
 
-    private ConfiguredTaskAwaitable<bool> UntilAsync(Func<bool> isOver, long limit = long.MaxValue) =>
+    private ConfiguredTaskAwaitable UntilAsync(Func<bool> isOver, long limit = long.MaxValue) =>
         Budget.UntilAsync(
             () =>
             {

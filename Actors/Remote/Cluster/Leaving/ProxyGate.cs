@@ -164,7 +164,7 @@ internal sealed class ProxyGate(HandOffContext context, IActorRef proxy, Relay r
 
         // At the exit of the previous host, the proxy forgets the singleton, even if that is already the next one.
         if (!_hold.IsActive || (_last is not null && Context.Membership.AddressOf(_last) == node))
-            _hold.OnStep(Context.Now);
+            _hold.OnStep(Context.Now.Plus(waits ? Context.Budget.Total : 0));
     }
 
     private Address? Successor() => Context.Membership.Cluster.State.Members

@@ -30,18 +30,16 @@ internal sealed class WaitBudget(HandOffContext context)
         }
     }
 
-    /// <summary>Polls until a condition holds. Returns false if the budget ends first, or a limit in nanoseconds.</summary>
-    public async Task<bool> UntilAsync(Func<bool> holds, long limit = long.MaxValue)
+    /// <summary>Polls until a condition holds, or the budget ends, or a limit in nanoseconds.</summary>
+    public async Task UntilAsync(Func<bool> holds, long limit = long.MaxValue)
     {
         var start = context.Now.Value;
         for (var last = start; ; await Task.Delay(MailboxGate.Interval, context.Time).ConfigureAwait(false))
         {
             var hasTime = context.Departure.IsAkkaWaiting || TryUse(last);
             last = context.Now.Value;
-            if (holds())
-                return true;
-            if (!hasTime || last - start >= limit)
-                return false;
+            if (holds() || !hasTime || last - start >= limit)
+                return;
         }
     }
 }
