@@ -185,11 +185,12 @@ internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMa
         // A round may have several round trips. The rate of a large window must then still grow as fast as that of TCP.
         var (window, part) = (_state.Window, Math.Min(1, (double)rtt.Smoothed / QueueBound.ShortestRound));
         var stretch = _queue.IsQueued ? 1 : Math.Max(1, _least.Period / _queue.Round);
-        var scalable = ScalableWindow * _least.Period / LeastRate.UsualPeriod;
+        var scalable = Slowness > 0 ? double.PositiveInfinity : ScalableWindow;
         var divisor = Math.Max(window * part * part, Math.Min(window * stretch * stretch, scalable));
         _state.Reno += 3 * (1 - _state.Beta) / (1 + _state.Beta) * packets / divisor;
         var ahead = _queue.Standing / MonotonicNanos.PerSecond;
-        var target = CubicFunction.Target(_state.Seconds, ahead, _state.K, _state.Peak, window);
+        // CUBIC's steps are too large for a fraction of a datagram (pol-trickle).
+        var target = Slowness > 0 ? window : CubicFunction.Target(_state.Seconds, ahead, _state.K, _state.Peak, window);
         var boost = rtt.LatestAdjusted < _queue.Empty && !_queue.IsDipping ? _state.Boost * packets : 0;
         window = Math.Max(_state.Reno, window + (target - window) * packets / window);
         // For a wary flow, a window that isn't all in flight still raises the pacing rate.

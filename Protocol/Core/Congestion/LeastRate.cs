@@ -12,7 +12,7 @@ internal sealed class LeastRate
     private const double LongestPeriod = MonotonicNanos.PerSecond / 2;
     private const double UsualRate = CongestionWindow.MinimumDatagrams / UsualPeriod;
 
-    /// <summary>The rate falls if more than a third of so many packets is lost (pol-trickle).</summary>
+    /// <summary>The rate falls if more than a third of so many packets is lost, and further at a fifth (pol-trickle).</summary>
     private const double SampleSize = 24;
 
     /// <summary>A path that has carried more than the usual rate is shared, and not slow, for up to 10 s (pol-deep-tcp).</summary>
@@ -44,7 +44,7 @@ internal sealed class LeastRate
         if (lost + delivered < SampleSize)
             return false;
         _sample = (0, 0, now);
-        if (2 * lost <= delivered || _surplus.Packets > SampleSize)
+        if ((Period > UsualPeriod ? 4 : 2) * lost <= delivered || _surplus.Packets > SampleSize)
             return false;
         var rate = delivered / Math.Max(1, now - began);
         if (Period > UsualPeriod && rate < _pathRate / 2)

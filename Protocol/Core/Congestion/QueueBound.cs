@@ -45,6 +45,9 @@ internal sealed class QueueBound(bool isSameMachine)
     // The RTT without the flow's own queue.
     private double _floor = None;
 
+    // Whether a quiet round has shown the floor, and no dip since.
+    private bool _wasQuiet;
+
     /// <summary>When the last acknowledgement arrived.</summary>
     public long HeardAt { get; private set; }
 
@@ -74,8 +77,8 @@ internal sealed class QueueBound(bool isSameMachine)
     /// <summary>Above this RTT, the window doesn't grow.</summary>
     public double Allowed => _floor + Slack + Math.Max(0, _floor - Base);
 
-    /// <summary>Below this RTT, the flow has hardly any queue of its own.</summary>
-    public double Empty => _floor + Slack / 2;
+    /// <summary>Below this RTT, the flow has hardly any queue of its own. One that wakes may first match that of the others.</summary>
+    public double Empty => _floor + Slack / 2 + (_wasQuiet ? Math.Max(0, _floor - Base) : 0);
 
     public bool IsDipping => _dip is not null;
 
@@ -111,7 +114,7 @@ internal sealed class QueueBound(bool isSameMachine)
         _floor = Math.Min(Math.Max(_floor, Base), Standing);
         // A quiet flow has no queue of its own, so its round is as good as a dip.
         if (isQuiet && Standing > Base + Slack / 2)
-            (_floor, _lastDip.Next) = (Standing, NextDip(now, Standing));
+            (_floor, _lastDip.Next, _wasQuiet) = (Standing, NextDip(now, Standing), true);
         var isDue = now >= _lastDip.Next || Standing > Allowed + Slack;
         // Half of a quiet round's rate would stop the flow.
         if (isDue && sample.IsWindowLimited && !_round.IsQuiet && !IsDipping && Standing > Base + Slack / 2)
@@ -134,7 +137,7 @@ internal sealed class QueueBound(bool isSameMachine)
     {
         if (_dip is not { } dip || sample.SentAt < dip.End || dip.Lowest == None)
             return null;
-        (_floor, _dip) = (dip.Lowest, null);
+        (_floor, _dip, _wasQuiet) = (dip.Lowest, null, false);
         var isShared = _floor < (_lastDip.Lowest ?? dip.Base) - Noise - _silence;
         // The dip may have been too short if it follows slow start, or the base was too high, or the queue far too long.
         var isDoubtful = _lastDip.Lowest is null || _floor < dip.Base - Noise || dip.From > Allowed + Slack;

@@ -110,7 +110,7 @@ internal sealed class QuietSender
                 path.Loss = LossModel.Random(trial.Draw(0.001, 0.1));
                 return (() => path.Loss = LossModel.None, false);
             default:
-                var packets = trial.Draw(300, 10_000);
+                var packets = trial.Draw(30, 10_000);
                 path.Policer = new Policer(packets, Math.Max(10, packets * trial.Draw(0.01, 0.3)), CountsPackets: true);
                 return (() => path.Policer = null, false);
         }
