@@ -107,8 +107,13 @@ internal static class ActorInternals
         var runs = status != Open || StatusOf(mailbox) != Open || cell.CurrentEnvelopeId != turns;
         var isWrapper = instance is BackoffSupervisorBase || MailboxGate.Of(actor) is not null;
         return skipsIdle && isIdle && !runs ? new(turns, IsWrapper: isWrapper)
-            : new(turns, runs, queued, stashed + writes, hasOwnWork, isOwn, isWrapper);
+            : new(turns, runs, queued, stashed + writes, hasOwnWork, isOwn, isWrapper, stashed > 0 && IsRecovering(instance));
     }
+
+    // A public property of Akka.Persistence, which ActorUdp doesn't reference.
+    private static bool IsRecovering(ActorBase instance) =>
+        Array.Find(FieldsOf(instance.GetType()), field => TraceInternals.IsOfAkka(field.DeclaringType!))
+            ?.DeclaringType!.GetProperty("IsRecovering")?.GetValue(instance) is true;
 
     private static bool IsTimer(Envelope envelope) =>
         HandOffInternals.KindOf(envelope.Message.GetType()) == ShardingMessage.Timer;

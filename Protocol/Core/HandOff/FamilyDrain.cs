@@ -8,9 +8,10 @@ namespace ActorUdp.Protocol;
 /// <param name="HasOwnWork">Whether a timer, or a message to itself, will follow. The counts leave that out.</param>
 /// <param name="IsOwn">Whether it has sent its latest message to itself.</param>
 /// <param name="IsWrapper">Whether it only passes messages on, so that its children count as entities.</param>
+/// <param name="IsRecovering">Whether it reads its journal. That counts as progress, and has a timeout of its own.</param>
 internal readonly record struct ActorLoad(
     int Turns, bool IsRunning = false, int Queued = 0, int Kept = 0, bool HasOwnWork = false, bool IsOwn = false,
-    bool IsWrapper = false)
+    bool IsWrapper = false, bool IsRecovering = false)
 {
     public int Work => Queued + Kept + (IsRunning ? 1 : 0);
 }
@@ -62,7 +63,7 @@ internal sealed class FamilyDrain<TActor>(
         var (load, seen) = (loadOf(actor), _seen.GetValueOrDefault(actor));
         if (load.Work > seen.Most)
             (seen.Most, seen.Least) = (load.Work, load.Work);
-        else if (load.Work < seen.Least)
+        else if (load.Work < seen.Least || (load.IsRecovering && load.Kept > 0))
             (seen.Least, _progressAt) = (load.Work, now);
 
         // The last message of a backlog counts like the others.

@@ -54,6 +54,10 @@ public sealed class FamilyDrainSpec
     public void A_stash_is_awaited_while_it_shrinks(int each, int waited, bool finishes) =>
         Assert.Equal((waited, finishes), Drain(at => new(at / each, Kept: 50 - (at / each))));
 
+    [Fact]
+    public void A_recovery_is_progress() =>
+        Assert.Equal((7_000, true), Drain(at => at < 7_000 ? new(0, Kept: 5, IsRecovering: true) : default));
+
     private static (int Waited, bool HasFinished) Drain(Func<int, ActorLoad> entity, Func<int, ActorLoad>? child = null)
     {
         var at = 0;

@@ -79,6 +79,19 @@ public sealed class HandOffSpec
     [Theory]
     [Trait("Category", "Slow")]
     [MemberData(nameof(Settings))]
+    public Task An_entity_recovers_from_a_journal_that_is_just_starting(bool isOn) => Check(isOn, "", async cluster =>
+    {
+        cluster.Database.Delay = TimeSpan.FromSeconds(6);
+        cluster.Send("p", 1, EntityKind.Persistent, count: 5);
+        await cluster.Pass(_slow);
+        cluster.Database.Delay = _slow / 10;
+        cluster.Leave("b");
+        await cluster.AllHaveLeft();
+    });
+
+    [Theory]
+    [Trait("Category", "Slow")]
+    [MemberData(nameof(Settings))]
     public Task A_shard_is_still_starting(bool isOn) => Check(isOn, Remembers, async cluster =>
     {
         cluster.Database.Delay = _slow;
