@@ -167,9 +167,9 @@ internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMa
             return;
         if (_queue.Standing <= _queue.Allowed)
             _state.Seconds += _queue.Round / MonotonicNanos.PerSecond;
-        var isQuiet = _queue.Standing <= _queue.Empty
+        var hasRoom = _queue.Standing <= _queue.Empty
             && _now - _state.ReducedAt >= Math.Min(QuietTime, QuietRounds * (_queue.Round + Slowness));
-        _state.Boost = isQuiet ? Math.Clamp((IsWary ? WaryBoostGain : 2) * _state.Boost, LeastBoost, 1) : 0;
+        _state.Boost = hasRoom ? Math.Clamp((IsWary ? WaryBoostGain : 2) * _state.Boost, LeastBoost, 1) : 0;
     }
 
     private void OnDip(double excess, bool isShared)
