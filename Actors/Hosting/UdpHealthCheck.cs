@@ -82,7 +82,7 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
         var overTcp = Names(peers.Where(peer => peer.Path == RemotePath.Tcp && !isTcp).Select(peer => peer.Address));
         if (overTcp.Length > 0)
             problems.Add(ReasonText.OfTcp(overTcp));
-        problems.AddRange(remoting.Peers.Select(peer => peer.Report.ThrottleProblem).OfType<string>());
+        problems.AddRange(remoting.Peers.Select(peer => peer.ThrottleProblem).OfType<string>());
         return problems.Count == 0
             ? (HealthStatus.Healthy, usual)
             : (HealthStatus.Degraded, string.Join(' ', problems));

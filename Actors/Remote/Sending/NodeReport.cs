@@ -19,9 +19,6 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
     // The end of a client says nothing about others with its address.
     private PeerAddress LinkName => peer.Claimant?.Alias ?? peer.Name;
 
-    /// <summary>Describes <see cref="PeerSnapshot.Throttle"/>; null if there is none. Any thread.</summary>
-    public string? ThrottleProblem => peer.Snapshot.Throttle is { } throttle ? ReasonText.OfThrottle(Address.ToString(), throttle) : null;
-
     /// <summary>Why waiting messages are given up.</summary>
     public Rejection WhyGivenUp(AkkaNode node) => true switch
     {
@@ -115,7 +112,7 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
     {
         var isThrottled = peer.Snapshot.Throttle is not null;
         if (isThrottled && !_isThrottled)
-            remoting.Log.Warning(ThrottleProblem);
+            remoting.Log.Warning(peer.ThrottleProblem);
         _isThrottled = isThrottled;
     }
 
