@@ -181,8 +181,14 @@ internal sealed class DeployedCluster(int seed, string settings) : IAsyncDisposa
 
     private sealed class Listener(DeployedCluster cluster, string node) : UntypedActor
     {
-        protected override void OnReceive(object message) =>
-            cluster.Warnings.Enqueue($"{cluster.Network.Elapsed.TotalSeconds:0.00} s, {node}: {((LogEvent)message).Message}");
+        protected override void OnReceive(object message)
+        {
+            var line = $"{cluster.Network.Elapsed.TotalSeconds:0.00} s, {node}: {((LogEvent)message).Message}";
+
+            // Akka measures that delay with the real clock, so it only shows that the machine is busy.
+            if (!line.Contains("Scheduled sending of heartbeat was delayed", StringComparison.Ordinal))
+                cluster.Warnings.Enqueue(line);
+        }
     }
 }
 
