@@ -21,6 +21,13 @@ internal static class PduInternals
     /// <summary>The sender has shut down. Akka then ends the connection without a warning.</summary>
     public static ReadOnlySpan<byte> ShuttingDown => [0x12, 2, 8, 4];
 
+    /// <summary><see cref="Disassociate"/> with a UID in field 14: the sender isn't the node that was asked for.</summary>
+    public static byte[] OtherNode(ulong uid) => [.. Disassociate, 0x71, .. BitConverter.GetBytes(uid)];
+
+    /// <summary>The UID in <see cref="OtherNode"/>; null for any other bytes.</summary>
+    public static ulong? OtherNodeIn(ReadOnlySpan<byte> payload) =>
+        payload is [0x12, 2, 8, 2, 0x71, .. { Length: sizeof(ulong) } uid] ? BitConverter.ToUInt64(uid) : null;
+
     /// <summary>The first frame of a dialer. Akka answers it with the same frame for its own address.</summary>
     public static byte[] Associate(Address origin)
     {

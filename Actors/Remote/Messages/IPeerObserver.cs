@@ -21,6 +21,6 @@ internal interface IPeerObserver
     /// <summary>The TCP port has sent something that only a node sends. Any thread.</summary>
     void OnAnsweredOverTcp();
 
-    /// <summary>The node at the TCP port has named its address and its actor system. Any thread.</summary>
-    void OnNamedOverTcp(PeerAddress own, string system);
+    /// <summary>The node at the TCP port and this one can't agree on TLS. Any thread.</summary>
+    void OnRefusedOverTcp();
 }

@@ -88,7 +88,7 @@ internal sealed class AkkaSecondPath(
         // A node that has left a question open may require TLS. The first seed node has no time for a second attempt.
         Action<string>? mismatch = _question is null && Observer is null ? null : problem =>
         {
-            Observer?.OnAnsweredOverTcp();
+            Observer?.OnRefusedOverTcp();
             Link.Post(now => OnTlsFailed(problem, now));
         };
 
@@ -194,11 +194,8 @@ internal sealed class AkkaSecondPath(
             return default;
         var isOpen = false;
         var result = await PortCheck.RunAsync(remoting, Link.Peer, OnOpen, mismatch, Keep).ConfigureAwait(false);
-        var named = result.IsPlain && Observer is not null ? await PortCheck.AskForNameAsync(remoting, Peer).ConfigureAwait(false) : null;
-        if (named is var (address, system))
-            Observer?.OnNamedOverTcp(address, system);
-        else if (result is { TlsProblem: not null, IsNode: true })
-            Observer?.OnAnsweredOverTcp();
+        if (result is { TlsProblem: not null, IsNode: true })
+            Observer?.OnRefusedOverTcp();
         else if (isOpen)
             Observer?.OnPortOpen();
         else

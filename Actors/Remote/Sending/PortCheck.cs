@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using ActorUdp.Security;
 using ActorUdp.Sockets;
-using Google.Protobuf;
 
 namespace ActorUdp.Remote;
 
@@ -15,10 +14,9 @@ namespace ActorUdp.Remote;
 /// <param name="TlsProblem">Why the TLS handshake has failed.</param>
 /// <param name="IsNode">Whether the other end of that handshake has behaved like a node, and not like another server.</param>
 /// <param name="HasTransport">Whether a node with ActorUdp has accepted this one.</param>
-/// <param name="IsPlain">Whether a node has answered only without TLS.</param>
 internal readonly record struct PortCheck(
     bool Runs = false, bool IsClosed = false, bool IsLate = false, string? TlsProblem = null, bool IsNode = false,
-    bool HasTransport = false, bool IsPlain = false)
+    bool HasTransport = false)
 {
     // A new attempt finds a host that returns sooner than TCP's own retransmissions do.
     private static readonly TimeSpan _connectTimeout = TimeSpan.FromSeconds(5);
@@ -66,32 +64,7 @@ internal readonly record struct PortCheck(
         }
     }
 
-    /// <summary>
-    /// Asks a node without TLS who it is; null if it doesn't say. The question has an address that no node has. With this node's
-    /// address, Akka would send the messages for this node over that connection, without encryption.
-    /// </summary>
-    public static async Task<(PeerAddress Address, string System)?> AskForNameAsync(UdpRemoting remoting, PeerAddress peer)
-    {
-        var (settings, nobody) = (SettingsOf(remoting), new Address(remoting.DefaultAddress.Protocol, "seed-check", "invalid", 1));
-        try
-        {
-            using var timeout = new CancellationTokenSource(_connectTimeout);
-            using var stream = await settings.ConnectAsync(peer, timeout.Token).ConfigureAwait(false);
-            await stream.WriteAsync(settings.Frames.Of(PduInternals.Associate(nobody)), timeout.Token).ConfigureAwait(false);
-            var head = new byte[ClassicFrames.HeadSize];
-            await stream.ReadExactlyAsync(head, timeout.Token).ConfigureAwait(false);
-            var answer = new byte[Math.Clamp(settings.Frames.LengthIn(head), 0, TcpSettings.SmallestFrameLimit)];
-            await stream.ReadExactlyAsync(answer, timeout.Token).ConfigureAwait(false);
-            await stream.WriteAsync(settings.Frames.Of(PduInternals.ShuttingDown), timeout.Token).ConfigureAwait(false);
-            return PduInternals.NodeIn(UnsafeByteOperations.UnsafeWrap(answer));
-        }
-        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
-        {
-            return null;
-        }
-    }
-
-    private static TcpSettings SettingsOf(UdpRemoting remoting) => new(remoting.Provider.RemoteSettings.Transports[0].Config);
+    public static TcpSettings SettingsOf(UdpRemoting remoting) => new(remoting.Provider.RemoteSettings.Transports[0].Config);
 
     private static async Task AskForTlsAsync(UdpRemoting remoting, Stream stream, PeerAddress peer, Action<string> mismatch)
     {
@@ -137,8 +110,7 @@ internal readonly record struct PortCheck(
         return await AnswersAsync(remoting, plain, question, answer).ConfigureAwait(false)
             ? new(
                 TlsProblem: $"{peer.HostAndPort} answers only without TLS. It needs at least actor-udp.tls.mode = accept.",
-                IsNode: true,
-                IsPlain: true)
+                IsNode: true)
             : default;
     }
 

@@ -1,3 +1,4 @@
+using ActorUdp.Endpoints;
 using ActorUdp.Security;
 using Google.Protobuf;
 
@@ -15,7 +16,8 @@ internal readonly record struct TcpGreeting(
 {
     /// <summary>Reads it. Any bytes are allowed.</summary>
     public static async Task<TcpGreeting> ReadAsync(
-        Stream stream, PeerAddress source, TlsContext tls, ClassicFrames frames, CancellationToken cancellationToken)
+        Stream stream, PeerAddress source, TlsContext tls, ClassicFrames frames, TransportCore? core,
+        CancellationToken cancellationToken)
     {
         TcpHandshake? handshake = null;
         TcpGreeting result = default;
@@ -37,6 +39,11 @@ internal readonly record struct TcpGreeting(
             var bytes = new byte[length];
             await stream.ReadExactlyAsync(bytes, cancellationToken).ConfigureAwait(false);
             var first = UnsafeByteOperations.UnsafeWrap(bytes);
+            if (SeedQuestion.AnswerTo(first, core) is { } answer)
+            {
+                await stream.WriteAsync(frames.Of(answer), cancellationToken).ConfigureAwait(false);
+                return default;
+            }
             if (handshake is not null || tls.AcceptsPlain)
                 return first.Span.SequenceEqual(PduInternals.Disassociate) ? default : result = new(first, handshake);
             var origin = PduInternals.OriginIn(first);

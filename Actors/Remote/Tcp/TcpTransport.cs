@@ -177,7 +177,7 @@ internal sealed class TcpTransport : Transport, IDisposable
         using var limit = NewLimit();
         var displaced = new TaskCompletionSource();
         _dialers.Add(host, displaced.SetResult);
-        var greeting = TcpGreeting.ReadAsync(network, source, _tls, Settings.Frames, limit.Token);
+        var greeting = TcpGreeting.ReadAsync(network, source, _tls, Settings.Frames, _remoting.Core, limit.Token);
         if (await Task.WhenAny(greeting, displaced.Task).ConfigureAwait(false) != greeting)
             await limit.CancelAsync().ConfigureAwait(false);
         _dialers.Remove(host, displaced.SetResult);

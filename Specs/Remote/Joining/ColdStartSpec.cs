@@ -63,6 +63,29 @@ public sealed class ColdStartSpec : SeedNodesSpec
         }));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_cluster_forms_beside_somebody_else_who_refuses_its_TLS(bool dropsUdp)
+    {
+        Address Start(string mode, string system) =>
+            StartKind("another secret", $"{NewPath(dropsUdp).Settings}actor-udp.tls.mode = {mode}", system).Address;
+        (string Kind, RemoteNode First, Address Other)[] cases =
+        [
+            .. from mode in (string[])["use", "require"]
+               from other in (Address[])[Start(mode, "billing").WithSystem("shop"), Start(mode, "shop").WithHost("localhost")]
+               from kind in _kinds
+               select ($"{kind} beside {mode}", StartKind(kind, Short), other),
+        ];
+
+        await Task.WhenAll(cases.Select(one =>
+        {
+            var warnings = JoinAsFirst(one.First, one.Other);
+            return Eventually.Holds(
+                () => MembersOf(one.First) is [_, ..], () => $"{one.Kind} still waits:\n{string.Join('\n', warnings)}");
+        }));
+    }
+
     [Fact]
     public async Task The_log_names_a_seed_node_whose_port_has_only_accepted_connections()
     {

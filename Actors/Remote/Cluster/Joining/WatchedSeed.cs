@@ -15,11 +15,12 @@ internal sealed class WatchedSeed(UdpRemoting remoting, Address address, PeerAdd
 
     // The last link and its last dial, and when they began.
     private (PeerLink? Link, long Began) _link;
-    private (ulong Id, long Began) _dial;
+    private (ulong Id, long Began, bool HasAsked) _dial;
 
     // Where the name leads.
     private IPAddress? _host;
     private bool _isPortClosed;
+    private Task _question = Task.CompletedTask;
 
     // The last sign of life, and the last refusal of a dialer, which says more. Parts of a sentence.
     private string _sign = "";
@@ -79,13 +80,19 @@ internal sealed class WatchedSeed(UdpRemoting remoting, Address address, PeerAdd
         if (_link.Link != link)
             _link = (link, now.Value);
         if (_dial.Id != connection.LocalConnectionId)
-            _dial = (connection.LocalConnectionId, now.Value);
+            _dial = (connection.LocalConnectionId, now.Value, false);
         if (link.AnsweredAt == now && IsOther(link))
             _rule.OnOther(connection.Answerer.Uid);
         else if (link.AnsweredAt == now)
             OnLife(connection.Answerer.Uid, link.UsesTcp ? "responds over TCP" : "responds over UDP");
         else if (connection.State is OutboundState.BackingOff or OutboundState.Suspended)
             _rule.OnDialFailed(connection.State == OutboundState.Suspended ? now.Value : _dial.Began);
+        if (connection is { State: OutboundState.BackingOff, Answerer: { Uid: not 0, Address: "" } }
+            && _rule.ShowsLife && !_dial.HasAsked)
+        {
+            _dial.HasAsked = true;
+            AskWhoRefuses();
+        }
     }
 
     // With a short connection-timeout, a link ends sooner than its dial.
@@ -116,13 +123,28 @@ internal sealed class WatchedSeed(UdpRemoting remoting, Address address, PeerAdd
             OnLife(0, "responds over TCP");
     }
 
-    void IPeerObserver.OnNamedOverTcp(PeerAddress own, string system)
+    void IPeerObserver.OnRefusedOverTcp()
     {
         using var locked = _lock.EnterScope();
-        if (own.IsSameAs(name) && system == address.System)
-            OnLife(0, "responds over TCP");
-        else
+        OnLife(0, "responds over TCP");
+        AskWhoRefuses();
+    }
+
+    /// <summary>A refusal before TLS doesn't name the node. The port of a seed node with Akka's TLS takes no question.</summary>
+    private void AskWhoRefuses()
+    {
+        if (!_question.IsCompleted || !remoting.HasTcp || PortCheck.SettingsOf(remoting) is not { Scheme: "tcp" } tcp)
+            return;
+        _question = Task.Run(async () =>
+        {
+            if (await SeedQuestion.AskAsync(tcp, address, name).ConfigureAwait(false) is not { } other)
+                return;
+            using var locked = _lock.EnterScope();
+
+            // Its signs of life over TCP had no UID.
             _rule.OnOther(uid: 0);
+            _rule.OnOther(other);
+        });
     }
 
     private void OnLife(ulong uid, string sign)

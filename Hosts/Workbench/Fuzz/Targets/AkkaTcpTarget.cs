@@ -29,6 +29,8 @@ internal static class AkkaTcpTarget
         if (random.OneIn(4))
             return [.. parts.SelectMany(part => (byte[])[0x16, 3, 1, 0, (byte)part.Length, .. part])];
         byte[] origin = [.. Field(0x0A, "shop"u8), .. Field(0x12, random.Text(["a", "[::1]", "a\nb", ""])), 0x18, random.Byte()];
+        if (random.OneIn(8))
+            origin = [.. Field(0x0A, "seed-check"u8), .. Field(0x12, random.Bytes(random.Next(20))), 0x18, 1];
         var associate = Field(0x12, [8, 1, .. Field(0x12, Field(0x0A, origin))]);
         return [.. parts.Prepend(associate).SelectMany(part => _frames.Of(part))];
 
@@ -68,7 +70,8 @@ internal static class AkkaTcpTarget
             using var stream = new MemoryStream();
             await stream.WriteAsync(input);
             stream.Position = 0;
-            var (first, _, refusal, _, _) = await TcpGreeting.ReadAsync(stream, _source, node, _frames, CancellationToken.None);
+            var (first, _, refusal, _, _) =
+                await TcpGreeting.ReadAsync(stream, _source, node, _frames, core: null, CancellationToken.None);
             trail.Count(first is not null ? "Admitted" : refusal is not null ? "Refused" : "Ended");
             Must.Hold(first is null || node.AcceptsPlain, "require admits nobody without TLS");
             Must.Hold(refusal?.Text.Any(char.IsControl) != true, "a refusal is one line");
