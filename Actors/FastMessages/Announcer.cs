@@ -23,10 +23,10 @@ internal sealed class Announcer : UntypedActor, IWithTimers
     private static readonly TimeSpan _interval = TimeSpan.FromSeconds(2);
 
     private readonly FastFormats _formats;
-    private readonly UdpRemoting _remoting;
+    private readonly DirectRemoting _remoting;
     private readonly Dictionary<long, Ask> _open = [];
 
-    public Announcer(FastFormats formats, UdpRemoting remoting)
+    public Announcer(FastFormats formats, DirectRemoting remoting)
     {
         _formats = formats;
         _remoting = remoting;
@@ -36,7 +36,7 @@ internal sealed class Announcer : UntypedActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     // Other nodes wait for the answers, so they don't depend on a default dispatcher that the application has replaced.
-    public static Props Props(FastFormats formats, UdpRemoting remoting) =>
+    public static Props Props(FastFormats formats, DirectRemoting remoting) =>
         Endpoints.OrdinaryDispatcher.For(Akka.Actor.Props.Create(() => new Announcer(formats, remoting)));
 
     /// <inheritdoc/>

@@ -25,7 +25,7 @@ internal sealed class FastFormats : IMessageFormats
     private readonly ConcurrentDictionary<Type, MessageType> _types = new();
     private readonly ConcurrentDictionary<Type, MessageFormat?> _parts = new();
     private readonly ConcurrentDictionary<string, MessageFormat> _accepted = new(StringComparer.Ordinal);
-    private UdpRemoting? _remoting;
+    private DirectRemoting? _remoting;
     private IActorRef? _announcer;
     private int _found;
 
@@ -51,7 +51,7 @@ internal sealed class FastFormats : IMessageFormats
         : throw new InvalidOperationException($"{MessageSelection.Key} isn't set");
 
     /// <inheritdoc/>
-    public void Start(UdpRemoting remoting)
+    public void Start(DirectRemoting remoting)
     {
         _remoting = remoting;
         _actors.Start(remoting);

@@ -37,7 +37,7 @@ internal static class TlsHosting
     /// <summary>Ends a node without TLS whose application has a secret in a section that it hasn't passed on.</summary>
     public static void RefuseIgnoredSecret(ActorSystem system)
     {
-        if (UdpRemoting.Of(system) is not { Core.Tls: null } remoting
+        if (DirectRemoting.Of(system) is not { Core.Tls: null } remoting
             || DependencyResolver.For(system).Resolver.GetService<IConfiguration>() is not { } configuration)
         {
             return;
@@ -65,7 +65,7 @@ internal static class TlsHosting
     // Another provider would ignore a secret or a mode.
     private static void RequireProtection(ActorSystem system)
     {
-        if (UdpRemoting.Of(system) is not null || !((ExtendedActorSystem)system).Provider.DefaultAddress.HasGlobalScope)
+        if (DirectRemoting.Of(system) is not null || !((ExtendedActorSystem)system).Provider.DefaultAddress.HasGlobalScope)
             return;
         var options = system.Settings.Setup.Get<TlsSetup>() is { HasValue: true } setup ? setup.Value.Options : new();
         if (ModeRules.ModeOf(SettingsValidator.Read(SettingKeys.SectionOf(system.Settings.Config), []), options) != TlsMode.Auto)

@@ -15,7 +15,7 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
     {
         var peers = RemotePeerStatus.Of(context.ActorSystem);
         (var status, var description) = Check(context.ActorSystem, peers);
-        var tls = UdpRemoting.Of(context.ActorSystem)?.Tls;
+        var tls = DirectRemoting.Of(context.ActorSystem)?.Local.Tls;
         if (tls?.Problem is { Text: var problem })
         {
             description = $"{problem.TrimEnd('.')}. Correct the keys before this node restarts. {description}";
@@ -34,9 +34,9 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
 
     private static (HealthStatus Status, string Description) Check(ActorSystem system, IReadOnlyList<RemotePeerStatus> peers)
     {
-        if (UdpRemoting.Of(system) is not { } remoting)
+        if (DirectRemoting.Of(system) is not { } remoting)
             return (HealthStatus.Unhealthy, "This node doesn't use ActorUdp. Call WithActorUdp() after WithActorRefProvider().");
-        if (remoting.IsShutDown || system.WhenTerminated.IsCompleted)
+        if (remoting.Local.IsShutDown || system.WhenTerminated.IsCompleted)
             return (HealthStatus.Unhealthy, "The actor system has shut down. Restart this process.");
         if (remoting.Cluster?.JoinProblem is { } cause)
             return (HealthStatus.Unhealthy, $"This node hasn't joined the cluster: {cause}.");
@@ -47,7 +47,7 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
             var port = remoting.Core.Listener.LocalEndPoint.Port;
             var advice =
                 $"UDP port {port} isn't open. {remoting.Core.Listener.Failure?.Advice} This node tries again each second.";
-            return remoting.AllowsTcp
+            return remoting.Local.AllowsTcp
                 ? (HealthStatus.Degraded, $"Messages use TCP. {advice}")
                 : (HealthStatus.Unhealthy, $"This node can't exchange messages. {advice}");
         }

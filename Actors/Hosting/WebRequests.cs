@@ -24,7 +24,7 @@ internal static class WebRequests
     public static void FinishFirst(AkkaConfigurationBuilder builder, ActorSystem system)
     {
         if ((builder.Configuration.HasValue && builder.Configuration.Value.HasPath(Hook))
-            || UdpRemoting.Of(system) is not { Core.Settings.LosslessHandOff: true } remoting
+            || DirectRemoting.Of(system) is not { Core.Settings.LosslessHandOff: true } remoting
             || Type.GetType(Server) is not { } type)
         {
             return;
@@ -44,8 +44,7 @@ internal static class WebRequests
                 var phase = shutdown.Timeout(CoordinatedShutdown.PhaseBeforeServiceUnbind) * 0.8;
                 var limit = new[] { _limit, phase, remoting.Core.Settings.GracePeriod / 9 }.Min();
                 var stopped = Task.WhenAny(Task.Run(StopAsync), Task.Delay(limit));
-                var budget = (remoting.Cluster as ClusterFeatures)?.HandOff?.Budget;
-                await (budget?.UntilAsync(() => stopped.IsCompleted) ?? (Task)stopped).ConfigureAwait(false);
+                await ((remoting.Cluster as ClusterFeatures)?.WithinBudget(stopped) ?? stopped).ConfigureAwait(false);
             }
             return Done.Instance;
         });

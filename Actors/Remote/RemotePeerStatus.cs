@@ -47,7 +47,7 @@ public sealed record RemotePeerStatus(Address Address, RemotePath Path)
     /// <summary>The nodes that an actor system has sent messages to. Empty if it doesn't use ActorUdp for remoting.</summary>
     /// <param name="system">The actor system.</param>
     public static IReadOnlyList<RemotePeerStatus> Of(ActorSystem system) =>
-        UdpRemoting.Of(system) is { } remoting
+        DirectRemoting.Of(system) is { } remoting
             ? [.. remoting.Peers.Where(peer => !peer.IsBypassed).Select(peer => peer.Status)]
             : [];
 
@@ -58,7 +58,7 @@ public sealed record RemotePeerStatus(Address Address, RemotePath Path)
     public override int GetHashCode() => HashCode.Combine(Address, Path);
 
     /// <summary>What late heartbeats have shown. Without any, what the connection shows.</summary>
-    internal static RemotePeerState StateOf(UdpRemoting remoting, Address address, bool isUnreachable) =>
+    internal static RemotePeerState StateOf(DirectRemoting remoting, Address address, bool isUnreachable) =>
         remoting.Liveness.SignOf(address) switch
         {
             LifeSign.Busy => RemotePeerState.Busy,

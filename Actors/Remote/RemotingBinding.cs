@@ -8,41 +8,32 @@ using ActorUdp.Security;
 namespace ActorUdp.Remote;
 
 /// <summary>The remoting as the transport sees it: its settings, and where links and received messages go. Thread-safe.</summary>
-internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
+internal sealed class RemotingBinding(DirectRemoting remoting) : IRemoting
 {
     // The last connection of each dialer, until it has ended and all its messages are delivered. A dialer that gives up a
     // connection begins another one without closing it.
     private readonly ConcurrentDictionary<(ulong Series, PeerAddress Peer, ulong Uid), InboundPeer> _latest = new();
 
-    public UdpRemoting Remoting => remoting;
-
-    /// <summary>Null until the transport is about to start.</summary>
-    public TransportCore Core { get; private set; } = null!;
+    public DirectRemoting Remoting => remoting;
 
     public AkkaSocket Socket { get; } = new(remoting);
 
     public PlainRemoting Plain { get; } = new(remoting);
 
-    /// <summary>Runs the ordinary lanes.</summary>
-    public DeliveryExecutor Messages { get; private set; } = null!;
-
-    /// <summary>Runs the control lanes.</summary>
-    public DeliveryExecutor Control { get; private set; } = null!;
-
     /// <summary>The open questions whether a node has ActorUdp.</summary>
     public ConcurrentDictionary<string, AkkaSecondPath> Questions { get; } = new();
 
-    public TlsContext? Tls => remoting.Tls;
+    public TlsContext? Tls => remoting.Local.Tls;
 
     public long WaitingBytes => remoting.Peers.Memory.Bytes;
 
     public long UnserializedMessages => remoting.Peers.Sum(peer => (long)peer.Forwarded.Count);
 
-    public Patience Patience => remoting.Patience;
+    public Patience Patience => remoting.Local.Patience;
 
-    public string Section => remoting.Provider.RemoteSettings.TransportNames[0];
+    public string Section => remoting.Local.Section;
 
-    public UdpSettings Defaults => field ??= RemoteDefaults.Create(remoting);
+    public UdpSettings Defaults => field ??= RemoteDefaults.Create(remoting.Local);
 
     public IReadOnlyList<PeerAddress> Addresses => field ??=
     [
@@ -51,7 +42,7 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
     ];
 
     public bool HasUnknownPort =>
-        remoting.Config.GetConfig(Section) is var akka && akka.GetInt("port") == 0 && akka.GetInt("public-port") > 0;
+        remoting.Local.Config.GetConfig(Section) is var akka && akka.GetInt("port") == 0 && akka.GetInt("public-port") > 0;
 
     public IEnumerable<PeerAddress> PlainPeers => remoting.Peers.Where(peer => peer.Snapshot.IsPlain).Select(peer => peer.Name);
 
@@ -59,10 +50,12 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
 
     public IReadOnlyList<MemberView> Members => remoting.Cluster?.Describe() ?? [];
 
+    private TransportCore Core => remoting.Core;
+
     public UdpSettings InForce(UdpSettings settings)
     {
-        NodeWarnings.Log(remoting, settings);
-        return UnusedSettings.Apply(remoting, settings);
+        NodeWarnings.Log(remoting.Local, settings);
+        return UnusedSettings.Apply(remoting.Local, settings);
     }
 
     public Features FeaturesWith(UdpSettings settings) =>
@@ -80,8 +73,7 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
 
     public void Attach(TransportCore core)
     {
-        Core = core;
-        (Messages, Control) = (DeliveryExecutor.ForMessages(remoting.System), DeliveryExecutor.ForControl(remoting.System));
+        remoting.Local.Attach(core);
         remoting.Encoder.MaximumMessage = (int)core.Settings.MaximumMessageSize;
         core.Peers.Refuses = (peer, uid) => remoting.Quarantines.IsBlocked(peer, AkkaUid.In(uid));
     }
@@ -89,7 +81,7 @@ internal sealed class RemotingBinding(UdpRemoting remoting) : IRemoting
     public void OnBindFailed(BindException cause) => remoting.Log.Warning(
         "UDP port {Port} can't be opened. {Advice} This node tries again each second. Until then, {Effect}.",
         Core.Settings.Port, cause.Advice,
-        remoting.AllowsTcp ? "all messages use TCP" : "this node can't exchange messages");
+        remoting.Local.AllowsTcp ? "all messages use TCP" : "this node can't exchange messages");
 
     public IRemoteNode NewNode(PeerLink link) => new AkkaNode(remoting, link);
 

@@ -38,7 +38,7 @@ public sealed class RollingChangeSpec
         var order = OrderPlaced.Create(1);
         var probe = a.Probe();
         var recipient = (UdpActorRef)a.Resolve(b, "user/echo");
-        var record = UdpRemoting.Of(a.System)!.Encoder.Encode(order, probe, recipient);
+        var record = DirectRemoting.Of(a.System)!.Encoder.Encode(order, probe, recipient);
 
         // As if an earlier process at this address had accepted the bytes.
         var earlier = new Incarnation(recipient.Peer, 1, Protocol.Wire.Features.Formats);
@@ -61,7 +61,7 @@ public sealed class RollingChangeSpec
         {
             recipient.Tell(order);
             await probe.ExpectMsgAsync(order, Node.Timeout);
-            record = UdpRemoting.Of(a.System)!.Encoder.Encode(order, null, recipient);
+            record = DirectRemoting.Of(a.System)!.Encoder.Encode(order, null, recipient);
         }
         while (record.Reader is null);
 

@@ -8,7 +8,7 @@ namespace ActorUdp.Remote;
 /// Moves messages from the link that dials an address to the flows of its <see cref="Claimant"/>s, and back. The
 /// <see cref="ClaimRule"/> decides. Owned by that link's sender.
 /// </summary>
-internal sealed class ClaimRouter(UdpRemoting remoting, PeerLink link)
+internal sealed class ClaimRouter(DirectRemoting remoting, PeerLink link)
 {
     /// <summary>How many heartbeat intervals a connection that works may be silent. An idle one sends after two.</summary>
     public const int IdleIntervals = 3;
@@ -109,7 +109,7 @@ internal sealed class ClaimRouter(UdpRemoting remoting, PeerLink link)
     // A port that has accepted a connection may be a proxy's, so it only doubles the time.
     private bool HasNoAnswer(long waited) => link.Connection.State != OutboundState.Proving && !link.Route.UsesSecondPath
         && (waited >= (link.SecondPath.Problem is null ? 1 : 2) * ClaimRule.DialPatience
-            || (link.Waits.Unavailable is { IsRefusal: true } && link.SecondPath.Problem is null && (link.Route.WasMissing || !remoting.HasTcp)));
+            || (link.Waits.Unavailable is { IsRefusal: true } && link.SecondPath.Problem is null && (link.Route.WasMissing || !remoting.Local.HasTcp)));
 
     /// <summary>Whether the dial is likely to succeed late, or earlier messages to the same actors need its result.</summary>
     private bool PrefersAddress(RemotePeer peer, Claimant claimant) =>

@@ -12,7 +12,7 @@ namespace ActorUdp.Remote;
 /// <param name="name">The address that it claims.</param>
 /// <param name="alias">The name of the link over its flow.</param>
 /// <param name="uid">Its UID.</param>
-internal sealed class Claimant(UdpRemoting remoting, PeerAddress name, PeerAddress alias, ulong uid)
+internal sealed class Claimant(DirectRemoting remoting, PeerAddress name, PeerAddress alias, ulong uid)
 {
     private volatile RemotePeer? _flow;
     private volatile bool _wasDialed;
@@ -32,7 +32,7 @@ internal sealed class Claimant(UdpRemoting remoting, PeerAddress name, PeerAddre
     public Claim Claim => new(Connection?.Connection.HeardAt.Value, _wasDialed, _hadFlow, remoting.Binding.IsMember(name, uid));
 
     /// <summary>The processes that claim an address and have sent messages, the newest first.</summary>
-    public static IEnumerable<Claimant> At(UdpRemoting remoting, PeerAddress name) =>
+    public static IEnumerable<Claimant> At(DirectRemoting remoting, PeerAddress name) =>
         remoting.Core.Peers.DialersAt(name).Select(link => (link.RemotingState as InboundPeer)?.Claimant).OfType<Claimant>().Distinct();
 
     /// <summary>Whether it claims the host and port of an address.</summary>
@@ -50,7 +50,7 @@ internal sealed class Claimant(UdpRemoting remoting, PeerAddress name, PeerAddre
 }
 
 /// <summary>Gives all connections of a process the same <see cref="Claimant"/>, while references are bound to it. Thread-safe.</summary>
-internal sealed class Claimants(UdpRemoting remoting)
+internal sealed class Claimants(DirectRemoting remoting)
 {
     private const int FirstSweep = 64;
 

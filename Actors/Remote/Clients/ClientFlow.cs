@@ -8,7 +8,7 @@ namespace ActorUdp.Remote;
 /// What a peer needs whose link uses the flow of a <see cref="Claimant"/>: it ends when dialing reaches the process after all,
 /// and it tells watchers when the process is gone. Owned by that link's sender, except for <see cref="ReturnTo"/>.
 /// </summary>
-internal sealed class ClientFlow(UdpRemoting remoting, RemotePeer peer)
+internal sealed class ClientFlow(DirectRemoting remoting, RemotePeer peer)
 {
     private readonly HashSet<(IInternalActorRef Watchee, IInternalActorRef Watcher)> _watches = [];
     private volatile RemotePeer? _successor;
@@ -72,7 +72,7 @@ internal sealed class ClientFlow(UdpRemoting remoting, RemotePeer peer)
         peer.Claimant!.LeaveFlow(peer);
         if (_successor is { } successor)
             successor.Wake();
-        else if (!remoting.IsShutDown)
+        else if (!remoting.Local.IsShutDown)
             TellWatchers();
     }
 
@@ -82,7 +82,7 @@ internal sealed class ClientFlow(UdpRemoting remoting, RemotePeer peer)
         foreach (var (watchee, watcher) in _watches)
         {
             var ended = new DeathWatchNotification(watchee, existenceConfirmed: false, addressTerminated: false);
-            remoting.Binding.Control.Execute(new ActionRunnable(() => watcher.SendSystemMessage(ended)));
+            remoting.Local.Control.Execute(new ActionRunnable(() => watcher.SendSystemMessage(ended)));
         }
         _watches.Clear();
     }

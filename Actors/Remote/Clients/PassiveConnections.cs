@@ -8,12 +8,12 @@ namespace ActorUdp.Remote;
 /// </summary>
 internal sealed class PassiveConnections : MinimalActorRef
 {
-    private readonly UdpRemoting _remoting;
+    private readonly DirectRemoting _remoting;
 
     // A restarted system connects before its last connection has ended.
     private ImmutableDictionary<Address, (int Count, bool HasTransport)> _open = [];
 
-    public PassiveConnections(UdpRemoting remoting)
+    public PassiveConnections(DirectRemoting remoting)
     {
         _remoting = remoting;
         Path = remoting.Provider.RootPath / RemotingInternals.Guardian / "actor-udp-passive";

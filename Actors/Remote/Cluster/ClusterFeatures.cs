@@ -8,7 +8,7 @@ using Akka.Dispatch.SysMsg;
 namespace ActorUdp.Remote;
 
 /// <summary>Starts the actors of the cluster's features, and passes on to them what happens in this node. Thread-safe.</summary>
-internal sealed class ClusterFeatures(UdpRemoting remoting) : IClusterFeatures
+internal sealed class ClusterFeatures(DirectRemoting remoting, Liveness liveness) : IClusterFeatures
 {
     private readonly Readiness _readiness = new();
     private volatile Cluster? _cluster;
@@ -21,8 +21,8 @@ internal sealed class ClusterFeatures(UdpRemoting remoting) : IClusterFeatures
     // Null without that setting.
     private IActorRef? _failover;
 
-    /// <summary>Null if <c>lossless-hand-off</c> is off, or can't work.</summary>
-    public HandOffContext? HandOff { get; private set; }
+    // Null if lossless-hand-off is off, or can't work.
+    private HandOffContext? _handOff;
 
     public string? JoinProblem => Members is [] ? _seeds?.Problem : null;
 
@@ -71,11 +71,11 @@ internal sealed class ClusterFeatures(UdpRemoting remoting) : IClusterFeatures
     public Features Prepare(UdpSettings settings)
     {
         if (JoinInternals.Feature().CheckOrWarn(remoting.Log, "A first seed node that is refused starts a second cluster."))
-            _seeds = new SeedCheck(remoting);
+            _seeds = new SeedCheck(remoting.Local, remoting.Ports, IsConnectedPlain);
         const string Consequence = "The feature is off, so messages may be lost when a shard moves.";
         if (!settings.LosslessHandOff || !HandOffInternals.Feature(remoting.System).CheckOrWarn(remoting.Log, Consequence))
             return Features.None;
-        HandOff = new HandOffContext(remoting);
+        _handOff = new HandOffContext(remoting.Local, remoting.Peers, remoting.Traces);
         return Features.HandOff;
     }
 
@@ -83,9 +83,10 @@ internal sealed class ClusterFeatures(UdpRemoting remoting) : IClusterFeatures
     public void Start()
     {
         var cluster = _cluster = Cluster.Get(remoting.System);
-        remoting.Liveness.Start(new(cluster.FailureDetector, cluster.Settings.FailureDetectorConfig, IsOfCluster: true));
-        _members = remoting.System.SystemActorOf(ClusterPeers.Props(remoting), "actor-udp-cluster");
-        if (HandOff is not null)
+        liveness.Start(new(cluster.FailureDetector, cluster.Settings.FailureDetectorConfig, IsOfCluster: true));
+        var members = AkkaProps.Create(() => new ClusterPeers(remoting.Log, remoting.Peers, remoting.Quarantines, remoting.TestLinks));
+        _members = remoting.System.SystemActorOf(OrdinaryDispatcher.For(members), "actor-udp-cluster");
+        if (_handOff is not null)
         {
             remoting.System.SystemActorOf(OrdinaryDispatcher.For(AkkaProps.Create<NodeGate.Actor>()), NodeGate.Name);
             if (GracePeriodNote.For(remoting.System.Settings.Config, GracePeriodNote.IsInContainer) is { } note)
@@ -94,21 +95,25 @@ internal sealed class ClusterFeatures(UdpRemoting remoting) : IClusterFeatures
         if (!remoting.Core.Settings.FastFailover)
             return;
         FailoverInternals.Feature(remoting.System).Require();
-        _failover = remoting.System.SystemActorOf(FastFailover.Props(remoting, _readiness), FastFailover.Name);
+        var context = new FailoverContext(remoting.Local, remoting.Peers, liveness, remoting.TestLinks);
+        _failover = remoting.System.SystemActorOf(FastFailover.Props(context, _readiness), FastFailover.Name);
     }
 
     /// <summary>Creates an actor of Akka whose mailbox a feature needs. Null: it isn't such an actor.</summary>
     public IInternalActorRef? TryCreate(ActorSystemImpl system, Props props, IInternalActorRef supervisor, ActorPath path) =>
-        HandOff?.TryCreate(system, props, supervisor, path) ?? _seeds?.TryCreate(system, props, supervisor, path);
+        _handOff?.TryCreate(system, props, supervisor, path) ?? _seeds?.TryCreate(system, props, supervisor, path);
 
     /// <summary>This node has created an actor.</summary>
     public void OnActorCreated(IActorRef actor, Props props)
     {
         if (FailoverInternals.IsRegion(props))
-            CoordinatorCheck.OnRegionCreated(remoting, actor, props);
+            CoordinatorCheck.OnRegionCreated(remoting.Local, actor, props);
         if (_failover is not null && FailoverInternals.IsHost(props))
             _failover.Tell(new FastFailover.HostStarted(actor, props), ActorRefs.NoSender);
     }
+
+    /// <summary>Waits for a task during a shutdown, as long as the hand-off's budget allows.</summary>
+    public Task WithinBudget(Task work) => _handOff?.Budget.UntilAsync(() => work.IsCompleted) ?? work;
 
     public bool Owns(string path) => path == FastFailover.Path && remoting.Core.Settings.FastFailover;
 
@@ -128,6 +133,9 @@ internal sealed class ClusterFeatures(UdpRemoting remoting) : IClusterFeatures
 
     public void OnRemovedBy(PeerAddress name, AkkaUid uid) =>
         _members?.Tell(new ClusterPeers.RemovedBy(name, uid), ActorRefs.NoSender);
+
+    private bool IsConnectedPlain(Address node) =>
+        remoting.Passive.IsOpen(node) || remoting.Peers.Find(node) is { Snapshot.IsPlain: true };
 
     private sealed record KnownMembers(ClusterEvent.CurrentClusterState? State, IReadOnlyList<MemberFacts> Members);
 }

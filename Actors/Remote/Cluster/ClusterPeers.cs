@@ -1,4 +1,3 @@
-using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 using Akka.Cluster;
 
@@ -8,7 +7,8 @@ namespace ActorUdp.Remote;
 /// Connects to new members of the cluster before the first message to them, and publishes round-trip times. Ends this node if the
 /// others have removed it.
 /// </summary>
-internal sealed class ClusterPeers(UdpRemoting remoting) : UntypedActor, IWithTimers
+internal sealed class ClusterPeers(ILoggingAdapter log, RemotePeers peers, Quarantines quarantines, ITestLinks? tests)
+    : UntypedActor, IWithTimers
 {
     private static readonly TimeSpan _interval = TimeSpan.FromSeconds(5);
 
@@ -18,8 +18,6 @@ internal sealed class ClusterPeers(UdpRemoting remoting) : UntypedActor, IWithTi
     private readonly HashSet<UniqueAddress> _removedBy = [];
 
     public ITimerScheduler Timers { get; set; } = null!;
-
-    public static Props Props(UdpRemoting remoting) => OrdinaryDispatcher.For(AkkaProps.Create(() => new ClusterPeers(remoting)));
 
     protected override void PreStart()
     {
@@ -33,7 +31,7 @@ internal sealed class ClusterPeers(UdpRemoting remoting) : UntypedActor, IWithTi
     {
         switch (message)
         {
-            case RemovedBy by when remoting.TestLinks?.Find(by.Name) is { Inbound.IsCut: true } cut:
+            case RemovedBy by when tests?.Find(by.Name) is { IsCut: true } cut:
                 var self = Self;
                 cut.Hear(() => self.Tell(by, ActorRefs.NoSender));
                 break;
@@ -42,18 +40,18 @@ internal sealed class ClusterPeers(UdpRemoting remoting) : UntypedActor, IWithTi
                 break;
             case ClusterEvent.MemberRemoved removed:
                 if (AkkaAddresses.TryToPeer(removed.Member.Address, out var name))
-                    remoting.Quarantines.Removed.Add(name, removed.Member.UniqueAddress.Uid);
-                if (remoting.Peers.Find(removed.Member.Address) is { } peer)
+                    quarantines.Removed.Add(name, removed.Member.UniqueAddress.Uid);
+                if (peers.Find(removed.Member.Address) is { } peer)
                     peer.Post((node, _) => node.OnMemberRemoved(peer, removed.Member.UniqueAddress.Uid));
                 break;
             case ClusterEvent.IMemberEvent { Member: { Status: MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up } member }
                 when !member.Address.Equals(_cluster.SelfAddress):
-                remoting.Peers.Of(member.Address).Post(static (node, _) => node.ForgetRemoval());
+                peers.Of(member.Address).Post(static (node, _) => node.ForgetRemoval());
                 break;
             case Tick:
                 foreach (var member in _cluster.State.Members)
                 {
-                    if (remoting.Peers.Find(member.Address)?.Snapshot is { IsConnected: true, Link: { } link })
+                    if (peers.Find(member.Address)?.Snapshot is { IsConnected: true, Link: { } link })
                     {
                         var statistics = link.Connection.Stats;
                         Context.System.EventStream.Publish(
@@ -74,7 +72,7 @@ internal sealed class ClusterPeers(UdpRemoting remoting) : UntypedActor, IWithTi
         var count = members.Count(_removedBy.Contains);
         if (2 * count <= members.Length || !members.Contains(_cluster.SelfUniqueAddress) || _cluster.IsTerminated)
             return;
-        remoting.Log.Warning(
+        log.Warning(
             "{Count} of {Members} members say that this node was removed from the cluster. It shuts down now.", count,
                 members.Length);
         _removedBy.Clear();

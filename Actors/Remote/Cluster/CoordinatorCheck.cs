@@ -12,13 +12,13 @@ internal sealed class CoordinatorCheck(ILoggingAdapter log, string type, string 
     private bool _isDone;
 
     /// <summary>Starts such an actor if a new region needs it.</summary>
-    public static void OnRegionCreated(UdpRemoting remoting, IActorRef region, Props props)
+    public static void OnRegionCreated(LocalNode local, IActorRef region, Props props)
     {
-        if (CoordinatorInternals.Feature().CheckOrWarn(remoting.Log, "There is no warning about the in-memory journal.")
-            && CoordinatorInternals.MemoryJournalOf(props, remoting.System.Settings.Config) is { } journal)
+        if (CoordinatorInternals.Feature().CheckOrWarn(local.Log, "There is no warning about the in-memory journal.")
+            && CoordinatorInternals.MemoryJournalOf(props, local.System.Settings.Config) is { } journal)
         {
-            var check = AkkaProps.Create<CoordinatorCheck>(remoting.Log, Uri.UnescapeDataString(region.Path.Name), journal);
-            remoting.System.SystemActorOf(check.WithDeploy(Deploy.Local), $"actor-udp-coordinator-check-{region.Path.Uid}");
+            var check = AkkaProps.Create<CoordinatorCheck>(local.Log, Uri.UnescapeDataString(region.Path.Name), journal);
+            local.System.SystemActorOf(check.WithDeploy(Deploy.Local), $"actor-udp-coordinator-check-{region.Path.Uid}");
         }
     }
 

@@ -9,16 +9,21 @@ using Akka.Pattern;
 namespace ActorUdp.Remote;
 
 /// <summary>
-/// How <c>lossless-hand-off</c> sees the work of an application's actor. Any thread may call it. An actor that has run
+/// How the features see the work of an application's actor. Any thread may call it. An actor that has run
 /// meanwhile counts as running.
 /// </summary>
 internal static class ActorInternals
 {
+    public const string Company = "Akka.NET Team";
+
+    private const string Persistent = $"{AkkaEntry.Persistence}.Eventsourced";
+    private const string Handlers = "_pendingInvocations";
     private const string Timers = "Akka.Actor.Scheduler.TimerScheduler", Repeats = "<Repeat>k__BackingField";
 
     // The status of a mailbox that is neither scheduled nor suspended, and that of an actor that has stopped.
     private const int Open = 0, Closed = 1;
 
+    private static readonly ConcurrentDictionary<Assembly, bool> _assemblies = new();
     private static readonly ConcurrentDictionary<Type, FieldInfo[]> _keeping = new();
 
     public static AkkaEntry[] Entries() =>
@@ -30,13 +35,18 @@ internal static class ActorInternals
         AkkaEntry.Field(typeof(DequeWrapperMessageQueue), "MessageQueue", typeof(IMessageQueue)),
         HandOffInternals.Field(Timers, "_timers", typeof(IDictionary), AkkaEntry.Core),
         HandOffInternals.Field($"{Timers}+Timer", Repeats, typeof(bool), AkkaEntry.Core),
-        .. TraceInternals.FieldsOfPersistent(),
+        .. FieldsOfPersistent(),
 
         // HandOffSpec fails without them.
         AkkaEntry.Later($"the values {Open} and {Closed} for the status of a mailbox"),
     ];
 
     public static IEnumerable<IActorRef> ChildrenOf(IActorRef actor) => (actor as ActorRefWithCell)?.Children ?? [];
+
+    public static IGatedQueue? GatedQueueOf(IActorRef actor) =>
+        (actor as LocalActorRef)?.Cell.Mailbox?.MessageQueue is Messaging.IWrappedQueue outer
+            ? outer as IGatedQueue ?? outer.Inner as IGatedQueue
+            : null;
 
     /// <summary>The local parent of an actor, its parent, and so on.</summary>
     public static IEnumerable<IActorRef> AncestorsOf(IActorRef? actor) =>
@@ -61,7 +71,7 @@ internal static class ActorInternals
     {
         var unread = new UnboundedMessageQueue();
         stopped.Mailbox!.MessageQueue.CleanUp(stopped.Self, unread);
-        var left = QueueOf(unread).Where(envelope => !TraceInternals.IsOfAkka(envelope.Message.GetType())
+        var left = QueueOf(unread).Where(envelope => !IsOfAkka(envelope.Message.GetType())
             || (envelope.Message is IWrappedMessage && !IsTimer(envelope))).ToArray();
         unread.CleanUp(stopped.Self, stopped.System.Mailboxes.DeadLetterMailbox.MessageQueue);
         return (left is [var one] && IsOwn(one, stopped.Self) ? 0 : left.Length, WritesOf(instance));
@@ -84,7 +94,7 @@ internal static class ActorInternals
         var (turns, status) = (cell.CurrentEnvelopeId, StatusOf(mailbox));
         if (status == Closed || cell.IsTerminated)
             return new(turns);
-        if (TraceInternals.ActorOf(cell) is not { } instance)
+        if (ActorOf(cell) is not { } instance)
             return new(turns, IsRunning: true);
         var (queued, stashed, writes, isOwn) = (cell.NumberOfMessages, 0, WritesOf(instance), actor.Equals(cell.Sender));
         var isIdle = queued + writes == 0;
@@ -94,7 +104,7 @@ internal static class ActorInternals
         queued -= loops ? 1 : 0;
         foreach (var stash in FieldsOf(instance.GetType()).Select(field => field.GetValue(instance)).OfType<IStash>())
         {
-            var only = stash is AbstractStash { Count: 1 } one ? TraceInternals.MessagesOf(one).First : null;
+            var only = stash is AbstractStash { Count: 1 } one ? MessagesOf(one).First : null;
             if (only is not null && IsOwn(only.Value, actor))
                 loops = true;
             else
@@ -105,20 +115,50 @@ internal static class ActorInternals
         var hasOwnWork = loops || (status == Open && HasSingleTimer(instance));
         Interlocked.MemoryBarrier();
         var runs = status != Open || StatusOf(mailbox) != Open || cell.CurrentEnvelopeId != turns;
-        var isWrapper = instance is BackoffSupervisorBase || MailboxGate.Of(actor) is not null;
+        var isWrapper = instance is BackoffSupervisorBase || GatedQueueOf(actor) is not null;
         return skipsIdle && isIdle && !runs ? new(turns, IsWrapper: isWrapper)
             : new(turns, runs, queued, stashed + writes, hasOwnWork, isOwn, isWrapper, stashed > 0 && IsRecovering(instance));
     }
 
+    /// <summary>What <see cref="KeepingFieldsOf"/> must find in a persistent actor.</summary>
+    public static AkkaEntry[] FieldsOfPersistent() =>
+    [
+        FieldOfPersistent($"the collection {Persistent}.{Handlers}", typeof(ICollection)),
+        FieldOfPersistent($"a stash in a field of {Persistent}", typeof(IStash)),
+    ];
+
+    /// <summary>Whether a type is from one of Akka's packages. Applications have such names, too.</summary>
+    public static bool IsOfAkka(Type type) => type.Assembly.FullName is ['A', 'k', 'k', 'a', '.' or ',', ..]
+        && _assemblies.GetOrAdd(
+            type.Assembly, static assembly => assembly.GetCustomAttribute<AssemblyCompanyAttribute>()?.Company == Company);
+
+    /// <summary>The fields of a type with stashes, or with the handlers that wait until their events are stored.</summary>
+    public static IEnumerable<FieldInfo> KeepingFieldsOf(Type? type) => type is null ? [] : type
+        .GetFields(AkkaEntry.Any | BindingFlags.DeclaredOnly)
+        .Where(field => field.FieldType.IsAssignableTo(typeof(IStash)) || (field.Name == Handlers && IsOfAkka(type)))
+        .Concat(KeepingFieldsOf(type.BaseType));
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Actor")]
+    public static extern ActorBase? ActorOf(ActorCell cell);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_theStash")]
+    public static extern ref LinkedList<Envelope> MessagesOf(AbstractStash stash);
+
+    private static AkkaEntry FieldOfPersistent(string what, Type type) => AkkaEntry.That(
+        what,
+        () => KeepingFieldsOf(AkkaEntry.FindType(Persistent, AkkaEntry.Persistence))
+            .Any(field => field.FieldType.IsAssignableTo(type)),
+        AkkaEntry.Persistence);
+
     // A public property of Akka.Persistence, which ActorUdp doesn't reference.
     private static bool IsRecovering(ActorBase instance) =>
-        Array.Find(FieldsOf(instance.GetType()), field => TraceInternals.IsOfAkka(field.DeclaringType!))
+        Array.Find(FieldsOf(instance.GetType()), field => IsOfAkka(field.DeclaringType!))
             ?.DeclaringType!.GetProperty("IsRecovering")?.GetValue(instance) is true;
 
     private static bool IsTimer(Envelope envelope) =>
         HandOffInternals.KindOf(envelope.Message.GetType()) == ShardingMessage.Timer;
 
-    private static bool IsOwn(Envelope envelope, IActorRef actor) => actor.Equals(TracedSender.Remove(envelope.Sender));
+    private static bool IsOwn(Envelope envelope, IActorRef actor) => actor.Equals(envelope.Sender);
 
     private static int WritesOf(ActorBase instance) => FieldsOf(instance.GetType())
         .Sum(field => field.GetValue(instance) is ICollection handlers and not IStash ? handlers.Count : 0);
@@ -135,7 +175,7 @@ internal static class ActorInternals
     }
 
     private static FieldInfo[] FieldsOf(Type actor) =>
-        _keeping.GetOrAdd(actor, static type => [.. TraceInternals.KeepingFieldsOf(type)]);
+        _keeping.GetOrAdd(actor, static type => [.. KeepingFieldsOf(type)]);
 
     private static bool HasSingleTimer(ActorBase actor)
     {

@@ -7,7 +7,7 @@ namespace ActorUdp.Remote;
 /// if a later Akka lacks such a thing, so the feature checks its entries when it starts.
 /// </summary>
 /// <remarks>
-/// Each feature has a class in this folder. Its static methods that return an <see cref="AkkaFeature"/> have no parameter, or
+/// Each feature has a class in this folder. Its static methods that return an <see cref="AkkaFeature"/> need no argument, or
 /// only the actor system. <c>AkkaInternalsSpec</c> finds these methods, and checks their entries with all optional packages.
 /// <code>
 /// internal static class ExampleInternals

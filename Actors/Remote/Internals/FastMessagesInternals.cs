@@ -24,7 +24,7 @@ internal static class FastMessagesInternals
         Feature().CheckOrWarn(log, "Messages inside such a message of Akka keep their default format.");
 
     public static AkkaFeature Feature() => new(
-        $"A part of {MessageSelection.Key}",
+        "A part of actor-udp.fast-messages",
         [
             .. _containers.Select(known => AkkaEntry.That(
                 $"the type {known.Name} with Message and a constructor for all properties",

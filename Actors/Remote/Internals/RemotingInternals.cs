@@ -1,3 +1,5 @@
+using Akka.Cluster;
+
 namespace ActorUdp.Remote;
 
 /// <summary>What every node with Akka.Remote uses of Akka's internals.</summary>
@@ -22,6 +24,9 @@ internal static class RemotingInternals
     public const string InternalDispatcher = "akka.actor.internal-dispatcher";
 
     public const string QuarantineAfterSilence = "akka.remote.quarantine-after-silence";
+
+    /// <summary>Longer than a process lives.</summary>
+    public static readonly TimeSpan Never = TimeSpan.FromDays(3650);
 
     private const string Tcp = "akka.remote.dot-netty.tcp";
     private const string EndpointManagerName = "endpointManager";
@@ -56,33 +61,15 @@ internal static class RemotingInternals
         return settings;
     }
 
-    /// <summary>Checks what a node can't do without. Called before the transport starts.</summary>
-    /// <exception cref="ConfigurationException">Something is missing.</exception>
-    public static void Require(UdpRemoting remoting)
+    /// <summary>Checks what a node can do without. Called when the provider has started.</summary>
+    public static void Warn(ExtendedActorSystem system, ILoggingAdapter log)
     {
-        const string Remedy = "Use an earlier Akka, or upgrade ActorUdp.";
-        Essentials(remoting.System).Require(Remedy);
-        if (remoting.Tls?.Keys is not null)
-            OwnTcp(remoting.System).Require(Remedy);
-        if (remoting.Tls is not null && remoting.Config.GetBoolean(EnableSsl))
-            Tls(remoting.System).Require(Remedy);
-    }
-
-    /// <summary>Checks the rest, also for the other features that are on. Called when the provider has started.</summary>
-    public static void Warn(UdpRemoting remoting)
-    {
-        var (system, log) = (remoting.System, remoting.Log);
         Heartbeats(system).CheckOrWarn(log, "Heartbeats may wait behind other messages.");
         Quarantines(system).CheckOrWarn(log, "QuarantinedEvent may be published twice.");
         EndOverTcp(system).CheckOrWarn(log, "The last messages of this node may be lost if they use TCP.");
         Asks(system).CheckOrWarn(log, "Ask works, but is slower.");
-        if (system.Provider is UdpClusterActorRefProvider)
+        if (system.Provider is ClusterActorRefProvider)
             ClusterFlag(system).CheckOrWarn(log, "Settings.HasCluster is false, although this node has Akka.Cluster.");
-        JsonInternals.Warn(system, log);
-        if (remoting.Encoder.AcceptsFormats)
-            FastMessagesInternals.Warn(log);
-        if (remoting.Traces is not null)
-            TraceInternals.Warn(log);
     }
 
     public static AkkaFeature Essentials(ActorSystem system) => new(
@@ -95,7 +82,7 @@ internal static class RemotingInternals
         // Otherwise, Akka would quarantine nodes whose messages use UDP.
         AkkaEntry.That(
             $"the setting {QuarantineAfterSilence}",
-            () => new RemoteSettings(system.Settings.Config).QuarantineSilentSystemTimeout >= RemoteDefaults.Never),
+            () => new RemoteSettings(system.Settings.Config).QuarantineSilentSystemTimeout >= Never),
 
         // Otherwise, TCP could be encrypted while UDP isn't.
         Setting(system.Settings.Config, EnableSsl),
@@ -124,11 +111,9 @@ internal static class RemotingInternals
         AkkaEntry.Later($"the settings in {Tcp}.ssl.certificate"),
         AkkaEntry.Later("the protocol ssl.tcp in the names that a validator gets"));
 
-    public static AkkaFeature OwnTcp(ActorSystem system) => new(
+    public static AkkaFeature OwnTcp(bool isReplaced = true) => new(
         "A secret, or actor-udp.tls.mode",
-        AkkaEntry.That(
-            $"the configuration as the first argument of {EndpointManager}",
-            () => UdpRemoting.Of(system) is not { } remoting || TcpReplacement.IsComplete(remoting)),
+        AkkaEntry.That($"the configuration as the first argument of {EndpointManager}", () => isReplaced),
 
         // ModeSpec checks them.
         AkkaEntry.Later("the frames of DotNetty's transport, and the payloads in PduInternals"));
@@ -138,7 +123,7 @@ internal static class RemotingInternals
         ActorAt(Watcher, () => ProviderOf(system).RemoteWatcher),
         AkkaEntry.That(
             $"the actor /system/{ClusterName}",
-            () => ProviderOf(system) is not UdpClusterActorRefProvider || HasSystemActor(system, ClusterName)),
+            () => ProviderOf(system) is not ClusterActorRefProvider || HasSystemActor(system, ClusterName)),
         AkkaEntry.Later($"the receivers of heartbeats and gossip below /system/{ClusterName}"));
 
     public static AkkaFeature Quarantines(ActorSystem system) => new(
@@ -157,7 +142,7 @@ internal static class RemotingInternals
         ActorAt($"/{Temporary}", () => ProviderOf(system).TempContainer));
 
     public static AkkaFeature ClusterFlag(ActorSystem system) => new(
-        $"A part of {nameof(UdpClusterActorRefProvider)}",
+        "A part of UdpClusterActorRefProvider",
         AkkaEntry.That($"the field {HasClusterField}", () => system.Settings.HasCluster));
 
     private static RemoteActorRefProvider ProviderOf(ActorSystem system) =>

@@ -45,41 +45,19 @@ internal sealed class ShardInternals(Config config, ILoggingAdapter log)
     public bool IsSharding(string path) => path.StartsWith(_guardian, StringComparison.Ordinal)
         && (path.IndexOf('/', _guardian.Length) < 0 || path.EndsWith(Coordinator, StringComparison.Ordinal));
 
-    /// <summary>The shards whose earlier messages a message must follow: one, all of its region, or none.</summary>
-    /// <param name="message">A message to an actor for which <see cref="IsSharding"/> is true.</param>
-    /// <param name="sender">Its sender.</param>
-    /// <param name="recipient">The path of the reference that it is sent to.</param>
-    /// <param name="region">That actor's path without an address.</param>
-    public Flow FlowOf(object message, IActorRef? sender, ActorPath recipient, string region)
-    {
-        // System messages also overtake those in a local mailbox. A fence only concerns the messages in the other direction.
-        if (message is ISystemMessage || Fence.NumberOf(message) is not null)
-            return default;
-
-        // Without a UID, a later process could get the messages again, and their barriers would be missing.
-        if (recipient.Uid != ActorCell.UndefinedUid && ShardOf(message, recipient) is { } shard)
-            return new(region, shard);
-
-        // The coordinator forwards nothing, and its messages must keep their own order.
-        return IsOfCoordinator(TracedSender.Remove(sender)) ? default : new(region, Name: null);
-    }
-
     private static Type? TypeOf(string field) => AkkaEntry.FindType(Region, Sharding)?.GetField(field, AkkaEntry.Any)?.FieldType;
 
-    // Its children move the shards.
-    private bool IsOfCoordinator(IActorRef? sender) => sender?.Path is { Depth: 5 or 6 } path
+    /// <summary>Whether a sender is a coordinator, or one of its children, which move the shards.</summary>
+    public bool IsOfCoordinator(IActorRef? sender) => sender?.Path is { Depth: 5 or 6 } path
         && path.ToStringWithoutAddress() is var text
         && text.StartsWith(_guardian, StringComparison.Ordinal) && text.Contains(Coordinator, StringComparison.Ordinal);
 
     /// <returns>Null unless the calling thread runs a region or proxy that forwards the message, or moves a shard.</returns>
-    private string? ShardOf(object message, ActorPath recipient)
+    public string? ShardOf(object message, ActorPath recipient)
     {
-        // Some extractors find an entity for every message, but a region never forwards this one.
-        if (message is Identify question)
-            return Fence.ShardOf(question);
         try
         {
-            if (InternalCurrentActorCellKeeper.Current is not { } cell || TraceInternals.ActorOf(cell) is not { } actor)
+            if (InternalCurrentActorCellKeeper.Current is not { } cell || ActorInternals.ActorOf(cell) is not { } actor)
                 return null;
             if (!_regions.TryGetValue(actor, out var region))
                 _regions.Add(actor, region = actor.GetType().FullName == Region && _works.Value ? new(actor) : null);

@@ -1,10 +1,28 @@
-using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Akka.Dispatch.SysMsg;
 
 namespace ActorUdp.Remote;
+
+/// <summary>What an actor does with the trace of a message.</summary>
+internal enum ActorRole : byte
+{
+    /// <summary>It belongs to the application, and has a span for each message.</summary>
+    Application,
+
+    /// <summary>It belongs to Akka. What it sends continues the trace.</summary>
+    Relay,
+
+    /// <summary>It forwards the application's messages, perhaps later. Each keeps its <see cref="TracedSender"/>.</summary>
+    Forwarder,
+
+    /// <summary>It mixes the data of many requests, so the trace ends here.</summary>
+    End,
+
+    /// <summary>It belongs to ActorUdp, and keeps its mailbox.</summary>
+    Transport,
+}
 
 /// <summary>What traces use of Akka's internals. Types are known by name, because packages may be missing.</summary>
 internal static class TraceInternals
@@ -13,16 +31,12 @@ internal static class TraceInternals
     private const string TaskMessage = "Akka.Dispatch.SysMsg.ActorTaskSchedulerMessage";
     private const string Scheduled = "Akka.Actor.Scheduler.ScheduledTellMsg";
     private const string ScheduledQuietly = $"{Scheduled}NoInfluenceReceiveTimeout";
-    private const string Company = "Akka.NET Team";
     private const string Timer = "Timer";
     private const string PubSub = $"{AkkaEntry.Tools}.PublishSubscribe";
-    private const string Persistent = $"{AkkaEntry.Persistence}.Eventsourced";
-    private const string Handlers = "_pendingInvocations";
 
     // It puts the answers of a journal in order. KeptTraces gives them their traces back.
     private const string Resequencer = $"{AkkaEntry.Persistence}.Journal.AsyncWriteJournal+Resequencer";
 
-    private static readonly ConcurrentDictionary<Assembly, bool> _assemblies = new();
     private static readonly Type? _scheduled = AkkaEntry.FindType(Scheduled);
     private static readonly Type? _scheduledQuietly = AkkaEntry.FindType(ScheduledQuietly);
     private static readonly PropertyInfo? _taskException =
@@ -51,12 +65,13 @@ internal static class TraceInternals
         ("Akka.Cluster.Sharding.Delivery.", AkkaEntry.Sharding),
     ];
 
-    /// <summary>What traces can't do without. It includes all accessors of this class.</summary>
+    /// <summary>What traces can't do without. It includes all public accessors of the two classes.</summary>
     public static AkkaFeature Essentials() => new(
         Key,
         [
-            .. typeof(TraceInternals).GetMethods().Select(EntryOf).OfType<AkkaEntry>(),
-            AkkaEntry.That($"the company {Company} in its assemblies", () => IsOfAkka(typeof(ActorSystem))),
+            .. typeof(TraceInternals).GetMethods().Concat(typeof(ActorInternals).GetMethods())
+                .Select(EntryOf).OfType<AkkaEntry>(),
+            AkkaEntry.That($"the company {ActorInternals.Company} in its assemblies", () => ActorInternals.IsOfAkka(typeof(ActorSystem))),
             AkkaEntry.That($"the property {TaskMessage}.Exception", () => _taskException is not null),
             AkkaEntry.That($"the constructor of {Scheduled}", () => Wraps(_scheduled, typeof(object))),
             AkkaEntry.That(
@@ -74,24 +89,17 @@ internal static class TraceInternals
             .. _answers.Select(name => AkkaEntry.Type($"{AkkaEntry.Persistence}.{name}", AkkaEntry.Persistence)),
             AkkaEntry.Type(Resequencer, AkkaEntry.Persistence),
             AkkaEntry.Type($"{typeof(FSMBase).FullName}+{Timer}"),
-            .. FieldsOfPersistent(),
+            .. ActorInternals.FieldsOfPersistent(),
 
             // A search for a namespace would load all types of its assembly.
             .. Ends.Select(end => AkkaEntry.Later($"actors in {end.Prefix}*", end.Package)),
             AkkaEntry.Later($"actors in {AkkaEntry.Cluster}", AkkaEntry.Cluster),
         ]);
 
-    /// <summary>What <see cref="KeepingFieldsOf"/> must find in a persistent actor.</summary>
-    public static AkkaEntry[] FieldsOfPersistent() =>
-    [
-        FieldOfPersistent($"the collection {Persistent}.{Handlers}", typeof(ICollection)),
-        FieldOfPersistent($"a stash in a field of {Persistent}", typeof(IStash)),
-    ];
-
-    public static void Warn(ILoggingAdapter log)
+    public static void Warn(ILoggingAdapter log, bool hasSpanId)
     {
         Names().CheckOrWarn(log, "Messages that pass through this part of Akka may lose their trace, or continue another one.");
-        if (!RelayActivity.HasIdOfParent)
+        if (!hasSpanId)
         {
             log.Warning(
                 "A part of {Setting} doesn't work with .NET {Version}, which lacks the field Activity._spanId. Spans that "
@@ -99,11 +107,6 @@ internal static class TraceInternals
                 Key, Environment.Version);
         }
     }
-
-    /// <summary>Whether a type is from one of Akka's packages. Applications have such names, too.</summary>
-    public static bool IsOfAkka(Type type) => type.Assembly.FullName is ['A', 'k', 'k', 'a', '.' or ',', ..]
-        && _assemblies.GetOrAdd(
-            type.Assembly, static assembly => assembly.GetCustomAttribute<AssemblyCompanyAttribute>()?.Company == Company);
 
     /// <summary>The role of one of Akka's actors.</summary>
     public static ActorRole RoleOf(Type actor) => actor switch
@@ -123,12 +126,6 @@ internal static class TraceInternals
 
     /// <summary>Whether such an answer ends a write. Otherwise, the handler only had to wait for earlier ones.</summary>
     public static bool EndsWrite(object answer) => answer.GetType().Name != _answers[^1];
-
-    /// <summary>The fields of a type with stashes, or with the handlers that wait until their events are stored.</summary>
-    public static IEnumerable<FieldInfo> KeepingFieldsOf(Type? type) => type is null ? [] : type
-        .GetFields(AkkaEntry.Any | BindingFlags.DeclaredOnly)
-        .Where(field => field.FieldType.IsAssignableTo(typeof(IStash)) || (field.Name == Handlers && IsOfAkka(type)))
-        .Concat(KeepingFieldsOf(type.BaseType));
 
     /// <summary>
     /// The exception of an asynchronous handler that has just ended; null: none. Call it on the actor's thread.
@@ -163,12 +160,6 @@ internal static class TraceInternals
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "Next")]
     public static extern ref SystemMessage? NextOf(SystemMessage message);
 
-    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Actor")]
-    public static extern ActorBase? ActorOf(ActorCell cell);
-
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_theStash")]
-    public static extern ref LinkedList<Envelope> MessagesOf(AbstractStash stash);
-
     /// <summary>The <see cref="ActorCell.CurrentEnvelopeId"/> of the message that was stashed last.</summary>
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_currentEnvelopeId")]
     public static extern ref int LastIdOf(AbstractStash stash);
@@ -182,10 +173,4 @@ internal static class TraceInternals
     };
 
     private static bool Wraps(Type? wrapper, Type message) => wrapper?.GetConstructor([message]) is not null;
-
-    private static AkkaEntry FieldOfPersistent(string what, Type type) => AkkaEntry.That(
-        what,
-        () => KeepingFieldsOf(AkkaEntry.FindType(Persistent, AkkaEntry.Persistence))
-            .Any(field => field.FieldType.IsAssignableTo(type)),
-        AkkaEntry.Persistence);
 }

@@ -10,7 +10,9 @@ namespace ActorUdp.Remote;
 /// Watches this node from the transport's thread, and asks the transports of nodes whose heartbeats are late. Neither needs
 /// .NET's thread pool, so this isn't an actor. Thread-safe.
 /// </summary>
-internal sealed class Liveness(UdpRemoting remoting) : IDeadlineTarget, IRunnable
+internal sealed class Liveness(
+    LocalNode local, RemotePeers peers, DepartedNodes departed, Quarantines quarantines, ITestLinks? tests,
+    Func<IReadOnlyList<MemberFacts>?> readMembers) : ILiveness, IDeadlineTarget, IRunnable
 {
     private const string Recipient = "/system/actor-udp-liveness";
 
@@ -24,7 +26,7 @@ internal sealed class Liveness(UdpRemoting remoting) : IDeadlineTarget, IRunnabl
 
     private readonly Lock _lock = new();
     private readonly Dictionary<PeerAddress, ObservedNode> _nodes = [];
-    private readonly LivenessLog _log = new(remoting);
+    private readonly LivenessLog _log = new(local);
     private IReadOnlyList<MemberFacts> _members = [];
     private StallWatch? _self;
     private DeadlineTimer.Deadline? _deadline;
@@ -33,7 +35,7 @@ internal sealed class Liveness(UdpRemoting remoting) : IDeadlineTarget, IRunnabl
 
     public MonotonicNanos Now => Core.Clock.Now;
 
-    private TransportCore Core => remoting.Core;
+    private TransportCore Core => local.Core;
 
     private long Patience => MonotonicNanos.ToNanos(Core.Settings.BusyNodePatience);
 
@@ -43,25 +45,24 @@ internal sealed class Liveness(UdpRemoting remoting) : IDeadlineTarget, IRunnabl
     /// <param name="cluster">The failure detectors of the cluster; null without one.</param>
     public void Start(Detectors? cluster)
     {
-        var feature = LivenessInternals.Feature(remoting.System);
+        var feature = LivenessInternals.Feature(local.System);
         if (Patience > 0)
             feature.Require($"Turn {SettingKeys.Section}.busy-node-patience off, or upgrade ActorUdp.");
-        if (feature.CheckOrWarn(remoting.Log, "The log only says why heartbeats are late when a member is unreachable."))
+        if (feature.CheckOrWarn(local.Log, "The log only says why heartbeats are late when a member is unreachable."))
         {
-            var watcher = LivenessInternals.DetectorsOfWatcher(remoting.System)!;
-            Observe(new(watcher, remoting.Provider.RemoteSettings.WatchFailureDetectorConfig, IsOfCluster: false));
+            var watcher = LivenessInternals.DetectorsOfWatcher(local.System)!;
+            Observe(new(watcher, local.Provider.RemoteSettings.WatchFailureDetectorConfig, IsOfCluster: false));
             if (cluster is not null)
                 Observe(cluster);
         }
         lock (_lock)
             _self = new(Now, Core.Environment.Network.IsSimulated ? () => default : ProcessStops.Read, _log.OnOwnStall);
-        _dispatcher = remoting.System.Dispatchers.Lookup(UdpTransport.Dispatcher);
+        _dispatcher = local.System.Dispatchers.Lookup(UdpTransport.Dispatcher);
         Core.Recipients.Register(Recipient, new Messaging.Recipient(OnMessage));
         _deadline = new(Core.Timer, this);
         _deadline.Set(Now.Plus(StallWatch.Interval));
     }
 
-    /// <summary>What is known about a node, if its heartbeats are late.</summary>
     public LifeSign SignOf(Address address)
     {
         if (!AkkaAddresses.TryToPeer(address, out var name))
@@ -70,9 +71,6 @@ internal sealed class Liveness(UdpRemoting remoting) : IDeadlineTarget, IRunnabl
             return _nodes.GetValueOrDefault(name)?.Life.Sign ?? default;
     }
 
-    public bool IsSilent(Address address) => SignOf(address) == LifeSign.Silent;
-
-    /// <summary>Whether this node has a stall, or is still catching up after one.</summary>
     public bool HasStalled(MonotonicNanos now)
     {
         lock (_lock)
@@ -173,7 +171,7 @@ internal sealed class Liveness(UdpRemoting remoting) : IDeadlineTarget, IRunnabl
     private void QueueProbe()
     {
         if (Core.Environment.Network.IsSimulated)
-            remoting.System.Dispatchers.Lookup(RemotingInternals.InternalDispatcher).Schedule(OnProbe);
+            local.System.Dispatchers.Lookup(RemotingInternals.InternalDispatcher).Schedule(OnProbe);
         else
             ThreadPool.UnsafeQueueUserWorkItem(static liveness => liveness.OnProbe(), this, preferLocal: false);
     }
@@ -186,7 +184,7 @@ internal sealed class Liveness(UdpRemoting remoting) : IDeadlineTarget, IRunnabl
 
     private void FollowMembers()
     {
-        var members = remoting.Cluster?.Members ?? _members;
+        var members = readMembers() ?? _members;
         if (ReferenceEquals(members, _members))
             return;
         _members = members;
@@ -198,7 +196,7 @@ internal sealed class Liveness(UdpRemoting remoting) : IDeadlineTarget, IRunnabl
 
     private ObservedNode? NodeAt(Address address) => !AkkaAddresses.TryToPeer(address, out var name) ? null
         : _nodes.TryGetValue(name, out var node) ? node
-        : _nodes[name] = new(remoting, name, address);
+        : _nodes[name] = new(Core, peers, departed, isTested: tests is not null, name, address);
 
     private void OnMessage(in ReceivedPayload received)
     {
@@ -206,7 +204,7 @@ internal sealed class Liveness(UdpRemoting remoting) : IDeadlineTarget, IRunnabl
             return;
 
         // Heartbeats need both directions, too. Without answers, each node finds the other one silent.
-        if (remoting.TestLinks?.Find(received.Peer) is { } test && (test.Inbound.IsBlocked || test.Outbound.IsBlocked))
+        if (tests?.Find(received.Peer) is { IsBlocked: true })
             return;
         var (name, uid, now) = (received.Peer, received.Link.Connection.Peer.Uid, Now);
         lock (_lock)
@@ -229,7 +227,7 @@ internal sealed class Liveness(UdpRemoting remoting) : IDeadlineTarget, IRunnabl
             Send(link, Describe(isAnswer: true, message.Secret, message.AskedAt, now) with
             {
                 Accepts = node?.Member is not ({ IsDown: true } or { IsUnreachable: true })
-                    && !remoting.Quarantines.Removed.Contains(name, AkkaUid.In(uid)),
+                    && !quarantines.Removed.Contains(name, AkkaUid.In(uid)),
                 Awaited = node?.Member is { IsJoining: true } ? Awaited(now) : [],
             });
         }

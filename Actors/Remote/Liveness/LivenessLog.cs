@@ -7,7 +7,7 @@ namespace ActorUdp.Remote;
 /// <summary>
 /// Says why heartbeats are late. docs/troubleshooting.md quotes the lines. Guarded by the lock of <see cref="Liveness"/>.
 /// </summary>
-internal sealed class LivenessLog(UdpRemoting remoting)
+internal sealed class LivenessLog(LocalNode local)
 {
     private const string Setting = $"{SettingKeys.Section}.busy-node-patience";
 
@@ -17,15 +17,15 @@ internal sealed class LivenessLog(UdpRemoting remoting)
 
     private long _mildAt = long.MinValue;
 
-    public void OnOwnDetector(Detectors kind) => remoting.Log.Info(
+    public void OnOwnDetector(Detectors kind) => local.Log.Info(
         "{Setting} doesn't apply to {User}, because the application has its own failure detector there.",
         Setting, kind.IsOfCluster ? "the cluster" : "remote death watch");
 
     public void OnOwnStall(Stall stall)
     {
-        var now = remoting.Core.Clock.Now.Value;
-        remoting.Core.Metered.Stalled.AddOrUpdate(stall.Cause, stall.Length, (_, sum) => sum + stall.Length);
-        if (remoting.Core.IsShuttingDown || (stall.Length < Harmful && now < _mildAt))
+        var now = local.Core.Clock.Now.Value;
+        local.Core.Metered.Stalled.AddOrUpdate(stall.Cause, stall.Length, (_, sum) => sum + stall.Length);
+        if (local.Core.IsShuttingDown || (stall.Length < Harmful && now < _mildAt))
             return;
         _mildAt = now + Minute;
         var advice = stall.Cause switch
@@ -39,7 +39,7 @@ internal sealed class LivenessLog(UdpRemoting remoting)
             StallCause.Throttling => "Raise or remove the container's processor limit.",
             _ => "Look for SIGSTOP, a debugger, a suspended machine, swapping, or too little processor time.",
         };
-        remoting.Log.Log(
+        local.Log.Log(
             stall.Length < Harmful ? LogLevel.InfoLevel : LogLevel.WarningLevel, cause: null,
             "This node has stalled: {Cause}. Meanwhile, it was late with its own heartbeats, and with those of others. {Advice}",
             Describe(stall, "the"), advice);
@@ -52,7 +52,7 @@ internal sealed class LivenessLog(UdpRemoting remoting)
         switch (node.Life.Sign)
         {
             case LifeSign.Busy:
-                remoting.Log.Warning("{Node} is busy: {Cause}.", address, answer switch
+                local.Log.Warning("{Node} is busy: {Cause}.", address, answer switch
                 {
                     { Pool.IsRecent: true } =>
                         $"its process answers, but its actors don't. It says that {Describe(answer.Pool, "its")}",
@@ -63,21 +63,21 @@ internal sealed class LivenessLog(UdpRemoting remoting)
                 });
                 break;
             case LifeSign.Silent:
-                remoting.Log.Warning(
+                local.Log.Warning(
                     "{Node} is silent: its heartbeats are late, and its process doesn't answer either. That doesn't tell a pause "
                         + "from a failure of its machine or of the network.{Path}",
                     address, node.Link?.UsesTcp == true ? " Over TCP, a blocked thread pool also looks like that." : "");
                 break;
             case LifeSign.Ended when !node.HasLeft:
-                remoting.Log.Warning(
+                local.Log.Warning(
                     "{Node} has ended: {Sign}.",
                     address, node.IsReplaced ? "another process answers at its address" : "nobody listens at its port");
                 break;
             case LifeSign.Responsive when before == LifeSign.Silent && answer is not null:
-                remoting.Log.Warning("{Node} is responsive again. {Cause}.", address, Explain(answer, lasted));
+                local.Log.Warning("{Node} is responsive again. {Cause}.", address, Explain(answer, lasted));
                 break;
             case LifeSign.Responsive when before != LifeSign.Ended && node.IsConnected:
-                remoting.Log.Info("{Node} is responsive again.", address);
+                local.Log.Info("{Node} is responsive again.", address);
                 break;
         }
     }
@@ -89,13 +89,13 @@ internal sealed class LivenessLog(UdpRemoting remoting)
     /// <param name="delay">For how many nanoseconds the heartbeat is overdue.</param>
     public void OnDecided(ObservedNode node, bool isPatient, bool isDeserved, long delay)
     {
-        var patience = MonotonicNanos.ToNanos(remoting.Core.Settings.BusyNodePatience);
+        var patience = MonotonicNanos.ToNanos(local.Core.Settings.BusyNodePatience);
         if (node.Life.Sign != LifeSign.Busy || (isPatient && node.IsAwaited))
             return;
         node.IsAwaited = isPatient;
         if (isPatient)
         {
-            remoting.Log.Info(
+            local.Log.Info(
                 "{Node} isn't suspected while it is busy, for {Patience} at most ({Setting}).",
                 node.Address, Seconds(patience), Setting);
             return;
@@ -110,7 +110,7 @@ internal sealed class LivenessLog(UdpRemoting remoting)
             { } answer when delay >= Math.Min(answer.Patience, patience) => $"its heartbeats have been missing for {Seconds(delay)}",
             _ => "its process no longer answers",
         };
-        remoting.Log.Warning("{Node} is suspected in spite of {Setting}: {Reason}.", node.Address, Setting, why);
+        local.Log.Warning("{Node} is suspected in spite of {Setting}: {Reason}.", node.Address, Setting, why);
     }
 
     // A stall explains a silence if it has ended during it, or shortly before it was noticed.

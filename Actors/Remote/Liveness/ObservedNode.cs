@@ -3,23 +3,9 @@ using ActorUdp.Protocol;
 
 namespace ActorUdp.Remote;
 
-/// <summary>A member of the cluster, as the rest of the node sees it.</summary>
-/// <param name="Address">Its address.</param>
-/// <param name="Uid">Its process.</param>
-internal sealed record MemberFacts(Address Address, AkkaUid Uid)
-{
-    public bool IsSelf { get; init; }
-
-    public bool IsUnreachable { get; init; }
-
-    public bool IsDown { get; init; }
-
-    /// <summary>Whether it isn't Up yet, and doesn't count for a majority.</summary>
-    public bool IsJoining { get; init; }
-}
-
 /// <summary>Another member, or a node that remote death watch monitors. Guarded by the lock of <see cref="Liveness"/>.</summary>
-internal sealed class ObservedNode(UdpRemoting remoting, PeerAddress name, Address address)
+internal sealed class ObservedNode(
+    TransportCore core, RemotePeers peers, DepartedNodes departed, bool isTested, PeerAddress name, Address address)
 {
     private readonly List<PatientDetector> _detectors = [];
 
@@ -33,7 +19,7 @@ internal sealed class ObservedNode(UdpRemoting remoting, PeerAddress name, Addre
     /// <summary>The member's process, or the one that was connected at the last heartbeat.</summary>
     public AkkaUid Uid { get; private set; }
 
-    public PeerLiveness Life { get; private set; } = new(remoting.Core.NewId());
+    public PeerLiveness Life { get; private set; } = new(core.NewId());
 
     /// <summary>When its <see cref="PeerLiveness.Sign"/> has last changed.</summary>
     public MonotonicNanos ChangedAt { get; set; }
@@ -45,10 +31,10 @@ internal sealed class ObservedNode(UdpRemoting remoting, PeerAddress name, Addre
     public PatientDetector? ClusterDetector => _detectors.Find(detector => detector.Kind.IsOfCluster);
 
     /// <summary>The link that carries its heartbeats. The port of a client that can't be dialed says nothing about its process.</summary>
-    public PeerLink? Link => remoting.Peers.Find(Address)?.StandIn?.Snapshot.Link ?? remoting.Core.Peers.Find(name);
+    public PeerLink? Link => peers.Find(Address)?.StandIn?.Snapshot.Link ?? core.Peers.Find(name);
 
     /// <summary>Whether it has closed its connection in an orderly shutdown.</summary>
-    public bool HasLeft => remoting.Departed.LeftAt(name) is not null;
+    public bool HasLeft => departed.LeftAt(name) is not null;
 
     public bool IsConnected => Uid.IsKnown && Connected == Uid;
 
@@ -56,7 +42,7 @@ internal sealed class ObservedNode(UdpRemoting remoting, PeerAddress name, Addre
     public bool IsReplaced => Uid.IsKnown && Connected is { IsKnown: true } connected && connected != Uid;
 
     /// <summary>Whether only Akka's own remoting reaches it, which can't say why heartbeats are late.</summary>
-    public bool IsPlain => remoting.Peers.Find(Address) is { Snapshot.IsPlain: true };
+    public bool IsPlain => peers.Find(Address) is { Snapshot.IsPlain: true };
 
     private AkkaUid Connected => AkkaUid.In(Link?.Connection.Terms.Uid ?? 0);
 
@@ -89,7 +75,7 @@ internal sealed class ObservedNode(UdpRemoting remoting, PeerAddress name, Addre
         var link = Link;
 
         // Acknowledgements pass a link that a test has cut, and only one of its ends knows about the cut.
-        var heard = remoting.TestLinks is null ? link?.Connection.Heard : null;
+        var heard = isTested ? null : link?.Connection.Heard;
         return new()
         {
             IsLate = _detectors.Exists(detector => detector.IsLate(now)),
@@ -104,7 +90,7 @@ internal sealed class ObservedNode(UdpRemoting remoting, PeerAddress name, Addre
         if (!uid.IsKnown || uid == Uid)
             return;
         if (Uid.IsKnown)
-            Life = new(remoting.Core.NewId());
+            Life = new(core.NewId());
         Uid = uid;
     }
 }

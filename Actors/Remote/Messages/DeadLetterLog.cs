@@ -8,7 +8,7 @@ namespace ActorUdp.Remote;
 /// Passes messages that can't be sent to Akka's dead letters, and logs them. Logs each reason at most once a minute for each node. If it depends on the
 /// message, also for each type. Thread-safe.
 /// </summary>
-internal sealed class DeadLetterLog(UdpRemoting remoting)
+internal sealed class DeadLetterLog(DirectRemoting remoting)
 {
     private readonly Lazy<LogLimiter<Address>> _lines = new(() => new(remoting.Core.Clock));
 
@@ -47,7 +47,7 @@ internal sealed class DeadLetterLog(UdpRemoting remoting)
                 _ => new DeadLetter(message, from, recipient),
             },
             from);
-        if (why.IsKnown || remoting.IsShutDown)
+        if (why.IsKnown || remoting.Local.IsShutDown)
             return;
         var content = message;
         while (content is IWrappedMessage envelope)

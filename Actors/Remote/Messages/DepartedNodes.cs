@@ -7,7 +7,7 @@ namespace ActorUdp.Remote;
 /// Nodes that have shut down in order. For a while, messages to them are expected: those of a cluster that hasn't removed them yet, for example.
 /// Thread-safe.
 /// </summary>
-internal sealed class DepartedNodes(UdpRemoting remoting)
+internal sealed class DepartedNodes(LocalNode local)
 {
     private const int Maximum = 1_000;
 
@@ -17,7 +17,7 @@ internal sealed class DepartedNodes(UdpRemoting remoting)
     {
         if (_left.Count >= Maximum)
             _left.Clear();
-        _left[node] = (remoting.Core.Clock.Now.Value, usedTcp);
+        _left[node] = (local.Core.Clock.Now.Value, usedTcp);
     }
 
     /// <summary>A process at the address answers again.</summary>
@@ -31,9 +31,9 @@ internal sealed class DepartedNodes(UdpRemoting remoting)
     /// A node that returns is reached over UDP at once, so the pause is short for one that needs TCP.
     /// </summary>
     public long? PausedUntil(PeerAddress node) => _left.TryGetValue(node, out var left)
-        ? left.At + (left.UsedTcp ? PeerRoute.AttemptInterval : 2 * remoting.Patience.Gate)
+        ? left.At + (left.UsedTcp ? PeerRoute.AttemptInterval : 2 * local.Patience.Gate)
         : null;
 
     /// <summary>Whether the node has left within a time in nanoseconds.</summary>
-    public bool HasLeft(PeerAddress node, long within) => remoting.Core.Clock.Now.Value - LeftAt(node) < within;
+    public bool HasLeft(PeerAddress node, long within) => local.Core.Clock.Now.Value - LeftAt(node) < within;
 }

@@ -6,7 +6,7 @@ using Akka.Dispatch.SysMsg;
 
 namespace ActorUdp.Remote;
 
-/// <summary>All that the path of messages knows about the features in the folder <c>Cluster</c>. Thread-safe.</summary>
+/// <summary>All that the path of messages knows about the cluster and its features. Thread-safe.</summary>
 internal interface IClusterFeatures
 {
     /// <summary>All members. It is the same list until something in it changes.</summary>
@@ -41,4 +41,19 @@ internal interface IClusterFeatures
 
     /// <summary>A process has refused this node, because the cluster has removed this node.</summary>
     void OnRemovedBy(PeerAddress name, AkkaUid uid);
+}
+
+/// <summary>A member of the cluster, as the rest of the node sees it.</summary>
+/// <param name="Address">Its address.</param>
+/// <param name="Uid">Its process.</param>
+internal sealed record MemberFacts(Address Address, AkkaUid Uid)
+{
+    public bool IsSelf { get; init; }
+
+    public bool IsUnreachable { get; init; }
+
+    public bool IsDown { get; init; }
+
+    /// <summary>Whether it isn't Up yet, and doesn't count for a majority.</summary>
+    public bool IsJoining { get; init; }
 }

@@ -13,7 +13,7 @@ namespace ActorUdp.Remote;
 /// </remarks>
 internal sealed class LifecycleEvents : MinimalActorRef
 {
-    private readonly UdpRemoting _remoting;
+    private readonly LocalNode _local;
     private readonly EventQueue _queue;
     private readonly LogLevel _logLevel;
     private readonly ConditionalWeakTable<RemotingLifecycleEvent, object?> _own = [];
@@ -26,17 +26,17 @@ internal sealed class LifecycleEvents : MinimalActorRef
     private volatile bool _hasEnded;
     private volatile bool _isTooLate;
 
-    public LifecycleEvents(UdpRemoting remoting)
+    public LifecycleEvents(LocalNode local)
     {
-        (_remoting, _queue) = (remoting, EventQueue.Of(remoting.System));
-        _logLevel = Logging.LogLevelFor(remoting.Provider.RemoteSettings.RemoteLifecycleEventsLogLevel);
-        Path = remoting.Provider.RootPath / RemotingInternals.Guardian / "actor-udp-events";
-        remoting.System.EventStream.Subscribe(this, typeof(RemotingShutdownEvent));
+        (_local, _queue) = (local, EventQueue.Of(local.System));
+        _logLevel = Logging.LogLevelFor(local.Provider.RemoteSettings.RemoteLifecycleEventsLogLevel);
+        Path = local.Provider.RootPath / RemotingInternals.Guardian / "actor-udp-events";
+        local.System.EventStream.Subscribe(this, typeof(RemotingShutdownEvent));
     }
 
     public override ActorPath Path { get; }
 
-    public override IActorRefProvider Provider => _remoting.Provider;
+    public override IActorRefProvider Provider => _local.Provider;
 
     /// <summary>How long the shutdown has already waited for slow subscribers.</summary>
     public TimeSpan Waited { get; private set; }
@@ -80,7 +80,7 @@ internal sealed class LifecycleEvents : MinimalActorRef
             else if (isAssociated)
             {
                 _associated[peer.Address] = [peer.Claimant];
-                Publish(new AssociatedEvent(_remoting.DefaultAddress, peer.Address, inbound: false));
+                Publish(new AssociatedEvent(_local.DefaultAddress, peer.Address, inbound: false));
             }
         }
     }
@@ -105,14 +105,14 @@ internal sealed class LifecycleEvents : MinimalActorRef
             _hasEnded = true;
         }
         var start = Stopwatch.GetTimestamp();
-        _queue.Flush(_remoting.Provider.RemoteSettings.ShutdownTimeout);
+        _queue.Flush(_local.Provider.RemoteSettings.ShutdownTimeout);
         (_isTooLate, Waited) = (true, Stopwatch.GetElapsedTime(start));
     }
 
     private void Disassociate(Address node)
     {
         if (_associated.Remove(node))
-            Publish(new DisassociatedEvent(_remoting.DefaultAddress, node, inbound: false));
+            Publish(new DisassociatedEvent(_local.DefaultAddress, node, inbound: false));
     }
 
     // In a simulated network, subscribers run at once, and may cause more events.
@@ -130,9 +130,9 @@ internal sealed class LifecycleEvents : MinimalActorRef
         _queue.Run(() =>
         {
             if (!_isTooLate)
-                _remoting.System.EventStream.Publish(happened);
+                _local.System.EventStream.Publish(happened);
         });
         if (happened.LogLevel() >= _logLevel)
-            _remoting.Log.Log(happened.LogLevel(), happened.ToString());
+            _local.Log.Log(happened.LogLevel(), happened.ToString());
     }
 }

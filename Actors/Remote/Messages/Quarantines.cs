@@ -3,7 +3,7 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote;
 
 /// <summary>The processes that this node no longer talks to, and those that have given it a reason. Thread-safe.</summary>
-internal sealed class Quarantines(UdpRemoting remoting)
+internal sealed class Quarantines(DirectRemoting remoting)
 {
     private readonly BlockedIncarnations _blocked = new();
     private readonly BlockedIncarnations _incomplete = new();

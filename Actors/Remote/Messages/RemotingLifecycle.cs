@@ -10,7 +10,7 @@ namespace ActorUdp.Remote;
 /// Follows Akka's own remoting: its quarantines and its connections apply here too. Shuts the transport down when the remotely
 /// deployed actors have stopped: after Akka's remoting, or directly before it if connections use TCP.
 /// </summary>
-internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
+internal sealed class RemotingLifecycle(DirectRemoting remoting) : UntypedActor
 {
     // How long the shutdown waits at most until a node has said which formats it accepts, in nanoseconds.
     private const long FormatWait = MonotonicNanos.PerSecond;
@@ -25,7 +25,7 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
     private Task<Done>? _shutDown;
     private bool _isRemotingShutDown;
 
-    public static Props Props(UdpRemoting remoting) => OrdinaryDispatcher.For(AkkaProps.Create(() => new RemotingLifecycle(remoting)));
+    public static Props Props(DirectRemoting remoting) => OrdinaryDispatcher.For(AkkaProps.Create(() => new RemotingLifecycle(remoting)));
 
     protected override void PreStart()
     {
@@ -117,7 +117,7 @@ internal sealed class RemotingLifecycle(UdpRemoting remoting) : UntypedActor
     {
         var core = remoting.Core;
         await FlushAsync(HasPath).ConfigureAwait(false);
-        remoting.IsShutDown = true;
+        remoting.Local.IsShutDown = true;
         foreach (var peer in remoting.Peers)
             peer.Forwarded.GiveUp(Rejection.ShuttingDown);
         core.IsShuttingDown = true;

@@ -7,14 +7,14 @@ namespace ActorUdp.Remote;
 /// remotely deployed actors have stopped only when the transport no longer needs the path.
 /// </summary>
 internal sealed class RemotingTerminatorRef(
-    UdpRemoting remoting, ActorSystemImpl system, Props props, MessageDispatcher dispatcher, IInternalActorRef supervisor,
+    DirectRemoting remoting, ActorSystemImpl system, Props props, MessageDispatcher dispatcher, IInternalActorRef supervisor,
     ActorPath path)
     : LocalActorRef(
         system, props, dispatcher, system.Mailboxes.GetMailboxType(props, dispatcher.Configurator.Config), supervisor, path)
 {
     /// <summary>Called for each new actor. Null: it is another one.</summary>
     public static IInternalActorRef? TryCreate(
-        UdpRemoting remoting, ActorSystemImpl system, Props props, IInternalActorRef supervisor, ActorPath path) =>
+        DirectRemoting remoting, ActorSystemImpl system, Props props, IInternalActorRef supervisor, ActorPath path) =>
         RemotingInternals.IsTerminator(path)
             ? new RemotingTerminatorRef(remoting, system, props, system.Dispatchers.Lookup(props.Dispatcher), supervisor, path)
             : null;

@@ -28,7 +28,7 @@ internal sealed class InboundPeer
     /// <param name="previous">
     /// The last connection of the same incarnation; null if there is none. What has arrived on it is delivered first, even if it hasn't ended.
     /// </param>
-    public InboundPeer(UdpRemoting remoting, InboundLink link, InboundPeer? previous)
+    public InboundPeer(DirectRemoting remoting, InboundLink link, InboundPeer? previous)
     {
         Remoting = remoting;
         Link = link;
@@ -54,7 +54,7 @@ internal sealed class InboundPeer
     /// <summary>The dialer's process; null if messages never use its flow.</summary>
     public Claimant? Claimant { get; }
 
-    public UdpRemoting Remoting { get; }
+    public DirectRemoting Remoting { get; }
 
     public InboundLink Link { get; }
 
@@ -144,7 +144,7 @@ internal sealed class InboundPeer
     {
         lock (_lock)
         {
-            if (!_hasEnded && _afterMarker.Count < Remoting.Limits.SystemMessages && !HavePassed(marker))
+            if (!_hasEnded && _afterMarker.Count < Remoting.Local.Limits.SystemMessages && !HavePassed(marker))
             {
                 _afterMarker.Enqueue(deliver, marker);
                 return;

@@ -9,7 +9,7 @@ namespace ActorUdp.Remote;
 /// </summary>
 /// <param name="remoting">The remoting.</param>
 /// <param name="askerAt">Returns the process of the callers at an address; null if it isn't known.</param>
-internal sealed class TemporaryActors(UdpRemoting remoting, Func<Address, Asker?> askerAt)
+internal sealed class TemporaryActors(DirectRemoting remoting, Func<Address, Asker?> askerAt)
 {
     private TemporaryParent? _last;
 
@@ -51,7 +51,7 @@ internal sealed class TemporaryActors(UdpRemoting remoting, Func<Address, Asker?
 /// <param name="path">Its path.</param>
 /// <param name="encoded">The same with a slash at the end.</param>
 /// <param name="asker">Its process; null if it isn't known.</param>
-internal sealed class TemporaryParent(UdpRemoting remoting, ActorPath path, EnvelopePart encoded, Asker? asker)
+internal sealed class TemporaryParent(DirectRemoting remoting, ActorPath path, EnvelopePart encoded, Asker? asker)
 {
     private readonly IInternalActorRef? _local = remoting.Provider.HasAddress(path.Address) ? remoting.Provider.TempContainer : null;
     private readonly string[] _name = [""];

@@ -9,7 +9,7 @@ namespace ActorUdp.Remote;
 /// <see cref="RemotePeer"/>: others have a wrong system name, or that of an earlier process. Owned by the link's sender, except
 /// for <see cref="Peers"/>. When the link ends, each peer is retired, or moves to a new link.
 /// </summary>
-internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNode
+internal sealed class AkkaNode(DirectRemoting remoting, PeerLink link) : IRemoteNode
 {
     private volatile RemotePeer[] _peers = [];
 
@@ -156,7 +156,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
     bool IRemoteNode.OnTurn(RouteWork work, MonotonicNanos now)
     {
         var more = false;
-        if (!remoting.HasTcp && link.Connection.State == OutboundState.BackingOff && link.Waits.Unavailable is { IsRefusal: true })
+        if (!remoting.Local.HasTcp && link.Connection.State == OutboundState.BackingOff && link.Waits.Unavailable is { IsRefusal: true })
             OnVacant(now);
         Observer?.OnTurn(link, now);
         Router.OnTurn(work, now);
@@ -171,18 +171,18 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
             {
                 more = true;
             }
-            else if (backlog.SystemMessages > remoting.Limits.SystemMessages && Uid.IsKnown)
+            else if (backlog.SystemMessages > remoting.Local.Limits.SystemMessages && Uid.IsKnown)
             {
-                remoting.Quarantines.Begin(_peers, Uid, $"more than {remoting.Limits.SystemMessages} system messages wait for it");
+                remoting.Quarantines.Begin(_peers, Uid, $"more than {remoting.Local.Limits.SystemMessages} system messages wait for it");
                 GiveUp(peer, new(UnsentReason.Quarantined, ReasonText.NodeQuarantined), includesSystem: true);
             }
             else if (work.HasFlag(RouteWork.GiveUp) && peer.IsHolding)
             {
                 // The route doesn't know how long a system message has waited, because its time begins again with later messages.
-                var isOverdue = backlog.HoldsSystemMessageSince(now.Value - remoting.Patience.System);
+                var isOverdue = backlog.HoldsSystemMessageSince(now.Value - remoting.Local.Patience.System);
                 GiveUp(peer, peer.Report.WhyGivenUp(this), isOverdue || work.HasFlag(RouteWork.GiveUpSystem));
             }
-            var refuses = backlog.SystemMessages >= remoting.Limits.SystemMessages && !Uid.IsKnown && link.Route.IsUndecided;
+            var refuses = backlog.SystemMessages >= remoting.Local.Limits.SystemMessages && !Uid.IsKnown && link.Route.IsUndecided;
             if (refuses != peer.Snapshot.RefusesSystemMessages)
                 peer.Snapshot = peer.Snapshot with { RefusesSystemMessages = refuses };
             backlog.RenewOutdated();
@@ -317,7 +317,7 @@ internal sealed class AkkaNode(UdpRemoting remoting, PeerLink link) : IRemoteNod
     // Not on the transport's thread, because sockets call listeners.
     private Task<PortCheck> CheckPort(RemotePeer peer)
     {
-        var check = Task.Run(() => PortCheck.RunAsync(remoting, peer.Name, accepted: static () => { }));
+        var check = Task.Run(() => remoting.Ports.RunAsync(peer.Name, accepted: static () => { }));
         check.ContinueWith(_ => peer.Wake(), TaskScheduler.Default);
         return check;
     }

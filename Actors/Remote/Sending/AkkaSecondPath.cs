@@ -10,7 +10,7 @@ namespace ActorUdp.Remote;
 /// <c>/system/actor-udp</c>. If it has, the same datagrams travel as Akka's messages. If not, Akka's remoting delivers the messages.
 /// </summary>
 internal sealed class AkkaSecondPath(
-    UdpRemoting remoting, PeerLink link, AkkaSocket socket, ConcurrentDictionary<string,
+    DirectRemoting remoting, PeerLink link, AkkaSocket socket, ConcurrentDictionary<string,
         AkkaSecondPath> questions) : SecondPath(link)
 {
     private const string Supervisor = "actor-udp";
@@ -32,11 +32,11 @@ internal sealed class AkkaSecondPath(
     private long? _expectedSince;
 
     // The connection of the last check, until Akka takes it, or the question ends.
-    private CheckedConnection? _checked;
+    private IDisposable? _checked;
 
     public override RouteFacts Facts => Node is not { Peers: [_, ..] } node ? default : new()
     {
-        AllowsSecondPath = (node.IsAwaited || node.Router.IsSearching) && remoting.HasTcp && !Link.Peer.IsUnadvertised,
+        AllowsSecondPath = (node.IsAwaited || node.Router.IsSearching) && remoting.Local.HasTcp && !Link.Peer.IsUnadvertised,
         PausedUntil = remoting.Departed.PausedUntil(Link.Peer),
         IsRefused = Link.Waits.Unavailable?.IsRefusal == true && !MayAnswer,
         IsUnknown = Link.Connection.RemoteUid == 0,
@@ -44,7 +44,7 @@ internal sealed class AkkaSecondPath(
         HasDialedOnSecondPath = PathOfDialer is not null,
 
         // A join over TCP needs three TLS handshakes in a row. With a mode, the first one does no harm if UDP answers after all.
-        PreparesSecondPath = remoting.Tls is { DialsTls: true, Keys: not null }
+        PreparesSecondPath = remoting.Local.Tls is { DialsTls: true, Keys: not null }
             && remoting.Cluster is { Members: [] } cluster && cluster.Reserves(Link.Peer),
     };
 
@@ -63,7 +63,7 @@ internal sealed class AkkaSecondPath(
 
     /// <summary>Whether the node gets Akka's <c>connection-timeout</c>, although its UDP port may be closed.</summary>
     private bool MayAnswer => _expectedSince is { } since
-        && Core.Clock.Now.Value - since < Math.Min(remoting.Patience.Answer, remoting.Tls is null ? LongestSilence : long.MaxValue)
+        && Core.Clock.Now.Value - since < Math.Min(remoting.Local.Patience.Answer, remoting.Local.Tls is null ? LongestSilence : long.MaxValue)
         && !(remoting.Departed.LeftAt(Link.Peer) > since);
 
     /// <summary>An answer has arrived at this node's supervisor: whether an actor exists. Any thread.</summary>
@@ -94,20 +94,13 @@ internal sealed class AkkaSecondPath(
 
         // A node that responds over UDP may have a wrong certificate, and DotNetty ends a node whose TLS handshake fails. So a
         // connection without a handshake isn't tried with TLS either. With a mode, only an earlier answer is a reason to ask.
-        var asksUdp = remoting.Tls is { DialsTls: true } tls && AllowsUdp && !isSettling && !hasDialed
+        var asksUdp = remoting.Local.Tls is { DialsTls: true } tls && AllowsUdp && !isSettling && !hasDialed
             && (tls.Keys is null || (Link.AnsweredAt is not null && !Link.NeedsTcp));
         Run(() => CheckAsync(asksUdp, mismatch, began), (result, now) => OnChecked(result, began, now));
     }
 
-    /// <summary>Returns the connection of the last check, if it is still open. Any thread.</summary>
-    public CheckedConnection? TakeChecked()
-    {
-        var connection = Interlocked.Exchange(ref _checked, null);
-        if (connection?.IsOpen != false)
-            return connection;
-        connection.Dispose();
-        return null;
-    }
+    /// <summary>Returns the connection of the last check. Any thread.</summary>
+    public IDisposable? TakeChecked() => Interlocked.Exchange(ref _checked, null);
 
     public override void OnRemoved()
     {
@@ -135,14 +128,14 @@ internal sealed class AkkaSecondPath(
         Problem = new(UnavailableReason.Refused, $"{Link.Peer} has accepted a connection over TCP, but hasn't answered");
 
         // Without a mode, Akka's own handshake must wait for the check.
-        if (remoting.Tls is not { DialsTls: true, Keys: null } && PathOfDialer is { } path)
+        if (remoting.Local.Tls is not { DialsTls: true, Keys: null } && PathOfDialer is { } path)
             UseEarly(path, now);
     }
 
     /// <summary>The node is known to have ActorUdp. The Hello needn't wait for the answer, unless earlier messages must arrive first.</summary>
     private void UseEarly(ArrivalPath path, MonotonicNanos now)
     {
-        if (!Link.IsRemoved && Link.Route.State == RouteState.Asked && remoting.AllowsTcp && Link.OnSecondPathFound(now))
+        if (!Link.IsRemoved && Link.Route.State == RouteState.Asked && remoting.Local.AllowsTcp && Link.OnSecondPathFound(now))
             Detour = path;
     }
 
@@ -193,7 +186,7 @@ internal sealed class AkkaSecondPath(
         if (asksUdp && await RespondsOverUdpAsync(addresses: 1).ConfigureAwait(false))
             return default;
         var isOpen = false;
-        var result = await PortCheck.RunAsync(remoting, Link.Peer, OnOpen, mismatch, Keep).ConfigureAwait(false);
+        var result = await remoting.Ports.RunAsync(Link.Peer, OnOpen, mismatch, Keep).ConfigureAwait(false);
         if (result is { TlsProblem: not null, IsNode: true })
             Observer?.OnRefusedOverTcp();
         else if (isOpen)
@@ -210,7 +203,7 @@ internal sealed class AkkaSecondPath(
         }
     }
 
-    private void Keep(CheckedConnection? connection)
+    private void Keep(IDisposable? connection)
     {
         Interlocked.Exchange(ref _checked, connection)?.Dispose();
         if (Link.IsRemoved)
@@ -228,9 +221,9 @@ internal sealed class AkkaSecondPath(
         foreach (var peer in peers)
         {
             using var behindMessages = peer.PlainLock.EnterScope();
-            var guardian = UdpActorRef.At(remoting, peer.Address, RemotingInternals.Guardian);
+            var guardian = remoting.Peers.ActorAt(peer.Address, RemotingInternals.Guardian);
             foreach (var actor in (UdpActorRef[])[SupervisorAt(peer.Address), guardian])
-                remoting.TrySendPlain(new Identify($"{_question} {actor.Path}"), Core.Supervisor, actor);
+                remoting.Binding.Plain.TrySend(new Identify($"{_question} {actor.Path}"), Core.Supervisor, actor);
         }
     }
 
@@ -266,7 +259,7 @@ internal sealed class AkkaSecondPath(
         else if (!exists)
         {
             Node.OnGated(_askedAt);
-            if (remoting.Tls?.DialsTls == true)
+            if (remoting.Local.Tls?.DialsTls == true)
             {
                 Core.Peers.Refused.OnClosedAfterTls(Link.Peer);
                 Observer?.OnAnsweredOverTcp();
@@ -277,7 +270,7 @@ internal sealed class AkkaSecondPath(
     // The path without UID remains valid when the node restarts.
     private ArrivalPath PathTo(Address system) => new(socket, new ActorAddress(SupervisorAt(system)));
 
-    private UdpActorRef SupervisorAt(Address system) => UdpActorRef.At(remoting, system, RemotingInternals.Guardian, Supervisor);
+    private UdpActorRef SupervisorAt(Address system) => remoting.Peers.ActorAt(system, RemotingInternals.Guardian, Supervisor);
 
     private void Forget()
     {

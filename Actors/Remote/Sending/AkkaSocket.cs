@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Endpoints;
 using ActorUdp.Sockets;
-using Akka.Serialization;
 
 namespace ActorUdp.Remote;
 
@@ -10,7 +9,7 @@ namespace ActorUdp.Remote;
 /// A "socket" whose datagrams travel as messages through Akka's own remoting, between the supervisors of both transports. Loss recovery and
 /// congestion control work as over UDP, so a connection can change its path at any time. Sending is thread-safe.
 /// </summary>
-internal sealed class AkkaSocket(UdpRemoting remoting) : IDatagramSocket
+internal sealed class AkkaSocket(DirectRemoting remoting) : IDatagramSocket
 {
     private const int MaximumKnown = 1_024;
 
@@ -31,7 +30,7 @@ internal sealed class AkkaSocket(UdpRemoting remoting) : IDatagramSocket
     /// <summary>A datagram arrived as a message. Called by this node's supervisor.</summary>
     public void OnDatagram(byte[] datagram, IActorRef sender)
     {
-        if (!remoting.AllowsTcp)
+        if (!remoting.Local.AllowsTcp)
             return;
 
         // The sender's address may be any text.
@@ -54,7 +53,7 @@ internal sealed class AkkaSocket(UdpRemoting remoting) : IDatagramSocket
             return SocketError.MessageSize;
         Sent++;
         var supervisor = (RemoteActorRef)((ActorAddress)to).Actor;
-        var isSent = remoting.TrySendPlain(new Datagram(datagram.ToArray()), remoting.Core.Supervisor, supervisor);
+        var isSent = remoting.Binding.Plain.TrySend(new Datagram(datagram.ToArray()), remoting.Core.Supervisor, supervisor);
         return isSent ? SocketError.Success : SocketError.NetworkDown;
     }
 
@@ -63,30 +62,4 @@ internal sealed class AkkaSocket(UdpRemoting remoting) : IDatagramSocket
     public void Dispose()
     {
     }
-}
-
-/// <summary>
-/// A datagram that Akka's remoting sends; the receiver gets an array. If the node is gone, the datagram isn't reported as a dead letter, because the
-/// messages inside it are.
-/// </summary>
-internal sealed record Datagram(byte[] Bytes) : IDeadLetterSuppression;
-
-/// <summary>Makes Akka's remoting send the bytes of a <see cref="Datagram"/>.</summary>
-internal sealed class DatagramSerializer(ExtendedActorSystem system) : Serializer(system)
-{
-    public static Config Configuration { get; } = ConfigurationFactory.ParseString($$"""
-        akka.actor {
-          serializers.actor-udp = "{{typeof(DatagramSerializer).FullName}}, ActorUdp.Remote"
-          serialization-bindings { "{{typeof(Datagram).FullName}}, ActorUdp.Remote" = actor-udp }
-        }
-        """);
-
-    /// <summary>Akka's own serializers have lower numbers.</summary>
-    public override int Identifier => 9_000;
-
-    public override bool IncludeManifest => false;
-
-    public override byte[] ToBinary(object obj) => ((Datagram)obj).Bytes;
-
-    public override object FromBinary(byte[] bytes, Type type) => bytes;
 }

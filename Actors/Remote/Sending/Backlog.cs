@@ -9,7 +9,7 @@ namespace ActorUdp.Remote;
 /// gates always pass through here, so that only the sender's turn follows them. Owned by that turn, except for
 /// <see cref="TryHold"/>.
 /// </summary>
-internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<OutboundRecord>(remoting.Core.Protocol.ChannelCount)
+internal sealed class Backlog(DirectRemoting remoting, RemotePeer peer) : Outbox<OutboundRecord>(remoting.Core.Protocol.ChannelCount)
 {
     // So many records of the control lane may exceed the limits. Heartbeats wait for a turn behind each system message.
     private const int ControlReserve = 16;
@@ -66,7 +66,7 @@ internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<Ou
         Pause(lane);
         var records = new TaskCompletionSource<Held<OutboundRecord>[]>();
         _prepared.Enqueue((lane, records.Task));
-        remoting.Binding.Messages.Execute(new ActionRunnable(() =>
+        remoting.Local.Messages.Execute(new ActionRunnable(() =>
         {
             Held<OutboundRecord>[] created = [.. create];
             Array.ForEach(created, held => _limits.TryReserve(held.Message, isForced: true));
@@ -220,12 +220,12 @@ internal sealed class Backlog(UdpRemoting remoting, RemotePeer peer) : Outbox<Ou
             return;
         }
         if (Asker.Of(record.Message, record.Recipient) is { } asker
-            && !peer.Vacancy.AdmitsPlain(asker, held.Since, remoting.Patience.Gate))
+            && !peer.Vacancy.AdmitsPlain(asker, held.Since, remoting.Local.Patience.Gate))
         {
             Drop(held, Rejection.AskerEnded);
             return;
         }
-        if (record.HasMessage && !remoting.TrySendPlain(record.Message, record.Sender, record.Recipient))
+        if (record.HasMessage && !remoting.Binding.Plain.TrySend(record.Message, record.Sender, record.Recipient))
         {
             Drop(held, Rejection.ShuttingDown);
             return;

@@ -10,7 +10,7 @@ namespace ActorUdp.Remote;
 /// Copies an ordinary message from a serializer's buffer into a lane's send queue, without allocating memory. What it refuses
 /// becomes an <see cref="OutboundRecord"/>.
 /// </summary>
-internal readonly struct DirectLane(UdpRemoting remoting, RemotePeer peer, int lane)
+internal readonly struct DirectLane(DirectRemoting remoting, RemotePeer peer, int lane)
 {
     public bool TrySend(ReadOnlySpan<byte> payload, EnvelopePart type, EnvelopePart? sender, UdpActorRef recipient)
     {

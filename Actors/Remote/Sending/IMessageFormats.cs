@@ -9,7 +9,7 @@ internal interface IMessageFormats
     const string Announcer = "/system/actor-udp-fast-messages";
 
     /// <summary>Called once, before other nodes can connect.</summary>
-    void Start(UdpRemoting remoting);
+    void Start(DirectRemoting remoting);
 
     /// <summary>Serializes a message in the format that a node's process gets it in.</summary>
     /// <param name="message">The message.</param>

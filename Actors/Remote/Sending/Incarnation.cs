@@ -54,7 +54,7 @@ internal sealed class Incarnation(RemotePeer peer, ulong uid, Features features)
     /// <summary>Messages no longer wait for the process's answers. It only gets formats that it has already accepted.</summary>
     /// <param name="remoting">The remoting.</param>
     /// <param name="when">Until when it hasn't answered, for the log.</param>
-    public void GiveUpAnswers(UdpRemoting remoting, string when)
+    public void GiveUpAnswers(DirectRemoting remoting, string when)
     {
         if (Interlocked.Exchange(ref _isGivenUp, true))
             return;

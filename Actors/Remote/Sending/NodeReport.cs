@@ -7,7 +7,7 @@ namespace ActorUdp.Remote;
 /// <summary>
 /// What the log and Akka's events say about a peer. Nothing is repeated until it has changed. Owned by the sender's turn.
 /// </summary>
-internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
+internal sealed class NodeReport(DirectRemoting remoting, RemotePeer peer)
 {
     private bool _hasTlsFailed;
     private bool _isQuarantinedThere;
@@ -23,7 +23,7 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
     public Rejection WhyGivenUp(AkkaNode node) => true switch
     {
         _ when node.IsRemovedMember => new(UnsentReason.NoAnswer, ReasonText.NodeRemoved) { IsKnown = true },
-        _ when HasShutDown(within: remoting.Patience.Answer + remoting.Patience.Gate) =>
+        _ when HasShutDown(within: remoting.Local.Patience.Answer + remoting.Local.Patience.Gate) =>
             new(UnsentReason.NoAnswer, ReasonText.NodeShutDown) { IsKnown = true },
         _ when _hasTlsFailed => new(UnsentReason.TlsFailed, ReasonText.NodeTlsFailed),
         _ when peer.Claimant is null && peer.Snapshot.Link!.Waits.Unavailable is { Reason: not UnavailableReason.Closed } cause =>
@@ -127,14 +127,14 @@ internal sealed class NodeReport(UdpRemoting remoting, RemotePeer peer)
     private void OnUndelivered(AkkaNode node, in ConnectionEvent happened)
     {
         // When this node ends, no other line counts those that wait.
-        var count = happened.Count + (remoting.IsShutDown ? node.GiveUp(Rejection.ShuttingDown) : 0);
+        var count = happened.Count + (remoting.Local.IsShutDown ? node.GiveUp(Rejection.ShuttingDown) : 0);
         var problem = happened.Undelivered == UndeliveredReason.Rejected && remoting.Quarantines.IsBlocked(peer.Name, node.Uid)
             ? $"{Address} is quarantined"
             : ReasonText.Of(happened.Undelivered, Address.ToString());
 
         // A node that shuts down in order has stopped the recipients before. Akka itself often has such messages.
         var isExpected = happened.Undelivered == UndeliveredReason.ClosedByPeer
-            && remoting.Departed.HasLeft(LinkName, remoting.Patience.Gate);
+            && remoting.Departed.HasLeft(LinkName, remoting.Local.Patience.Gate);
         remoting.Log.Log(
             isExpected ? LogLevel.DebugLevel : LogLevel.WarningLevel,
             $"{problem}. Messages that may be lost, because it hasn't confirmed them: {count}.");

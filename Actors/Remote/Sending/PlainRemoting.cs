@@ -7,12 +7,12 @@ namespace ActorUdp.Remote;
 /// Calls Akka's own remoting for threads that must not run code of the application. Each call sends a message to Akka's endpoint
 /// manager. If its dispatcher or mailbox may run such code, the calls wait here in order for another thread. Thread-safe.
 /// </summary>
-internal sealed class PlainRemoting(UdpRemoting remoting)
+internal sealed class PlainRemoting(DirectRemoting remoting)
 {
     private readonly Lazy<bool> _isDirect = new(() => remoting.Core.Environment.Network.IsSimulated
         || new Recipient(remoting.Provider.ResolveActorRef($"{remoting.DefaultAddress}{RemotingInternals.EndpointManager}")).IsOrdinary);
 
-    private readonly OrderedCalls _waiting = new(work => remoting.Binding.Control.Execute(work));
+    private readonly OrderedCalls _waiting = new(work => remoting.Local.Control.Execute(work));
 
     /// <summary>Whether calls wait.</summary>
     public bool IsHolding => !_waiting.IsEmpty;

@@ -5,7 +5,7 @@ using ActorUdp.Endpoints;
 namespace ActorUdp.Remote;
 
 /// <summary>The actor systems that this one sends to, by their addresses, and what they have in common. Thread-safe.</summary>
-internal sealed class RemotePeers(UdpRemoting remoting) : IReadOnlyCollection<RemotePeer>
+internal sealed class RemotePeers(DirectRemoting remoting) : IReadOnlyCollection<RemotePeer>
 {
     private const int MaximumRemembered = 1_000;
 
@@ -22,6 +22,10 @@ internal sealed class RemotePeers(UdpRemoting remoting) : IReadOnlyCollection<Re
 
     /// <summary>The peers with a host and port, once the sender of its link has taken them.</summary>
     public RemotePeer[] At(PeerAddress name) => remoting.Core.Peers.Find(name)?.Node is AkkaNode node ? node.Peers : [];
+
+    /// <summary>The actor with a known path at a node, for example its system guardian.</summary>
+    public UdpActorRef ActorAt(Address address, params string[] path) =>
+        new(remoting, remoting.LocalAddressForRemote(address), new RootActorPath(address) / path);
 
     /// <summary>Returns the peer with an address. A new one is dialed.</summary>
     /// <param name="address">The address.</param>

@@ -2,14 +2,11 @@ using System.Runtime.InteropServices;
 
 namespace ActorUdp.Remote;
 
-/// <summary>A message that isn't serialized yet.</summary>
-internal readonly record struct Outgoing(object Message, IActorRef? Sender, UdpActorRef Recipient, Flow Flow);
-
 /// <summary>
 /// The messages that shard regions forward to a peer, until the executor has serialized them. So a region doesn't wait for a
 /// serializer. Each shard has a queue while it has messages, and the queues take turns. Thread-safe.
 /// </summary>
-internal sealed class ShardQueues(UdpRemoting remoting, RemotePeer peer) : IRunnable
+internal sealed class ShardQueues(LocalNode local, DeadLetterLog deadLetters, RemotePeer peer) : ForwardedMessages, IRunnable
 {
     /// <summary>How many queues are served at once. With two, one slow message delays no other shard.</summary>
     public const int MaximumServed = 2;
@@ -27,18 +24,10 @@ internal sealed class ShardQueues(UdpRemoting remoting, RemotePeer peer) : IRunn
     private readonly Queue<ShardQueue> _ready = new();
     private readonly Stack<ShardQueue> _spare = new();
     private int _spareRoom;
-    private volatile int _count;
     private bool _isScheduled;
     private bool _isClosed;
 
-    /// <summary>How many messages haven't been passed on to the peer.</summary>
-    public int Count => _count;
-
-    public bool IsEmpty => _count == 0;
-
-    /// <summary>Adds a message to the queue of its shard.</summary>
-    /// <returns>False if the peer is retired.</returns>
-    public bool TryAdd(in Outgoing message)
+    public override bool TryAdd(in Outgoing message)
     {
         lock (_lock)
         {
@@ -52,19 +41,15 @@ internal sealed class ShardQueues(UdpRemoting remoting, RemotePeer peer) : IRunn
                 _ready.Enqueue(queue);
             }
             queue.Enqueue(message);
-            _count++;
+            Count++;
             if (!MustSchedule())
                 return true;
         }
-        remoting.Binding.Messages.Execute(this);
+        local.Messages.Execute(this);
         return true;
     }
 
-    /// <summary>Lets a message follow those that wait for a region now. Later messages of its shards don't wait for it.</summary>
-    /// <param name="message">The message.</param>
-    /// <param name="region">The path of the region or of its proxy, without an address.</param>
-    /// <returns>False if no message waits for that region.</returns>
-    public bool TryFollow(in Outgoing message, string region)
+    public override bool TryFollow(in Outgoing message, string region)
     {
         lock (_lock)
         {
@@ -76,20 +61,18 @@ internal sealed class ShardQueues(UdpRemoting remoting, RemotePeer peer) : IRunn
                 (follower ??= new(message.Message)).Places++;
                 queue.Enqueue(message with { Message = follower });
             }
-            _count += follower is null ? 0 : 1;
+            Count += follower is null ? 0 : 1;
             return follower is not null;
         }
     }
 
-    /// <summary>Refuses further messages if none waits, and if the peer's backlog can be closed, too.</summary>
-    public bool TryClose()
+    public override bool TryClose()
     {
         lock (_lock)
             return _isClosed = IsEmpty && peer.Backlog.TryClose();
     }
 
-    /// <summary>Makes dead letters of the messages that no thread has begun to serialize.</summary>
-    public void GiveUp(Rejection why)
+    public override void GiveUp(Rejection why)
     {
         List<Outgoing> lost = [];
         lock (_lock)
@@ -104,7 +87,7 @@ internal sealed class ShardQueues(UdpRemoting remoting, RemotePeer peer) : IRunn
             }
             while (_ready.TryDequeue(out var empty))
                 _queues.Remove(empty.Flow);
-            _count -= lost.Count;
+            Count -= lost.Count;
         }
         foreach (var message in lost)
             Send(message, why);
@@ -115,7 +98,7 @@ internal sealed class ShardQueues(UdpRemoting remoting, RemotePeer peer) : IRunn
     public void Run()
     {
         // A simulation must not depend on the machine's speed.
-        var end = remoting.Core.Environment.Network.IsSimulated
+        var end = local.Core.Environment.Network.IsSimulated
             ? long.MaxValue
             : Environment.TickCount64 + InboundLane.MaximumTurn;
         ShardQueue? queue = null;
@@ -127,7 +110,7 @@ internal sealed class ShardQueues(UdpRemoting remoting, RemotePeer peer) : IRunn
             bool schedules;
             lock (_lock)
             {
-                _count -= hasMessage ? 1 : 0;
+                Count -= hasMessage ? 1 : 0;
                 if (queue is null)
                     _isScheduled = false;
                 else
@@ -137,9 +120,9 @@ internal sealed class ShardQueues(UdpRemoting remoting, RemotePeer peer) : IRunn
                 schedules = MustSchedule();
             }
             if (schedules)
-                remoting.Binding.Messages.Execute(this);
+                local.Messages.Execute(this);
             if (hasMessage)
-                Send(message, remoting.IsShutDown ? Rejection.ShuttingDown : null);
+                Send(message, local.IsShutDown ? Rejection.ShuttingDown : null);
         }
 
         // It may be forgotten now.
@@ -170,14 +153,14 @@ internal sealed class ShardQueues(UdpRemoting remoting, RemotePeer peer) : IRunn
         try
         {
             if (refusal is { } why)
-                remoting.DeadLetters.Reject(message.Message, message.Sender, message.Recipient, why);
+                deadLetters.Reject(message.Message, message.Sender, message.Recipient, why);
             else
                 peer.Serialize(message);
         }
         catch (Exception e)
         {
             // For example, a subscriber to dead letters that isn't an actor. The other messages must still be sent.
-            remoting.Log.Error(
+            local.Log.Error(
                 e, "Sending {MessageType} to {Recipient} has failed.", message.Message.GetType(), message.Recipient);
         }
     }

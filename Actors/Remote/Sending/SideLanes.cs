@@ -24,7 +24,7 @@ internal readonly record struct Flow(string? Region, string? Name)
 /// At each change, a barrier lets the new lane wait at the receiver until the old one has delivered its messages. The order
 /// depends only on that. Times and queue sizes only choose a moment at which a home lane probably needn't wait.
 /// </remarks>
-internal sealed class SideLanes(UdpRemoting remoting, RemotePeer peer)
+internal sealed class SideLanes(LocalNode local, RemotePeer peer)
 {
     /// <summary>The size from which a message is large, in bytes.</summary>
     public const int LargeMessage = 64 << 10;
@@ -44,7 +44,7 @@ internal sealed class SideLanes(UdpRemoting remoting, RemotePeer peer)
     /// <summary>Whether any flow is on a side lane.</summary>
     public bool IsUsed => _isUsed;
 
-    private int Count => remoting.Core.Protocol.OrdinaryLanes / 2;
+    private int Count => local.Core.Protocol.OrdinaryLanes / 2;
 
     private Side[] Sides =>
         field ??= [.. Enumerable.Range(ChannelIds.FirstOrdinary + Count, Count).Select(lane => new Side(lane))];
@@ -105,7 +105,7 @@ internal sealed class SideLanes(UdpRemoting remoting, RemotePeer peer)
 
     private void ReturnQuiet()
     {
-        var now = remoting.Core.Clock.Now.Value;
+        var now = local.Core.Clock.Now.Value;
         if (now - _checkedAt < QuietTime)
             return;
         _checkedAt = now;

@@ -8,7 +8,7 @@ namespace ActorUdp.Remote;
 /// Messages that no process has received: another one has replaced the one that they were sent to. Their records use numbers of a connection that has
 /// ended, so they are read and written again.
 /// </summary>
-internal sealed class UnreadMessages(UdpRemoting remoting, PeerLink link, RemotePeer peer)
+internal sealed class UnreadMessages(DirectRemoting remoting, PeerLink link, RemotePeer peer)
 {
     private readonly Asker? _asker = peer.Snapshot.Incarnation?.Lifetime.LatestAsker;
 

@@ -8,7 +8,7 @@ namespace ActorUdp.Remote;
 /// Limits the memory of the messages that wait for a peer outside the send queues. System messages are only counted, by the
 /// <see cref="AkkaNode"/>. Thread-safe.
 /// </summary>
-internal sealed class WaitingMessages(UdpRemoting remoting, RemotePeer peer)
+internal sealed class WaitingMessages(DirectRemoting remoting, RemotePeer peer)
 {
     private long _bytes;
     private int _unpublished;
@@ -26,14 +26,14 @@ internal sealed class WaitingMessages(UdpRemoting remoting, RemotePeer peer)
             return null;
         var limit = remoting.Core.Settings.OverflowQueue;
         var (own, all) = (Interlocked.Add(ref _bytes, record.Size) - extra, remoting.Peers.Memory.Add(record.Size) - extra);
-        if (isForced || (own <= limit && all <= remoting.Limits.Waiting))
+        if (isForced || (own <= limit && all <= remoting.Local.Limits.Waiting))
             return null;
         Release(record);
         return new(UnsentReason.QueueFull, own > limit
             ? $"{SettingUnits.Format(limit)} of messages already wait for this node (actor-udp.send-queue.overflow)"
                 + (HasDeadLetters ? ", or for the subscribers to dead letters" : "")
             : $"waiting messages already use half of this process's memory, "
-                + SettingUnits.Format(remoting.Limits.Waiting));
+                + SettingUnits.Format(remoting.Local.Limits.Waiting));
     }
 
     /// <summary>A record no longer waits.</summary>

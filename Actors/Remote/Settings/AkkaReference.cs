@@ -57,8 +57,8 @@ internal sealed class AkkaReference
     public static TimeSpan? DurationOf(HoconValue? value)
     {
         var text = TextOf(value) ?? "";
-        return text.Equals("infinite", StringComparison.OrdinalIgnoreCase) ? RemoteDefaults.Never
-            : SettingUnits.TryParseDuration(text, out var time) ? (time < RemoteDefaults.Never ? time : RemoteDefaults.Never)
+        return text.Equals("infinite", StringComparison.OrdinalIgnoreCase) ? RemotingInternals.Never
+            : SettingUnits.TryParseDuration(text, out var time) ? (time < RemotingInternals.Never ? time : RemotingInternals.Never)
             : null;
     }
 

@@ -77,35 +77,30 @@ internal static class AkkaTls
         }
     }
 
-    /// <summary>Checks the transports of a node with a mode. Otherwise, tells Akka's rules which nodes are connected.</summary>
-    /// <param name="remoting">Knows the nodes. Nothing has been sent yet.</param>
-    public static void Attach(UdpRemoting remoting)
+    /// <summary>Tells Akka's rules which nodes are connected. Nothing has been sent yet.</summary>
+    public static void Attach(LocalNode local, Func<PeerAddress, Address?> addressOf)
     {
-        if (remoting.Tls?.Keys is not null)
-            TcpReplacement.Validate(remoting);
-        if (remoting.Tls?.Shared is { } shared)
+        if (local.Tls?.Shared is { } shared)
         {
-            shared.HasConnected = (peer, thumbprint) => remoting.Core.Peers.DialersAt(peer).Any(link =>
+            shared.HasConnected = (peer, thumbprint) => local.Core.Peers.DialersAt(peer).Any(link =>
                 link.Certificate is { } known && (known.Length == 0 || thumbprint is null || known == thumbprint));
             shared.OnAccepted = (peer, thumbprint) =>
             {
-                if (remoting.Core.Peers.Find(peer) is { } link)
+                if (local.Core.Peers.Find(peer) is { } link)
                     link.Certificate = thumbprint;
             };
-            shared.HasAccepted = (peer, thumbprint) => (peer is null ? remoting.Core.Peers.AsEnumerable() : remoting.Core.Peers.Find(peer) is { } link ? [link] : []).Any(
+            shared.HasAccepted = (peer, thumbprint) => (peer is null ? local.Core.Peers.AsEnumerable() : local.Core.Peers.Find(peer) is { } link ? [link] : []).Any(
                 known => known.Certificate == thumbprint && known.Connection.State == OutboundState.Established);
-            shared.NameOf = peer => remoting.Peers.At(peer) is [var node, ..]
-                ? node.Address.WithProtocol("ssl.tcp").ToString()
-                : peer.HostAndPort;
+            shared.NameOf = peer => addressOf(peer)?.WithProtocol("ssl.tcp").ToString() ?? peer.HostAndPort;
         }
     }
 
     /// <summary>Loads the certificate, and passes its chain to Akka's TCP transport, which has just started.</summary>
-    public static void Start(UdpRemoting remoting)
+    public static void Start(LocalNode local)
     {
-        if (remoting.Tls is { Keys: null } tls && (tls.Shared?.HasCertificate ?? UsesOptions(remoting.System.Settings.Setup)))
+        if (local.Tls is { Keys: null } tls && (tls.Shared?.HasCertificate ?? UsesOptions(local.System.Settings.Setup)))
         {
-            new TcpChains(tls, tls.Shared?.IsMutual ?? true).Attach(remoting);
+            new TcpChains(tls, tls.Shared?.IsMutual ?? true).Attach(local);
             _ = tls.Certificate;
         }
     }

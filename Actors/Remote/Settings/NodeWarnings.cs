@@ -1,4 +1,5 @@
 using ActorUdp.Configuration;
+using Akka.Cluster;
 
 namespace ActorUdp.Remote;
 
@@ -41,9 +42,9 @@ internal static class NodeWarnings
             : null;
 
     /// <summary>Logs the list. Nothing in it prevents the start.</summary>
-    public static void Log(UdpRemoting remoting, UdpSettings settings)
+    public static void Log(LocalNode local, UdpSettings settings)
     {
-        var (config, log) = (remoting.System.Settings.Config, remoting.MessageLog);
+        var (config, log) = (local.System.Settings.Config, local.MessageLog);
         try
         {
             // Reading such a value would overflow the stack.
@@ -51,9 +52,9 @@ internal static class NodeWarnings
                 throw new ConfigurationException(substitution);
 
             // WithActorUdp sets the provider in this way.
-            var isHosted = remoting.System.Settings.Setup.Get<BootstrapSetup>()
+            var isHosted = local.System.Settings.Setup.Get<BootstrapSetup>()
                 is { HasValue: true, Value.ActorRefProvider.HasValue: true };
-            foreach (var problem in Find(config, settings, remoting.Cluster is not null, remoting.Tls is not null, isHosted))
+            foreach (var problem in Find(config, settings, local.Provider is ClusterActorRefProvider, local.Tls is not null, isHosted))
             {
                 if (problem.Severity == ProblemSeverity.Note)
                     log.Info("{Problem}", problem);

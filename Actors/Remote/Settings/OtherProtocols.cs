@@ -4,7 +4,7 @@ namespace ActorUdp.Remote;
 /// Notices that the application, or Akka's cluster bootstrap, names a node that differs from this one in its use of TLS. Akka
 /// only says that no transport is loaded. Thread-safe.
 /// </summary>
-internal sealed class OtherProtocols(UdpRemoting remoting)
+internal sealed class OtherProtocols(LocalNode local)
 {
     private const string Plain = "akka.tcp", Encrypted = "akka.ssl.tcp";
 
@@ -16,7 +16,7 @@ internal sealed class OtherProtocols(UdpRemoting remoting)
     public Address Check(Address node)
     {
         if (_problem is not null || node.Protocol is not (Plain or Encrypted)
-            || remoting.Addresses?.All(own => own.Protocol is Plain or Encrypted && own.Protocol != node.Protocol) != true)
+            || local.Provider.Transport.Addresses?.All(own => own.Protocol is Plain or Encrypted && own.Protocol != node.Protocol) != true)
         {
             return node;
         }
@@ -24,7 +24,7 @@ internal sealed class OtherProtocols(UdpRemoting remoting)
             $"This node can't reach {node}: {(node.Protocol == Plain ? "only this node uses" : "only that node uses")} TLS. "
             + "Use TLS on all nodes or on none (docs/guide/security.md).";
         if (Interlocked.CompareExchange(ref _problem, problem, null) is null)
-            remoting.Log.Error("{Problem}", problem);
+            local.Log.Error("{Problem}", problem);
         return node;
     }
 }

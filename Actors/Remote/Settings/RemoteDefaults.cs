@@ -10,9 +10,6 @@ namespace ActorUdp.Remote;
 /// </summary>
 internal static class RemoteDefaults
 {
-    /// <summary>Longer than a process lives.</summary>
-    public static readonly TimeSpan Never = TimeSpan.FromDays(3650);
-
     private const long MiB = 1 << 20;
     private const int Lanes = 16;
     private const string HandshakeTimeout = "actor-udp.handshake-timeout";
@@ -49,7 +46,7 @@ internal static class RemoteDefaults
     public static Config Fallback { get; } = ConfigurationFactory
 
         // Akka quarantines peers that send nothing over TCP, which is the normal case here.
-        .ParseString($"{RemotingInternals.QuarantineAfterSilence} = {Never.TotalDays:0} d")
+        .ParseString($"{RemotingInternals.QuarantineAfterSilence} = {RemotingInternals.Never.TotalDays:0} d")
         .WithFallback(DatagramSerializer.Configuration)
         .WithFallback(AkkaJsonSerializer.Configuration)
         .WithFallback(EndpointExecutorConfigurator.Reference(EndpointExecutorConfigurator.Name));
@@ -66,31 +63,31 @@ internal static class RemoteDefaults
 
     /// <summary>Creates the defaults for section <c>actor-udp</c>.</summary>
     /// <exception cref="ConfigurationException">The address is invalid.</exception>
-    public static UdpSettings Create(UdpRemoting remoting)
+    public static UdpSettings Create(LocalNode local)
     {
-        var (config, section) = (remoting.Config, remoting.Binding.Section);
-        var defaults = AddressOf(config.GetConfig(section), remoting.DefaultAddress) with
+        var (config, section) = (local.Config, local.Section);
+        var defaults = AddressOf(config.GetConfig(section), local.DefaultAddress) with
         {
             PrefersIPv6 = TransportSections.PrefersIPv6(config),
         };
         UdpSettings.ThrowIfAny(
-            [.. CheckAddress(defaults, section).Select(problem => TransportSections.AsWritten(remoting.System.Settings.Config, problem))]);
-        return AkkaTls.Add(remoting.Limits.Apply(defaults), config, section);
+            [.. CheckAddress(defaults, section).Select(problem => TransportSections.AsWritten(local.System.Settings.Config, problem))]);
+        return AkkaTls.Add(local.Limits.Apply(defaults), config, section);
     }
 
     /// <summary>Adds a node's address to the defaults.</summary>
     /// <param name="transport">The settings of Akka's transport.</param>
-    /// <param name="local">The node's address.</param>
-    public static UdpSettings AddressOf(Config transport, Address local)
+    /// <param name="address">The node's address.</param>
+    public static UdpSettings AddressOf(Config transport, Address address)
     {
         var port = transport.GetInt("port");
         var hostname = AkkaAddresses.WithoutBrackets(transport.GetString("hostname", "")?.Trim() ?? "");
         return Settings with
         {
             Hostname = hostname.Length == 0 ? "0.0.0.0" : hostname,
-            Port = port == 0 ? local.Port!.Value : port,
-            PublicHostname = AkkaAddresses.WithoutBrackets(local.Host),
-            PublicPort = local.Port!.Value,
+            Port = port == 0 ? address.Port!.Value : port,
+            PublicHostname = AkkaAddresses.WithoutBrackets(address.Host),
+            PublicPort = address.Port!.Value,
         };
     }
 

@@ -28,7 +28,7 @@ internal static class RemoteSettingsValidator
                 TransportSections.Enabled, name, $"this section has no transport-class. Akka's transport is {TransportSections.Default}");
         }
         var silence = config.GetTimeSpan(QuarantineAfterSilence);
-        if (silence < RemoteDefaults.Never)
+        if (silence < RemotingInternals.Never)
         {
             const string Problem = "doesn't work with ActorUdp, which leaves Akka's TCP connections idle. Remove the setting.";
             yield return Wrong(QuarantineAfterSilence, config.GetString(QuarantineAfterSilence), Problem);

@@ -53,7 +53,7 @@ internal static class RiskySettings
             yield return Warning(
                 RemoteSettingsValidator.SeedNodes, null,
                 "has no effect, because the provider has no Akka.Cluster. To join the cluster, set akka.actor.provider = "
-                    + RemoteSettingsValidator.NameOf(typeof(UdpClusterActorRefProvider)));
+                    + "\"ActorUdp.Remote.UdpClusterActorRefProvider, ActorUdp.Remote\"");
         }
     }
 

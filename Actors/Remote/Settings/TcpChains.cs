@@ -20,11 +20,11 @@ internal sealed class TcpChains(TlsContext tls, bool isMutual) : ChannelHandlerA
     public override bool IsSharable => true;
 
     /// <summary>Applies to all connections from now on. Akka's own remoting has started.</summary>
-    public void Attach(UdpRemoting remoting)
+    public void Attach(LocalNode local)
     {
         const string Consequence = "For TCP, the operating system must have the certificates of all authorities.";
-        if (TlsInternals.Feature().CheckOrWarn(remoting.Log, Consequence)
-            && TlsInternals.FindDotNetty(remoting.Provider.Transport) is { } transport)
+        if (TlsInternals.Feature().CheckOrWarn(local.Log, Consequence)
+            && TlsInternals.FindDotNetty(local.Provider.Transport) is { } transport)
         {
             TlsInternals.ListenerOf(transport).Pipeline.AddFirst(new Accepted(this));
             TlsInternals.WrapClientLoops(transport, loops => Dialed.Wrap(loops, this));

@@ -6,18 +6,18 @@ namespace ActorUdp.Remote;
 internal static class UnusedSettings
 {
     /// <summary>Returns the settings in force at a node that starts.</summary>
-    public static UdpSettings Apply(UdpRemoting remoting, UdpSettings settings)
+    public static UdpSettings Apply(LocalNode local, UdpSettings settings)
     {
         if (settings.Path == PathKind.Auto)
             return settings;
-        if (!remoting.HasTcp)
+        if (!local.HasTcp)
             return settings with { Path = PathKind.Udp };
         if (settings.Path == PathKind.Udp)
         {
-            remoting.Log.Info("actor-udp.path = udp: Akka's TCP port stays open, but only for nodes without ActorUdp.");
+            local.Log.Info("actor-udp.path = udp: Akka's TCP port stays open, but only for nodes without ActorUdp.");
             return settings;
         }
-        remoting.Log.Info("actor-udp.path = tcp: all messages use TCP, and the UDP port stays closed.");
+        local.Log.Info("actor-udp.path = tcp: all messages use TCP, and the UDP port stays closed.");
 
         // Members of each release take a closed UDP port for a part of their proof. Without an idle connection, they have none.
         return settings with { FastFailover = false };

@@ -13,7 +13,6 @@ internal static class SeedQuestion
 {
     private const string Asker = "seed-check";
 
-    /// <returns>The UID of another node, or 0 if that isn't known. Null: it is the seed node, or doesn't say.</returns>
     public static async Task<ulong?> AskAsync(TcpSettings settings, Address seed, PeerAddress peer)
     {
         // With this node's address, Akka would send the messages for this node over that connection, without encryption.

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using ActorUdp.Configuration;
 
 namespace ActorUdp.Remote;
 
@@ -7,51 +6,43 @@ namespace ActorUdp.Remote;
 /// Puts the <see cref="TcpTransport"/> in DotNetty's place at a node with a secret or a mode. The configuration of the actor
 /// system doesn't change, because programs create other systems with it.
 /// </summary>
-internal static class TcpReplacement
+internal sealed class TcpReplacement(LocalNode local, IReadOnlyDictionary<string, AkkaSecondPath> questions)
 {
-    private static readonly ConditionalWeakTable<UdpRemoting, StrongBox<int>> _created = [];
+    private static readonly ConditionalWeakTable<ActorSystem, TcpReplacement> _all = [];
 
-    /// <summary>Called before Akka's remoting starts.</summary>
-    /// <exception cref="ConfigurationException">A transport can't be replaced, and would be a way around TLS.</exception>
-    public static void Validate(UdpRemoting remoting) => Validate(remoting.Config, remoting.Tls!.Mode);
+    public LocalNode Local => local;
 
-    /// <summary>Like the other overload, for the result of <see cref="TransportSections.Resolve"/>.</summary>
-    public static void Validate(Config config, TlsMode mode)
-    {
-        foreach (var section in TransportSections.Names(config).Where(section => RemoteDefaults.IsTcp(config.GetConfig(section))))
-        {
-            var transport = config.GetConfig(section);
-            if (transport.GetString("transport-class", "") is var type && !PduInternals.IsDotNetty(type))
-            {
-                throw new ConfigurationException(
-                    $"{section}.transport-class = {type}: a secret or actor-udp.tls.mode can't protect this "
-                    + "transport. Remove it from akka.remote.enabled-transports.");
-            }
-            AkkaTls.RequireNotWeaker(mode, transport, section);
-            new TcpSettings(transport).Validate(section);
-        }
-        if (RemoteSettingsValidator.ProtocolsOf(config) is { } protocols)
-            UdpSettings.ThrowIfAny([.. RemoteSettingsValidator.CheckSeedNodes(config, protocols)]);
-    }
+    /// <summary>How many transports Akka has created.</summary>
+    public int Created { get; set; }
+
+    /// <summary>Whether Akka's remoting has started without a port that ignores the mode.</summary>
+    public bool IsComplete => Created == Replaced().Count();
+
+    public static TcpReplacement? Of(ActorSystem system) => _all.TryGetValue(system, out var found) ? found : null;
 
     /// <summary>Called for each new actor. Changes the one that creates Akka's transports.</summary>
-    public static Props Apply(UdpRemoting remoting, Props props, ActorPath path)
+    public Props Apply(Props props, ActorPath path)
     {
-        if (remoting.Tls?.Keys is null || !RemotingInternals.IsEndpointManager(path) || !Replaced(remoting).Any())
+        if (local.Tls?.Keys is null || !RemotingInternals.IsEndpointManager(path) || !Replaced().Any())
             return props;
+        _all.AddOrUpdate(local.System, this);
         var type = typeof(TcpTransport).AssemblyQualifiedName;
         var own = ConfigurationFactory.ParseString($"transport-class = \"{type}\"");
-        return Replaced(remoting).Aggregate(props, (changed, one) =>
+        return Replaced().Aggregate(props, (changed, one) =>
             RemotingInternals.WithSettings(changed, TransportSections.At(one.Section, own.WithFallback(one.Transport.Config))));
     }
 
-    public static void OnCreated(UdpRemoting remoting) => _created.GetOrCreateValue(remoting).Value++;
+    /// <summary>Returns the connection of the last check of a peer's port, if it is still open.</summary>
+    public CheckedConnection? TakeChecked(PeerAddress peer)
+    {
+        var connection = (CheckedConnection?)questions.Values.FirstOrDefault(asking => asking.Peer == peer)?.TakeChecked();
+        if (connection?.IsOpen != false)
+            return connection;
+        connection.Dispose();
+        return null;
+    }
 
-    /// <summary>Whether Akka's remoting has started without a port that ignores the mode.</summary>
-    public static bool IsComplete(UdpRemoting remoting) =>
-        _created.GetOrCreateValue(remoting).Value == Replaced(remoting).Count();
-
-    private static IEnumerable<(string Section, RemoteSettings.TransportSettings Transport)> Replaced(UdpRemoting remoting) =>
-        remoting.Provider.RemoteSettings.TransportNames.Zip(remoting.Provider.RemoteSettings.Transports)
-            .Where(one => remoting.Tls?.Keys is not null && RemoteDefaults.IsTcp(one.Second.Config));
+    private IEnumerable<(string Section, RemoteSettings.TransportSettings Transport)> Replaced() =>
+        local.Provider.RemoteSettings.TransportNames.Zip(local.Provider.RemoteSettings.Transports)
+            .Where(one => local.Tls?.Keys is not null && RemoteDefaults.IsTcp(one.Second.Config));
 }

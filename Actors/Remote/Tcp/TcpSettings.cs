@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using ActorUdp.Configuration;
 using ActorUdp.Sockets;
 
 namespace ActorUdp.Remote;
@@ -22,6 +23,26 @@ internal sealed class TcpSettings(Config config)
     public TimeSpan Timeout { get; } = config.GetTimeSpan("connection-timeout", TimeSpan.FromSeconds(15));
 
     private string Hostname => config.GetString("hostname", "")?.Trim() is [_, ..] name ? name : "0.0.0.0";
+
+    /// <summary>Checks the result of <see cref="TransportSections.Resolve"/> for a node with a mode.</summary>
+    /// <exception cref="ConfigurationException">A transport can't be replaced, and would be a way around TLS.</exception>
+    public static void Validate(Config config, TlsMode mode)
+    {
+        foreach (var section in TransportSections.Names(config).Where(section => RemoteDefaults.IsTcp(config.GetConfig(section))))
+        {
+            var transport = config.GetConfig(section);
+            if (transport.GetString("transport-class", "") is var type && !PduInternals.IsDotNetty(type))
+            {
+                throw new ConfigurationException(
+                    $"{section}.transport-class = {type}: a secret or actor-udp.tls.mode can't protect this "
+                    + "transport. Remove it from akka.remote.enabled-transports.");
+            }
+            AkkaTls.RequireNotWeaker(mode, transport, section);
+            new TcpSettings(transport).Validate(section);
+        }
+        if (RemoteSettingsValidator.ProtocolsOf(config) is { } protocols)
+            UdpSettings.ThrowIfAny([.. RemoteSettingsValidator.CheckSeedNodes(config, protocols)]);
+    }
 
     /// <exception cref="ConfigurationException">DotNetty wouldn't start with these settings.</exception>
     public void Validate(string section)

@@ -16,7 +16,8 @@ internal sealed class TcpTransport : Transport, IDisposable
 {
     private static readonly TimeSpan _pauseAfterError = TimeSpan.FromMilliseconds(100);
 
-    private readonly UdpRemoting _remoting;
+    private readonly LocalNode _local;
+    private readonly TcpReplacement _replacement;
     private readonly TlsContext _tls;
     private readonly CancellationTokenSource _end = new();
     private readonly TcpDialers _dialers = new();
@@ -29,9 +30,10 @@ internal sealed class TcpTransport : Transport, IDisposable
     {
         (System, Config, Settings) = (system, config, new(config));
         (SchemeIdentifier, MaximumPayloadBytes) = (Settings.Scheme, Settings.Frames.Maximum);
-        _remoting = UdpRemoting.Of(system)!;
-        _tls = _remoting.Tls!;
-        TcpReplacement.OnCreated(_remoting);
+        _replacement = TcpReplacement.Of(system)!;
+        _local = _replacement.Local;
+        _tls = _local.Tls!;
+        _replacement.Created++;
     }
 
     public TcpSettings Settings { get; }
@@ -39,9 +41,9 @@ internal sealed class TcpTransport : Transport, IDisposable
     public Address Address { get; private set; } = null!;
 
     /// <summary>The bytes that may wait in a connection. Above that, Akka keeps the messages, and serializes them again.</summary>
-    public long MaximumUnsent => _remoting.Core?.Settings.OverflowQueue ?? RemoteDefaults.Settings.OverflowQueue;
+    public long MaximumUnsent => _local.Core?.Settings.OverflowQueue ?? RemoteDefaults.Settings.OverflowQueue;
 
-    public TimeSpan FlushTimeout => _remoting.Provider.RemoteSettings.FlushWait;
+    public TimeSpan FlushTimeout => _local.Provider.RemoteSettings.FlushWait;
 
     public override bool IsResponsibleFor(Address remote) => true;
 
@@ -63,8 +65,7 @@ internal sealed class TcpTransport : Transport, IDisposable
         {
             if (!AkkaAddresses.TryToPeer(remoteAddress, out var peer))
                 throw new ArgumentException("it has no valid host and port");
-            var path = _remoting.Binding.Questions.Values.FirstOrDefault(asking => asking.Peer == peer);
-            if (path?.TakeChecked() is { } ready)
+            if (_replacement.TakeChecked(peer) is { } ready)
             {
                 (network, handshake) = ready;
                 Settings.Apply(network.Socket);
@@ -109,7 +110,7 @@ internal sealed class TcpTransport : Transport, IDisposable
     public void Warn(PeerAddress peer, string problem)
     {
         if (_logged.IsDue(true, peer.Host.GetHashCode(StringComparison.Ordinal)))
-            _remoting.Log.Warning("The TCP connection with {Node} {Problem}", peer.HostAndPort, problem.ReplaceLineEndings(" "));
+            _local.Log.Warning("The TCP connection with {Node} {Problem}", peer.HostAndPort, problem.ReplaceLineEndings(" "));
     }
 
     private CancellationTokenSource NewLimit()
@@ -149,9 +150,9 @@ internal sealed class TcpTransport : Transport, IDisposable
             var (first, handshake, refusal, isNode, claimed) = await GreetAsync(network, host, source).ConfigureAwait(false);
             using var encryption = handshake;
             if (refusal is not null && !_end.IsCancellationRequested)
-                _remoting.Core?.Reports.OnFailedHandshake(source, refusal);
+                _local.Core?.Reports.OnFailedHandshake(source, refusal);
             if (refusal is not null && isNode)
-                _remoting.Core?.Peers.Refused.OnDialerRefused(new(address, Uid: 0, claimed, refusal.Text));
+                _local.Core?.Peers.Refused.OnDialerRefused(new(address, Uid: 0, claimed, refusal.Text));
             if (first is null)
                 return;
             if (!_inbound.TryAdd(host, _tls.Settings.MaximumInboundConnectionsPerHost, _tls.Settings.MaximumInboundConnections))
@@ -177,7 +178,7 @@ internal sealed class TcpTransport : Transport, IDisposable
         using var limit = NewLimit();
         var displaced = new TaskCompletionSource();
         _dialers.Add(host, displaced.SetResult);
-        var greeting = TcpGreeting.ReadAsync(network, source, _tls, Settings.Frames, _remoting.Core, limit.Token);
+        var greeting = TcpGreeting.ReadAsync(network, source, _tls, Settings.Frames, _local.Core, limit.Token);
         if (await Task.WhenAny(greeting, displaced.Task).ConfigureAwait(false) != greeting)
             await limit.CancelAsync().ConfigureAwait(false);
         _dialers.Remove(host, displaced.SetResult);

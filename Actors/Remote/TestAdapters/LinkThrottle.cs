@@ -6,7 +6,7 @@ namespace ActorUdp.Remote;
 /// One direction of a <see cref="TestLink"/>. It drops or delays messages, and keeps their order. System messages wait for the
 /// end of a cut, because Akka repeats them until they arrive. Thread-safe.
 /// </summary>
-internal sealed class LinkThrottle(UdpRemoting remoting)
+internal sealed class LinkThrottle(LocalNode local)
 {
     // Messages take their tokens in pieces, because they may be larger than the bucket.
     private const int Piece = 100;
@@ -31,7 +31,7 @@ internal sealed class LinkThrottle(UdpRemoting remoting)
     public bool IsBlocked => IsCut || Volatile.Read(ref _isDraining);
 
     // The clock of Akka's buckets.
-    private long Now => (long)remoting.System.Scheduler.HighResMonotonicClock.TotalNanoseconds;
+    private long Now => (long)local.System.Scheduler.HighResMonotonicClock.TotalNanoseconds;
 
     /// <param name="mode">The rate.</param>
     /// <param name="loss">The share of messages that are dropped.</param>
@@ -74,7 +74,7 @@ internal sealed class LinkThrottle(UdpRemoting remoting)
         var size = measure();
         lock (_lock)
         {
-            if (_bytes >= remoting.Core.Settings.OverflowQueue)
+            if (_bytes >= local.Core.Settings.OverflowQueue)
                 return false;
             if (isSystem || !IsCut)
             {
@@ -106,7 +106,7 @@ internal sealed class LinkThrottle(UdpRemoting remoting)
             }
             catch (Exception e)
             {
-                remoting.Log.Error(e, "A message that a test has delayed can't be delivered.");
+                local.Log.Error(e, "A message that a test has delayed can't be delivered.");
             }
         }
     }
@@ -118,7 +118,7 @@ internal sealed class LinkThrottle(UdpRemoting remoting)
             pass = null;
             if (IsCut || !_waiting.TryPeek(out var first))
                 return _isDraining = false;
-            if (remoting.IsShutDown || TryTakeTokens(first.Size))
+            if (local.IsShutDown || TryTakeTokens(first.Size))
                 (pass, _bytes, _taken) = (_waiting.Dequeue().Pass, _bytes - first.Size, 0);
             return true;
         }

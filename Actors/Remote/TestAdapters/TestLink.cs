@@ -7,10 +7,10 @@ using Direction = Akka.Remote.Transport.ThrottleTransportAdapter.Direction;
 namespace ActorUdp.Remote;
 
 /// <summary>What a test does to the messages between this node and another one. Thread-safe.</summary>
-/// <param name="remoting">The remoting.</param>
-/// <param name="name">The other node.</param>
-/// <param name="hadContact">Whether the nodes were connected before the first command.</param>
-internal sealed class TestLink(UdpRemoting remoting, PeerAddress name, bool hadContact)
+/// <remarks>The nodes have had contact if they were connected before the first command.</remarks>
+internal sealed class TestLink(
+    LocalNode local, RemotePeers peers, Quarantines quarantines, LifecycleEvents events, DeadLetterLog deadLetters,
+    PeerAddress name, bool hadContact) : ITestLink
 {
     // About what Akka's envelope adds to a message: two paths and a type.
     private const int EnvelopeSize = 150;
@@ -24,9 +24,13 @@ internal sealed class TestLink(UdpRemoting remoting, PeerAddress name, bool hadC
     private volatile bool _isAssociated = hadContact;
     private long _gatedUntil = long.MinValue;
 
-    public LinkThrottle Outbound { get; } = new(remoting);
+    public LinkThrottle Outbound { get; } = new(local);
 
-    public LinkThrottle Inbound { get; } = new(remoting);
+    public LinkThrottle Inbound { get; } = new(local);
+
+    public bool IsCut => Inbound.IsCut;
+
+    public bool IsBlocked => Inbound.IsBlocked || Outbound.IsBlocked;
 
     public void Throttle(Direction direction, ThrottleMode mode) => Change(() =>
     {
@@ -40,14 +44,14 @@ internal sealed class TestLink(UdpRemoting remoting, PeerAddress name, bool hadC
     public void Disconnect(DisassociateInfo? reason)
     {
         if (reason is not null)
-            Volatile.Write(ref _gatedUntil, remoting.Core.Clock.Now.Value + remoting.Patience.Gate);
+            Volatile.Write(ref _gatedUntil, local.Core.Clock.Now.Value + local.Patience.Gate);
         Outbound.DropWaiting();
         Inbound.DropWaiting();
-        foreach (var peer in remoting.Peers.At(name))
+        foreach (var peer in peers.At(name))
         {
             if (reason == DisassociateInfo.Quarantined)
-                remoting.Events.Publish(new ThisActorSystemQuarantinedEvent(remoting.DefaultAddress, peer.Address));
-            remoting.Events.Announce(peer, isAssociated: false);
+                events.Publish(new ThisActorSystemQuarantinedEvent(local.DefaultAddress, peer.Address));
+            events.Announce(peer, isAssociated: false);
         }
         Change(() => _isAssociated = false);
     }
@@ -55,19 +59,19 @@ internal sealed class TestLink(UdpRemoting remoting, PeerAddress name, bool hadC
     public void Send(object message, IActorRef? sender, UdpActorRef to)
     {
         if (IsQuarantined() && Outbound.IsCut)
-            remoting.DeadLetters.Reject(message, sender, to, _quarantined);
-        else if (message is not ISystemMessage && remoting.Core.Clock.Now.Value < Volatile.Read(ref _gatedUntil))
-            remoting.DeadLetters.Reject(message, sender, to, _gated);
+            deadLetters.Reject(message, sender, to, _quarantined);
+        else if (message is not ISystemMessage && local.Core.Clock.Now.Value < Volatile.Read(ref _gatedUntil))
+            deadLetters.Reject(message, sender, to, _gated);
         else if (!Outbound.TryAdd(() => SizeOf(message), message is ISystemMessage, Pass))
-            remoting.DeadLetters.Reject(message, sender, to, _full);
+            deadLetters.Reject(message, sender, to, _full);
 
-        bool IsQuarantined() => remoting.Quarantines.IsBlocked(name, AkkaUid.In(to.Peer.Snapshot.Terms.Uid));
+        bool IsQuarantined() => quarantines.IsBlocked(name, AkkaUid.In(to.Peer.Snapshot.Terms.Uid));
 
         void Pass()
         {
-            if (remoting.IsShutDown || IsQuarantined())
+            if (local.IsShutDown || IsQuarantined())
             {
-                remoting.DeadLetters.Reject(message, sender, to, remoting.IsShutDown ? Rejection.ShuttingDown : _quarantined);
+                deadLetters.Reject(message, sender, to, local.IsShutDown ? Rejection.ShuttingDown : _quarantined);
                 return;
             }
             Associate();
@@ -78,18 +82,17 @@ internal sealed class TestLink(UdpRemoting remoting, PeerAddress name, bool hadC
     public void Receive(object message, AkkaUid from, Action deliver)
     {
         if (!Inbound.TryAdd(() => SizeOf(message), message is ISystemMessage, Pass))
-            remoting.Core.Reports.OnDropped(new MessageDropped(name, MessageDropReason.NotAllowed, _full.Text), "");
+            local.Core.Reports.OnDropped(new MessageDropped(name, MessageDropReason.NotAllowed, _full.Text), "");
 
         void Pass()
         {
-            if (remoting.Quarantines.IsBlocked(name, from))
+            if (quarantines.IsBlocked(name, from))
                 return;
             Associate();
             deliver();
         }
     }
 
-    /// <summary>Passes on what the other node's transport has said, as soon as a message could arrive.</summary>
     public void Hear(Action action) => Inbound.TryAdd(() => EnvelopeSize, isSystem: true, action);
 
     private void Change(Action change)
@@ -103,7 +106,7 @@ internal sealed class TestLink(UdpRemoting remoting, PeerAddress name, bool hadC
             Inbound.Set(cutsBoth || Cuts(_receive) ? Blackhole.Instance : _receive.Mode, _receive.Loss);
             Outbound.Set(cutsBoth || Cuts(_send) ? Blackhole.Instance : _send.Mode, _send.Loss);
         }
-        remoting.Core.Peers.DropRefused(name);
+        local.Core.Peers.DropRefused(name);
 
         static bool Cuts((ThrottleMode Mode, double Loss) direction) => direction.Mode is Blackhole || direction.Loss >= 1;
     }
@@ -114,8 +117,8 @@ internal sealed class TestLink(UdpRemoting remoting, PeerAddress name, bool hadC
             return;
         _isAssociated = true;
         Volatile.Write(ref _gatedUntil, long.MinValue);
-        foreach (var peer in remoting.Peers.At(name).Where(peer => peer.Snapshot.IsConnected))
-            remoting.Events.Announce(peer, isAssociated: true);
+        foreach (var peer in peers.At(name).Where(peer => peer.Snapshot.IsConnected))
+            events.Announce(peer, isAssociated: true);
     }
 
     /// <summary>The bytes that DotNetty would send, so that a throttle takes as long with each format.</summary>
@@ -123,7 +126,7 @@ internal sealed class TestLink(UdpRemoting remoting, PeerAddress name, bool hadC
     {
         try
         {
-            return EnvelopeSize + remoting.System.Serialization.Serialize(message).Length;
+            return EnvelopeSize + local.System.Serialization.Serialize(message).Length;
         }
         catch (Exception)
         {

@@ -11,23 +11,20 @@ namespace ActorUdp.Remote;
 /// Akka's adapters need the commands for nodes without ActorUdp. A method returns true if they must not get it, because they
 /// would apply it to datagrams over TCP.
 /// </remarks>
-internal sealed class TestLinks(UdpRemoting remoting)
+internal sealed class TestLinks(
+    LocalNode local, RemotePeers peers, Quarantines quarantines, LifecycleEvents events, DeadLetterLog deadLetters) : ITestLinks
 {
     private readonly ConcurrentDictionary<PeerAddress, TestLink> _links = new();
 
     /// <summary>The transport has started. It must not tell a node about its quarantine through a cut link.</summary>
     public void Start()
     {
-        var refuses = remoting.Core.Peers.Refuses;
-        remoting.Core.Peers.Refuses = (peer, uid) => Find(peer) is not { Outbound.IsCut: true } && refuses(peer, uid);
+        var refuses = local.Core.Peers.Refuses;
+        local.Core.Peers.Refuses = (peer, uid) => _links.GetValueOrDefault(peer) is not { Outbound.IsCut: true } && refuses(peer, uid);
     }
 
-    /// <returns>Null if no command has named the node.</returns>
-    public TestLink? Find(PeerAddress name) => _links.GetValueOrDefault(name);
-
-    /// <summary>The link for a message to an actor. Questions about formats are a part of the connection, and have none.</summary>
-    public TestLink? Find(PeerAddress name, IActorRef recipient) =>
-        Find(name) is { } link && recipient.Path.ToStringWithoutAddress() != IMessageFormats.Announcer ? link : null;
+    public ITestLink? Find(PeerAddress name, IActorRef? recipient) =>
+        _links.TryGetValue(name, out var link) && recipient?.Path.ToStringWithoutAddress() != IMessageFormats.Announcer ? link : null;
 
     public bool Throttle(SetThrottle command)
     {
@@ -56,13 +53,13 @@ internal sealed class TestLinks(UdpRemoting remoting)
 
     private TestLink Open(PeerAddress name, string change)
     {
-        remoting.Log.Info("A test changes the link to {Node}: {Change}.", name.HostAndPort, change);
-        return _links.GetOrAdd(name, new TestLink(remoting, name, IsConnected(name)));
+        local.Log.Info("A test changes the link to {Node}: {Change}.", name.HostAndPort, change);
+        return _links.GetOrAdd(name, new TestLink(local, peers, quarantines, events, deadLetters, name, IsConnected(name)));
     }
 
-    private bool IsConnected(PeerAddress name) => !remoting.Peers.At(name).Any(peer => peer.Snapshot.IsPlain)
-        && (remoting.Peers.At(name).Any(peer => peer.Snapshot.IsConnected) || remoting.Core.Peers.DialersAt(name) is [_, ..]);
+    private bool IsConnected(PeerAddress name) => !peers.At(name).Any(peer => peer.Snapshot.IsPlain)
+        && (peers.At(name).Any(peer => peer.Snapshot.IsConnected) || local.Core.Peers.DialersAt(name) is [_, ..]);
 
     private bool UsesTcp(PeerAddress name) => IsConnected(name)
-        && (remoting.Core.Peers.Find(name)?.UsesTcp == true || remoting.Core.Peers.DialersAt(name).Any(link => link.Path.IsTcp));
+        && (local.Core.Peers.Find(name)?.UsesTcp == true || local.Core.Peers.DialersAt(name).Any(link => link.Path.IsTcp));
 }

@@ -6,7 +6,7 @@ namespace ActorUdp.Remote;
 /// <summary>
 /// Makes the mailboxes and timers of an actor system keep traces. It exists only with <c>traces = on</c>. Thread-safe.
 /// </summary>
-internal sealed class ActorTraces
+internal sealed class ActorTraces : ITraces
 {
     private readonly ActorSystemImpl _system;
     private volatile bool _hasStarted;
@@ -39,8 +39,9 @@ internal sealed class ActorTraces
     }
 
     /// <summary>Called when the provider has started.</summary>
-    public void Start()
+    public void Start(ILoggingAdapter log)
     {
+        TraceInternals.Warn(log, RelayActivity.HasIdOfParent);
         _hasStarted = true;
         _system.EventStream.Subscribe(new DeadLetterSpans(_system.Provider), typeof(AllDeadLetters));
 
@@ -79,9 +80,13 @@ internal sealed class ActorTraces
         return !_hasStarted;
     }
 
-    /// <summary>Changes a type of mailbox. If it keeps traces, the queue that does so stays outside.</summary>
-    public static MailboxType Inside(MailboxType type, Func<MailboxType, MailboxType> change) =>
-        type is Wrapper wrapper ? new Wrapper(change(wrapper.Inner)) : change(type);
+    public IActorRef? AddTo(IActorRef? sender, object message) =>
+        sender is not TracedSender && ThreadTrace.For(message) is { } trace ? new TracedSender(sender, trace) : sender;
+
+    public bool AreKeptBy(IActorRef actor) => actor is LocalActorRef { Cell.Mailbox.MessageQueue: TracedQueue };
+
+    public MailboxType Inside(MailboxType type, Func<MailboxType, MailboxType> change) =>
+        type is Wrapper wrapper ? new Wrapper(change(wrapper.Inner), this) : change(type);
 
     private void WrapMailboxTypes()
     {
@@ -91,11 +96,11 @@ internal sealed class ActorTraces
             // Akka compares the declared queue with the one that an actor requires.
             var declared = type.GetType().GetInterface(typeof(IProducesMessageQueue<>).Name)?.GenericTypeArguments;
             var wrapper = declared is null ? typeof(Wrapper) : typeof(Wrapper<>).MakeGenericType(declared);
-            types.TryUpdate(id, (MailboxType)Activator.CreateInstance(wrapper, type)!, type);
+            types.TryUpdate(id, (MailboxType)Activator.CreateInstance(wrapper, type, this)!, type);
         }
     }
 
-    private class Wrapper(MailboxType type) : MailboxType(null, null)
+    private class Wrapper(MailboxType type, ActorTraces traces) : MailboxType(null, null)
     {
         public MailboxType Inner => type;
 
@@ -104,17 +109,17 @@ internal sealed class ActorTraces
             // An application may rely on the type of its own queues. Log events have their own trace context.
             var queue = type.Create(owner, system);
             var innermost = (queue as Messaging.IWrappedQueue)?.Inner ?? queue;
-            if (!TraceInternals.IsOfAkka(innermost.GetType()) || queue is ILoggerMessageQueueSemantics
+            if (!ActorInternals.IsOfAkka(innermost.GetType()) || queue is ILoggerMessageQueueSemantics
                 || (owner as ActorRefWithCell)?.Underlying?.Props.Type is not { } actor
                 || ActorRoles.Of(actor) is var role && role == ActorRole.Transport)
             {
                 return queue;
             }
-            var traced = queue is IDequeBasedMessageQueueSemantics ? new TracedDeque(queue, role) : new TracedQueue(queue, role);
+            var traced = queue is IDequeBasedMessageQueueSemantics ? new TracedDeque(queue, role, traces) : new TracedQueue(queue, role, traces);
             return system.Mailboxes.GetRequiredType(actor)?.IsInstanceOfType(traced) == false ? queue : traced;
         }
     }
 
-    private sealed class Wrapper<TQueue>(MailboxType type) : Wrapper(type), IProducesMessageQueue<TQueue>
+    private sealed class Wrapper<TQueue>(MailboxType type, ActorTraces traces) : Wrapper(type, traces), IProducesMessageQueue<TQueue>
         where TQueue : IMessageQueue;
 }

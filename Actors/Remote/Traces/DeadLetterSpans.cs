@@ -16,7 +16,7 @@ internal sealed class DeadLetterSpans(IActorRefProvider provider) : MinimalActor
         // Shard regions put the reason into a dead letter.
         if ((message is DeadLetter { Message: Dropped dropped } ? dropped : message) is not AllDeadLetters letter
             || letter is SuppressedDeadLetter || IsConfirmation(letter.Message)
-            || ((letter.Sender as TracedSender)?.Trace ?? MessageTrace.For(letter.Message)) is not { IsSampled: true } trace)
+            || ((letter.Sender as TracedSender)?.Trace ?? ThreadTrace.For(letter.Message)) is not { IsSampled: true } trace)
         {
             return;
         }

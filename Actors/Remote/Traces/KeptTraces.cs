@@ -31,7 +31,7 @@ internal sealed class KeptTraces
     public MessageTrace? BeforeTurn(in Envelope envelope, bool isUnstashed)
     {
         _cell ??= InternalCurrentActorCellKeeper.Current is { Mailbox.MessageQueue: TracedDeque } cell ? cell : null;
-        if (_cell is not null && TraceInternals.ActorOf(_cell) is { } actor && !ReferenceEquals(actor, _actor))
+        if (_cell is not null && ActorInternals.ActorOf(_cell) is { } actor && !ReferenceEquals(actor, _actor))
         {
             _actor = actor;
             _stashes = [.. PartsOf(actor).OfType<AbstractStash>().Distinct()];
@@ -66,7 +66,7 @@ internal sealed class KeptTraces
         foreach (var stash in _stashes)
         {
             var id = TraceInternals.LastIdOf(stash);
-            if (id != _cell!.CurrentEnvelopeId || id == _notedId || TraceInternals.MessagesOf(stash).Last is not { } last)
+            if (id != _cell!.CurrentEnvelopeId || id == _notedId || ActorInternals.MessagesOf(stash).Last is not { } last)
                 continue;
             _notedId = id;
             var key = new Stashed(last.Value);
@@ -91,15 +91,15 @@ internal sealed class KeptTraces
         for (; _isAnswer || traces.Count > _handlers!.Count; _isAnswer = false)
             traces.Dequeue();
         while (traces.Count < _handlers.Count)
-            traces.Enqueue(turn is null ? default : new(MessageTrace.Of(turn.Activity, turn.Depth), turn.EndedAt));
+            traces.Enqueue(turn is null ? default : new(ThreadTrace.Of(turn.Activity, turn.Depth), turn.EndedAt));
     }
 
     /// <summary>The stashes and handlers of an actor. A persistent one has a stash that consists of others.</summary>
     private static IEnumerable<object?> PartsOf(object owner) =>
-        _fields.GetOrAdd(owner.GetType(), static type => [.. TraceInternals.KeepingFieldsOf(type)])
+        _fields.GetOrAdd(owner.GetType(), static type => [.. ActorInternals.KeepingFieldsOf(type)])
         .Select(field => field.GetValue(owner))
         .SelectMany(part =>
-            part is IStash and not AbstractStash && TraceInternals.IsOfAkka(part.GetType()) ? PartsOf(part) : [part]);
+            part is IStash and not AbstractStash && ActorInternals.IsOfAkka(part.GetType()) ? PartsOf(part) : [part]);
 
     private readonly record struct Kept(MessageTrace? Trace, DateTime Since);
 

@@ -7,7 +7,7 @@ namespace ActorUdp.Remote;
 /// One of Akka's message queues, which also keeps the trace of each message. Akka has checked that the inner queue has the
 /// semantics that the actor requires.
 /// </summary>
-internal class TracedQueue(IMessageQueue inner, ActorRole role)
+internal class TracedQueue(IMessageQueue inner, ActorRole role, ActorTraces traces)
     : Messaging.IWrappedQueue, IUnboundedMessageQueueSemantics, IBoundedMessageQueueSemantics, IMultipleConsumerSemantics
 {
     private SpanTemplate? _template;
@@ -25,7 +25,7 @@ internal class TracedQueue(IMessageQueue inner, ActorRole role)
 
     public void Enqueue(IActorRef receiver, Envelope envelope)
     {
-        var sender = role == ActorRole.End ? envelope.Sender : TracedSender.Add(envelope.Sender, envelope.Message);
+        var sender = role == ActorRole.End ? envelope.Sender : traces.AddTo(envelope.Sender, envelope.Message);
         inner.Enqueue(receiver, new Envelope(envelope.Message, sender));
     }
 
@@ -55,16 +55,9 @@ internal class TracedQueue(IMessageQueue inner, ActorRole role)
 
     public void CleanUp(IActorRef owner, IMessageQueue deadletters)
     {
-        (inner as GatedQueue)?.CleanUp(owner, deadletters);
+        (inner as IGatedQueue)?.CleanUp(owner, deadletters);
         while (TryTake(out var envelope))
-            Drop(owner, envelope, deadletters);
-    }
-
-    /// <summary>Makes a message a dead letter, in its trace.</summary>
-    public static void Drop(IActorRef owner, Envelope envelope, IMessageQueue deadletters)
-    {
-        using var scope = new TraceScope((envelope.Sender as TracedSender)?.Trace);
-        deadletters.Enqueue(owner, new Envelope(envelope.Message, TracedSender.Remove(envelope.Sender)));
+            TracedSender.Drop(owner, envelope, deadletters);
     }
 
     /// <summary>Takes the next message. The turn of the last one is over.</summary>
@@ -105,7 +98,7 @@ internal class TracedQueue(IMessageQueue inner, ActorRole role)
         if (role != ActorRole.End)
         {
             Turn = role == ActorRole.Application
-                ? TracedTurn.Begin(cell, traced.Trace, envelope.Message, _template ??= new(cell))
+                ? TracedTurn.Begin(cell, traced.Trace, envelope.Message, _template ??= new(cell, traces.NamesMessages))
                 : TracedTurn.Relay(cell, traced.Trace, isOnlyForAkka: role == ActorRole.Forwarder);
         }
         cell.Invoke(envelope);
@@ -114,8 +107,8 @@ internal class TracedQueue(IMessageQueue inner, ActorRole role)
 }
 
 /// <summary>A <see cref="TracedQueue"/> for actors with a stash, and persistent ones.</summary>
-internal sealed class TracedDeque(IMessageQueue inner, ActorRole role)
-    : TracedQueue(inner, role), IUnboundedDequeBasedMessageQueueSemantics, IBoundedDequeBasedMessageQueueSemantics
+internal sealed class TracedDeque(IMessageQueue inner, ActorRole role, ActorTraces traces)
+    : TracedQueue(inner, role, traces), IUnboundedDequeBasedMessageQueueSemantics, IBoundedDequeBasedMessageQueueSemantics
 {
     private readonly KeptTraces _kept = new();
 

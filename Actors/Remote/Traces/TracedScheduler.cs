@@ -41,7 +41,7 @@ internal sealed class TracedScheduler(IScheduler inner, ActorSystem system)
 
     private static Action Traced(Action action)
     {
-        if (MessageTrace.Current is not { } trace)
+        if (ThreadTrace.Current is not { } trace)
             return action;
         return () =>
         {
@@ -53,7 +53,7 @@ internal sealed class TracedScheduler(IScheduler inner, ActorSystem system)
 
     // Akka's own timers, such as ReceiveTimeout, don't belong to a request.
     private ICanTell Traced(ICanTell receiver, object message) =>
-        MessageTrace.For(message) is { } trace && (!ActorRoles.IsOfAkka(message) || TraceInternals.IsTimer(message))
+        ThreadTrace.For(message) is { } trace && (!ActorRoles.IsOfAkka(message) || TraceInternals.IsTimer(message))
             ? new Receiver(receiver, trace, wraps: Wraps && receiver is ActorRefWithCell)
             : receiver;
 

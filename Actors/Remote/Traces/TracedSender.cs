@@ -1,3 +1,4 @@
+using Akka.Dispatch.MessageQueues;
 using Akka.Dispatch.SysMsg;
 using Akka.Util;
 
@@ -26,9 +27,12 @@ internal sealed class TracedSender(IActorRef? sender, MessageTrace trace) : Mini
 
     private IInternalActorRef Real => sender as IInternalActorRef ?? ActorRefs.Nobody;
 
-    /// <summary>Adds the trace of the calling thread, unless the message has one.</summary>
-    public static IActorRef? Add(IActorRef? sender, object message) =>
-        sender is not TracedSender && MessageTrace.For(message) is { } trace ? new TracedSender(sender, trace) : sender;
+    /// <summary>Makes a message a dead letter, in its trace.</summary>
+    public static void Drop(IActorRef owner, Envelope envelope, IMessageQueue deadletters)
+    {
+        using var scope = new TraceScope((envelope.Sender as TracedSender)?.Trace);
+        deadletters.Enqueue(owner, new Envelope(envelope.Message, Remove(envelope.Sender)));
+    }
 
     /// <summary>The real sender.</summary>
     public static IActorRef? Remove(IActorRef? sender) => sender is TracedSender traced ? traced.Sender : sender;

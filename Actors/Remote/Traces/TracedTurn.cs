@@ -65,7 +65,7 @@ internal sealed class TracedTurn
     {
         // Timers wrap their messages.
         while (message is IWrappedMessage wrapped and INoSerializationVerificationNeeded
-            && TraceInternals.IsOfAkka(message.GetType()))
+            && ActorInternals.IsOfAkka(message.GetType()))
         {
             message = wrapped.Message;
         }
@@ -183,11 +183,11 @@ internal sealed class TracedTurn
 }
 
 /// <summary>What all spans of an actor have in common, as in OpenTelemetry's conventions for messaging.</summary>
-internal sealed class SpanTemplate(ActorCell cell)
+internal sealed class SpanTemplate(ActorCell cell, bool namesMessages)
 {
     public string Name { get; } = $"process {cell.Props.Type.Name}";
 
-    public bool NamesMessages { get; } = UdpRemoting.Of(cell.System)?.Traces is { NamesMessages: true };
+    public bool NamesMessages => namesMessages;
 
     public KeyValuePair<string, object?>[] Tags { get; } =
     [

@@ -192,7 +192,7 @@ internal static class NodeFile
             // Akka starts with certificates that other nodes refuse.
             using var tls = AkkaTls.Create(ActorSystemSetup.Empty, config, transport, NoLogger.Instance, TimeProvider.System);
             if (tls?.Keys is not null)
-                TcpReplacement.Validate(config, tls.Mode);
+                TcpSettings.Validate(config, tls.Mode);
             problem = tls?.Shared is null ? null : tls.Warning;
         }
         catch (ConfigurationException e)

@@ -26,11 +26,11 @@ public sealed class LegacySectionSpec(Certificates certificates) : SettingsSpec,
 
         await dotNetty.Reaches(node);
 
-        var remoting = UdpRemoting.Of(node.System)!;
+        var remoting = DirectRemoting.Of(node.System)!;
         Assert.Equal("127.0.0.1", node.Address.Host);
         Assert.Equal($"127.0.0.1:{node.Address.Port}", $"{remoting.Core.Listener.LocalEndPoint}");
         Assert.Equal(100 << 20, remoting.Core.Settings.MaximumMessageSize);
-        Assert.Equal(MonotonicNanos.ToNanos(TimeSpan.FromSeconds(77)), remoting.Patience.Answer);
+        Assert.Equal(MonotonicNanos.ToNanos(TimeSpan.FromSeconds(77)), remoting.Local.Patience.Answer);
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class LegacySectionSpec(Certificates certificates) : SettingsSpec,
 
     [Fact]
     public void It_chooses_the_kind_of_address() =>
-        Assert.True(UdpRemoting.Of(Start("a", Remoting.Udp, $"{Helios}.dns-use-ipv6 = on").System)!.Core.Settings.PrefersIPv6);
+        Assert.True(DirectRemoting.Of(Start("a", Remoting.Udp, $"{Helios}.dns-use-ipv6 = on").System)!.Core.Settings.PrefersIPv6);
 
     [Theory]
     [InlineData("enable-ssl = on", "actor-udp.tls.mode = accept")]

@@ -17,7 +17,8 @@ public sealed class AkkaInternalsSpec
             .. typeof(AkkaFeature).Assembly.GetTypes()
                 .SelectMany(type => type.GetMethods(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic))
                 .Where(method => method.ReturnType == typeof(AkkaFeature))
-                .Select(method => (AkkaFeature)method.Invoke(null, method.GetParameters() is [] ? [] : [node.System])!),
+                .Select(method => (AkkaFeature)method.Invoke(
+                    null, [.. method.GetParameters().Select(one => one.IsOptional ? one.DefaultValue : node.System)])!),
         ];
 
         Assert.Contains(features, feature => feature.Name == "actor-udp.traces = on");
@@ -44,7 +45,7 @@ public sealed class AkkaInternalsSpec
                 return probe.ExpectMsg<ActorIdentity>(_timeout).Subject is not null;
             },
             () => $"Akka has no actor {path}.");
-        Assert.Equal(ChannelIds.Control, UdpActorRef.ChannelOf(UdpRemoting.Of(node.System)!, path));
+        Assert.Equal(ChannelIds.Control, UdpActorRef.ChannelOf(DirectRemoting.Of(node.System)!, path));
     }
 
     [Fact]

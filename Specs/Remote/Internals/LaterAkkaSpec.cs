@@ -77,7 +77,7 @@ public sealed class LaterAkkaSpec
             """);
         try
         {
-            UdpRemoting.Of(system)!.Log.Warning(Warnings.Last);
+            DirectRemoting.Of(system)!.Log.Warning(Warnings.Last);
             await Eventually.Holds(() => Warnings.Lines.Contains(Warnings.Last), () => "The last line isn't logged.");
             return [.. Warnings.Lines.Where(line => line.Contains("doesn't work with", StringComparison.Ordinal))];
         }

@@ -14,7 +14,7 @@ public sealed partial class LayersSpec
 
         Assert.Contains("FastFailover", types);
         Assert.DoesNotContain(
-            Code("Remote/Messages", "Remote/Sending", "Remote/Receiving", "Remote/UdpRemoting.cs", "Remote/RemotingBinding.cs"),
+            Code("Remote/Messages", "Remote/Sending", "Remote/Receiving", "Remote/DirectRemoting.cs", "Remote/RemotingBinding.cs"),
             line => use.IsMatch(line.Text));
     }
 

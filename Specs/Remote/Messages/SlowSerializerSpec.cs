@@ -114,7 +114,7 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
     {
         await BeginAsync("actor-udp.ordinary-lanes = 2");
         var (large, small) = (new Numbered(new string('x', SideLanes.LargeMessage), 1), new Numbered("other", 1));
-        var (peer, serialized) = (UdpRemoting.Of(_client.System)!.Peers.Find(_host.Address)!, 0);
+        var (peer, serialized) = (DirectRemoting.Of(_client.System)!.Peers.Find(_host.Address)!, 0);
         ObservedSerializer.Observer.Of(_host.System).Deserializing = message => _mayEnd.Task.Wait(message == large ? -1 : 0);
         ObservedSerializer.Observer.Of(_client.System).Serializing = _ => Interlocked.Increment(ref serialized);
 
@@ -201,7 +201,7 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
             """,
         isClustered: true);
 
-    private long Waiting() => UdpRemoting.Of(_client.System)!.Peers.Sum(peer => peer.Forwarded.Count);
+    private long Waiting() => DirectRemoting.Of(_client.System)!.Peers.Sum(peer => peer.Forwarded.Count);
 
     private Task<object> RegionAnswers() => _proxy.Ask(new Identify(0), _timeout);
 

@@ -72,7 +72,7 @@ public sealed class MissingNodeSpec : TwoPathsSpec
         RemoteNode a = Start("a", GivesUpSoon), b = Start("b");
         await a.Reaches(b);
         await a.HasPath(b.Address, RemotePath.Udp);
-        RemotePeer peer = UdpRemoting.Of(a.System)!.Peers.Single(peer => peer.Address.Equals(b.Address));
+        RemotePeer peer = DirectRemoting.Of(a.System)!.Peers.Single(peer => peer.Address.Equals(b.Address));
         Assert.False(peer.IsMissing);
         var log = a.Subscribe(typeof(Warning));
 

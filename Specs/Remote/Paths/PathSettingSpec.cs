@@ -45,7 +45,7 @@ public sealed class PathSettingSpec : TwoPathsSpec
         Assert.IsType<Nobody>((await probe.ExpectMsgAsync<ActorIdentity>(_timeout)).Subject);
         firewall.IsClosed = false;
         await a.Reaches(b);
-        Assert.Equal(0, UdpRemoting.Of((sender == Udp ? a : b).System)!.Binding.Socket.Sent);
+        Assert.Equal(0, DirectRemoting.Of((sender == Udp ? a : b).System)!.Binding.Socket.Sent);
     }
 
     [Theory]
@@ -85,7 +85,7 @@ public sealed class PathSettingSpec : TwoPathsSpec
         await first;
         for (var i = 1; i < 100; i++)
             Assert.Equal(i, await echo.Ask<int>(i, _timeout));
-        var remoting = UdpRemoting.Of(a.System)!;
+        var remoting = DirectRemoting.Of(a.System)!;
         while (events.HasMessages)
         {
             var happened = await events.ExpectMsgAsync<AssociatedEvent>(_timeout);
@@ -122,7 +122,7 @@ public sealed class PathSettingSpec : TwoPathsSpec
         var observer = await cluster.Add(Remoting.Udp, settings: Failover + OnlyThroughProxy);
         var behind = await cluster.Add(Remoting.Udp, settings: Failover + Tcp + OnlyThroughProxy + proxy.Settings);
         await Eventually.Holds(() => View().Failover == "it lacks the setting", () => $"{View()}");
-        var link = UdpRemoting.Of(observer.System)!.Peers.Find(behind.Address)!.Snapshot.Link!;
+        var link = DirectRemoting.Of(observer.System)!.Peers.Find(behind.Address)!.Snapshot.Link!;
 
         proxy.Stop();
         var stopped = link.Core.Clock.Now;
@@ -135,7 +135,7 @@ public sealed class PathSettingSpec : TwoPathsSpec
         Assert.False(ended.HasMessages);
 
         Endpoints.MemberView View() =>
-            UdpRemoting.Of(observer.System)!.Binding.Members.Single(member => member.Address == $"127.0.0.1:{proxy.Port}");
+            DirectRemoting.Of(observer.System)!.Binding.Members.Single(member => member.Address == $"127.0.0.1:{proxy.Port}");
     }
 
     [Theory]

@@ -78,7 +78,7 @@ public sealed class PathSpec : TwoPathsSpec
         addresses.SetResult([IPAddress.Loopback]);
         await a.HasPath(b.Address, RemotePath.Udp);
         await messages.Stop();
-        Assert.Equal(IPAddress.Loopback, UdpRemoting.Of(a.System)!.Peers.Single().Snapshot.EndPoint!.Address);
+        Assert.Equal(IPAddress.Loopback, DirectRemoting.Of(a.System)!.Peers.Single().Snapshot.EndPoint!.Address);
     }
 
     [Fact]

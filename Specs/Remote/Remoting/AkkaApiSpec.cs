@@ -38,7 +38,7 @@ public sealed class AkkaApiSpec
         await using RemoteNode a = RemoteNode.Start("a"), b = RemoteNode.Start("b");
         b.Echo("echo");
         var echo = await a.Resolve(b, "echo");
-        RemoteTransport transport = UdpRemoting.Of(a.System)!;
+        RemoteTransport transport = DirectRemoting.Of(a.System)!;
 
         var guardian = (RemoteActorRef)a.Provider.ResolveActorRef($"{b.Address}/user");
         var child = guardian.GetChild(["echo"]);

@@ -101,7 +101,7 @@ public sealed class DeathWatchSpec : NodesSpec
         var watcher = a.Probe();
         await watcher.WatchAsync(missing);
         await watcher.ExpectTerminatedAsync(missing, _timeout);
-        var peer = UdpRemoting.Of(a.System)!.Peers.Find(b.Address)!;
+        var peer = DirectRemoting.Of(a.System)!.Peers.Find(b.Address)!;
         Assert.True(peer.IsHolding);
 
         firewall.Skip(TimeSpan.FromMinutes(4));

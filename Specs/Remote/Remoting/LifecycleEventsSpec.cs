@@ -32,7 +32,7 @@ public sealed class LifecycleEventsSpec : NodesSpec
     {
         RemoteNode a = Start("a", remoting), b = Start("b", remoting);
         await a.Reaches(b);
-        if (UdpRemoting.Of(a.System) is { } udp)
+        if (DirectRemoting.Of(a.System) is { } udp)
         {
             // Akka is slow: its event arrives when the connection has ended, and the transport's events are published.
             var link = udp.Peers.Find(b.Address)!.Link();

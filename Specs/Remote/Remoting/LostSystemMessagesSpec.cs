@@ -21,7 +21,7 @@ public sealed class LostSystemMessagesSpec : NodesSpec
     {
         var firewall = new Firewall();
         RemoteNode a = Start("a", Remoting.Udp, UdpOnly, firewall: firewall), b = Start("b", Remoting.Udp, UdpOnly);
-        var remoting = UdpRemoting.Of(a.System)!;
+        var remoting = DirectRemoting.Of(a.System)!;
         var recipient = (UdpActorRef)a.Provider.ResolveActorRef($"{b.Address}/user/shop");
         await a.Reaches(b);
         var forgotten = recipient.Peer;

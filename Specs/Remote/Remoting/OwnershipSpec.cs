@@ -13,7 +13,7 @@ public sealed class OwnershipSpec : NodesSpec
     {
         RemoteNode a = Start("a", Remoting.Udp), b = Start("b", Remoting.Udp);
         await a.Reaches(b);
-        var peer = UdpRemoting.Of(a.System)!.Peers.Of(b.Address);
+        var peer = DirectRemoting.Of(a.System)!.Peers.Of(b.Address);
         var link = peer.Link();
         Action[] uses =
         [
@@ -83,6 +83,6 @@ public sealed class OwnershipSpec : NodesSpec
         await Eventually.Holds(() => !peer.IsHolding, () => "They still wait.");
 
         Assert.Equal("after", await echo.Ask<string>("after", _timeout));
-        Assert.False(UdpRemoting.Of(a.System)!.Quarantines.IsBlocked(peer.Name, b.Uid));
+        Assert.False(DirectRemoting.Of(a.System)!.Quarantines.IsBlocked(peer.Name, b.Uid));
     }
 }

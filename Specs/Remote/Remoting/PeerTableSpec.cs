@@ -18,7 +18,7 @@ public sealed class PeerTableSpec : IAsyncLifetime
     public PeerTableSpec() =>
         _node = RemoteNode.Start("node", settings: "actor-udp.maximum-inbound-connections-per-host = 4", firewall: _firewall);
 
-    private UdpRemoting Remoting => UdpRemoting.Of(_node.System)!;
+    private DirectRemoting Remoting => DirectRemoting.Of(_node.System)!;
 
     public Task InitializeAsync() => Task.CompletedTask;
 

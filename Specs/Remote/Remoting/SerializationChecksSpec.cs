@@ -28,7 +28,7 @@ public sealed class SerializationChecksSpec : NodesSpec
         const string Settings = "akka.actor.serialize-messages = on, akka.remote.dot-netty.tcp.connection-timeout = 2 m"
             + ", akka.remote.retry-gate-closed-for = 2 m";
         var node = Start("a", Remoting.Udp, Settings);
-        var remoting = UdpRemoting.Of(node.System)!;
+        var remoting = DirectRemoting.Of(node.System)!;
         var other = Address.Parse($"akka.tcp://b@{mute.LocalEndpoint}");
         var guardian = node.Provider.ResolveActorRef($"{other}/system");
         guardian.Tell("waits");

@@ -106,7 +106,7 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
 
         current = certificates.Misnamed;
         await Eventually.Holds(
-            () => UdpRemoting.Of(b)?.Tls?.Certificate.Equals(current) != false,
+            () => DirectRemoting.Of(b)?.Local.Tls?.Certificate.Equals(current) != false,
             () => "b still uses the old certificate.");
 
         Assert.Equal("answered", await Ask(a, b));
@@ -224,7 +224,7 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
         IActorRef[] observers = [.. new[] { from, to }.Select(system => system.ActorOf(Props.Create(() => new Observer(outcome))))];
         from.EventStream.Subscribe(observers[0], typeof(LogEvent));
         to.EventStream.Subscribe(observers[1], typeof(LogEvent));
-        if (UdpRemoting.Of(from) is null)
+        if (DirectRemoting.Of(from) is null)
         {
             // Akka ends a node that refuses another one, maybe before the observer gets the log.
             _ = from.WhenTerminated.ContinueWith(_ => outcome.TrySetResult("refused"), TaskScheduler.Default);

@@ -113,7 +113,7 @@ public sealed class ModeSpec : SecretsSpec
 
         await Logs(log, "This node doesn't start a new cluster");
         await Eventually.Holds(
-            () => UdpRemoting.Of(first.System)!.Cluster!.JoinProblem?.Contains(cause, StringComparison.Ordinal) == true,
+            () => DirectRemoting.Of(first.System)!.Cluster!.JoinProblem?.Contains(cause, StringComparison.Ordinal) == true,
             () => cause);
         Assert.Empty(Cluster.Get(first.System).State.Members);
     }

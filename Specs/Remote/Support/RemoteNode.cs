@@ -119,7 +119,7 @@ internal sealed class RemoteNode : IAsyncDisposable
     /// <summary>Closes the node's sockets, so that it sends and receives nothing more. Its actors continue to run.</summary>
     public async Task Vanish()
     {
-        UdpRemoting.Of(System)?.Core.Dispose();
+        DirectRemoting.Of(System)?.Core.Dispose();
         await Provider.Transport.Shutdown().WaitAsync(_timeout);
     }
 

@@ -165,8 +165,8 @@ public sealed class SpanSpec(TracedNodes nodes) : NodesSpec
     {
         var assembly = AssemblyBuilder.DefineDynamicAssembly(new("Akka.Shop"), AssemblyBuilderAccess.Run);
 
-        Assert.False(TraceInternals.IsOfAkka(assembly.DefineDynamicModule("Shop").DefineType("Customer").CreateType()));
-        Assert.True(TraceInternals.IsOfAkka(typeof(Akka.Persistence.Eventsourced)));
+        Assert.False(ActorInternals.IsOfAkka(assembly.DefineDynamicModule("Shop").DefineType("Customer").CreateType()));
+        Assert.True(ActorInternals.IsOfAkka(typeof(Akka.Persistence.Eventsourced)));
     }
 
     [Fact]

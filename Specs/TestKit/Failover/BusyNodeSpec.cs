@@ -230,7 +230,7 @@ public sealed class BusyNodeSpec : NetworkSpec
         network.Resume(blocked);
         await network.Advance(S(20));
 
-        Assert.Equal(isOn, !UdpRemoting.Of(a.System)!.Quarantines.IsBlocked(b.Address, AddressUidExtension.Uid(b.System)));
+        Assert.Equal(isOn, !DirectRemoting.Of(a.System)!.Quarantines.IsBlocked(b.Address, AddressUidExtension.Uid(b.System)));
         Assert.True(!isOn || !ended.IsCompleted);
     }
 

@@ -16,7 +16,7 @@ internal enum FailoverStep
 /// <summary>
 /// Says what <c>fast-failover</c> does about a lost member, or why it can't act. Owned by <see cref="FastFailover"/>.
 /// </summary>
-internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
+internal sealed class FailoverLog(FailoverContext context, LocalHosts hosts)
 {
     // A step that takes less needs no explanation.
     private const long Patience = 3 * MonotonicNanos.PerSecond;
@@ -26,30 +26,30 @@ internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
     public void OnEnded(KnownMember ended, Decision decision)
     {
         var proof = ProofOf(decision);
-        remoting.Log.Warning(
+        context.Local.Log.Warning(
             "The process of {Node} (UID {Uid}) has ended: its connection was closed, and {Proof}. {Votes} of {Members} "
                 + "members have seen that.",
             ended.Id.Address, ended.Id.Uid,
             proof == EndProof.Restarted ? "another process has its address" : "its ports refuse",
             decision.Votes, decision.Members);
-        remoting.System.EventStream.Publish(new MemberEnded(ended.Id, proof, decision.Votes, decision.Members));
+        context.Local.System.EventStream.Publish(new MemberEnded(ended.Id, proof, decision.Votes, decision.Members));
     }
 
     public void OnCompleted(KnownMember ended, MonotonicNanos now)
     {
         var (address, proof, duration) = (ended.Id.Address, ProofOf(ended.End!), now - ended.Watch.Suspicion!.Began);
-        remoting.Log.Info(
+        context.Local.Log.Info(
             "{Node} is removed. {Milliseconds} ms after the first sign of its end, its shards and singletons no longer wait for "
                 + "down-removal-margin.",
             address, (long)duration.TotalMilliseconds);
         if (string.Join(", ", hosts.WithLease.Order(StringComparer.Ordinal)) is { Length: > 0 } leased)
         {
-            remoting.Log.Warning(
+            context.Local.Log.Warning(
                 "Fast failover can't release a lease. If {Node} held one for {Hosts}, the next host waits until it expires.",
                 address, leased);
         }
-        TransportMetrics.RecordFailover(remoting.Core.Metered, $"{address.Host}:{address.Port}", proof, duration);
-        remoting.System.EventStream.Publish(new FailoverCompleted(ended.Id, proof, duration));
+        TransportMetrics.RecordFailover(context.Local.Core.Metered, $"{address.Host}:{address.Port}", proof, duration);
+        context.Local.System.EventStream.Publish(new FailoverCompleted(ended.Id, proof, duration));
     }
 
     /// <summary>Explains once why a member that seems lost isn't known to have ended.</summary>
@@ -73,7 +73,7 @@ internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
         }
 
         // After a stall, gossip may be read before the signs of the end.
-        if (remoting.Liveness.HasStalled(now) || !IsDue(member, FailoverStep.Proof))
+        if (context.Liveness.HasStalled(now) || !IsDue(member, FailoverStep.Proof))
             return;
         var members = count();
         var why = true switch
@@ -89,14 +89,14 @@ internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
             _ when watch.WasOpen => "there is no proof of its end: it may hang, or its machine or the network may have failed",
             _ => "there is no proof of its end, because this node had no idle connection to it yet",
         };
-        remoting.Log.Warning("Fast failover can't remove {Node}: {Reason}. {Effect}", member.Id.Address, why, Effect);
+        context.Local.Log.Warning("Fast failover can't remove {Node}: {Reason}. {Effect}", member.Id.Address, why, Effect);
     }
 
     /// <summary>Explains once why a member that has ended isn't removed.</summary>
     public void ExplainRemoval(KnownMember ended, string why, MonotonicNanos now)
     {
         if (now.Value - ended.End!.At.Value >= Patience && IsDue(ended, FailoverStep.Removal))
-            remoting.Log.Warning("Fast failover can't remove {Node}: {Reason}. {Effect}", ended.Id.Address, why, Effect);
+            context.Local.Log.Warning("Fast failover can't remove {Node}: {Reason}. {Effect}", ended.Id.Address, why, Effect);
     }
 
     /// <summary>Explains once why the singletons of a member that has ended and is removed don't start.</summary>
@@ -104,7 +104,7 @@ internal sealed class FailoverLog(UdpRemoting remoting, LocalHosts hosts)
     {
         if (now.Value - ended.RemovedAt!.Value.Value >= Patience && IsDue(ended, FailoverStep.Singletons))
         {
-            remoting.Log.Warning(
+            context.Local.Log.Warning(
                 "Fast failover can't start the singletons and shard coordinators of {Node}, if it had any: {Reason}. {Effect}",
                 ended.Id.Address, why, Effect);
         }

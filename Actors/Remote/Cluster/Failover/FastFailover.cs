@@ -21,7 +21,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     private const long Later = 200 * MonotonicNanos.PerMillisecond;
     private const long NewFor = 2 * MonotonicNanos.PerSecond;
 
-    private readonly UdpRemoting _remoting;
+    private readonly FailoverContext _context;
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly Dictionary<UniqueAddress, KnownMember> _known = [];
     private readonly Readiness _readiness;
@@ -34,14 +34,14 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     private long _beatAt;
     private int _beats;
 
-    public FastFailover(UdpRemoting remoting, Readiness readiness)
+    public FastFailover(FailoverContext context, Readiness readiness)
     {
-        (_remoting, _readiness) = (remoting, readiness);
-        _port = new FailoverPort(remoting.Core, remoting.Log, Me.Uid);
+        (_context, _readiness) = (context, readiness);
+        _port = new FailoverPort(context.Local.Core, context.Local.Log, Me.Uid);
         _hosts = new LocalHosts(_cluster.DowningProvider.DownRemovalMargin);
-        _log = new FailoverLog(remoting, _hosts);
-        _removal = new Removal(remoting, _cluster, _known.Values, _hosts, _log);
-        _succession = new Succession(remoting, _cluster, _known.Values, _hosts, _log);
+        _log = new FailoverLog(context, _hosts);
+        _removal = new Removal(context.Local, _cluster, _known.Values, _hosts, _log);
+        _succession = new Succession(context, _cluster, _known.Values, _hosts, _log);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -56,8 +56,8 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
         .Select(member => member.UniqueAddress)];
 
     // Like Akka's gossip, which a failover needs anyway. So a node whose thread pool is blocked doesn't vote.
-    public static Props Props(UdpRemoting remoting, Readiness readiness) =>
-        OrdinaryDispatcher.For(AkkaProps.Create(() => new FastFailover(remoting, readiness)));
+    public static Props Props(FailoverContext context, Readiness readiness) =>
+        OrdinaryDispatcher.For(AkkaProps.Create(() => new FastFailover(context, readiness)));
 
     protected override void PreStart()
     {
@@ -83,12 +83,12 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     {
         try
         {
-            Handle(message, _remoting.Core.Clock.Now);
+            Handle(message, _context.Local.Core.Clock.Now);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             // After a restart, this actor wouldn't know which actors may still run, here and on removed members.
-            _remoting.Log.Error(e, "Fast failover has failed to handle {MessageType}. It continues.", message.GetType().Name);
+            _context.Local.Log.Error(e, "Fast failover has failed to handle {MessageType}. It continues.", message.GetType().Name);
         }
     }
 
@@ -102,7 +102,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
             case ClusterEvent.IMemberEvent { Member: var member } when !member.UniqueAddress.Equals(Me):
                 var id = member.UniqueAddress;
                 if (!_known.TryGetValue(id, out var known))
-                    known = _known[id] = new(member, new MemberWatch(_remoting, Me, id, Self));
+                    known = _known[id] = new(member, new MemberWatch(_context, Me, id, Self));
                 known.Member = member;
                 break;
             case ClusterEvent.ReachabilityEvent changed:
@@ -134,7 +134,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
                 break;
             case HandOverAsked handOver:
                 if (!_succession.TakesHandOver(handOver.Previous.Path.Address, handOver.Manager))
-                    _remoting.SendToPeer(handOver.Message, handOver.Manager, handOver.Previous);
+                    handOver.Previous.SendToPeer(handOver.Message, handOver.Manager);
                 break;
             case Tick:
                 _tickAt = Deadline.Never;

@@ -12,11 +12,11 @@ namespace ActorUdp.Remote;
 /// What this node observes of another member: it keeps the idle connection open, and passes proofs and signs of life to the
 /// <see cref="Suspicion"/>. Owned by <see cref="FastFailover"/>.
 /// </summary>
-/// <param name="remoting">The remoting.</param>
+/// <param name="context">What the feature uses.</param>
 /// <param name="self">This node.</param>
 /// <param name="member">The member.</param>
 /// <param name="owner">The actor.</param>
-internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, UniqueAddress member, IActorRef owner) : IDisposable
+internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, UniqueAddress member, IActorRef owner) : IDisposable
 {
     // The time between two attempts to open the connection. The first requests follow sooner: a new member ignores them until it
     // knows the cluster, and can't be proven to have ended until then.
@@ -42,7 +42,7 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
     private bool _isReported;
 
     /// <summary>Only this member learns it, so that it identifies its answers.</summary>
-    public ulong Secret { get; } = remoting.Core.NewId();
+    public ulong Secret { get; } = context.Local.Core.NewId();
 
     /// <summary>Whether the member has the setting; null while that isn't known.</summary>
     public bool? HasFeature { get; private set; }
@@ -61,19 +61,19 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
     public bool SaysStopped { get; private set; }
 
     /// <summary>Whether its actors don't run. With <c>busy-node-patience</c>, it stays reachable meanwhile.</summary>
-    public bool IsBusy => remoting.Liveness.SignOf(member.Address) == LifeSign.Busy;
+    public bool IsBusy => context.Liveness.SignOf(member.Address) == LifeSign.Busy;
 
-    private TransportCore Core => remoting.Core;
+    private TransportCore Core => context.Local.Core;
 
     private PeerLink? Link => AkkaAddresses.TryToPeer(member.Address, out var peer) ? Core.Peers.Find(peer) : null;
 
     // By a test. In a real partition, the end of the idle connection wouldn't arrive.
     private bool IsCutOff =>
-        AkkaAddresses.TryToPeer(member.Address, out var peer) && remoting.TestLinks?.Find(peer) is { Inbound.IsCut: true };
+        AkkaAddresses.TryToPeer(member.Address, out var peer) && context.TestLinks?.Find(peer) is { IsCut: true };
 
-    private PeerSnapshot? Known => remoting.Peers.Find(member.Address)?.Snapshot;
+    private PeerSnapshot? Known => context.Peers.Find(member.Address)?.Snapshot;
 
-    private UdpActorRef Actor => UdpActorRef.At(remoting, member.Address, RemotingInternals.Guardian, FastFailover.Name);
+    private UdpActorRef Actor => context.Peers.ActorAt(member.Address, RemotingInternals.Guardian, FastFailover.Name);
 
     public void Send(FailoverMessage message) => Actor.Tell(message.ToBytes(), ActorRefs.NoSender);
 
@@ -244,7 +244,7 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
         if (state is IdleState.Closed or IdleState.Stopped && IsCutOff)
             state = IdleState.Broken;
         if (IsOpen && state == IdleState.Broken)
-            remoting.Log.Debug("The idle connection to {Node} is interrupted. That proves nothing.", member.Address);
+            context.Local.Log.Debug("The idle connection to {Node} is interrupted. That proves nothing.", member.Address);
         IsOpen = state == IdleState.Opened;
         WasOpen |= IsOpen;
         SaysStopped |= state == IdleState.Stopped;
@@ -258,7 +258,7 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
             case IdleState.Opened:
                 earlier?.OnAlive(now);
                 var level = _isReported ? LogLevel.InfoLevel : LogLevel.DebugLevel;
-                remoting.Log.Log(level, $"Fast failover watches {member.Address}.");
+                context.Local.Log.Log(level, $"Fast failover watches {member.Address}.");
                 (_failingSince, _isReported) = (Deadline.Never, false);
                 break;
             case IdleState.Indirect:
@@ -289,7 +289,7 @@ internal sealed class MemberWatch(UdpRemoting remoting, UniqueAddress self, Uniq
     {
         const string Effect = "Without the proofs of most members, Akka's times apply.";
         if (!_isReported)
-            remoting.Log.Log(level, $"This node can't prove a crash of {member.Address}: {why}. {Effect}");
+            context.Local.Log.Log(level, $"This node can't prove a crash of {member.Address}: {why}. {Effect}");
         _isReported = true;
     }
 }

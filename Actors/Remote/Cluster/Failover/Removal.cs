@@ -8,7 +8,7 @@ namespace ActorUdp.Remote;
 /// without a proof needs that time to stop its actors. Owned by <see cref="FastFailover"/>.
 /// </summary>
 internal sealed class Removal(
-    UdpRemoting remoting, Cluster cluster, IReadOnlyCollection<KnownMember> known, LocalHosts hosts, FailoverLog log)
+    LocalNode local, Cluster cluster, IReadOnlyCollection<KnownMember> known, LocalHosts hosts, FailoverLog log)
 {
     /// <summary>If a member hasn't seen the removal by then, it has a problem of its own.</summary>
     public const long LongestSpread = 3 * MonotonicNanos.PerSecond;
@@ -131,7 +131,7 @@ internal sealed class Removal(
             return true;
 
         // This marks it as terminated, which replaces the failure detector.
-        remoting.System.EventStream.Publish(new QuarantinedEvent(ended.Address, ended.Uid));
+        local.System.EventStream.Publish(new QuarantinedEvent(ended.Address, ended.Uid));
         cluster.Down(ended.Address);
         return true;
     }
@@ -139,10 +139,10 @@ internal sealed class Removal(
     private IActorRef FindDaemon()
     {
         var daemon =
-            remoting.Provider.ResolveActorRef(remoting.Provider.RootPath / FailoverInternals.ClusterDaemon.Split('/')[1..]);
+            local.Provider.ResolveActorRef(local.Provider.RootPath / FailoverInternals.ClusterDaemon.Split('/')[1..]);
         if (daemon is not EmptyLocalActorRef)
             return daemon;
-        remoting.Log.Warning(
+        local.Log.Warning(
             "Fast failover can't hurry removals, because Akka lacks the actor {Path}. Upgrade ActorUdp.",
             FailoverInternals.ClusterDaemon);
         return ActorRefs.Nobody;

@@ -10,7 +10,7 @@ namespace ActorUdp.Remote;
 /// margin. Owned by <see cref="FastFailover"/>.
 /// </summary>
 internal sealed class Succession(
-    UdpRemoting remoting, Cluster cluster, IReadOnlyCollection<KnownMember> known, LocalHosts hosts, FailoverLog log)
+    FailoverContext context, Cluster cluster, IReadOnlyCollection<KnownMember> known, LocalHosts hosts, FailoverLog log)
 {
     // How long the answer of a member shows that it can be reached, and isn't shutting down.
     private const long AnswerLifetime = MonotonicNanos.PerSecond;
@@ -22,7 +22,7 @@ internal sealed class Succession(
 
     // How long Akka needs by itself to remove a member, without the seconds of its failure detector.
     private readonly long _stableAfter =
-        MonotonicNanos.ToNanos(remoting.System.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after"));
+        MonotonicNanos.ToNanos(context.Local.System.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after"));
 
     // The singleton managers that were answered, and when.
     private readonly Dictionary<ActorPath, MonotonicNanos> _startedEarly = [];
@@ -33,7 +33,7 @@ internal sealed class Succession(
     /// <param name="except">A member that doesn't count, because its proof is being examined.</param>
     /// <param name="now">The current time.</param>
     public long DoubtLeft(KnownMember? except, MonotonicNanos now) =>
-        CoordinatedShutdown.Get(remoting.System).ShutdownReason is not null
+        CoordinatedShutdown.Get(context.Local.System).ShutdownReason is not null
             ? Margin
             : known.Where(other => other != except).Select(other => other.DoubtLeft(now, Margin)).DefaultIfEmpty().Max();
 
@@ -188,5 +188,5 @@ internal sealed class Succession(
     }
 
     private UdpActorRef SenderFor(KnownMember ended, IActorRef manager) =>
-        UdpActorRef.At(remoting, ended.Id.Address, [.. manager.Path.Elements]);
+        context.Peers.ActorAt(ended.Id.Address, [.. manager.Path.Elements]);
 }

@@ -14,7 +14,7 @@ internal sealed class Leftovers(HandOffContext handOff) : ActorProducerPluginBas
     /// <summary>An entity gets its stop message outside a hand-off.</summary>
     public void Expect(IActorRef entity) => _passivated.AddOrUpdate(entity, this);
 
-    public override bool CanBeAppliedTo(Type actorType) => !TraceInternals.IsOfAkka(actorType);
+    public override bool CanBeAppliedTo(Type actorType) => !ActorInternals.IsOfAkka(actorType);
 
     public override void BeforeIncarnated(ActorBase actor, IActorContext context)
     {

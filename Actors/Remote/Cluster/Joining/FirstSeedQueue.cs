@@ -9,7 +9,7 @@ namespace ActorUdp.Remote;
 /// ticks that would start a new cluster. It then asks the seed nodes in the actor's place. All answers pass. It decides on the
 /// actor's thread.
 /// </summary>
-internal sealed class FirstSeedQueue(UdpRemoting remoting, SeedCheck check, WatchedSeed[] seeds, IActorRef actor) : IMessageQueue
+internal sealed class FirstSeedQueue(LocalNode local, SeedCheck check, WatchedSeed[] seeds, IActorRef actor) : IMessageQueue
 {
     private const long WarningInterval = 60 * MonotonicNanos.PerSecond;
 
@@ -22,7 +22,7 @@ internal sealed class FirstSeedQueue(UdpRemoting remoting, SeedCheck check, Watc
 
     public int Count => _queue.Count;
 
-    private long Now => remoting.Core.Clock.Now.Value;
+    private long Now => local.Core.Clock.Now.Value;
 
     public void Enqueue(IActorRef receiver, Envelope envelope) => _queue.Enqueue(receiver, envelope);
 
@@ -33,7 +33,7 @@ internal sealed class FirstSeedQueue(UdpRemoting remoting, SeedCheck check, Watc
             return;
         foreach (var seed in seeds.Where(seed => seed.IsOnlyOpen))
         {
-            remoting.Log.Warning(
+            local.Log.Warning(
                 "This node no longer waits for the seed node {Node}. Its TCP port has accepted connections, but no node has "
                     + "answered there. If a cluster runs there, this node starts a second one. Check that both use TLS or neither.",
                 seed.Address);
@@ -56,16 +56,16 @@ internal sealed class FirstSeedQueue(UdpRemoting remoting, SeedCheck check, Watc
 
     private bool TakesTick()
     {
-        _deadline ??= Now + MonotonicNanos.ToNanos(Cluster.Get(remoting.System).Settings.SeedNodeTimeout);
+        _deadline ??= Now + MonotonicNanos.ToNanos(Cluster.Get(local.System).Settings.SeedNodeTimeout);
         if (!Array.Exists(seeds, seed => seed.Holds()))
             return false;
         foreach (var seed in check.Others)
-            remoting.System.ActorSelection(actor.Path.Parent.ToStringWithAddress(seed)).Tell(JoinInternals.InitJoin(), actor);
+            local.System.ActorSelection(actor.Path.Parent.ToStringWithAddress(seed)).Tell(JoinInternals.InitJoin(), actor);
         check.IsOverdue = Now >= _deadline;
         if (check.IsOverdue && Now - _warnedAt >= WarningInterval && check.Problem is { } problem)
         {
             _warnedAt = Now;
-            remoting.Log.Warning(
+            local.Log.Warning(
                 "This node doesn't start a new cluster, because another seed node runs, but hasn't said whether it can be joined: "
                     + "{Cause}. It tries again until that node answers, or has stopped. To start a separate cluster, "
                     + "list only this node in akka.cluster.seed-nodes, or call Cluster.Join with its own address.",

@@ -6,7 +6,7 @@ namespace ActorUdp.Remote;
 /// Knows the seed nodes that this node tries to join, and watches them if it is the first one. For Akka, a node that doesn't
 /// answer is down, so the first seed node would start a second cluster. Thread-safe.
 /// </summary>
-internal sealed class SeedCheck(UdpRemoting remoting)
+internal sealed class SeedCheck(LocalNode local, IPortChecker ports, Func<Address, bool> isConnectedPlain)
 {
     private volatile Address[] _others = [];
     private volatile WatchedSeed[] _watched = [];
@@ -39,7 +39,7 @@ internal sealed class SeedCheck(UdpRemoting remoting)
     {
         if (JoinInternals.SeedsOf(props) is not { } seeds)
             return null;
-        var self = remoting.DefaultAddress;
+        var self = local.DefaultAddress;
         _others = [.. seeds.Where(seed => !seed.Equals(self) && seed.Protocol == self.Protocol)];
         (_watched, IsOverdue) = ([], false);
         if (!JoinInternals.MayJoinItself(props))
@@ -47,11 +47,13 @@ internal sealed class SeedCheck(UdpRemoting remoting)
 
         // Akka joins no system with another name.
         WatchedSeed[] watched = [.. _others.Distinct().Where(seed => seed.System == self.System).SelectMany(
-            seed => AkkaAddresses.TryToPeer(seed, out var name) ? [new(remoting, seed, name)] : Array.Empty<WatchedSeed>())
+            seed => AkkaAddresses.TryToPeer(seed, out var name)
+                ? [new(local, ports, isConnectedPlain, seed, name)]
+                : Array.Empty<WatchedSeed>())
             .DistinctBy(seed => seed.Name)];
         _watched = watched;
-        remoting.Core.Peers.Refused.Observer = dialer => Array.ForEach(_watched, seed => seed.OnRefused(dialer));
-        var mailbox = new Gated(owner => new FirstSeedQueue(remoting, this, watched, owner));
+        local.Core.Peers.Refused.Observer = dialer => Array.ForEach(_watched, seed => seed.OnRefused(dialer));
+        var mailbox = new Gated(owner => new FirstSeedQueue(local, this, watched, owner));
         return new LocalActorRef(system, props, system.Dispatchers.Lookup(props.Dispatcher), mailbox, supervisor, path);
     }
 
@@ -60,7 +62,7 @@ internal sealed class SeedCheck(UdpRemoting remoting)
 
     /// <summary>Two reasons don't count, because they show that another node has answered than the seed node.</summary>
     private string? RefusalOf(Address seed) => AkkaAddresses.TryToPeer(seed, out var name)
-        && remoting.Core.Peers.Refused.Find(name) is { Reject: not (RejectReason.SelfConnect or RejectReason.WrongAddress) } refused
+        && local.Core.Peers.Refused.Find(name) is { Reject: not (RejectReason.SelfConnect or RejectReason.WrongAddress) } refused
             ? refused.Text
             : null;
 

@@ -8,10 +8,11 @@ namespace ActorUdp.Remote;
 /// Another seed node, while the first one joins. It passes all that arrives from that node, on any path and in either direction,
 /// to the <see cref="SeedRule"/>. Thread-safe.
 /// </summary>
-internal sealed class WatchedSeed(UdpRemoting remoting, Address address, PeerAddress name) : IPeerObserver
+internal sealed class WatchedSeed(
+    LocalNode local, IPortChecker ports, Func<Address, bool> isConnectedPlain, Address address, PeerAddress name) : IPeerObserver
 {
     private readonly Lock _lock = new();
-    private readonly SeedRule _rule = new(remoting.HasTcp, remoting.Tls is not null, remoting.Patience.Answer + remoting.Patience.Gate);
+    private readonly SeedRule _rule = new(local.HasTcp, local.Tls is not null, local.Patience.Answer + local.Patience.Gate);
 
     // The last link and its last dial, and when they began.
     private (PeerLink? Link, long Began) _link;
@@ -34,9 +35,9 @@ internal sealed class WatchedSeed(UdpRemoting remoting, Address address, PeerAdd
     public bool IsOnlyOpen => Read(() => _rule.IsOnlyOpen);
 
     /// <summary>Why the node hasn't answered, as far as that is known. Null if it shows no life.</summary>
-    public string? Problem => Read(() => _rule.ShowsLife ? remoting.Core.Peers.Refused.Find(name)?.Text ?? _refusal ?? _sign : null);
+    public string? Problem => Read(() => _rule.ShowsLife ? local.Core.Peers.Refused.Find(name)?.Text ?? _refusal ?? _sign : null);
 
-    private long Now => remoting.Core.Clock.Now.Value;
+    private long Now => local.Core.Clock.Now.Value;
 
     /// <inheritdoc cref="SeedRule.Holds"/>
     public bool Holds()
@@ -44,10 +45,10 @@ internal sealed class WatchedSeed(UdpRemoting remoting, Address address, PeerAdd
         using var locked = _lock.EnterScope();
 
         // Open connections raise no events.
-        var recently = Now - (ClaimRouter.IdleIntervals * MonotonicNanos.ToNanos(remoting.Core.Settings.HeartbeatInterval));
-        if (remoting.Passive.IsOpen(address) || remoting.Peers.Find(address) is { Snapshot.IsPlain: true })
+        var recently = Now - (ClaimRouter.IdleIntervals * MonotonicNanos.ToNanos(local.Core.Settings.HeartbeatInterval));
+        if (isConnectedPlain(address))
             OnLife(0, "is connected over TCP");
-        foreach (var dialer in remoting.Core.Peers.DialersAt(name))
+        foreach (var dialer in local.Core.Peers.DialersAt(name))
         {
             if (dialer.Connection.HeardAt.Value > recently && IsHost(dialer.Path.Host))
                 OnLife(dialer.Connection.Peer.Uid, "is connected to this node");
@@ -66,7 +67,7 @@ internal sealed class WatchedSeed(UdpRemoting remoting, Address address, PeerAdd
     public void OnRefused(RefusedDialer dialer)
     {
         using var locked = _lock.EnterScope();
-        if (dialer.Uid == remoting.Core.Uid || !IsHost(dialer.Host) || (dialer.Claimed is { } claimed ? claimed != name : _isPortClosed))
+        if (dialer.Uid == local.Core.Uid || !IsHost(dialer.Host) || (dialer.Claimed is { } claimed ? claimed != name : _isPortClosed))
             return;
         OnLife(dialer.Uid, $"or another node on its host has dialed this node, which has refused it: {dialer.Text.TrimEnd('.')}");
         _refusal = _sign;
@@ -133,11 +134,11 @@ internal sealed class WatchedSeed(UdpRemoting remoting, Address address, PeerAdd
     /// <summary>A refusal before TLS doesn't name the node. The port of a seed node with Akka's TLS takes no question.</summary>
     private void AskWhoRefuses()
     {
-        if (!_question.IsCompleted || !remoting.HasTcp || PortCheck.SettingsOf(remoting) is not { Scheme: "tcp" } tcp)
+        if (!_question.IsCompleted || !local.HasTcp || local.Tcp.Scheme != "tcp")
             return;
         _question = Task.Run(async () =>
         {
-            if (await SeedQuestion.AskAsync(tcp, address, name).ConfigureAwait(false) is not { } other)
+            if (await ports.AskForOtherAsync(address, name).ConfigureAwait(false) is not { } other)
                 return;
             using var locked = _lock.EnterScope();
 
@@ -157,7 +158,7 @@ internal sealed class WatchedSeed(UdpRemoting remoting, Address address, PeerAdd
     private bool IsOther(PeerLink link)
     {
         var who = link.Connection.Answerer;
-        return who.Uid == remoting.Core.Uid
+        return who.Uid == local.Core.Uid
             || who.Lacks(address.System)
             || (link.Connection.State == OutboundState.BackingOff && link.Waits.Unavailable?.Reject is { } reason
                 && (reason == RejectReason.WrongAddress

@@ -46,7 +46,7 @@ internal sealed class Departure(HandOffContext context)
     public long RegionTime =>
         MonotonicNanos.ToNanos(Shutdown.Timeout(CoordinatedShutdown.PhaseClusterShardingShutdownRegion)) - Second;
 
-    private CoordinatedShutdown Shutdown => CoordinatedShutdown.Get(context.Remoting.System);
+    private CoordinatedShutdown Shutdown => CoordinatedShutdown.Get(context.Local.System);
 
     private Membership Members => context.Membership;
 

@@ -4,12 +4,12 @@ using Akka.Cluster;
 namespace ActorUdp.Remote;
 
 /// <summary>What a leaving node needs to know about the cluster. Akka's view may be a moment late. Thread-safe.</summary>
-internal sealed class Membership(UdpRemoting remoting)
+internal sealed class Membership(LocalNode local)
 {
     private volatile Member[] _last = [];
     private long _unhurriedExit = long.MinValue;
 
-    public Cluster Cluster => field ??= Cluster.Get(remoting.System);
+    public Cluster Cluster => field ??= Cluster.Get(local.System);
 
     public bool IsUp => !Cluster.IsTerminated && Cluster.SelfMember.Status == MemberStatus.Up;
 
@@ -17,7 +17,7 @@ internal sealed class Membership(UdpRemoting remoting)
     public bool HasLeft => Cluster.SelfMember.Status is MemberStatus.Leaving or MemberStatus.Exiting;
 
     /// <summary>Whether this node has begun to shut down, or will.</summary>
-    public bool Leaves => HasLeft || CoordinatedShutdown.Get(remoting.System).ShutdownReason is not null;
+    public bool Leaves => HasLeft || CoordinatedShutdown.Get(local.System).ShutdownReason is not null;
 
     public bool AreAllReachable => Cluster.State.Unreachable.Count == 0;
 
@@ -54,7 +54,7 @@ internal sealed class Membership(UdpRemoting remoting)
 
     /// <summary>Selects an actor of any member, this one included.</summary>
     public ActorSelection Select(Address member, IEnumerable<string> path) =>
-        remoting.System.ActorSelection(new RootActorPath(member) / path);
+        local.System.ActorSelection(new RootActorPath(member) / path);
 
     /// <summary>Sends this node's gossip to the members that haven't seen it, and then to the leader.</summary>
     public void Gossip()
@@ -64,8 +64,8 @@ internal sealed class Membership(UdpRemoting remoting)
         // Each round of Akka's gossip doubles the members that know. Then the leader must take its turn.
         var rounds = Math.Ceiling(Math.Log2(Math.Max(state.Members.Count, 1)));
         var time = MonotonicNanos.ToNanos((rounds * Cluster.Settings.GossipInterval) + Cluster.Settings.LeaderActionsInterval);
-        Interlocked.CompareExchange(ref _unhurriedExit, remoting.Core.Clock.Now.Value + time, long.MinValue);
-        var daemon = remoting.System.ActorSelection(FailoverInternals.ClusterDaemon);
+        Interlocked.CompareExchange(ref _unhurriedExit, local.Core.Clock.Now.Value + time, long.MinValue);
+        var daemon = local.System.ActorSelection(FailoverInternals.ClusterDaemon);
         foreach (var other in state.Members.Select(member => member.Address).Where(other => other != Cluster.SelfAddress))
         {
             if (!state.SeenBy.Contains(other) || other == state.Leader)

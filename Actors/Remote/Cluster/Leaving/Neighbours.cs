@@ -39,6 +39,6 @@ internal sealed class Neighbours(HandOffContext context)
 
     // Callers have their own limits, which also apply in virtual time.
     public Task<object> Ask(Address member, string question) => context.Membership
-        .Select(member, (context.Remoting.Provider.SystemGuardian.Path / NodeGate.Name).Elements)
+        .Select(member, (context.Local.Provider.SystemGuardian.Path / NodeGate.Name).Elements)
         .Ask<object>(new Identify(question), Timeout.InfiniteTimeSpan);
 }

@@ -34,7 +34,7 @@ internal sealed class ProxyGate(HandOffContext context, IActorRef proxy, Relay r
 
     protected override bool IsWaiting => !relay.IsOn && (_hold.IsActive || _isStale);
 
-    private HandOffInternals.ProxyState State => new(TraceInternals.ActorOf(Cell));
+    private HandOffInternals.ProxyState State => new(ActorInternals.ActorOf(Cell));
 
     public override void End(IEnumerable<Envelope> unread, Action<Envelope> drop)
     {
@@ -178,7 +178,7 @@ internal sealed class ProxyGate(HandOffContext context, IActorRef proxy, Relay r
         var excess = hasSingleton || !_isHolding ? 0 : Math.Max(0, _held.Count - State.BufferSize);
         if (excess > 0)
         {
-            Context.Remoting.Log.Warning(
+            Context.Local.Log.Warning(
                 "{Recipient} hasn't found the next singleton, so messages may be lost. {Count} don't fit into its buffer, "
                     + "and are dead letters (docs/troubleshooting.md#a-deployment-loses-messages).",
                 Self.Path.ToStringWithoutAddress(), excess);
@@ -197,9 +197,6 @@ internal sealed class ProxyGate(HandOffContext context, IActorRef proxy, Relay r
         _held.Clear();
         _isHolding = false;
     }
-
-    /// <summary>A message that a singleton of this node sends while it finishes its requests.</summary>
-    public sealed record OfSingleton(object Message) : IWrappedMessage, INoSerializationVerificationNeeded;
 
     /// <summary>A node will hand its singletons over. It is done when this proxy's messages to them have arrived.</summary>
     public sealed record HostLeaves(Address Host, TaskCompletionSource Done) : IGateMessage;

@@ -30,7 +30,7 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
         var name = HandOffInternals.SubjectOf(props);
         _targets = [.. (_isRegion ? path.Parent / Uri.EscapeDataString(name) : path).Elements];
         _subject = _isRegion ? " region" : $" {name} {Role}";
-        (_inlet, _answers) = (new(() => new(context.Remoting, OnRelayed)), new(() => new(context.Remoting, OnAnswer)));
+        (_inlet, _answers) = (new(() => new(context.Local, OnRelayed)), new(() => new(context.Local, OnAnswer)));
     }
 
     /// <summary>The role of the nodes that run the entities or the singleton.</summary>
@@ -77,9 +77,9 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
             if (HandOffInternals.OfApplication(message) is not { } content)
                 Actor.Cell.SendMessage(sender!, message);
             else if (!_isOn && !Actor.Cell.IsTerminated)
-                Actor.Cell.SendMessage(sender!, isOfSingleton ? new ProxyGate.OfSingleton(content) : message);
+                Actor.Cell.SendMessage(sender!, isOfSingleton ? new OfSingleton(content) : message);
             else
-                _route.Add(new(content, _context.Remoting.Traces is null ? sender : TracedSender.Add(sender, content)), false);
+                _route.Add(new(content, _context.Traces?.AddTo(sender, content) ?? sender), false);
         }
     }
 
@@ -148,7 +148,7 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
 
     void IRelayOutput<Envelope, IActorRef>.Drop(Envelope message, bool isFull)
     {
-        var letters = _context.Remoting.System.DeadLetters;
+        var letters = _context.Local.System.DeadLetters;
         var sender = TracedSender.Remove(message.Sender) ?? letters;
         if (message.Message is Identify fence)
         {
@@ -158,7 +158,7 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
         if (!_hasWarned && !HandOffInternals.IsStartEntity(message.Message))
         {
             _hasWarned = true;
-            _context.Remoting.Log.Warning(
+            _context.Local.Log.Warning(
                 "{Recipient} has stopped, and {Problem}. Messages to it may be lost, and are then dead letters. The first is a "
                     + "{MessageType} (docs/guide/deployments.md#what-is-guaranteed).",
                 Actor.Path.ToStringWithoutAddress(),
@@ -168,7 +168,7 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
         letters.Tell(new DeadLetter(message.Message, sender, Actor), sender);
     }
 
-    void IRelayOutput<Envelope, IActorRef>.OnUnconfirmed(IActorRef target) => _context.Remoting.Log.Warning(
+    void IRelayOutput<Envelope, IActorRef>.OnUnconfirmed(IActorRef target) => _context.Local.Log.Warning(
         "{Recipient} has stopped, and {Node} hasn't confirmed the last messages that it got instead. They may be lost "
             + "(docs/guide/deployments.md#what-is-guaranteed).",
         Actor.Path.ToStringWithoutAddress(), target.Path.Address);
@@ -216,9 +216,9 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
     {
         private readonly Action<object, IActorRef> _receive;
 
-        public Door(UdpRemoting remoting, Action<object, IActorRef> receive)
+        public Door(LocalNode local, Action<object, IActorRef> receive)
         {
-            (Provider, _receive) = (remoting.Provider, receive);
+            (Provider, _receive) = (local.Provider, receive);
             Provider.RegisterTempActor(this, Path = Provider.TempPath());
         }
 

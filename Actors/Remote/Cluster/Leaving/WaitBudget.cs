@@ -10,14 +10,14 @@ internal sealed class WaitBudget(HandOffContext context)
     private long _used = HandOffLimits.Interval, _countedUntil = long.MinValue;
 
     /// <summary>In nanoseconds.</summary>
-    public long Total => MonotonicNanos.ToNanos(context.Remoting.Core.Settings.GracePeriod) / 3;
+    public long Total => MonotonicNanos.ToNanos(context.Local.Core.Settings.GracePeriod) / 3;
 
     /// <summary>Whether actors may still get time. The last quarter is for fences, holds and relays.</summary>
     public bool AllowsWork => Volatile.Read(ref _used) < Total / 4 * 3;
 
     /// <summary>A sentence for warnings; empty while time is left.</summary>
     public string Remark => AllowsWork ? "" : " This node has used the time that actor-udp.grace-period = "
-        + $"{SettingUnits.Format(context.Remoting.Core.Settings.GracePeriod)} allows for its actors.";
+        + $"{SettingUnits.Format(context.Local.Core.Settings.GracePeriod)} allows for its actors.";
 
     /// <summary>Counts the time since a wait began, and returns whether it may go on. Waits that overlap count once.</summary>
     public bool TryUse(long since)

@@ -150,7 +150,7 @@ internal class RemoteSystem : IEnd
 
     private long NewDatagramsOverTcp()
     {
-        (var before, _datagramsOverTcp) = (_datagramsOverTcp, UdpRemoting.Of(System)!.Binding.Socket.Sent);
+        (var before, _datagramsOverTcp) = (_datagramsOverTcp, DirectRemoting.Of(System)!.Binding.Socket.Sent);
         return _datagramsOverTcp - before;
     }
 

@@ -84,7 +84,7 @@ internal sealed class LoadNode(BenchOptions options, RemoteSystem node, ArrivalT
         }
         await node.WhenOnPathAsync(_stopped.Token);
 
-        int? LaneOf(string name) => UdpRemoting.Of(node.System) is { } udp ? UdpActorRef.ChannelOf(udp, $"/user/{name}") : null;
+        int? LaneOf(string name) => DirectRemoting.Of(node.System) is { } udp ? UdpActorRef.ChannelOf(udp, $"/user/{name}") : null;
     }
 
     private async Task SendLargeAsync(string sharded)

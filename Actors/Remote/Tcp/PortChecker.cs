@@ -1,0 +1,151 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using ActorUdp.Security;
+using ActorUdp.Sockets;
+
+namespace ActorUdp.Remote;
+
+/// <inheritdoc/>
+internal sealed class PortChecker(LocalNode local) : IPortChecker
+{
+    // A new attempt finds a host that returns sooner than TCP's own retransmissions do.
+    private static readonly TimeSpan _connectTimeout = TimeSpan.FromSeconds(5);
+
+    public async Task<PortCheck> RunAsync(PeerAddress peer, Action accepted, Action<string>? mismatch, Action<IDisposable>? keep)
+    {
+        Socket? socket = null;
+        try
+        {
+            // .NET would look up the name on a thread of the pool, which a silent name server blocks.
+            using var timeout = new CancellationTokenSource(_connectTimeout);
+            var addresses = IPAddress.TryParse(peer.Host, out var literal)
+                ? [literal]
+                : await SystemNetwork.Instance.Resolve(peer.Host).WaitAsync(timeout.Token).ConfigureAwait(false);
+            socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+            await socket.ConnectAsync(addresses, peer.Port, timeout.Token).ConfigureAwait(false);
+            accepted();
+            if (local.Tls is not { DialsTls: true } tls)
+            {
+                if (mismatch is not null)
+                    (_, socket) = (AskForTlsAsync(new NetworkStream(socket, ownsSocket: true), peer, mismatch), null);
+                return new(Runs: true);
+            }
+            var network = new NetworkStream(socket, ownsSocket: true);
+            socket = null;
+            return await (tls.Keys is null
+                ? HandshakeAsync(tls, new SslStream(network), peer)
+                : CheckWithModeAsync(tls, network, peer, keep)).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException or ArgumentException)
+        {
+            return new(IsClosed: e is SocketException, IsLate: e is OperationCanceledException);
+        }
+        finally
+        {
+            socket?.Dispose();
+        }
+    }
+
+    public Task<ulong?> AskForOtherAsync(Address seed, PeerAddress peer) => SeedQuestion.AskAsync(local.Tcp, seed, peer);
+
+    private async Task AskForTlsAsync(Stream stream, PeerAddress peer, Action<string> mismatch)
+    {
+        var frames = local.Tcp.Frames;
+        var (question, answer) = (frames.Of(PduInternals.Disassociate), frames.Of(PduInternals.TlsRequired));
+        if (await AnswersAsync(stream, question, answer).ConfigureAwait(false))
+            mismatch($"{peer.HostAndPort} requires TLS, but this node dials without it.");
+    }
+
+    private async Task<PortCheck> CheckWithModeAsync(
+        TlsContext tls, NetworkStream network, PeerAddress peer, Action<IDisposable>? keep)
+    {
+        using var timeout = NewTimeout();
+        var carrier = new TlsCarrier(network);
+        var handshake = new TcpHandshake(tls, carrier, peer, isDial: true);
+        var connection = new CheckedConnection(network, handshake);
+        await handshake.RunAsync(timeout.Token).ConfigureAwait(false);
+        if (handshake is { IsAgreed: true, Failure: null } && keep is not null)
+        {
+            keep(connection);
+            return new(Runs: true, HasTransport: true);
+        }
+        using var owned = connection;
+        if (handshake.Failure is not { Problem: SecureExchangeProblem.Incomplete })
+        {
+            // DotNetty says nothing before it has accepted this node. So a server may be one if it has asked for a certificate,
+            // or if the address of a node begins with akka.ssl.tcp.
+            var stream = handshake.Stream;
+            var isNode = handshake.IsAgreed
+                || (stream.IsAuthenticated && (stream.IsMutuallyAuthenticated || local.Tcp.Scheme != "tcp"));
+            if (!handshake.IsAgreed)
+                await CloseAsync(stream).ConfigureAwait(false);
+            return new(Runs: handshake.Failure is null, TlsProblem: handshake.Failure?.Text, IsNode: isNode);
+        }
+        if (carrier.SpeaksTls)
+            return default;
+
+        // A node without TLS closes the connection, but so does a proxy before a stopped node. This frame has no message.
+        var settings = local.Tcp;
+        var (question, answer) = (settings.Frames.Of(PduInternals.Heartbeat), settings.Frames.Of(PduInternals.Disassociate));
+        using var again = new CancellationTokenSource(_connectTimeout);
+        var plain = await settings.ConnectAsync(peer, again.Token).ConfigureAwait(false);
+        return await AnswersAsync(plain, question, answer).ConfigureAwait(false)
+            ? new(
+                TlsProblem: $"{peer.HostAndPort} answers only without TLS. It needs at least actor-udp.tls.mode = accept.",
+                IsNode: true)
+            : default;
+    }
+
+    /// <summary>Sends a frame, compares the answer, and closes the connection.</summary>
+    private async Task<bool> AnswersAsync(Stream stream, byte[] question, byte[] expected)
+    {
+        using var owned = stream;
+        try
+        {
+            using var timeout = NewTimeout();
+            await stream.WriteAsync(question, timeout.Token).ConfigureAwait(false);
+            var answer = new byte[expected.Length];
+            var length = await stream.ReadAtLeastAsync(answer, answer.Length, false, timeout.Token).ConfigureAwait(false);
+            return answer.AsSpan(0, length).SequenceEqual(expected);
+        }
+        catch (Exception e) when (e is IOException or OperationCanceledException or AuthenticationException)
+        {
+            return false;
+        }
+    }
+
+    private async Task<PortCheck> HandshakeAsync(TlsContext tls, SslStream stream, PeerAddress peer)
+    {
+        try
+        {
+            using var timeout = NewTimeout();
+            var refusal = await tls.CheckOverTcpAsync(stream, peer, timeout.Token).ConfigureAwait(false);
+            return new(Runs: refusal is null, TlsProblem: refusal?.Text, IsNode: true);
+        }
+        catch (Exception e) when (e is AuthenticationException or OperationCanceledException)
+        {
+            return new(TlsProblem: (e as AuthenticationException)?.Message);
+        }
+        finally
+        {
+            _ = CloseAsync(stream);
+        }
+    }
+
+    /// <summary>
+    /// Lets the other node close the connection. It may still check this node's certificate, and would report an attack if the
+    /// connection ended before that.
+    /// </summary>
+    private async Task CloseAsync(SslStream stream)
+    {
+        using var owned = stream;
+        var frame = local.Tcp.Frames.Of(PduInternals.Disassociate);
+        if (stream.IsAuthenticated)
+            await AnswersAsync(stream, frame, frame).ConfigureAwait(false);
+    }
+
+    private CancellationTokenSource NewTimeout() => new(TimeSpan.FromTicks(
+        Math.Clamp(local.Patience.Answer / TimeSpan.NanosecondsPerTick, _connectTimeout.Ticks, TimeSpan.TicksPerHour)));
+}
