@@ -38,7 +38,7 @@ internal sealed class NodeStatus(ActorSystem system)
         var tls = transport?.Core.Tls;
         json.WriteString("tls", transport is null ? "" : Describe(tls));
         json.WriteString("tlsProblem",
-            tls?.Expiry is { IsNear: true } expiry ? $"{expiry}" : tls?.Keys is null ? null : tls.Warning);
+            tls?.Expiry is { IsNear: true } expiry ? $"{expiry}" : tls is not { Node.HasMode: true } ? null : tls.Warning);
         json.WriteStartArray("members");
         foreach (var member in (transport?.Core.Remoting?.Members ?? []).Take(MaximumPeers))
             Write(json, member);
@@ -63,7 +63,7 @@ internal sealed class NodeStatus(ActorSystem system)
 
     private static string Describe(TlsContext? tls) => tls is null
         ? "TLS is off."
-        : $"TLS mode: {ModeRules.NameOf(tls.Mode)}.{(tls.Keys is { } keys ? $" This node uses {keys}." : "")}";
+        : $"TLS mode: {ModeRules.NameOf(tls.Node.Mode)}.{(tls.Keys is { } keys ? $" This node uses {keys}." : "")}";
 
     private static void Write(Utf8JsonWriter json, MemberView member)
     {

@@ -26,7 +26,7 @@ public sealed class SecretSpec
         tls.Refresh();
         tls.Refresh();
 
-        Assert.Equal(("akka.tcp", TlsMode.Require), (a.Address.Protocol, tls.Mode));
+        Assert.Equal(("akka.tcp", TlsMode.Require), (a.Address.Protocol, tls.Node.Mode));
         Assert.False(Secret.IsIn($"{a.System.Settings} {UdpTransport.Get(a.System).Settings}"));
         await Eventually.Holds(() => tls.Authorities.Keys.Count == 2, () => $"{tls.Keys}");
     }

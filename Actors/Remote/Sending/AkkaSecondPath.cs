@@ -44,7 +44,7 @@ internal sealed class AkkaSecondPath(
         HasDialedOnSecondPath = PathOfDialer is not null,
 
         // A join over TCP needs three TLS handshakes in a row. With a mode, the first one does no harm if UDP answers after all.
-        PreparesSecondPath = remoting.Local.Tls is { DialsTls: true, Keys: not null }
+        PreparesSecondPath = remoting.Local.Tls is { Node.DialsTls: true, Node.HasMode: true }
             && remoting.Cluster is { Members: [] } cluster && cluster.Reserves(Link.Peer),
     };
 
@@ -94,8 +94,8 @@ internal sealed class AkkaSecondPath(
 
         // A node that responds over UDP may have a wrong certificate, and DotNetty ends a node whose TLS handshake fails. So a
         // connection without a handshake isn't tried with TLS either. With a mode, only an earlier answer is a reason to ask.
-        var asksUdp = remoting.Local.Tls is { DialsTls: true } tls && AllowsUdp && !isSettling && !hasDialed
-            && (tls.Keys is null || (Link.AnsweredAt is not null && !Link.NeedsTcp));
+        var asksUdp = remoting.Local.Tls is { Node.DialsTls: true } tls && AllowsUdp && !isSettling && !hasDialed
+            && (!tls.Node.HasMode || (Link.AnsweredAt is not null && !Link.NeedsTcp));
         Run(() => CheckAsync(asksUdp, mismatch, began), (result, now) => OnChecked(result, began, now));
     }
 
@@ -128,7 +128,7 @@ internal sealed class AkkaSecondPath(
         Problem = new(UnavailableReason.Refused, $"{Link.Peer} has accepted a connection over TCP, but hasn't answered");
 
         // Without a mode, Akka's own handshake must wait for the check.
-        if (remoting.Local.Tls is not { DialsTls: true, Keys: null } && PathOfDialer is { } path)
+        if (remoting.Local.Tls is not { Node.DialsTls: true, Node.HasMode: false } && PathOfDialer is { } path)
             UseEarly(path, now);
     }
 
@@ -259,7 +259,7 @@ internal sealed class AkkaSecondPath(
         else if (!exists)
         {
             Node.OnGated(_askedAt);
-            if (remoting.Local.Tls?.DialsTls == true)
+            if (remoting.Local.Tls?.Node.DialsTls == true)
             {
                 Core.Peers.Refused.OnClosedAfterTls(Link.Peer);
                 Observer?.OnAnsweredOverTcp();

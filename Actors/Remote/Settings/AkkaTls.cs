@@ -21,9 +21,7 @@ internal static class AkkaTls
     /// <param name="config">The configuration of the actor system.</param>
     /// <param name="section">The path of the settings of Akka's transport.</param>
     public static UdpSettings Add(UdpSettings defaults, Config config, string section) =>
-        config.GetConfig(section) is { } transport && RemoteDefaults.IsTcp(transport) && transport.GetBoolean("enable-ssl", false)
-            ? defaults with { TlsEnabled = true }
-            : defaults;
+        IsOn(config.GetConfig(section)) ? defaults with { TlsEnabled = true } : defaults;
 
     /// <summary>Loads the certificates of a node. Returns null if none is configured and TLS is off.</summary>
     /// <param name="setup">The setup of its actor system.</param>
@@ -69,7 +67,7 @@ internal static class AkkaTls
     /// <exception cref="ConfigurationException">Akka's transport requires TLS, and the mode doesn't.</exception>
     public static void RequireNotWeaker(TlsMode mode, Config transport, string section)
     {
-        if (mode != TlsMode.Require && RemoteDefaults.IsTcp(transport) && transport.GetBoolean("enable-ssl", false))
+        if (mode != TlsMode.Require && IsOn(transport))
         {
             throw new ConfigurationException(
                 $"actor-udp.tls.mode = {ModeRules.NameOf(mode)}: is weaker than {section}.enable-ssl = on, which options.Tls and "
@@ -98,7 +96,7 @@ internal static class AkkaTls
     /// <summary>Loads the certificate, and passes its chain to Akka's TCP transport, which has just started.</summary>
     public static void Start(LocalNode local)
     {
-        if (local.Tls is { Keys: null } tls && (tls.Shared?.HasCertificate ?? UsesOptions(local.System.Settings.Setup)))
+        if (local.Tls is { Node.HasMode: false } tls && (tls.Shared?.HasCertificate ?? UsesOptions(local.System.Settings.Setup)))
         {
             new TcpChains(tls, tls.Shared?.IsMutual ?? true).Attach(local);
             _ = tls.Certificate;
@@ -140,10 +138,8 @@ internal static class AkkaTls
         var akka = !UsesOptions(setup) && setup.Get<DotNettySslSetup>() is { HasValue: true } code ? code.Value : null;
         var settings = UdpSettings.Read(
             SettingKeys.SectionOf(config), defaults.TlsEnabled ? AddRules(defaults, akka, config, section) : defaults);
-        string[] keys = ["path", "thumbprint", "common-name"];
         var path = options.Apply(settings).TlsCertificatePath;
-        if (defaults.TlsEnabled && (akka is not null
-            || keys.Any(key => config.GetString($"{section}.ssl.certificate.{key}", "") is [_, ..] set && set != path)))
+        if (defaults.TlsEnabled && (akka is not null || NamesCertificate(config, section, other: path)))
         {
             if (options.HasCertificate || path.Length > 0 || settings.TlsUseThumbprintOverFile)
             {
@@ -161,6 +157,13 @@ internal static class AkkaTls
         return TlsContext.Create(settings, options, log, time)!;
     }
 
+    private static bool IsOn(Config? transport) =>
+        transport is not null && RemoteDefaults.IsTcp(transport) && transport.GetBoolean("enable-ssl", false);
+
+    private static bool NamesCertificate(Config config, string section, string? other) => Array.Exists(
+        ["path", "thumbprint", "common-name"],
+        key => config.GetString($"{section}.ssl.certificate.{key}", "") is [_, ..] set && set != other);
+
     /// <summary>Whether Akka's TCP transport has the result of <see cref="ToAkka"/>.</summary>
     private static bool UsesOptions(ActorSystemSetup setup) =>
         setup.Get<TlsSetup>() is { HasValue: true, Value.ForTcp: { } own }
@@ -174,8 +177,7 @@ internal static class AkkaTls
         const string NotOnTcp = "has no effect on Akka's TCP transport";
         if (UsesOptions(setup))
         {
-            string[] keys = ["path", "thumbprint", "common-name"];
-            if (keys.Any(key => config.GetString($"{section}.ssl.certificate.{key}", "") is [_, ..] set && set != options.Folder))
+            if (NamesCertificate(config, section, other: options.Folder))
                 yield return $"{section}.ssl.certificate has no effect, because TlsOptions provides the certificate.";
             if (!settings.TlsRequireMutualAuthentication)
                 yield return $"require-mutual-authentication = off {NotOnTcp}, where TlsOptions requires a certificate.";

@@ -33,7 +33,7 @@ internal sealed class LocalNode
         }
 
         // DotNetty wouldn't start either, but with a mode, those releases did.
-        if (Tls?.Keys is not null && TransportSections.HasLegacy(config)
+        if (Tls is { Node.HasMode: true } && TransportSections.HasLegacy(config)
             && Tcp.FindAddressProblem() is { } problem)
         {
             Tls.Dispose();
@@ -113,7 +113,7 @@ internal sealed class LocalNode
 
         // Akka's own transport starts next, and may use the same certificate.
         Tls = AkkaTls.Create(System.Settings.Setup, config, akka.TransportNames[0], Log, TransportEnvironment.Of(System).Time);
-        if (Tls?.Keys is not null)
-            TcpSettings.Validate(config, Tls.Mode);
+        if (Tls is { Node.HasMode: true })
+            TcpSettings.Validate(config, Tls.Node.Mode);
     }
 }

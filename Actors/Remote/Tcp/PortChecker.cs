@@ -26,7 +26,7 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
             socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
             await socket.ConnectAsync(addresses, peer.Port, timeout.Token).ConfigureAwait(false);
             accepted();
-            if (local.Tls is not { DialsTls: true } tls)
+            if (local.Tls is not { Node.DialsTls: true } tls)
             {
                 if (mismatch is not null)
                     (_, socket) = (AskForTlsAsync(new NetworkStream(socket, ownsSocket: true), peer, mismatch), null);
@@ -34,7 +34,7 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
             }
             var network = new NetworkStream(socket, ownsSocket: true);
             socket = null;
-            return await (tls.Keys is null
+            return await (!tls.Node.HasMode
                 ? HandshakeAsync(tls, new SslStream(network), peer)
                 : CheckWithModeAsync(tls, network, peer, keep)).ConfigureAwait(false);
         }

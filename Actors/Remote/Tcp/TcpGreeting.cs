@@ -44,7 +44,7 @@ internal readonly record struct TcpGreeting(
                 await stream.WriteAsync(frames.Of(answer), cancellationToken).ConfigureAwait(false);
                 return default;
             }
-            if (handshake is not null || tls.AcceptsPlain)
+            if (handshake is not null || tls.Node.AcceptsPlain)
                 return first.Span.SequenceEqual(PduInternals.Disassociate) ? default : result = new(first, handshake);
             var origin = PduInternals.OriginIn(first);
             var name = origin is { } claimed ? $" It calls itself {claimed.HostAndPort}." : "";

@@ -23,7 +23,7 @@ internal sealed class TcpReplacement(LocalNode local, IReadOnlyDictionary<string
     /// <summary>Called for each new actor. Changes the one that creates Akka's transports.</summary>
     public Props Apply(Props props, ActorPath path)
     {
-        if (local.Tls?.Keys is null || !RemotingInternals.IsEndpointManager(path) || !Replaced().Any())
+        if (local.Tls is not { Node.HasMode: true } || !RemotingInternals.IsEndpointManager(path) || !Replaced().Any())
             return props;
         _all.AddOrUpdate(local.System, this);
         var type = typeof(TcpTransport).AssemblyQualifiedName;
@@ -44,5 +44,5 @@ internal sealed class TcpReplacement(LocalNode local, IReadOnlyDictionary<string
 
     private IEnumerable<(string Section, RemoteSettings.TransportSettings Transport)> Replaced() =>
         local.Provider.RemoteSettings.TransportNames.Zip(local.Provider.RemoteSettings.Transports)
-            .Where(one => local.Tls?.Keys is not null && RemoteDefaults.IsTcp(one.Second.Config));
+            .Where(one => local.Tls is { Node.HasMode: true } && RemoteDefaults.IsTcp(one.Second.Config));
 }

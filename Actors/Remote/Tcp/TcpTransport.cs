@@ -71,7 +71,7 @@ internal sealed class TcpTransport : Transport, IDisposable
                 Settings.Apply(network.Socket);
             }
             network ??= await Settings.ConnectAsync(peer, limit.Token).ConfigureAwait(false);
-            if (_tls.DialsTls && handshake is null)
+            if (_tls.Node.DialsTls && handshake is null)
             {
                 handshake = new(_tls, new(network), peer, isDial: true);
                 await handshake.RunAsync(limit.Token).ConfigureAwait(false);

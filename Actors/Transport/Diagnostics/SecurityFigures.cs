@@ -16,12 +16,12 @@ internal sealed class SecurityFigures(TlsContext? tls, Func<ILookup<PeerAddress,
     public KeyProblem? Problem => tls?.Problem?.Kind;
 
     public IEnumerable<(string, long)> Modes => Enum.GetValues<TlsMode>()
-        .Select(mode => (mode == TlsMode.Auto ? "off" : ModeRules.NameOf(mode), mode == (tls?.Mode ?? TlsMode.Auto) ? 1L : 0));
+        .Select(mode => (mode == TlsMode.Auto ? "off" : ModeRules.NameOf(mode), mode == (tls?.Node.Mode ?? TlsMode.Auto) ? 1L : 0));
 
     public IEnumerable<(string, long)> Peers => Count(_ofPeers, issuers().SelectMany(peer => peer));
 
     public IEnumerable<(string, long)> Trusted =>
-        Count(_trusted, (tls?.Authorities.Names ?? []).Concat(tls?.AcceptsPlain == false ? [] : [Issuer.None]));
+        Count(_trusted, (tls?.Authorities.Names ?? []).Concat(tls?.Node.AcceptsPlain == false ? [] : [Issuer.None]));
 
     private static (string, long)[] Count(HashSet<string> known, IEnumerable<string> names)
     {

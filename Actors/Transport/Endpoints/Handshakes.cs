@@ -36,13 +36,13 @@ internal sealed class Handshakes
             Cookie.KeySize);
         var handshake = new ListenerHandshake(core.Protocol, _identity, RandomNumberGenerator.GetBytes(Cookie.KeySize), resetKey)
         {
-            Tls = tls is null ? TlsPolicy.Refused : tls.AcceptsPlain ? TlsPolicy.Allowed : TlsPolicy.Required,
+            Tls = tls is null ? TlsPolicy.Refused : tls.Node.AcceptsPlain ? TlsPolicy.Allowed : TlsPolicy.Required,
         };
         Link = new EndpointLink(core, core.LocalAddress, core.Thread);
         Endpoint = new(core.Protocol, _identity, handshake, core.Connections, core.NewId, path =>
             tls!.Accept(path.ToString()!, Link.Wake))
         {
-            AllowsRenewal = tls?.Keys is not null,
+            AllowsRenewal = tls is { Node.HasMode: true },
             Refuses = dialer => core.Peers.Refuses(InboundLink.NameOf(dialer, dialer.ConnectionId), dialer.Uid)
                 || (AliasOf(dialer) is { } alias && core.Peers.Refuses(alias, dialer.Uid)),
             HasAddress = wanted => PeerAddress.TryParseReceived(wanted, out var name)
@@ -91,7 +91,7 @@ internal sealed class Handshakes
             SeriesWith = uid => SecretNumber($"series {uid} {name}"),
         };
         var dialed = name.IsUnadvertised || isWebSocket ? "" : name.HostAndPort;
-        OutboundTls? tls = _core.Tls is { DialsTls: true } context ? new(() =>
+        OutboundTls? tls = _core.Tls is { Node.DialsTls: true } context ? new(() =>
             context.Dial(name, () => sender?.Wake()), dialed) : null;
         return new(_core.Protocol, identity, _core.Connections.NewId, _core.NewId(), _core.Clock.Now, tls)
         {

@@ -30,7 +30,7 @@ internal sealed class PeerSecurity(TransportCore core) : IDisposable
         tls.LogStart();
         tls.Watch(Users, peer => core.Peers.Find(peer)?.Connection.State == OutboundState.Established);
         tls.Refreshed = Check;
-        if (tls.Keys is not null)
+        if (tls.Node.HasMode)
             _timer = core.Environment.Time.CreateTimer(_ => Check(), null, _interval, _interval);
     }
 
@@ -47,19 +47,19 @@ internal sealed class PeerSecurity(TransportCore core) : IDisposable
         foreach (var link in core.Peers)
         {
             var used = link.Connection.Credentials as PeerCredentials;
-            if (link.Connection.State == OutboundState.Established && (used is not null || core.Tls?.DialsTls != true))
+            if (link.Connection.State == OutboundState.Established && (used is not null || core.Tls?.Node.DialsTls != true))
                 yield return new(link.Peer, Kind.Outbound, used);
         }
         foreach (var link in core.Inbound.Where(link => link.IsActive))
             yield return new(link.Peer, Kind.Inbound, link.Credentials);
-        if (core.Tls is { Keys: not null } tls)
+        if (core.Tls is { Node.HasMode: true } tls)
         {
             foreach (var (stream, _) in tls.Streams)
                 yield return new(stream.Peer, Kind.Stream, stream.Credentials);
             yield break;
         }
         foreach (var peer in core.Remoting?.PlainPeers ?? [])
-            yield return new(peer, Kind.Stream, null) { IssuerName = core.Tls?.DialsTls == true ? Issuer.Unknown : Issuer.None };
+            yield return new(peer, Kind.Stream, null) { IssuerName = core.Tls?.Node.DialsTls == true ? Issuer.Unknown : Issuer.None };
     }
 
     /// <summary>The other members that aren't down; null if this node is in no cluster.</summary>
@@ -105,7 +105,7 @@ internal sealed class PeerSecurity(TransportCore core) : IDisposable
     /// <summary>Why this node itself doesn't have the protection that all its peers have; null if it does.</summary>
     private string? FindOwnLag(Connection any) =>
         any.Used is not { Peer.RootKey: var key } ? null
-        : !core.Tls!.DialsTls ? "this node dials without TLS"
+        : !core.Tls!.Node.DialsTls ? "this node dials without TLS"
         : key is not null && core.Tls.Keys?.Issuer is { RootKey: { } own, Name: var name } && own != key
             ? $"this node uses {name}"
         : null;

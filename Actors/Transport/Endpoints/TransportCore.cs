@@ -55,8 +55,8 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
         // So that `actorudp ping` works with every node. An application may use the name for itself.
         Recipients.Register("ping", new Recipient((in ReceivedPayload ping) => ping.ReplyTo?.TrySend(ping.Payload)));
         Security = new PeerSecurity(this);
-        Reports.NamesEachDialer = Tls?.Keys is not null;
-        if (remoting is null && Tls?.Keys is not null && system.Provider.DefaultAddress.HasGlobalScope)
+        Reports.NamesEachDialer = Tls is { Node.HasMode: true };
+        if (remoting is null && Tls is { Node.HasMode: true } && system.Provider.DefaultAddress.HasGlobalScope)
         {
             Log.Warning(
                 "actor-udp.tls protects only channels and streams here, and not the actors at {Address}, because "
@@ -80,7 +80,7 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
     public UdpSettings Settings { get; }
 
     /// <summary>How payloads are compressed on connections that this node dials, if the peer allows it.</summary>
-    public Compression Compression => Protocol.CompressionOf(isEncrypted: Tls?.DialsTls == true);
+    public Compression Compression => Protocol.CompressionOf(isEncrypted: Tls?.Node.DialsTls == true);
 
     /// <summary>Akka's remoting on this transport, or null.</summary>
     public IRemoting? Remoting { get; }

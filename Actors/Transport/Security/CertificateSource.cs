@@ -13,10 +13,6 @@ internal sealed class CertificateSource(UdpSettings settings, TlsOptions options
     private readonly UnchangedFiles _files = new(settings.TlsCertificatePath, time);
     private string[]? _problemsAtStart;
 
-    /// <summary>Whether a certificate is configured.</summary>
-    public bool IsConfigured =>
-        options.Certificate is not null || settings.TlsUseThumbprintOverFile || settings.TlsCertificatePath.Length > 0;
-
     /// <summary>Finds the certificate.</summary>
     /// <exception cref="ConfigurationException">There is no usable one. The message says why for each candidate.</exception>
     public Loaded<NodeCertificate> Load()

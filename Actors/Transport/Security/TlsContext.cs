@@ -24,15 +24,17 @@ internal sealed class TlsContext : IDisposable
     private (string Text, DateTime Day) _warned;
     private Func<PeerAddress, bool> _isConnected = _ => false;
 
-    private TlsContext(UdpSettings settings, TlsOptions options, CertificateSource source, ILoggingAdapter log, TimeProvider time)
+    private TlsContext(NodeTls node, ILoggingAdapter log, TimeProvider time)
     {
+        var (settings, options) = Node = node;
+        var source = new CertificateSource(settings, options, time);
         (_settings, _log, _time) = (settings, log, time);
         Shared = options.Shared;
         _authorities = new(() => new(() => new(TrustedAuthorities.Load(settings, options)), log));
         Rules = new PeerRules(settings, options, () => Authorities, time);
         var (load, chain) = (Shared?.Load ?? source.Load, new OwnChain(Rules, () => Authorities, log));
         _certificate = new(() => new(Shared is { HasCertificate: false } ? load : () => chain.Complete(load()), log));
-        if (settings.TlsMode != TlsMode.Auto)
+        if (node.HasMode)
         {
             _source = new(settings, options, options.Source ?? source.Load, time);
             _keys = new(_source.Load, log);
@@ -56,8 +58,7 @@ internal sealed class TlsContext : IDisposable
     /// <summary>The keys in use; null unless the node has a secret or an explicit mode.</summary>
     public NodeKeys? Keys => _keys?.Current;
 
-    /// <summary>The mode that the settings amount to.</summary>
-    public TlsMode Mode => !DialsTls ? TlsMode.Accept : AcceptsPlain ? TlsMode.Use : TlsMode.Require;
+    public NodeTls Node { get; }
 
     public UdpSettings Settings => _settings;
 
@@ -75,15 +76,6 @@ internal sealed class TlsContext : IDisposable
 
     /// <summary>The connections at Akka's TCP port, if this node has <see cref="Keys"/>.</summary>
     public ConcurrentDictionary<IPeerStream, bool> Streams { get; } = new(ReferenceEqualityComparer.Instance);
-
-    /// <summary>Whether to dial peers with TLS.</summary>
-    public bool DialsTls => _settings.TlsEnabled;
-
-    /// <summary>Whether to accept connections with TLS: always, because this node has a certificate.</summary>
-    public bool AcceptsTls => true;
-
-    /// <summary>Whether to accept connections without TLS.</summary>
-    public bool AcceptsPlain => !_settings.TlsEnabled || _settings.TlsAcceptPlain;
 
     /// <summary>
     /// A secret for stateless resets if <c>reset-secret</c> is empty. It is the same after a restart with the same certificate,
@@ -117,20 +109,8 @@ internal sealed class TlsContext : IDisposable
     /// <exception cref="ConfigurationException">
     /// A certificate can't be used. The message contains the key, its value and the reason.
     /// </exception>
-    public static TlsContext? Create(UdpSettings settings, TlsOptions? options, ILoggingAdapter log, TimeProvider time)
-    {
-        options ??= new TlsOptions();
-        foreach (var ignored in IgnoredTls.Find(settings, options))
-            log.Warning("{Problem}", ignored);
-        settings = ModeRules.Apply(options.Apply(settings), options);
-        var source = new CertificateSource(settings, options, time);
-        if (options.Shared is not null || source.IsConfigured || settings.TlsMode != TlsMode.Auto)
-            return new TlsContext(settings, options, source, log, time);
-        var path = SettingKeys.Of(nameof(UdpSettings.TlsCertificatePath)).FullName;
-        return settings.TlsEnabled
-            ? throw new ConfigurationException($"{SettingKeys.Of(nameof(UdpSettings.TlsEnabled)).FullName} = on: needs a certificate; set {path}")
-            : null;
-    }
+    public static TlsContext? Create(UdpSettings settings, TlsOptions? options, ILoggingAdapter log, TimeProvider time) =>
+        NodeTls.Of(settings, options ?? new(), log) is { } node ? new(node, log, time) : null;
 
     /// <summary>Begins a handshake with a peer that this node dials.</summary>
     /// <param name="peer">The address that is dialed.</param>
@@ -175,7 +155,7 @@ internal sealed class TlsContext : IDisposable
     public void LogStart()
     {
         if (Keys is { } keys)
-            _log.Info("TLS has the mode {Mode}. This node uses {Keys}.", ModeRules.NameOf(Mode), keys);
+            _log.Info("TLS has the mode {Mode}. This node uses {Keys}.", ModeRules.NameOf(Node.Mode), keys);
         WarnOfExpiry();
     }
 

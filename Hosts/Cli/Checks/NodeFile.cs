@@ -191,8 +191,8 @@ internal static class NodeFile
         {
             // Akka starts with certificates that other nodes refuse.
             using var tls = AkkaTls.Create(ActorSystemSetup.Empty, config, transport, NoLogger.Instance, TimeProvider.System);
-            if (tls?.Keys is not null)
-                TcpSettings.Validate(config, tls.Mode);
+            if (tls is { Node.HasMode: true })
+                TcpSettings.Validate(config, tls.Node.Mode);
             problem = tls?.Shared is null ? null : tls.Warning;
         }
         catch (ConfigurationException e)

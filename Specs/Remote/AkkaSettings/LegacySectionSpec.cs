@@ -44,7 +44,7 @@ public sealed class LegacySectionSpec(Certificates certificates) : SettingsSpec,
             """);
 
         Assert.Equal("akka.ssl.tcp", node.Address.Protocol);
-        Assert.True(TlsOf(node).DialsTls);
+        Assert.True(TlsOf(node).Node.DialsTls);
     }
 
     [Fact]

@@ -24,7 +24,7 @@ public sealed class CertificateKeysSpec : IDisposable
 
         using TlsContext tls = Load(WithSecret), restarted = Load(WithSecret);
 
-        Assert.Equal((TlsMode.Require, 2, null), (tls.Mode, tls.Authorities.Keys.Count, tls.Expiry));
+        Assert.Equal((TlsMode.Require, 2, null), (tls.Node.Mode, tls.Authorities.Keys.Count, tls.Expiry));
         Assert.Equal((tls.Keys!.Issuer, tls.ResetSecret), (restarted.Keys!.Issuer, restarted.ResetSecret));
     }
 

@@ -146,7 +146,7 @@ public sealed class CertificateSourceSpec : IDisposable
         var settings = new UdpSettings { TlsEnabled = isEnabled, TlsAcceptPlain = acceptsPlain };
         using var node = TlsContext.Create(settings, options, NoLogger.Instance, TimeProvider.System)!;
 
-        Assert.Equal((dialsTls, plainIsAccepted, true), (node.DialsTls, node.AcceptsPlain, node.AcceptsTls));
+        Assert.Equal((dialsTls, plainIsAccepted), (node.Node.DialsTls, node.Node.AcceptsPlain));
     }
 
     [Fact]

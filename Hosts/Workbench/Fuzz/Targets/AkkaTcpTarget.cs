@@ -73,7 +73,7 @@ internal static class AkkaTcpTarget
             var (first, _, refusal, _, _) =
                 await TcpGreeting.ReadAsync(stream, _source, node, _frames, core: null, CancellationToken.None);
             trail.Count(first is not null ? "Admitted" : refusal is not null ? "Refused" : "Ended");
-            Must.Hold(first is null || node.AcceptsPlain, "require admits nobody without TLS");
+            Must.Hold(first is null || node.Node.AcceptsPlain, "require admits nobody without TLS");
             Must.Hold(refusal?.Text.Any(char.IsControl) != true, "a refusal is one line");
         }
         var (bytes, written) = (new ReadOnlySequence<byte>(input), new ArrayBufferWriter<byte>());
