@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using ActorUdp.Cli.Console;
 using ActorUdp.Security;
-using ActorUdp.TestKit;
 
 namespace ActorUdp.Cli.Certificates;
 
@@ -20,7 +19,7 @@ internal sealed class CertificateFolder(string path)
         : [];
 
     /// <summary>The authority that issues the next certificates.</summary>
-    public CertificateAuthority ReadAuthority() => new(WithKey(ReadAuthorities()));
+    public LocalAuthority ReadAuthority() => new(WithKey(ReadAuthorities()));
 
     /// <summary>Issues new certificates, and updates the trusted authorities of all nodes.</summary>
     /// <param name="names">The nodes that get a certificate.</param>
@@ -36,9 +35,9 @@ internal sealed class CertificateFolder(string path)
         Directory.CreateDirectory(path);
         var before = Nodes;
         var known = ReadAuthorities();
-        using var old = known.Count == 0 ? null : new CertificateAuthority(WithKey(known));
+        using var old = known.Count == 0 ? null : new LocalAuthority(WithKey(known));
         using var created = old is null || replacesAuthority
-            ? new CertificateAuthority($"ActorUdp CA of {DateTime.UtcNow:yyyy-MM-dd HH:mm:ss}")
+            ? new LocalAuthority($"ActorUdp CA of {DateTime.UtcNow:yyyy-MM-dd HH:mm:ss}")
             : null;
         var issuer = (old ?? created)!;
 
@@ -49,10 +48,10 @@ internal sealed class CertificateFolder(string path)
             (created ?? issuer).Certificate,
             .. known.Where(authority => authority.Equals(issuer.Certificate) ? created is not null : inUse.Any(node => IsIssuedBy(node, authority))),
         ];
-        var pem = CertificateAuthority.ExportPem(trusted);
+        var pem = LocalAuthority.ExportPem(trusted);
         SecretFile.Write(_authorities, pem);
         if (created is not null)
-            SecretFile.Write(_key, CertificateAuthority.ExportKeyPem(created.Certificate), isSecret: true);
+            SecretFile.Write(_key, LocalAuthority.ExportKeyPem(created.Certificate), isSecret: true);
 
         // Writes all authorities before the certificates, because a node must trust a certificate before another one uses it.
         NodeFolder[] issued = [.. names.Select(name => new NodeFolder(Path.Combine(path, name)))];
@@ -65,7 +64,7 @@ internal sealed class CertificateFolder(string path)
             [.. issued.Select(node => Issue(issuer, node, hosts))]);
     }
 
-    private static IssuedCertificate Issue(CertificateAuthority issuer, NodeFolder node, IReadOnlyList<string> hosts)
+    private static IssuedCertificate Issue(LocalAuthority issuer, NodeFolder node, IReadOnlyList<string> hosts)
     {
         using var previous = node.Read();
         var names = hosts.Count > 0 ? [.. hosts] : previous is not null ? NodeFolder.HostsOf(previous) : ["localhost", Environment.MachineName, "127.0.0.1", "::1"];

@@ -2,7 +2,6 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using ActorUdp.Cli.Console;
 using ActorUdp.Security;
-using ActorUdp.TestKit;
 
 namespace ActorUdp.Cli.Certificates;
 
@@ -79,8 +78,8 @@ internal sealed class NodeFolder(string path)
     public void Write(X509Certificate2 certificate)
     {
         var next = System.IO.Path.Combine(path, NextKeyFile);
-        SecretFile.Write(next, CertificateAuthority.ExportKeyPem(certificate), isSecret: true);
-        SecretFile.Write(System.IO.Path.Combine(path, CertificateFile), CertificateAuthority.ExportPem(certificate));
+        SecretFile.Write(next, LocalAuthority.ExportKeyPem(certificate), isSecret: true);
+        SecretFile.Write(System.IO.Path.Combine(path, CertificateFile), LocalAuthority.ExportPem(certificate));
         File.Move(next, System.IO.Path.Combine(path, KeyFile), overwrite: true);
     }
 }

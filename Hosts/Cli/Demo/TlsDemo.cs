@@ -5,7 +5,7 @@ using ActorUdp.Cli.Console;
 using ActorUdp.Cli.Node;
 using ActorUdp.Cli.Processes;
 using ActorUdp.Endpoints;
-using ActorUdp.TestKit;
+using ActorUdp.Security;
 using static ActorUdp.Cli.Clusters.ProcessCluster;
 
 namespace ActorUdp.Cli.Demo;
@@ -24,7 +24,7 @@ internal sealed class TlsDemo : IDisposable
     private readonly CancellationToken _cancelled;
     private readonly CertificateFolder _certificates;
     private readonly ProcessCluster _cluster;
-    private CertificateAuthority? _firstAuthority;
+    private LocalAuthority? _firstAuthority;
 
     /// <param name="report">Runs and prints the steps.</param>
     /// <param name="cancelled">Ends the demo early.</param>
@@ -85,7 +85,7 @@ internal sealed class TlsDemo : IDisposable
 
     private async Task<string> RefuseAsync()
     {
-        using var another = new CertificateAuthority("another authority");
+        using var another = new LocalAuthority("another authority");
         var own = _firstAuthority!;
         var a = _cluster.Members[0];
         string[] reasons =
