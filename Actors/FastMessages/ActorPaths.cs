@@ -1,3 +1,5 @@
+using ActorUdp.Remote.Messages;
+
 namespace ActorUdp.FastMessages;
 
 /// <summary>References to actors inside messages. Thread-safe.</summary>

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using ActorUdp.Remote.Messages;
 
 namespace ActorUdp.FastMessages;
 

@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using ActorUdp.Remote.Internals;
 using Akka.Serialization;
 
 namespace ActorUdp.FastMessages;

@@ -5,6 +5,8 @@ using System.Runtime.ExceptionServices;
 using System.Runtime.Serialization;
 using ActorUdp.FastMessages.Packed;
 using ActorUdp.FastMessages.Records;
+using ActorUdp.Remote.Messages;
+using ActorUdp.Remote.Settings;
 using Akka.Event;
 using MemoryPack;
 

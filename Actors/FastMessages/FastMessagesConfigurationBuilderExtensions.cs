@@ -1,6 +1,7 @@
 using System.Reflection;
 using ActorUdp.Configuration;
 using ActorUdp.FastMessages;
+using ActorUdp.Remote.Settings;
 
 // Akka.Hosting's own methods With… are in this namespace.
 namespace Akka.Hosting;

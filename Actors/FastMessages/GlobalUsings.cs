@@ -1,3 +1,2 @@
-global using ActorUdp.Remote;
 global using Akka.Actor;
 global using Akka.Configuration;

@@ -1,5 +1,6 @@
 using ActorUdp.Configuration;
 using ActorUdp.Remote;
+using ActorUdp.Remote.Settings;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;

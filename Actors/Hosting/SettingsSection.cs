@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using ActorUdp.Configuration;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Settings;
 using ActorUdp.Security;
 using Akka.Configuration;
 using Microsoft.Extensions.Configuration;

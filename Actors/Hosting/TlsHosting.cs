@@ -1,5 +1,7 @@
 using ActorUdp.Configuration;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Internals;
+using ActorUdp.Remote.Messages;
+using ActorUdp.Remote.Settings;
 using ActorUdp.Security;
 using Akka.Actor;
 using Akka.DependencyInjection;

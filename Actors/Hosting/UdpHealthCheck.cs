@@ -1,5 +1,7 @@
 using ActorUdp.Configuration;
 using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
+using ActorUdp.Remote.Settings;
 using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

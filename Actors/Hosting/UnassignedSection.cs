@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using ActorUdp.Configuration;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Internals;
 using ActorUdp.Security;
 using Akka.Actor;
 using Akka.Configuration;

@@ -1,4 +1,5 @@
 using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using Akka;
 using Akka.Actor;
 using Akka.DependencyInjection;

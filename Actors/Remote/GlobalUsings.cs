@@ -1,3 +1,7 @@
+global using ActorUdp.Remote.Internals;
+global using ActorUdp.Remote.Messages;
+global using ActorUdp.Remote.Serializers;
+global using ActorUdp.Remote.Settings;
 global using Akka;
 global using Akka.Actor;
 global using Akka.Actor.Internal;

@@ -14,7 +14,7 @@ public sealed class UdpRemoteActorRefProvider : RemoteActorRefProvider, IRemoteA
     /// <param name="systemName">The name of the actor system.</param>
     /// <param name="settings">Its settings.</param>
     /// <param name="eventStream">Its event stream.</param>
-    public UdpRemoteActorRefProvider(string systemName, Settings settings, EventStream eventStream)
+    public UdpRemoteActorRefProvider(string systemName, Akka.Actor.Settings settings, EventStream eventStream)
         : base(systemName, settings, eventStream) => RemoteDefaults.AddTo(settings);
 
     IRemoting IRemotingProvider.Remoting => _remoting!.Direct.Binding;

@@ -290,7 +290,7 @@ public sealed partial class SimulatedNetwork
         if (_time.Objection(system) is { } objection)
             throw new InvalidOperationException(objection + ".");
         if (Time == SimulatedTime.Virtual)
-            Remote.TestKitInternals.Feature(system).Require("Use real time, or upgrade ActorUdp.");
+            Remote.Internals.TestKitInternals.Feature(system).Require("Use real time, or upgrade ActorUdp.");
     }
 
     // The sockets of the node are closed, so its connections could only wait for timeouts.

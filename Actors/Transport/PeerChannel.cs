@@ -35,7 +35,7 @@ public sealed class PeerChannel
 
         // All messages to a recipient use the same lane, which keeps their order.
         Envelope.Split(heading, out var name, out _);
-        _channel = ChannelKinds.ChannelFor(kind, ChannelIds.HashOf(name), core.Protocol.OrdinaryLanes);
+        _channel = ChannelKinds.LaneFor(kind, LaneIds.HashOf(name), core.Protocol.OrdinaryLanes);
         Kind = kind;
         Recipient = recipient;
     }
@@ -132,7 +132,7 @@ public sealed class PeerChannel
 
     private bool Compresses(PeerLink link, ReadOnlySpan<byte> payload) =>
         payload.Length >= PayloadCompressor.MinimumLength
-        && _channel != ChannelKinds.UnreliableChannel
+        && _channel != ChannelKinds.UnreliableLane
         && link.Connection is { Refusal: null } connection
         && connection.Terms.Allows(Features.Compression);
 

@@ -27,7 +27,7 @@ public sealed class UdpTransport : IExtension
     private readonly TaskCompletionSource<PeerAddress> _bound = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly IActorRef _recipientWatcher;
     private readonly StreamHost _streamHost;
-    private readonly StreamSends _streams;
+    private readonly StreamSender _streams;
     private readonly Dictionary<string, StreamReceiver> _streamReceivers = [];
 
     internal UdpTransport(ExtendedActorSystem system)
@@ -54,7 +54,7 @@ public sealed class UdpTransport : IExtension
         }
         _recipientWatcher = system.SystemActorOf(RecipientWatcher.Props(_core.Recipients), "actor-udp-recipients");
         _streamHost = new StreamHost(_core.Clock, Settings, _core.Events, () => _core.IsShuttingDown);
-        _streams = new StreamSends(
+        _streams = new StreamSender(
             _streamHost, _core.Recipients, _core.Environment.Random,
             (peer, recipient, replyTo) => new PeerChannel(_core, peer, ChannelKind.Bulk, recipient, replyTo));
         RefuseStreams();

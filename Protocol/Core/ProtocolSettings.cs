@@ -26,12 +26,12 @@ public record ProtocolSettings
     public int MaximumDatagramSize { get; init; } = Datagram.MaximumSize;
 
     /// <summary>
-    /// The largest message on ordinary lanes and the bulk channel. Each channel may buffer one message of this size.
+    /// The largest message on ordinary lanes and the bulk lane. Each lane may buffer one message of this size.
     /// </summary>
     [Setting("maximum-message-size", "1 KiB", "1 GiB")]
     public int MaximumMessageSize { get; init; } = 64 << 20;
 
-    /// <summary>The largest message on the control channel.</summary>
+    /// <summary>The largest message on the control lane.</summary>
     [Setting("control-maximum-message-size", "1 KiB", "1 GiB")]
     public int ControlMaximumMessageSize { get; init; } = 256 << 10;
 
@@ -51,7 +51,7 @@ public record ProtocolSettings
     public int OrdinaryLanes { get; init; } = 4;
 
     /// <summary>
-    /// The send queue limit of the control channel. Sent messages count until they are acknowledged. The last accepted one may
+    /// The send queue limit of the control lane. Sent messages count until they are acknowledged. The last accepted one may
     /// exceed it.
     /// </summary>
     [Setting("send-queue.control", "64 KiB", "1 GiB")]
@@ -61,7 +61,7 @@ public record ProtocolSettings
     [Setting("send-queue.ordinary", "64 KiB", "1 GiB")]
     public long OrdinarySendQueue { get; init; } = 16 << 20;
 
-    /// <summary>The send queue limit of the bulk channel.</summary>
+    /// <summary>The send queue limit of the bulk lane.</summary>
     [Setting("send-queue.bulk", "64 KiB", "1 GiB")]
     public long BulkSendQueue { get; init; } = 16 << 20;
 
@@ -81,18 +81,18 @@ public record ProtocolSettings
     [Setting("send-queue.low-watermark", "0", "0.99")]
     public double LowWatermark { get; init; } = 0.25;
 
-    /// <summary>The initial flow control window of each channel. The receiver may have to buffer this much.</summary>
+    /// <summary>The initial flow control window of each lane. The receiver may have to buffer this much.</summary>
     [Setting("flow-control.initial-window", "16 KiB", "1 GiB")]
     public int InitialWindow { get; init; } = 256 << 10;
 
     /// <summary>
-    /// The maximum flow control window of a channel. The window grows when the sender reports that it is blocked.
+    /// The maximum flow control window of a lane. The window grows when the sender reports that it is blocked.
     /// </summary>
     [Setting("flow-control.maximum-window", "16 KiB", "1 GiB")]
     public int MaximumWindow { get; init; } = 16 << 20;
 
     /// <summary>
-    /// The minimum share of the sent data for the bulk channel while other channels have data to send: 0.01 to 0.5.
+    /// The minimum share of the sent data for the bulk lane while other lanes have data to send: 0.01 to 0.5.
     /// </summary>
     [Setting("bulk-share", "0.01", "0.5")]
     public double BulkShare { get; init; } = 0.1;
@@ -170,8 +170,8 @@ public record ProtocolSettings
     [Setting("shutdown-flush-timeout", "1 ms", "10 m")]
     public TimeSpan ShutdownFlushTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The number of reliable channels of a connection.</summary>
-    internal int ChannelCount => ChannelIds.FirstOrdinary + OrdinaryLanes;
+    /// <summary>The number of reliable lanes of a connection.</summary>
+    internal int LaneCount => LaneIds.FirstOrdinary + OrdinaryLanes;
 
     /// <summary>The largest datagram that a connection sends or receives.</summary>
     internal int LargestDatagram => Math.Max(DatagramSize, MaximumDatagramSize);
@@ -190,19 +190,19 @@ public record ProtocolSettings
     /// <param name="isEncrypted">Whether the connection uses TLS.</param>
     internal Compression CompressionOf(bool isEncrypted) => isEncrypted && !TlsAllowCompression ? Compression.Off : Compression;
 
-    /// <summary>Returns the size limit for messages on a channel.</summary>
-    /// <param name="channel">The channel number.</param>
+    /// <summary>Returns the size limit for messages on a lane.</summary>
+    /// <param name="lane">The lane number.</param>
     /// <returns>The limit in bytes.</returns>
-    internal int MaximumMessageSizeOf(int channel) =>
-        channel == ChannelIds.Control ? Math.Min(ControlMaximumMessageSize, MaximumMessageSize) : MaximumMessageSize;
+    internal int MaximumMessageSizeOf(int lane) =>
+        lane == LaneIds.Control ? Math.Min(ControlMaximumMessageSize, MaximumMessageSize) : MaximumMessageSize;
 
-    /// <summary>Returns the send queue limit of a reliable channel.</summary>
-    /// <param name="channel">The channel number.</param>
+    /// <summary>Returns the send queue limit of a reliable lane.</summary>
+    /// <param name="lane">The lane number.</param>
     /// <returns>The limit in bytes.</returns>
-    internal long SendQueueOf(int channel) => channel switch
+    internal long SendQueueOf(int lane) => lane switch
     {
-        ChannelIds.Control => ControlSendQueue,
-        ChannelIds.Bulk => BulkSendQueue,
+        LaneIds.Control => ControlSendQueue,
+        LaneIds.Bulk => BulkSendQueue,
         _ => OrdinarySendQueue,
     };
 
@@ -215,7 +215,7 @@ public record ProtocolSettings
         InRange(nameof(MaximumDatagramSize), MaximumDatagramSize, Datagram.HelloMinimumSize, Datagram.MaximumSize);
         InRange(nameof(MaximumMessageSize), MaximumMessageSize, 1, 1 << 30);
         InRange(nameof(ControlMaximumMessageSize), ControlMaximumMessageSize, 1, 1 << 30);
-        InRange(nameof(OrdinaryLanes), OrdinaryLanes, 1, ChannelIds.MaximumOrdinaryLanes);
+        InRange(nameof(OrdinaryLanes), OrdinaryLanes, 1, LaneIds.MaximumOrdinaryLanes);
         Require((OrdinaryLanes & (OrdinaryLanes - 1)) == 0, nameof(OrdinaryLanes), OrdinaryLanes, "a power of two");
         InRange(nameof(ControlSendQueue), ControlSendQueue, 1_024, 1L << 40);
         InRange(nameof(OrdinarySendQueue), OrdinarySendQueue, 1_024, 1L << 40);

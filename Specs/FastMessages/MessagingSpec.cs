@@ -2,7 +2,7 @@ using System.Runtime.ExceptionServices;
 using System.Text;
 using ActorUdp.FastMessages;
 using ActorUdp.FastMessages.Records;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using ActorUdp.Specs.FastMessages.Messages;
 using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.PublishSubscribe;

@@ -1,5 +1,5 @@
 using ActorUdp.FastMessages;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using ActorUdp.Specs.FastMessages.Messages;
 
 namespace ActorUdp.Specs.FastMessages;
@@ -42,8 +42,8 @@ public sealed class RollingChangeSpec
 
         // As if an earlier process at this address had accepted the bytes.
         var earlier = new Incarnation(recipient.Peer, 1, Protocol.Wire.Features.Formats);
-        recipient.Peer.Backlog.TryHold(
-            record with { Payload = [1, 2, 3], Reader = earlier, Choice = null }, recipient.Channel, out _);
+        recipient.Peer.OverflowQueue.TryHold(
+            record with { Payload = [1, 2, 3], Reader = earlier, Choice = null }, recipient.Lane, out _);
 
         Assert.Equal(order, await probe.ExpectMsgAsync<OrderPlaced>(Node.Timeout));
     }
@@ -56,7 +56,7 @@ public sealed class RollingChangeSpec
         var order = OrderPlaced.Create(1);
         var probe = b.Probe("probe");
         var recipient = (UdpActorRef)a.Resolve(b, probe.Ref.Path.ToStringWithoutAddress()[1..]);
-        OutboundRecord record;
+        OutboundWireRecord record;
         do
         {
             recipient.Tell(order);

@@ -1,5 +1,6 @@
 using System.Reflection;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Internals;
+using ActorUdp.Remote.Traces;
 
 namespace ActorUdp.Specs.FastMessages;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using ActorUdp.FastMessages;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using ActorUdp.Specs.FastMessages.Messages;
 using Akka.Event;
 

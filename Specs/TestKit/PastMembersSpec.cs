@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using ActorUdp.Messaging;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using ActorUdp.Specs.TestKit.Support;
 using Akka.Cluster;
 

@@ -91,7 +91,7 @@ internal sealed class HostilePeer : IDisposable
     {
         var envelope = new byte[Envelope.MaximumLength];
         var length = Envelope.Write(envelope, 0, Envelope.Heading(recipient, replyTo));
-        var message = new OutboundMessage { Channel = ChannelIds.FirstOrdinary, Head = envelope.AsSpan(0, length), Body = payload };
+        var message = new OutboundMessage { Lane = LaneIds.FirstOrdinary, Head = envelope.AsSpan(0, length), Body = payload };
         Assert.Equal(SendResult.Accepted, Connection.Send(message, out _));
     }
 

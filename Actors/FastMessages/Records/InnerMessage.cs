@@ -1,3 +1,4 @@
+using ActorUdp.Remote.Settings;
 using MessagePack;
 using MessagePack.Formatters;
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using ActorUdp.Remote.Serializers;
 using MessagePack;
 using MessagePack.Formatters;
 

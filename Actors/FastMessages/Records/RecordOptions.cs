@@ -1,3 +1,4 @@
+using ActorUdp.Remote.Serializers;
 using MessagePack;
 
 namespace ActorUdp.FastMessages.Records;

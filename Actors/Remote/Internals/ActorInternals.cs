@@ -6,7 +6,7 @@ using ActorUdp.Protocol;
 using Akka.Dispatch.MessageQueues;
 using Akka.Pattern;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Internals;
 
 /// <summary>
 /// How the features see the work of an application's actor. Any thread may call it. An actor that has run
@@ -43,9 +43,9 @@ internal static class ActorInternals
 
     public static IEnumerable<IActorRef> ChildrenOf(IActorRef actor) => (actor as ActorRefWithCell)?.Children ?? [];
 
-    public static IGatedQueue? GatedQueueOf(IActorRef actor) =>
+    public static IFilteredQueue? FilteredQueueOf(IActorRef actor) =>
         (actor as LocalActorRef)?.Cell.Mailbox?.MessageQueue is Messaging.IWrappedQueue outer
-            ? outer as IGatedQueue ?? outer.Inner as IGatedQueue
+            ? outer as IFilteredQueue ?? outer.Inner as IFilteredQueue
             : null;
 
     /// <summary>The local parent of an actor, its parent, and so on.</summary>
@@ -115,7 +115,7 @@ internal static class ActorInternals
         var hasOwnWork = loops || (status == Open && HasSingleTimer(instance));
         Interlocked.MemoryBarrier();
         var runs = status != Open || StatusOf(mailbox) != Open || cell.CurrentEnvelopeId != turns;
-        var isWrapper = instance is BackoffSupervisorBase || GatedQueueOf(actor) is not null;
+        var isWrapper = instance is BackoffSupervisorBase || FilteredQueueOf(actor) is not null;
         return skipsIdle && isIdle && !runs ? new(turns, IsWrapper: isWrapper)
             : new(turns, runs, queued, stashed + writes, hasOwnWork, isOwn, isWrapper, stashed > 0 && IsRecovering(instance));
     }

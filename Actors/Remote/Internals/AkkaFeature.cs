@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Internals;
 
 /// <summary>
 /// A feature of ActorUdp, with everything that it uses of Akka by reflection, name, path or manifest. The compiler doesn't notice

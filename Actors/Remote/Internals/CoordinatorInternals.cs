@@ -1,4 +1,4 @@
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Internals;
 
 /// <summary>Finds where a shard coordinator keeps its state. By name, because the application may lack the packages.</summary>
 internal static class CoordinatorInternals

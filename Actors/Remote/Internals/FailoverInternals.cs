@@ -1,4 +1,4 @@
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Internals;
 
 /// <summary>
 /// What <c>fast-failover</c> uses of Akka's internals. It changes none of Akka's settings. After a proof, it sends these messages

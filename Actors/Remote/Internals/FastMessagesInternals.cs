@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Internals;
 
 /// <summary>What the package ActorUdp.FastMessages uses of Akka's internals: messages with another message inside.</summary>
 internal static class FastMessagesInternals

@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Internals;
 
 /// <summary>
 /// What <c>WithActorUdp</c> uses of Akka.Hosting to read a section that the application hasn't assigned. That is before a node

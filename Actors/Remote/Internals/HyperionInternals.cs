@@ -1,4 +1,4 @@
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Internals;
 
 /// <summary>
 /// What the package ActorUdp.Hyperion relies on besides public API. That package doesn't reference this one, and uses no

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Internals;
 
 /// <summary>What the check of seed nodes uses of Akka's internals. It changes none of Akka's settings and fields.</summary>
 internal static class JoinInternals

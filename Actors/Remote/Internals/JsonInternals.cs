@@ -2,7 +2,7 @@ using Akka.Serialization;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Internals;
 
 /// <summary>What <see cref="AkkaJsonSerializer"/> uses of Akka's internals.</summary>
 internal static class JsonInternals

@@ -1,4 +1,4 @@
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Internals;
 
 /// <summary>What the observation of heartbeats, and <c>busy-node-patience</c>, use of Akka's internals.</summary>
 internal static class LivenessInternals

@@ -2,7 +2,7 @@ using System.Text;
 using ActorUdp.Protocol.Wire;
 using Google.Protobuf;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Internals;
 
 /// <summary>What ActorUdp knows of the payloads of Akka's TCP frames. They are a part of Akka's wire format.</summary>
 internal static class PduInternals
@@ -46,9 +46,6 @@ internal static class PduInternals
         transport?.Split(',')[0].Trim() == "Akka.Remote.Transport.DotNetty.TcpTransport";
 
     /// <summary>The address that a node claims in its first frame; null if there is none. Any bytes are allowed.</summary>
-    public static PeerAddress? OriginIn(ByteString payload) => NodeIn(payload)?.Address;
-
-    /// <summary><see cref="OriginIn"/>, with the actor system.</summary>
     public static (PeerAddress Address, string System)? NodeIn(ByteString payload)
     {
         try

@@ -1,6 +1,6 @@
 using Akka.Cluster;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Internals;
 
 /// <summary>What every node with Akka.Remote uses of Akka's internals.</summary>
 internal static class RemotingInternals
@@ -33,7 +33,7 @@ internal static class RemotingInternals
     private const string TerminatorName = "remoting-terminator", Terminator = $"/system/{TerminatorName}";
     private const string Watcher = "/system/remote-watcher";
     private const string ClusterName = "cluster";
-    private const string HasClusterField = $"<{nameof(Settings.HasCluster)}>k__BackingField";
+    private const string HasClusterField = $"<{nameof(Akka.Actor.Settings.HasCluster)}>k__BackingField";
 
     /// <summary>The part of a path between the address and the name of a temporary actor.</summary>
     public static ReadOnlySpan<byte> TemporaryInPath => "/temp/"u8;
@@ -53,10 +53,10 @@ internal static class RemotingInternals
         ? new(manager.Deploy, manager.Type, [settings.WithFallback(config), .. others])
         : manager;
 
-    /// <summary>Sets <see cref="Settings.HasCluster"/>. Akka derives it from the name of its own provider.</summary>
-    public static Settings WithCluster(Settings settings)
+    /// <summary>Sets <see cref="Akka.Actor.Settings.HasCluster"/>. Akka derives it from the name of its own provider.</summary>
+    public static Akka.Actor.Settings WithCluster(Akka.Actor.Settings settings)
     {
-        if (typeof(Settings).GetField(HasClusterField, AkkaEntry.Any) is { } field && field.FieldType == typeof(bool))
+        if (typeof(Akka.Actor.Settings).GetField(HasClusterField, AkkaEntry.Any) is { } field && field.FieldType == typeof(bool))
             field.SetValue(settings, true);
         return settings;
     }

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
-using Akka.Dispatch.SysMsg;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Internals;
 
 /// <summary>
 /// Finds the shard that a message to a region belongs to. Types are known by name, because the application may lack the

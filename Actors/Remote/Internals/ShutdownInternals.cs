@@ -1,6 +1,6 @@
 using System.Collections;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Internals;
 
 /// <summary>What <c>lossless-hand-off</c> uses of Akka's coordinated shutdown.</summary>
 internal static class ShutdownInternals

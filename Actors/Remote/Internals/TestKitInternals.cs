@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Internals;
 
 /// <summary>
 /// What the virtual time of ActorUdp.TestKit uses of Akka's internals. That package doesn't reference this one, so it compiles

@@ -5,7 +5,7 @@ using Akka.Remote.Transport;
 using DotNetty.Handlers.Tls;
 using DotNetty.Transport.Channels;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Internals;
 
 /// <summary>What TLS over Akka's TCP transport uses of the internals of Akka and DotNetty.</summary>
 internal static class TlsInternals

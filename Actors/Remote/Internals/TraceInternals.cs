@@ -3,7 +3,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Akka.Dispatch.SysMsg;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Internals;
 
 /// <summary>What an actor does with the trace of a message.</summary>
 internal enum ActorRole : byte

@@ -1,11 +1,12 @@
 using System.Globalization;
 using ActorUdp.Configuration;
 using ActorUdp.Protocol;
+using ActorUdp.Timing;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Liveness;
 
 /// <summary>
-/// Says why heartbeats are late. docs/troubleshooting.md quotes the lines. Guarded by the lock of <see cref="Liveness"/>.
+/// Says why heartbeats are late. docs/troubleshooting.md quotes the lines. Guarded by the lock of <see cref="LivenessWatch"/>.
 /// </summary>
 internal sealed class LivenessLog(LocalNode local)
 {

@@ -1,9 +1,9 @@
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Liveness;
 
-/// <summary>Another member, or a node that remote death watch monitors. Guarded by the lock of <see cref="Liveness"/>.</summary>
+/// <summary>Another member, or a node that remote death watch monitors. Guarded by the lock of <see cref="LivenessWatch"/>.</summary>
 internal sealed class ObservedNode(
     TransportCore core, RemotePeers peers, DepartedNodes departed, bool isTested, PeerAddress name, Address address)
 {

@@ -1,6 +1,6 @@
 using ActorUdp.Protocol;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Liveness;
 
 /// <summary>The failure detectors of the cluster, or those of remote death watch.</summary>
 /// <param name="Registry">Has one for each node that is monitored.</param>
@@ -23,7 +23,7 @@ internal sealed record Detectors(DefaultFailureDetectorRegistry<Address> Registr
 /// Surrounds Akka's failure detector for one node. It notes when heartbeats arrive, and may overrule a suspicion. It adds no
 /// heartbeats, so Akka's statistics stay true. It only has this base class because Akka then tells it the address. Thread-safe.
 /// </summary>
-internal sealed class PatientDetector(Liveness liveness, Detectors kind, PhiAccrualFailureDetector akkas)
+internal sealed class PatientDetector(LivenessWatch liveness, Detectors kind, PhiAccrualFailureDetector akkas)
     : PhiAccrualFailureDetector(kind.Settings, ev: null)
 {
     private const long MinimumDelay = MonotonicNanos.PerSecond / 2;

@@ -1,6 +1,6 @@
 using ActorUdp.Protocol;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Messages;
 
 /// <summary>The quarantined incarnations of nodes. A new entry replaces the oldest one when there are too many. Thread-safe.</summary>
 internal sealed class BlockedIncarnations

@@ -2,7 +2,7 @@ using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol.Wire;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Messages;
 
 /// <summary>
 /// Passes messages that can't be sent to Akka's dead letters, and logs them. Logs each reason at most once a minute for each node. If it depends on the
@@ -27,7 +27,7 @@ internal sealed class DeadLetterLog(DirectRemoting remoting)
     /// <summary>Publishes a dead letter on this thread.</summary>
     public void Publish(object message, IActorRef? sender, UdpActorRef recipient, Rejection why)
     {
-        if (recipient.Channel == ChannelIds.Control && remoting.Cluster?.Owns(recipient.Path.ToStringWithoutAddress()) == true)
+        if (recipient.Lane == LaneIds.Control && remoting.Cluster?.Owns(recipient.Path.ToStringWithoutAddress()) == true)
             return;
         if (sender is TracedSender traced)
         {

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using ActorUdp.Protocol;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Messages;
 
 /// <summary>
 /// Nodes that have shut down in order. For a while, messages to them are expected: those of a cluster that hasn't removed them yet, for example.

@@ -1,7 +1,7 @@
 using ActorUdp.Endpoints;
 using Akka.Dispatch.SysMsg;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Messages;
 
 /// <summary>
 /// The remoting as Akka sees it. It creates the parts that send messages directly over the transport, without Akka's endpoint

@@ -1,4 +1,4 @@
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Messages;
 
 /// <summary>
 /// The question with which a shard region finds out that another one has its earlier messages. It is an <c>Identify</c>, so any

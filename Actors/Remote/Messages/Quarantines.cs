@@ -1,6 +1,6 @@
 using ActorUdp.Protocol;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Messages;
 
 /// <summary>The processes that this node no longer talks to, and those that have given it a reason. Thread-safe.</summary>
 internal sealed class Quarantines(DirectRemoting remoting)

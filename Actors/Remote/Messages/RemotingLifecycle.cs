@@ -4,7 +4,7 @@ using ActorUdp.Protocol.Wire;
 using Akka.Dispatch.SysMsg;
 using static System.Threading.Tasks.TaskContinuationOptions;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Messages;
 
 /// <summary>
 /// Follows Akka's own remoting: its quarantines and its connections apply here too. Shuts the transport down when the remotely

@@ -1,6 +1,6 @@
 using Akka.Dispatch.SysMsg;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Messages;
 
 /// <summary>
 /// The reference to the actor that shuts Akka's own remoting down, and with it the path over TCP. That actor learns that the

@@ -4,7 +4,7 @@ using ActorUdp.Security;
 using Akka.Remote.Transport.DotNetty;
 using TlsCertificateSource = Akka.IO.TlsCertificateSource;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Settings;
 
 /// <summary>
 /// The certificate that the configuration of Akka's TCP transport names: by a common name, a thumbprint, a folder or a file. If

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 using ActorUdp.Configuration;
 using Akka.Configuration.Hocon;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Settings;
 
 /// <summary>
 /// Finds settings of Akka that a node ignores or can't read, by comparing them with Akka's own configurations. Plugins may have any other key, so only

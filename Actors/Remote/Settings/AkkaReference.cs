@@ -2,7 +2,7 @@ using System.Reflection;
 using ActorUdp.Configuration;
 using Akka.Configuration.Hocon;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Settings;
 
 /// <summary>The keys and defaults of Akka's modules. Immutable.</summary>
 internal sealed class AkkaReference

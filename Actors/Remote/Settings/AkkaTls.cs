@@ -8,7 +8,7 @@ using Akka.Actor.Setup;
 using Akka.Remote.Transport.DotNetty;
 using TlsCertificateSource = Akka.IO.TlsCertificateSource;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Settings;
 
 /// <summary>
 /// Applies the TLS settings of Akka's TCP transport to UDP, so that a node has one configuration for both. As in Akka, a

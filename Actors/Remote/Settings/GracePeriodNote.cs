@@ -1,6 +1,6 @@
 using ActorUdp.Configuration;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Settings;
 
 /// <summary>Tells a node in a container that the default of <c>grace-period</c> is longer than that of its platform.</summary>
 internal static class GracePeriodNote

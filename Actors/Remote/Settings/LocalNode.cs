@@ -4,7 +4,7 @@ using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 using ActorUdp.Security;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Settings;
 
 /// <summary>This node: its actor system, its log, its settings in force and its transport. Thread-safe.</summary>
 internal sealed class LocalNode

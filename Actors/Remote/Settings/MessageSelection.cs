@@ -1,7 +1,7 @@
 using System.Reflection;
 using ActorUdp.Configuration;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Settings;
 
 /// <summary>The types that <c>actor-udp.fast-messages</c> selects. Immutable.</summary>
 internal sealed class MessageSelection

@@ -1,7 +1,7 @@
 using ActorUdp.Configuration;
 using Akka.Cluster;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Settings;
 
 /// <summary>
 /// What is doubtful in the configuration of an Akka node that starts. The node logs this list, and <c>actorudp check</c> prints it.

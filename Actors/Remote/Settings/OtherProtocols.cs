@@ -1,4 +1,4 @@
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Settings;
 
 /// <summary>
 /// Notices that the application, or Akka's cluster bootstrap, names a node that differs from this one in its use of TLS. Akka

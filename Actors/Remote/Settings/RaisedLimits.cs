@@ -1,7 +1,7 @@
 using ActorUdp.Configuration;
 using ActorUdp.Endpoints;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Settings;
 
 /// <summary>
 /// The limits of Akka that the application has raised. No default of ActorUdp is stricter than such a limit. A setting in section

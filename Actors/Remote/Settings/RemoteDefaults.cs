@@ -2,7 +2,7 @@ using ActorUdp.Configuration;
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Settings;
 
 /// <summary>
 /// Settings that remoting needs and that applications rarely set. The host and port are those of Akka's own transport, so that a
@@ -55,7 +55,7 @@ internal static class RemoteDefaults
     /// Adds <see cref="Fallback"/> to a configuration. Providers call it in their constructors, because after a later change,
     /// Akka creates all serializers again.
     /// </summary>
-    public static void AddTo(Settings settings) => settings.InjectTopLevelFallback(Fallback);
+    public static void AddTo(Akka.Actor.Settings settings) => settings.InjectTopLevelFallback(Fallback);
 
     /// <summary>Whether these are settings of a transport that carries messages, and not only provides the address.</summary>
     public static bool IsTcp(Config transport) =>

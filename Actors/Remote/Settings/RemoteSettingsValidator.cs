@@ -1,6 +1,6 @@
 using ActorUdp.Configuration;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Settings;
 
 /// <summary>Finds settings of Akka.Remote and Akka.Cluster that don't work with ActorUdp.</summary>
 internal static class RemoteSettingsValidator
@@ -92,9 +92,6 @@ internal static class RemoteSettingsValidator
         }
         return [.. protocols];
     }
-
-    /// <summary>A provider as the value of <c>akka.actor.provider</c>.</summary>
-    public static string NameOf(Type provider) => $"\"{provider.FullName}, {provider.Assembly.GetName().Name}\"";
 
     public static ConfigurationProblem Wrong(string key, string value, string message) =>
         new(ProblemSeverity.Error, key, value, message, ProblemKind.Relation);

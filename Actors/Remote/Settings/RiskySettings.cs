@@ -1,7 +1,7 @@
 using ActorUdp.Configuration;
 using static ActorUdp.Configuration.ConfigurationProblem;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Settings;
 
 /// <summary>Finds the settings that the guide warns about.</summary>
 internal static class RiskySettings

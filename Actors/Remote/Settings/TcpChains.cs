@@ -7,7 +7,7 @@ using ActorUdp.Security;
 using DotNetty.Handlers.Tls;
 using DotNetty.Transport.Channels;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Settings;
 
 /// <summary>
 /// Makes Akka's TCP transport send and build the same chains of certificates as UDP. DotNetty passes .NET a single certificate,

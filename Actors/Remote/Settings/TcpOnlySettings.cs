@@ -1,7 +1,7 @@
 using ActorUdp.Configuration;
 using Akka.Configuration.Hocon;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Settings;
 
 /// <summary>
 /// Finds the settings of <c>akka.remote</c> that the application has changed, and that messages over UDP don't obey. It is a

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using ActorUdp.Configuration;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Settings;
 
 /// <summary>
 /// The settings of Akka's transports as DotNetty reads them: the legacy section overrides the section of each of its transports.

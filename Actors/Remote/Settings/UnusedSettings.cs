@@ -1,6 +1,6 @@
 using ActorUdp.Configuration;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Settings;
 
 /// <summary>Finds the settings of section <c>actor-udp</c> that have no effect on an Akka node.</summary>
 internal static class UnusedSettings

@@ -1,7 +1,7 @@
 using Akka.Cluster;
 using Akka.Dispatch.SysMsg;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Sharding;
 
 /// <inheritdoc/>
 internal sealed class ShardRouting(LocalNode local, DeadLetterLog deadLetters) : IShards
@@ -12,7 +12,7 @@ internal sealed class ShardRouting(LocalNode local, DeadLetterLog deadLetters) :
 
     public ForwardedMessages QueuesFor(RemotePeer peer) => new ShardQueues(local, deadLetters, peer);
 
-    public Flow FlowOf(object message, IActorRef? sender, ActorPath recipient, string region)
+    public Sequence SequenceOf(object message, IActorRef? sender, ActorPath recipient, string region)
     {
         // System messages also overtake those in a local mailbox. A fence only concerns the messages in the other direction.
         if (message is ISystemMessage || Fence.NumberOf(message) is not null)

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
 /// A connection on which the <see cref="PortCheck"/> has agreed with a node that has a mode. Akka's next association uses it, which

@@ -5,7 +5,7 @@ using System.Security.Authentication;
 using ActorUdp.Security;
 using ActorUdp.Sockets;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Tcp;
 
 /// <inheritdoc/>
 internal sealed class PortChecker(LocalNode local) : IPortChecker

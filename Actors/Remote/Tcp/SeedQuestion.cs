@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
 /// Asks a node at its TCP port, without TLS, whether it has a seed node's address. The question is Akka's first frame, which a

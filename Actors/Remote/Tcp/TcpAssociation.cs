@@ -6,7 +6,7 @@ using ActorUdp.Security;
 using Akka.Remote.Transport;
 using Google.Protobuf;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Tcp;
 
 /// <summary>One connection of the <see cref="TcpTransport"/>. One task reads, and one writes. Thread-safe.</summary>
 /// <param name="owner">The transport.</param>

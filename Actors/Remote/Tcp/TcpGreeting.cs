@@ -2,7 +2,7 @@ using ActorUdp.Endpoints;
 using ActorUdp.Security;
 using Google.Protobuf;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Tcp;
 
 /// <summary>What a dialer has sent to Akka's TCP port, up to its first frame. Without any property: nothing of use.</summary>
 /// <param name="First">The payload of that frame, if Akka may get the connection.</param>
@@ -46,7 +46,7 @@ internal readonly record struct TcpGreeting(
             }
             if (handshake is not null || tls.Node.AcceptsPlain)
                 return first.Span.SequenceEqual(PduInternals.Disassociate) ? default : result = new(first, handshake);
-            var origin = PduInternals.OriginIn(first);
+            var origin = PduInternals.NodeIn(first)?.Address;
             var name = origin is { } claimed ? $" It calls itself {claimed.HostAndPort}." : "";
             var text = $"the node has dialed over TCP without TLS, which this node requires.{name} Configure TLS there.";
             result = new(Refusal: new(SecureExchangeProblem.NoCertificate, text, ""), IsNode: origin is not null, Claimed: origin);

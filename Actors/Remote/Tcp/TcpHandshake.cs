@@ -5,7 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using ActorUdp.Security;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
 /// A TLS handshake at Akka's TCP port, with the rules of UDP. Two nodes with a mode then tell each other whether they accept the
@@ -32,7 +32,7 @@ internal sealed class TcpHandshake(TlsContext tls, TlsCarrier carrier, PeerAddre
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var turns = new HandshakeGate.Handshake(tls.Gate, isDial);
+        var turns = new HandshakeScheduler.Handshake(tls.Scheduler, isDial);
         carrier.BeginHandshake(turns);
         try
         {
@@ -58,7 +58,7 @@ internal sealed class TcpHandshake(TlsContext tls, TlsCarrier carrier, PeerAddre
         }
         carrier.EndHandshake();
 
-        // Ends the turn of the gate.
+        // Ends the turn of the scheduler.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
     }
 

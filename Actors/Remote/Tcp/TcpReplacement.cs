@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
 /// Puts the <see cref="TcpTransport"/> in DotNetty's place at a node with a secret or a mode. The configuration of the actor

@@ -6,7 +6,7 @@ using ActorUdp.Security;
 using ActorUdp.Sockets;
 using Akka.Remote.Transport;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
 /// Replaces DotNetty at a node with a secret or a mode. It takes connections with and without TLS at one port, so TLS doesn't
@@ -162,7 +162,7 @@ internal sealed class TcpTransport : Transport, IDisposable
             }
             var remote = Address.WithHost(TcpSettings.HostOf(address)).WithPort(from.Port);
             var association =
-                new TcpAssociation(this, remote, network, handshake, first) { Peer = PduInternals.OriginIn(first) ?? source };
+                new TcpAssociation(this, remote, network, handshake, first) { Peer = PduInternals.NodeIn(first)?.Address ?? source };
             akka.Notify(new InboundAssociation(association));
             await RunAsync(association).ConfigureAwait(false);
             _inbound.Remove(host);

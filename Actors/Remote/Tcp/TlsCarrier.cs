@@ -1,10 +1,10 @@
 using System.IO.Pipelines;
 using ActorUdp.Security;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
-/// The stream below TLS on a TCP connection. During a handshake, it limits the bytes, lets the <see cref="HandshakeGate"/> decide
+/// The stream below TLS on a TCP connection. During a handshake, it limits the bytes, lets the <see cref="HandshakeScheduler"/> decide
 /// when they are processed, and never reads beyond a record: the next one may belong to the previous handshake.
 /// </summary>
 /// <param name="inner">The connection.</param>

@@ -1,6 +1,6 @@
 using Akka.Remote.Transport;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.TestAdapters;
 
 /// <summary>
 /// One direction of a <see cref="TestLink"/>. It drops or delays messages, and keeps their order. System messages wait for the

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Remote.Transport;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.TestAdapters;
 
 /// <summary>Akka's adapters <c>trttl</c> and <c>gremlin</c>, whose commands also reach the <see cref="TestLinks"/>.</summary>
 internal static class ObservedAdapters

@@ -4,7 +4,7 @@ using Akka.Dispatch.SysMsg;
 using Akka.Remote.Transport;
 using Direction = Akka.Remote.Transport.ThrottleTransportAdapter.Direction;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.TestAdapters;
 
 /// <summary>What a test does to the messages between this node and another one. Thread-safe.</summary>
 /// <remarks>The nodes have had contact if they were connected before the first command.</remarks>

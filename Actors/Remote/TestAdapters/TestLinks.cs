@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Remote.Transport;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.TestAdapters;
 
 /// <summary>
 /// Obeys the commands for Akka's test adapters. Like those, it acts on messages, above the connection: dropped datagrams would

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor.Dsl;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Traces;
 
 /// <summary>Tells Akka's actors and messages from those of the application.</summary>
 internal static class ActorRoles

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Akka.Dispatch.MessageQueues;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Traces;
 
 /// <summary>
 /// Makes the mailboxes and timers of an actor system keep traces. It exists only with <c>traces = on</c>. Thread-safe.

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Traces;
 
 /// <summary>
 /// Adds a span to the trace of a message that becomes a dead letter. It runs on the thread that publishes the event.

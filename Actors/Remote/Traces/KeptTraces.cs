@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Traces;
 
 /// <summary>
 /// The traces of what one actor does later: of messages in its stashes, and of handlers that wait until their events are stored.

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Traces;
 
 /// <summary>Finds the trace that the messages of the calling thread continue.</summary>
 internal static class ThreadTrace

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Akka.Dispatch.MessageQueues;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Traces;
 
 /// <summary>
 /// One of Akka's message queues, which also keeps the trace of each message. Akka has checked that the inner queue has the
@@ -55,7 +55,7 @@ internal class TracedQueue(IMessageQueue inner, ActorRole role, ActorTraces trac
 
     public void CleanUp(IActorRef owner, IMessageQueue deadletters)
     {
-        (inner as IGatedQueue)?.CleanUp(owner, deadletters);
+        (inner as IFilteredQueue)?.CleanUp(owner, deadletters);
         while (TryTake(out var envelope))
             TracedSender.Drop(owner, envelope, deadletters);
     }
@@ -130,7 +130,7 @@ internal sealed class TracedDeque(IMessageQueue inner, ActorRole role, ActorTrac
         _kept.AfterTurn(Turn, hasUnstashed: _unstashed > 0);
         if (!base.TryTake(out envelope))
         {
-            // A gate may have kept such a message. The mailbox must not run again and again for it.
+            // A filter may have kept such a message. The mailbox must not run again and again for it.
             _unstashed = 0;
             return false;
         }

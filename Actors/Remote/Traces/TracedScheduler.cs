@@ -1,4 +1,4 @@
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Traces;
 
 /// <summary>
 /// Lets timers continue the trace in which they were started. Each repetition counts like a message. Thread-safe.

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 
-namespace ActorUdp.Remote;
+namespace ActorUdp.Remote.Traces;
 
 /// <summary>
 /// An actor processes a message with a trace. With an asynchronous handler, the turn lasts until its task ends. Used by the

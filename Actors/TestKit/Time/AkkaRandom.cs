@@ -1,4 +1,4 @@
-using ActorUdp.Remote;
+using ActorUdp.Remote.Internals;
 
 namespace ActorUdp.TestKit.Time;
 

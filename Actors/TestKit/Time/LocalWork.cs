@@ -1,6 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Internals;
 
 namespace ActorUdp.TestKit.Time;
 

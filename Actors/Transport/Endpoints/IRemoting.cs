@@ -80,7 +80,7 @@ internal interface IRemoting
     void OnMessage(InboundLink link, in InboundMessage message);
 
     /// <summary>Creates the remoting's part of a new link.</summary>
-    IRemoteNode NewNode(PeerLink link);
+    IAkkaLink NewNode(PeerLink link);
 
     /// <summary>Creates the second path of a new link.</summary>
     SecondPath NewSecondPath(PeerLink link);
@@ -97,7 +97,7 @@ internal interface IRemoting
 }
 
 /// <summary>A node of Akka's remoting, whose messages wait outside the send queues of its link. The sender actor calls it.</summary>
-internal interface IRemoteNode
+internal interface IAkkaLink
 {
     /// <summary>Whether messages wait, or their dead letters.</summary>
     bool IsExpected { get; }
@@ -118,7 +118,7 @@ internal interface IRemoteNode
     void OnEvent(in ConnectionEvent happened);
 
     /// <summary>Sends messages again that no process has received, and takes them out of the list. See <see cref="OutboundConnection.TakesBack"/>.</summary>
-    void SendAgain(List<(int Channel, byte[] Message)> unread);
+    void SendAgain(List<(int Lane, byte[] Message)> unread);
 
     /// <summary>The link is removed.</summary>
     /// <param name="refusal">Why the peer isn't dialed, now or with another link; null if it may be.</param>

@@ -23,7 +23,7 @@ internal sealed class MessageDecoder(
     private const int MaximumDecompressed = 1 << 20;
 
     private readonly InboundNumbers<InboundHeading>?[] _numbers =
-        new InboundNumbers<InboundHeading>?[ChannelIds.FirstOrdinary + link.Connection.Peer.OrdinaryLanes];
+        new InboundNumbers<InboundHeading>?[LaneIds.FirstOrdinary + link.Connection.Peer.OrdinaryLanes];
     private InboundHeading?[] _recentHeadings = [];
     private long _delivered;
     private int _deliveredToActors;
@@ -63,7 +63,7 @@ internal sealed class MessageDecoder(
     public void Deliver(in InboundMessage message)
     {
         var bytes = message.Payload.Span;
-        if (Envelope.TryReadNumber(bytes, out var known) && message.Channel >= 0 && _numbers[message.Channel]?.Find(known) is { } frequent)
+        if (Envelope.TryReadNumber(bytes, out var known) && message.Lane >= 0 && _numbers[message.Lane]?.Find(known) is { } frequent)
         {
             // Nearly all messages.
             Deliver(frequent, message.Kind, bytes[1..], length: 0, traceParent: null, envelope: bytes[0]);
@@ -112,12 +112,12 @@ internal sealed class MessageDecoder(
     {
         if (number == 0)
             return FindRecent(full, ReplyKind(message.Kind));
-        if (message.Channel < 0)
+        if (message.Lane < 0)
         {
             // Unreliable messages arrive in any order.
             return null;
         }
-        var numbers = _numbers[message.Channel] ??= new InboundNumbers<InboundHeading>();
+        var numbers = _numbers[message.Lane] ??= new InboundNumbers<InboundHeading>();
         if (!full.IsEmpty)
             numbers.Assign(number, FindRecent(full, ReplyKind(message.Kind)));
         return numbers.Find(number);

@@ -5,26 +5,26 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Messaging;
 
 /// <summary>
-/// Writes one message for the connection that a channel has now: first what precedes the payload, then the payload, which may be
+/// Writes one message for the connection that a lane has now: first what precedes the payload, then the payload, which may be
 /// compressed. If that connection ends in the meantime, <see cref="Send"/> says so, and the caller writes the message again.
 /// </summary>
 internal ref struct MessageWriter
 {
     private readonly PeerLink _link;
-    private readonly int _channel;
+    private readonly int _lane;
     private readonly Span<byte> _head;
 
     /// <param name="link">The peer.</param>
-    /// <param name="channel">The channel.</param>
+    /// <param name="lane">The lane.</param>
     /// <param name="head">Memory for what precedes the payload.</param>
-    public MessageWriter(PeerLink link, int channel, Span<byte> head)
+    public MessageWriter(PeerLink link, int lane, Span<byte> head)
     {
         var numbered = link.Numbered;
-        (_link, _channel) = (link, channel);
+        (_link, _lane) = (link, lane);
         _head = head;
         Head = new SpanWriter(head);
         Connection = numbered.Connection;
-        Numbers = channel == ChannelKinds.UnreliableChannel ? null : numbered.NumbersOf(channel);
+        Numbers = lane == ChannelKinds.UnreliableLane ? null : numbered.NumbersOf(lane);
     }
 
     /// <summary>What precedes the payload.</summary>
@@ -32,8 +32,8 @@ internal ref struct MessageWriter
 
     public OutboundConnection Connection { get; }
 
-    /// <summary>The numbers that the message may use. Null: the channel is unreliable, or the connection isn't established.</summary>
-    public ChannelNumbers? Numbers { get; }
+    /// <summary>The numbers that the message may use. Null: the lane is unreliable, or the connection isn't established.</summary>
+    public LaneNumbers? Numbers { get; }
 
     /// <summary>The connection that the message needs; 0: any.</summary>
     public readonly ulong Epoch => Numbers?.Epoch ?? 0;
@@ -49,7 +49,7 @@ internal ref struct MessageWriter
     public bool TryCompress(byte mark, int length, int maximumHead)
     {
         // The limit applies to the original message. If this one is above or close to it, the connection decides.
-        if (!Allows(Features.Compression) || length > Connection.MaximumMessage(_channel) - maximumHead)
+        if (!Allows(Features.Compression) || length > Connection.MaximumMessage(_lane) - maximumHead)
             return false;
         Head.Reserve(CompressedFormat.WriteHeader(Head.Rest, mark, length));
         return true;
@@ -61,7 +61,7 @@ internal ref struct MessageWriter
     /// <returns><see cref="SendResult.StaleEpoch"/> if the connection has ended.</returns>
     public readonly SendResult Send(ReadOnlySpan<byte> payload, ReadOnlyMemory<byte> owned) => _link.Send(new OutboundMessage
     {
-        Channel = _channel,
+        Lane = _lane,
         Head = _head[..Head.Position],
         Body = owned.IsEmpty ? payload : default,
         OwnedBody = owned,

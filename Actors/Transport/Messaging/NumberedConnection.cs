@@ -3,52 +3,52 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Messaging;
 
 /// <summary>
-/// An outbound connection and the numbers assigned on its channels. A message that uses numbers is valid only for the epoch in
+/// An outbound connection and the numbers assigned on its lanes. A message that uses numbers is valid only for the epoch in
 /// which they were assigned, and is never sent on another connection. Thread-safe.
 /// </summary>
 /// <param name="connection">The connection.</param>
-/// <param name="channels">The number of reliable channels.</param>
-internal sealed class NumberedConnection(OutboundConnection connection, int channels)
+/// <param name="lanes">The number of reliable lanes.</param>
+internal sealed class NumberedConnection(OutboundConnection connection, int lanes)
 {
-    private readonly ChannelNumbers?[] _byChannel = new ChannelNumbers?[channels];
+    private readonly LaneNumbers?[] _byLane = new LaneNumbers?[lanes];
 
     public OutboundConnection Connection => connection;
 
-    /// <summary>The numbers of a channel; null if the connection isn't established.</summary>
-    public ChannelNumbers? NumbersOf(int channel)
+    /// <summary>The numbers of a lane; null if the connection isn't established.</summary>
+    public LaneNumbers? NumbersOf(int lane)
     {
         var epoch = connection.Epoch;
         if (epoch == 0)
             return null;
-        var known = Volatile.Read(ref _byChannel[channel]);
-        return known?.Epoch == epoch ? known : Renew(channel);
+        var known = Volatile.Read(ref _byLane[lane]);
+        return known?.Epoch == epoch ? known : Renew(lane);
     }
 
-    /// <summary>The numbers of a channel on the last connection that used any.</summary>
-    public ChannelNumbers? LastOf(int channel) => Volatile.Read(ref _byChannel[channel]);
+    /// <summary>The numbers of a lane on the last connection that used any.</summary>
+    public LaneNumbers? LastOf(int lane) => Volatile.Read(ref _byLane[lane]);
 
-    private ChannelNumbers? Renew(int channel)
+    private LaneNumbers? Renew(int lane)
     {
-        lock (_byChannel)
+        lock (_byLane)
         {
             // Read the epoch under the lock. Epochs never repeat, so a slow thread can't replace the numbers of a later epoch.
             var epoch = connection.Epoch;
-            var known = _byChannel[channel];
+            var known = _byLane[lane];
             if (epoch != 0 && known?.Epoch != epoch)
-                Volatile.Write(ref _byChannel[channel], known = new ChannelNumbers(epoch, channel));
+                Volatile.Write(ref _byLane[lane], known = new LaneNumbers(epoch, lane));
             return epoch == 0 ? null : known;
         }
     }
 }
 
-/// <summary>The numbers of one channel of one connection.</summary>
+/// <summary>The numbers of one lane of one connection.</summary>
 /// <param name="epoch">The connection's epoch.</param>
-/// <param name="channel">The channel.</param>
-internal sealed class ChannelNumbers(ulong epoch, int channel)
+/// <param name="lane">The lane.</param>
+internal sealed class LaneNumbers(ulong epoch, int lane)
 {
     public ulong Epoch => epoch;
 
-    public NumberTable Headings { get; } = new(channel);
+    public NumberTable Headings { get; } = new(lane);
 
-    public NumberTable Senders { get; } = new(channel);
+    public NumberTable Senders { get; } = new(lane);
 }

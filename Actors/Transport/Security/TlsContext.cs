@@ -45,7 +45,7 @@ internal sealed class TlsContext : IDisposable
         _ = Authorities;
 
         // The application may wait while it checks a peer. Other nodes in this process don't wait for it.
-        Gate = Rules.CallsApplication ? new(TimeProvider.System, Environment.ProcessorCount) : HandshakeGate.Shared;
+        Scheduler = Rules.CallsApplication ? new(TimeProvider.System, Environment.ProcessorCount) : HandshakeScheduler.Shared;
         _refresh = time.CreateTimer(_ => Refresh(), null, settings.TlsRefreshInterval, settings.TlsRefreshInterval);
     }
 
@@ -97,7 +97,7 @@ internal sealed class TlsContext : IDisposable
 
     internal PeerRules Rules { get; }
 
-    internal HandshakeGate Gate { get; }
+    internal HandshakeScheduler Scheduler { get; }
 
     private NodeCertificate Current => Keys?.Certificate ?? _certificate.Value.Current;
 

@@ -11,7 +11,7 @@ namespace ActorUdp.Security;
 
 /// <summary>
 /// A TLS handshake with certificates, and one message each way within it: a length of 2 bytes and the content. It computes when
-/// the <see cref="HandshakeGate"/> lets it. The owner's calls return at once.
+/// the <see cref="HandshakeScheduler"/> lets it. The owner's calls return at once.
 /// </summary>
 internal sealed class TlsExchange : ISecureExchange
 {
@@ -21,7 +21,7 @@ internal sealed class TlsExchange : ISecureExchange
     private const int RefusalFlag = 0x8000;
 
     private readonly TaskCompletionSource<byte[]> _toSend = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly HandshakeGate.Handshake _gate;
+    private readonly HandshakeScheduler.Handshake _scheduler;
     private readonly TlsPipe _bytes;
     private readonly TlsContext _context;
     private readonly PeerAddress? _dialed;
@@ -51,10 +51,10 @@ internal sealed class TlsExchange : ISecureExchange
         _wake = wake;
         _trial = dialed is null ? null : context.TrialFor(dialed);
         _credentials = new(context.Keys?.Issuer) { Trial = _trial?.Issuer };
-        _gate = new HandshakeGate.Handshake(context.Gate, isDial: dialed is not null);
+        _scheduler = new HandshakeScheduler.Handshake(context.Scheduler, isDial: dialed is not null);
 
         // The application may wait while it checks a peer. Other dials don't wait for it.
-        var scheduler = dialed is not null && context.Rules.CallsApplication ? PipeScheduler.ThreadPool : _gate;
+        var scheduler = dialed is not null && context.Rules.CallsApplication ? PipeScheduler.ThreadPool : _scheduler;
         _bytes = new TlsPipe(Wake, scheduler);
         var turn = new TaskCompletionSource();
         Completion = RunAsync(turn.Task);
@@ -141,7 +141,7 @@ internal sealed class TlsExchange : ISecureExchange
             if (_dialed is not null)
                 _context.Shared?.OnAccepted(_dialed, PeerThumbprint);
             else
-                _gate.OnProven();
+                _scheduler.OnProven();
             _message = message;
             Wake();
             if (_dialed is null)

@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using ActorUdp.Configuration;
 using ActorUdp.Hosting;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Settings;
 using ActorUdp.Security;
 using Akka.Hosting.Configuration;
 using Microsoft.Extensions.Configuration;

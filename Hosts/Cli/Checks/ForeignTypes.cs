@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
 using ActorUdp.Configuration;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Settings;
 using Akka.Configuration.Hocon;
 
 namespace ActorUdp.Cli.Checks;

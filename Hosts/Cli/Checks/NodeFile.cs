@@ -1,7 +1,9 @@
 using ActorUdp.Configuration;
 using ActorUdp.Remote;
+using ActorUdp.Remote.Settings;
+using ActorUdp.Remote.Sharding;
 using Akka.Actor.Setup;
-using static ActorUdp.Remote.RemoteSettingsValidator;
+using static ActorUdp.Remote.Settings.RemoteSettingsValidator;
 
 namespace ActorUdp.Cli.Checks;
 
@@ -50,6 +52,9 @@ internal static class NodeFile
             [var type, _, ..] => !type.EndsWith("RemoteActorRefProvider", StringComparison.Ordinal),
             _ => true,
         };
+
+    /// <summary>A provider as the value of <c>akka.actor.provider</c>.</summary>
+    public static string NameOf(Type provider) => $"\"{provider.FullName}, {provider.Assembly.GetName().Name}\"";
 
     private static bool IsOfAkka(string provider) =>
         provider is "cluster" or "remote" || provider.StartsWith("Akka.Cluster.", StringComparison.Ordinal) || provider.StartsWith("Akka.Remote.", StringComparison.Ordinal);

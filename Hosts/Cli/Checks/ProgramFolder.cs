@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Runtime.Loader;
 using ActorUdp.Configuration;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Settings;
 
 namespace ActorUdp.Cli.Checks;
 

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using ActorUdp.Configuration;
 using ActorUdp.Remote;
+using ActorUdp.Remote.Settings;
 using Akka.Cluster;
 using Akka.Configuration.Hocon;
 
@@ -50,14 +51,14 @@ internal sealed class TrialNode
         foreach (var section in transports)
         {
             if (!section.StartsWith("akka.remote.dot-netty.", StringComparison.Ordinal) && !file.HasPath($"{section}.transport-class"))
-                text += $"{section}.transport-class = {RemoteSettingsValidator.NameOf(typeof(UdpAddressTransport))}\n";
+                text += $"{section}.transport-class = {NodeFile.NameOf(typeof(UdpAddressTransport))}\n";
             if (file.GetStringList($"{section}.applied-adapters", []).Any(name => name is not ("trttl" or "gremlin")))
                 text += $"{section}.applied-adapters = []\n";
         }
         if (_hasRemoting)
         {
             var type = NodeFile.HasCluster(file) ? typeof(UdpClusterActorRefProvider) : typeof(UdpRemoteActorRefProvider);
-            text += $"{Provider} = {RemoteSettingsValidator.NameOf(type)}\n";
+            text += $"{Provider} = {NodeFile.NameOf(type)}\n";
             string[] keys = [$"{_transport}.ssl.certificate", "actor-udp.tls.certificate", "actor-udp.tls.secret-file"];
             if (file.GetString("actor-udp.tls.mode", "auto") is not "auto" and var mode && !keys.Any(resolved.HasPath))
             {

@@ -42,7 +42,7 @@ public class CodecBenchmarks
     private static int Write(byte[] target)
     {
         var writer = new DatagramWriter(target, 7, 9);
-        writer.TryStream(ChannelIds.FirstOrdinary, 1 << 20, writer.Remaining, out _);
+        writer.TryStream(LaneIds.FirstOrdinary, 1 << 20, writer.Remaining, out _);
         return writer.Finish();
     }
 }

@@ -48,12 +48,12 @@ public class ConnectionBenchmarks
     [Benchmark(OperationsPerInvoke = Messages)]
     public int SendAndReceive()
     {
-        int channel = Size > 4_096 ? ChannelIds.Bulk : ChannelIds.FirstOrdinary;
+        int channel = Size > 4_096 ? LaneIds.Bulk : LaneIds.FirstOrdinary;
         int sent = 0, received = 0;
         while (received < Messages)
         {
             while (sent < Messages && sent - received < InFlight
-                && _outbound.Send(new OutboundMessage { Channel = channel, Body = _message }, out _) == SendResult.Accepted)
+                && _outbound.Send(new OutboundMessage { Lane = channel, Body = _message }, out _) == SendResult.Accepted)
             {
                 sent++;
             }

@@ -9,6 +9,6 @@ internal enum Admission
     /// <summary>Control messages, which may exceed the congestion window and the pace.</summary>
     Control,
 
-    /// <summary>Messages on any channel within its flow control limit.</summary>
+    /// <summary>Messages on any lane within its flow control limit.</summary>
     Anything,
 }

@@ -26,7 +26,7 @@ internal enum ConnectionEventKind : byte
     /// <summary>Accepted messages may not have been delivered: <c>Count</c>, <c>Bytes</c>, <c>Undelivered</c>.</summary>
     Undelivered,
 
-    /// <summary>A send queue crossed a watermark: <c>Channel</c>, <c>IsHighWatermark</c>.</summary>
+    /// <summary>A send queue crossed a watermark: <c>Lane</c>, <c>IsHighWatermark</c>.</summary>
     Watermark,
 
     /// <summary>The peer closed the connection: <c>Close</c>, <c>PeerUid</c>.</summary>
@@ -80,8 +80,8 @@ internal readonly record struct ConnectionEvent
     /// <summary>Why the messages are undelivered.</summary>
     public UndeliveredReason Undelivered { get; init; }
 
-    /// <summary>The channel.</summary>
-    public int Channel { get; init; }
+    /// <summary>The lane.</summary>
+    public int Lane { get; init; }
 
     /// <summary>True if the queue reached the high watermark, false if it fell to the low one.</summary>
     public bool IsHighWatermark { get; init; }

@@ -23,7 +23,7 @@ internal sealed class InboundConnection
     private readonly ResetToken _resetToken;
     private readonly long _idleTimeout;
     private readonly ReceivedPackets _received = new();
-    private readonly ReceiveChannels _channels;
+    private readonly ReceiveLanes _lanes;
     private readonly AckSchedule _acks;
     private readonly PathValidation _path;
     private readonly StructRing<InboundEvent> _events = new();
@@ -78,7 +78,7 @@ internal sealed class InboundConnection
         _features = identity.Features;
         _resetToken = resetToken;
         _idleTimeout = MonotonicNanos.ToNanos(settings.IdleTimeout);
-        _channels = new ReceiveChannels(settings, peer.OrdinaryLanes);
+        _lanes = new ReceiveLanes(settings, peer.OrdinaryLanes);
         _acks = new AckSchedule(settings.AckEveryPackets, MonotonicNanos.ToNanos(settings.MaximumAckDelay));
         _path = new PathValidation(path, newToken ?? (() => 0));
         _lastReceivedAt = _now = now.Value;
@@ -113,20 +113,20 @@ internal sealed class InboundConnection
         PacketsDuplicate = Volatile.Read(ref _packetsDuplicate),
         PacketsRejected = Volatile.Read(ref _packetsRejected),
         PacketsSent = (long)Volatile.Read(ref _nextNumber) - 1,
-        MessagesDelivered = _channels.Delivered,
-        UnreliableDelivered = _channels.Unreliable.Delivered,
-        UnreliableDropped = _channels.Unreliable.Dropped,
-        BytesBuffered = _channels.Buffered,
+        MessagesDelivered = _lanes.Delivered,
+        UnreliableDelivered = _lanes.Unreliable.Delivered,
+        UnreliableDropped = _lanes.Unreliable.Dropped,
+        BytesBuffered = _lanes.Buffered,
     };
 
     /// <summary>
-    /// Returns whether the messages of a channel must wait, because the application is slower than the peer. Null: they never
+    /// Returns whether the messages of a lane must wait, because the application is slower than the peer. Null: they never
     /// do. Flow control then stops the peer.
     /// </summary>
     public Func<int, bool>? IsPaused
     {
-        get => _channels.IsPaused;
-        set => _channels.IsPaused = value;
+        get => _lanes.IsPaused;
+        set => _lanes.IsPaused = value;
     }
 
     /// <summary>
@@ -135,8 +135,8 @@ internal sealed class InboundConnection
     /// </summary>
     public Func<ReadOnlySpan<byte>, int>? HeadLength
     {
-        get => _channels.HeadLength;
-        set => _channels.HeadLength = value;
+        get => _lanes.HeadLength;
+        set => _lanes.HeadLength = value;
     }
 
     /// <summary>Whether any byte of a message has arrived. Any thread.</summary>
@@ -148,14 +148,14 @@ internal sealed class InboundConnection
     /// <summary>When the last new datagram was accepted, or the connection. Any thread.</summary>
     public MonotonicNanos HeardAt => new(Volatile.Read(ref _lastReceivedAt));
 
-    /// <summary>Bytes of memory used by messages of the reliable channels.</summary>
-    internal long BytesHeld => _channels.Held;
+    /// <summary>Bytes of memory used by messages of the reliable lanes.</summary>
+    internal long BytesHeld => _lanes.Held;
 
-    /// <summary>The number of gaps in the received data of all channels.</summary>
-    internal int HolesRemembered => _channels.Holes;
+    /// <summary>The number of gaps in the received data of all lanes.</summary>
+    internal int HolesRemembered => _lanes.Holes;
 
     /// <summary>Bytes of memory used by unreliable messages.</summary>
-    internal long UnreliableBuffered => _channels.Unreliable.Buffered;
+    internal long UnreliableBuffered => _lanes.Unreliable.Buffered;
 
     /// <summary>When <see cref="OnTimeout"/> must be called, or null.</summary>
     public MonotonicNanos? NextTimeout =>
@@ -174,7 +174,7 @@ internal sealed class InboundConnection
         Compression = Compression,
         Features = _features,
         MaximumMessageSize = (uint)_settings.MaximumMessageSize,
-        InitialWindow = (uint)_channels.InitialWindow,
+        InitialWindow = (uint)_lanes.InitialWindow,
         ConnectionId = LocalConnectionId,
         Uid = _uid,
         ResetToken = _resetToken,
@@ -269,12 +269,12 @@ internal sealed class InboundConnection
         return writer.Finish();
     }
 
-    /// <summary>Returns the next message, by priority of the channels.</summary>
+    /// <summary>Returns the next message, by priority of the lanes.</summary>
     /// <param name="message">The message. Its payload is valid until the next call.</param>
     /// <returns>False if there is none.</returns>
     public bool PollMessage(out InboundMessage message)
     {
-        if (_channels.TryPoll(out message, out var violation))
+        if (_lanes.TryPoll(out message, out var violation))
             return true;
         if (violation != Verdict.Ok)
             CloseOnViolation(violation);
@@ -282,15 +282,15 @@ internal sealed class InboundConnection
     }
 
     /// <summary>
-    /// The messages that follow the last one on its channel and are next to it in memory. <see cref="Take"/> those that were read,
+    /// The messages that follow the last one on its lane and are next to it in memory. <see cref="Take"/> those that were read,
     /// or poll them. Valid until the next poll.
     /// </summary>
-    public MessageRun Following => _channels.Following;
+    public MessageRun Following => _lanes.Following;
 
     /// <summary>Takes messages that were read from <see cref="Following"/>.</summary>
     /// <param name="messages">Their number.</param>
     /// <param name="length">Their size, as in <see cref="MessageRun.Position"/>.</param>
-    public void Take(int messages, int length) => _channels.Take(messages, length);
+    public void Take(int messages, int length) => _lanes.Take(messages, length);
 
     /// <summary>Returns the next event.</summary>
     /// <param name="e">The event.</param>
@@ -346,11 +346,11 @@ internal sealed class InboundConnection
         {
             if (frame.Type is not (FrameType.Stream or FrameType.Blocked))
                 continue;
-            if (frame.Channel >= _channels.Count)
+            if (frame.Lane >= _lanes.Count)
                 return Verdict.BadChannel;
             if (frame.Type == FrameType.Blocked)
                 continue;
-            var verdict = _channels[frame.Channel].Check((long)frame.Offset, frame.Data.Length, ranges++);
+            var verdict = _lanes[frame.Lane].Check((long)frame.Offset, frame.Data.Length, ranges++);
             if (verdict == Verdict.FlowControlViolation)
                 CloseOnViolation(verdict);
             if (verdict != Verdict.Ok)
@@ -387,16 +387,16 @@ internal sealed class InboundConnection
         {
             case FrameType.Stream:
                 HasReceivedMessages = true;
-                _channels[frame.Channel].Write((long)frame.Offset, frame.Data);
-                _channels.OnArrival();
+                _lanes[frame.Lane].Write((long)frame.Offset, frame.Data);
+                _lanes.OnArrival();
                 break;
             case FrameType.Datagram:
                 HasReceivedMessages = true;
-                _channels.Unreliable.Add(frame.Data);
+                _lanes.Unreliable.Add(frame.Data);
                 break;
             case FrameType.Blocked:
-                var channel = _channels[frame.Channel];
-                channel.Window.OnSenderBlocked((long)frame.Offset, channel.Consumed, channel.Unread);
+                var lane = _lanes[frame.Lane];
+                lane.Window.OnSenderBlocked((long)frame.Offset, lane.Consumed, lane.Unread);
                 SendAllWindows();
                 break;
             case FrameType.Ping:
@@ -433,9 +433,9 @@ internal sealed class InboundConnection
     {
         if (_closeReason is not null)
             return false;
-        for (var i = 0; i < _channels.Count; i++)
+        for (var i = 0; i < _lanes.Count; i++)
         {
-            if (_channels[i].Window.IsUrgent(_channels[i].Consumed))
+            if (_lanes[i].Window.IsUrgent(_lanes[i].Consumed))
                 return true;
         }
         return false;
@@ -453,11 +453,11 @@ internal sealed class InboundConnection
 
     private void WriteWindows(ref DatagramWriter writer)
     {
-        for (var i = 0; i < _channels.Count; i++)
+        for (var i = 0; i < _lanes.Count; i++)
         {
-            var channel = _channels[i];
-            if (_sendsAllWindows || channel.Window.ShouldAnnounce(channel.Consumed))
-                writer.TryWindow((byte)i, (ulong)channel.Window.Announce(channel.Consumed));
+            var lane = _lanes[i];
+            if (_sendsAllWindows || lane.Window.ShouldAnnounce(lane.Consumed))
+                writer.TryWindow((byte)i, (ulong)lane.Window.Announce(lane.Consumed));
         }
         _sendsAllWindows = false;
     }

@@ -29,6 +29,6 @@ internal readonly record struct InboundStats
     /// <summary>Unreliable messages dropped because the receive queue was full.</summary>
     public long UnreliableDropped { get; init; }
 
-    /// <summary>Bytes received on reliable channels and not delivered yet.</summary>
+    /// <summary>Bytes received on reliable lanes and not delivered yet.</summary>
     public long BytesBuffered { get; init; }
 }

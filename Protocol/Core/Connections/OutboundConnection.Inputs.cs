@@ -212,7 +212,7 @@ internal sealed partial class OutboundConnection
         if (isAsked && !session.AwaitsIncarnation)
         {
             // It is still the same one.
-            _channels.Release(LocalConnectionId);
+            _lanes.Release(LocalConnectionId);
             _terms = _terms with { Epoch = LocalConnectionId };
         }
         // Another incarnation has connected, and this one ends: held messages are for the other one.
@@ -227,9 +227,9 @@ internal sealed partial class OutboundConnection
 
     private void ContinueClosing(long now)
     {
-        if (_channels.IsCloseAcknowledged)
+        if (_lanes.IsCloseAcknowledged)
             Fire(OutboundInput.CloseAcknowledged, now);
-        else if (_channels.IsDrained)
+        else if (_lanes.IsDrained)
             Fire(OutboundInput.Drained, now);
     }
 
@@ -260,7 +260,7 @@ internal sealed partial class OutboundConnection
     // Without a connection, messages are given up some time after the first of them began to wait.
     private void UpdateWaiting(long now)
     {
-        if (_session is not null || _channels.IsDrained)
+        if (_session is not null || _lanes.IsDrained)
             _waitingSince = Deadline.Never;
         else if (_waitingSince == Deadline.Never)
             _waitingSince = now;

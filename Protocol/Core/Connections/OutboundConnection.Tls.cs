@@ -176,7 +176,7 @@ internal sealed partial class OutboundConnection
         if (!isDial)
             return;
         ReportLostConnection(UndeliveredReason.ConnectionForgotten);
-        _gate.Suspend();
+        _breaker.Suspend();
         BackOff(now, _dialer.NextBackOff());
     }
 

@@ -20,7 +20,7 @@ internal sealed partial class OutboundConnection
 
     // Whether the peer's process had ended before these messages were sent, or the same one has lost its connection.
     private bool _isUnread;
-    private readonly List<(int Channel, byte[] Message)> _unread = [];
+    private readonly List<(int Lane, byte[] Message)> _unread = [];
 
     // Equal Rejects in a row raise one event.
     private ConnectionEvent _lastReject;
@@ -79,7 +79,7 @@ internal sealed partial class OutboundConnection
                 break;
             case OutboundAction.Redial:
                 EndSession();
-                _unreported = _channels.DropSent(_isUnread && TakesBack is not null ? _unread : null);
+                _unreported = _lanes.DropSent(_isUnread && TakesBack is not null ? _unread : null);
                 _refusals.Reset();
                 _dialer.End();
                 Dial(now);
@@ -145,8 +145,8 @@ internal sealed partial class OutboundConnection
         if (isRestart && _unread.Count > 0)
             GiveBackUnread();
         ReportLostConnection(isRestart ? UndeliveredReason.PeerRestarted : UndeliveredReason.ConnectionForgotten);
-        Report(_channels.LimitMessageSize(_peerMaximumMessage), UndeliveredReason.TooLarge);
-        _session = new SendSession(_settings, _channels, terms, LocalConnectionId, now);
+        Report(_lanes.LimitMessageSize(_peerMaximumMessage), UndeliveredReason.TooLarge);
+        _session = new SendSession(_settings, _lanes, terms, LocalConnectionId, now);
         if (_knownDatagramSize != 0)
             _session.OnPathChanged(_knownDatagramSize, now);
         _terms = new(LocalConnectionId, terms.Uid, terms.Features);
@@ -174,7 +174,7 @@ internal sealed partial class OutboundConnection
             _events.Enqueue(rejected);
         (_lastReject, _isRejectNew) = (rejected, true);
         ReportLostConnection(UndeliveredReason.ConnectionForgotten);
-        _gate.Suspend();
+        _breaker.Suspend();
         var isTemporary = !isAuthentic
             || reason is RejectReason.TooManyConnections or RejectReason.ShuttingDown
                 or RejectReason.TlsMismatch or RejectReason.WrongAddress;
@@ -201,7 +201,7 @@ internal sealed partial class OutboundConnection
         EndSession();
         _events.Enqueue(new ConnectionEvent { Kind = ConnectionEventKind.ClosedByPeer, Close = reason, PeerUid = RemoteUid });
         ReportDropped(UndeliveredReason.ClosedByPeer);
-        _gate.Suspend();
+        _breaker.Suspend();
         BackOff(now, _dialer.NextBackOff());
     }
 
@@ -220,11 +220,11 @@ internal sealed partial class OutboundConnection
 
     private void Flush(long now)
     {
-        _gate.Close();
-        _channels.Seal();
+        _breaker.Close();
+        _lanes.Seal();
         if (_flushDeadline == Deadline.Never)
             _flushDeadline = now + MonotonicNanos.ToNanos(_settings.ShutdownFlushTimeout);
-        if (_channels.IsDrained)
+        if (_lanes.IsDrained)
             Fire(OutboundInput.Drained, now);
     }
 
@@ -233,7 +233,7 @@ internal sealed partial class OutboundConnection
         EndAll();
         (_terms, _lastReject, _isRefusalReported) = (ConnectionTerms.None, default, false);
         _dialer.ResetBackOff();
-        _gate.Resume();
+        _breaker.Resume();
 
         // Nothing is polled any more, and the next message must wake the owner.
         Interlocked.Exchange(ref _admission, (int)Admission.Anything);
@@ -241,14 +241,14 @@ internal sealed partial class OutboundConnection
 
     private void Finish()
     {
-        _gate.Close();
-        _channels.Seal();
+        _breaker.Close();
+        _lanes.Seal();
         EndAll();
 
         // Low watermarks must be reported before the last event.
         _watch.Collect(_events);
         _events.Enqueue(new ConnectionEvent { Kind = ConnectionEventKind.Closed });
-        _channels.Trim();
+        _lanes.Trim();
     }
 
     private void EndAll()
@@ -270,14 +270,14 @@ internal sealed partial class OutboundConnection
         _session = null;
         Renewal?.Dispose();
         Renewal = null;
-        _channels.Unreliable.Drop();
+        _lanes.Unreliable.Drop();
     }
 
     private void ReportUnreachable(UnreachableReason reason, bool refuses = true)
     {
         // That nobody listens at the address any more is news about a peer that was silent, or has closed the connection.
         var isRefused = reason == UnreachableReason.Refused;
-        if (_gate.Suspend(refuses) || (isRefused && !_isRefusalReported))
+        if (_breaker.Suspend(refuses) || (isRefused && !_isRefusalReported))
             _events.Enqueue(new ConnectionEvent { Kind = ConnectionEventKind.Unreachable, Unreachable = reason });
         _isRefusalReported |= isRefused;
     }
@@ -285,7 +285,7 @@ internal sealed partial class OutboundConnection
     private void ReportReachable()
     {
         _isRefusalReported = false;
-        if (_gate.Resume())
+        if (_breaker.Resume())
             _events.Enqueue(new ConnectionEvent { Kind = ConnectionEventKind.Reachable, PeerUid = RemoteUid });
     }
 
@@ -303,7 +303,7 @@ internal sealed partial class OutboundConnection
         _unreported = (messages + _unread.Count, bytes + _unread.Sum(unread => unread.Message.Length));
     }
 
-    private void ReportDropped(UndeliveredReason reason) => Report(_channels.DropAll(), reason);
+    private void ReportDropped(UndeliveredReason reason) => Report(_lanes.DropAll(), reason);
 
     private void Report((long Messages, long Bytes) dropped, UndeliveredReason reason)
     {

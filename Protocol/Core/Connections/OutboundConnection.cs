@@ -13,10 +13,10 @@ internal sealed partial class OutboundConnection
     private readonly LocalIdentity _identity;
     private readonly Func<ulong> _newConnectionId;
     private readonly Dialer _dialer;
-    private readonly SendChannels _channels;
+    private readonly SendLanes _lanes;
     private readonly ByteLog[] _logs;
     private readonly RefusalProbe _refusals;
-    private readonly SendGate _gate = new();
+    private readonly SendBreaker _breaker = new();
     private readonly OutboundCounters _counters = new();
     private readonly StructRing<ConnectionEvent> _events = new();
     private readonly QueueWatch _watch;
@@ -53,10 +53,10 @@ internal sealed partial class OutboundConnection
         _newConnectionId = newConnectionId;
         _tls = tls;
         _dialer = new Dialer(settings, identity, jitterSeed, newConnectionId, usesTls: tls is not null);
-        _channels = new SendChannels(settings);
-        _logs = _channels.Logs;
+        _lanes = new SendLanes(settings);
+        _logs = _lanes.Logs;
         _refusals = new RefusalProbe(_dialer);
-        _watch = new QueueWatch(settings, _channels);
+        _watch = new QueueWatch(settings, _lanes);
         _calledAt = now.Value;
         LocalConnectionId = newConnectionId();
     }
@@ -97,7 +97,7 @@ internal sealed partial class OutboundConnection
     /// Takes messages out of a list that no process has received: the peer's last one had ended before they were sent. Called when another process has
     /// answered, before messages for that one are accepted. What remains in the list is reported as undelivered. The owner sets it.
     /// </summary>
-    public Action<List<(int Channel, byte[] Message)>>? TakesBack { get; set; }
+    public Action<List<(int Lane, byte[] Message)>>? TakesBack { get; set; }
 
     /// <summary>Who must answer. The owner sets it.</summary>
     public Addressee Addressee
@@ -128,10 +128,10 @@ internal sealed partial class OutboundConnection
     public bool NeedsSocket => _state is not (OutboundState.Idle or OutboundState.BackingOff or OutboundState.Closed);
 
     /// <summary>Why new messages are refused; null if they are accepted. Any thread.</summary>
-    public SendResult? Refusal => _gate.Refusal;
+    public SendResult? Refusal => _breaker.Refusal;
 
     /// <summary>Statistics. Any thread.</summary>
-    public OutboundStats Stats => OutboundStatsReader.Read(_state, _session, _channels, _counters);
+    public OutboundStats Stats => OutboundStatsReader.Read(_state, _session, _lanes, _counters);
 
     /// <summary>
     /// Whether Hellos are being sent: to dial, or to verify a silent peer. Its host name should be resolved again meanwhile.
@@ -142,7 +142,7 @@ internal sealed partial class OutboundConnection
     public bool IsPathValidated => _session is not null && !_dialer.IsPathUnproven;
 
     /// <summary>Whether every accepted message has been acknowledged or reported.</summary>
-    public bool IsDrained => _channels.IsDrained && _unreported.Messages == 0;
+    public bool IsDrained => _lanes.IsDrained && _unreported.Messages == 0;
 
     /// <summary>The number of tracked packets.</summary>
     internal long PacketsRemembered => _session?.Loss.PacketsRemembered ?? 0;
@@ -167,11 +167,11 @@ internal sealed partial class OutboundConnection
     /// Whether the message was accepted, and if not, why. A message with an epoch is sent on that connection or reported as
     /// undelivered, never sent on another one.
     /// </returns>
-    /// <exception cref="ArgumentException">There is no such channel, or the message has two bodies.</exception>
+    /// <exception cref="ArgumentException">There is no such lane, or the message has two bodies.</exception>
     public SendResult Send(in OutboundMessage message, out bool wake)
     {
         wake = false;
-        var channel = message.Channel;
+        var lane = message.Lane;
         var body = message.Body;
         var borrowed = message.OwnedBody;
         if (!borrowed.IsEmpty)
@@ -184,50 +184,50 @@ internal sealed partial class OutboundConnection
                 borrowed = default;
             }
         }
-        var isUnreliable = channel == ChannelKinds.UnreliableChannel;
+        var isUnreliable = lane == ChannelKinds.UnreliableLane;
         if (!isUnreliable)
-            ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((uint)channel, (uint)_logs.Length, nameof(message));
-        if (_gate.Refusal is { } refusal)
+            ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((uint)lane, (uint)_logs.Length, nameof(message));
+        if (_breaker.Refusal is { } refusal)
             return refusal;
         if (isUnreliable && _state != OutboundState.Established)
             return SendResult.NotConnected;
         if (isUnreliable && (long)message.Head.Length + body.Length + borrowed.Length > MaximumUnreliableMessage())
             return SendResult.TooLarge;
-        var result = LogOf(channel).Append(message.Head, body, borrowed, message.Epoch, out var crossedHighWatermark);
+        var result = LogOf(lane).Append(message.Head, body, borrowed, message.Epoch, out var crossedHighWatermark);
         if (result != SendResult.Accepted)
         {
-            wake = result == SendResult.BackPressured && !isUnreliable && _watch.OnFull(channel);
+            wake = result == SendResult.BackPressured && !isUnreliable && _watch.OnFull(lane);
             return result;
         }
         // Pairs with the barrier in PollTransmit.
         Interlocked.MemoryBarrier();
-        wake = ShouldWake(channel) | crossedHighWatermark;
+        wake = ShouldWake(lane) | crossedHighWatermark;
         return result;
     }
 
     /// <summary>
-    /// The largest message in bytes that a reliable channel accepts. The peer may have a lower limit than this node. Any thread.
+    /// The largest message in bytes that a reliable lane accepts. The peer may have a lower limit than this node. Any thread.
     /// </summary>
-    /// <param name="channel">The channel.</param>
-    public int MaximumMessage(int channel) => Math.Min(_settings.MaximumMessageSizeOf(channel), _peerMaximumMessage);
+    /// <param name="lane">The lane.</param>
+    public int MaximumMessage(int lane) => Math.Min(_settings.MaximumMessageSizeOf(lane), _peerMaximumMessage);
 
     /// <summary>
-    /// Bytes of a reliable channel that are queued or unacknowledged. Any thread; approximate while others send.
+    /// Bytes of a reliable lane that are queued or unacknowledged. Any thread; approximate while others send.
     /// </summary>
-    /// <param name="channel">The channel.</param>
-    public long QueuedBytes(int channel) => _logs[channel].QueuedBytes;
+    /// <param name="lane">The lane.</param>
+    public long QueuedBytes(int lane) => _logs[lane].QueuedBytes;
 
     /// <summary>
-    /// Whether a channel's queue is above its high watermark. Any thread; approximate while others send.
+    /// Whether a lane's queue is above its high watermark. Any thread; approximate while others send.
     /// </summary>
-    /// <param name="channel">The channel.</param>
-    public bool IsHigh(int channel) => LogOf(channel).IsHigh;
+    /// <param name="lane">The lane.</param>
+    public bool IsHigh(int lane) => LogOf(lane).IsHigh;
 
     /// <summary>
-    /// Whether a reliable channel's queue refuses messages because it is full. Any thread; approximate while others send.
+    /// Whether a reliable lane's queue refuses messages because it is full. Any thread; approximate while others send.
     /// </summary>
-    /// <param name="channel">The channel.</param>
-    public bool IsFull(int channel) => _logs[channel].IsFull;
+    /// <param name="lane">The lane.</param>
+    public bool IsFull(int lane) => _logs[lane].IsFull;
 
     /// <summary>Bytes of memory that the send queues keep for reuse.</summary>
     internal long SpareBytes => _logs.Sum(log => log.SpareBytes);
@@ -286,15 +286,15 @@ internal sealed partial class OutboundConnection
             if (uid != 0 && uid != session.Terms.Uid)
             {
                 _terms = _terms with { Epoch = 0 };
-                _channels.Hold();
+                _lanes.Hold();
                 session.AskIncarnation();
             }
             _dialer.Verify(now.Value);
             return;
         }
-        if (!Fire(OutboundInput.BackOffElapsed, now.Value) && _gate.IsSuspended)
+        if (!Fire(OutboundInput.BackOffElapsed, now.Value) && _breaker.IsSuspended)
             _dialer.Extend(now.Value);
-        _gate.Reopen();
+        _breaker.Reopen();
     }
 
     /// <summary>
@@ -308,7 +308,7 @@ internal sealed partial class OutboundConnection
     /// The peer has connected to this node, so it will probably answer. Accepts messages from now on. The owner must call
     /// <see cref="Verify"/> soon. Thread-safe.
     /// </summary>
-    public void OnPeerDialed() => _gate.Reopen();
+    public void OnPeerDialed() => _breaker.Reopen();
 
     /// <summary>
     /// Whether the peer will probably answer, because <see cref="Verify"/> was called recently. Messages then wait for the next
@@ -383,7 +383,7 @@ internal sealed partial class OutboundConnection
         {
             _watch.Collect(_events);
             // Publish what to wake for, then try again: a producer either sees this, or its message is already visible here.
-            _channels.PublishBlocked();
+            _lanes.PublishBlocked();
             Volatile.Write(ref _admission, (int)(_session?.Admission ?? Admission.Anything));
             Interlocked.MemoryBarrier();
             length = Transmit(target, parts, now.Value);
@@ -444,7 +444,7 @@ internal sealed partial class OutboundConnection
         Fire(_closeReason is null ? OutboundInput.Rest : OutboundInput.Aborted, now.Value);
     }
 
-    private ByteLog LogOf(int channel) => channel == ChannelKinds.UnreliableChannel ? _channels.Unreliable.Log : _logs[channel];
+    private ByteLog LogOf(int lane) => lane == ChannelKinds.UnreliableLane ? _lanes.Unreliable.Log : _logs[lane];
 
     private int MaximumUnreliableMessage()
     {
@@ -454,12 +454,12 @@ internal sealed partial class OutboundConnection
     }
 
     // Of several producers, only the first wakes the owner.
-    private bool ShouldWake(int channel)
+    private bool ShouldWake(int lane)
     {
         var admission = (Admission)Volatile.Read(ref _admission);
-        if (admission == Admission.Nothing || (admission == Admission.Control && channel != ChannelIds.Control))
+        if (admission == Admission.Nothing || (admission == Admission.Control && lane != LaneIds.Control))
             return false;
-        if (channel != ChannelKinds.UnreliableChannel && _channels[channel].WasBlocked)
+        if (lane != ChannelKinds.UnreliableLane && _lanes[lane].WasBlocked)
             return false;
         return Interlocked.Exchange(ref _admission, (int)Admission.Nothing) != (int)Admission.Nothing;
     }

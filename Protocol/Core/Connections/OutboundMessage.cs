@@ -6,10 +6,10 @@ namespace ActorUdp.Protocol;
 internal readonly ref struct OutboundMessage
 {
     /// <summary>
-    /// A reliable channel (see <see cref="Wire.ChannelIds"/>), or <see cref="ChannelKinds.UnreliableChannel"/> for a message that
+    /// A reliable lane (see <see cref="Wire.LaneIds"/>), or <see cref="ChannelKinds.UnreliableLane"/> for a message that
     /// may be lost and must fit one datagram.
     /// </summary>
-    public required int Channel { get; init; }
+    public required int Lane { get; init; }
 
     /// <summary>The first part. It is copied.</summary>
     public ReadOnlySpan<byte> Head { get; init; }

@@ -5,17 +5,17 @@ namespace ActorUdp.Protocol;
 /// <summary>Collects the statistics of a connection. Any thread: each value is one aligned 64-bit word.</summary>
 internal static class OutboundStatsReader
 {
-    public static OutboundStats Read(OutboundState state, SendSession? session, SendChannels channels, OutboundCounters counters)
+    public static OutboundStats Read(OutboundState state, SendSession? session, SendLanes lanes, OutboundCounters counters)
     {
         long ordinary = 0, accepted = 0, acknowledged = 0, retransmitted = 0;
-        for (var i = 0; i < channels.Count; i++)
+        for (var i = 0; i < lanes.Count; i++)
         {
-            var log = channels[i].Log;
-            if (i >= ChannelIds.FirstOrdinary)
+            var log = lanes[i].Log;
+            if (i >= LaneIds.FirstOrdinary)
                 ordinary += log.QueuedBytes;
             accepted += log.AcceptedMessages;
             acknowledged += log.AcknowledgedMessages;
-            retransmitted += channels[i].BytesRetransmitted;
+            retransmitted += lanes[i].BytesRetransmitted;
         }
         var loss = session?.Loss;
         return new OutboundStats
@@ -26,9 +26,9 @@ internal static class OutboundStatsReader
             PathDatagramSize = session?.Mtu.Size ?? 0,
             CongestionWindow = session?.CongestionWindow ?? 0,
             BytesInFlight = loss?.BytesInFlight ?? 0,
-            ControlQueuedBytes = channels[ChannelIds.Control].Log.QueuedBytes,
+            ControlQueuedBytes = lanes[LaneIds.Control].Log.QueuedBytes,
             OrdinaryQueuedBytes = ordinary,
-            BulkQueuedBytes = channels[ChannelIds.Bulk].Log.QueuedBytes,
+            BulkQueuedBytes = lanes[LaneIds.Bulk].Log.QueuedBytes,
             PacketsSent = Volatile.Read(ref counters.PacketsSent),
             BytesSent = Volatile.Read(ref counters.BytesSent),
             PacketsLost = Volatile.Read(ref counters.PacketsLost) + (loss?.PacketsLost ?? 0),
@@ -39,7 +39,7 @@ internal static class OutboundStatsReader
             MessagesAccepted = accepted,
             MessagesAcknowledged = acknowledged,
             MessagesUndelivered = Volatile.Read(ref counters.Undelivered),
-            UnreliableSent = channels.Unreliable.Sent,
+            UnreliableSent = lanes.Unreliable.Sent,
         };
     }
 

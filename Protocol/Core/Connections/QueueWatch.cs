@@ -6,20 +6,20 @@ namespace ActorUdp.Protocol;
 /// </summary>
 internal sealed class QueueWatch
 {
-    private readonly SendChannels _channels;
+    private readonly SendLanes _lanes;
     private readonly long[] _high;
     private readonly long[] _low;
     private readonly bool[] _isHigh;
     private readonly bool[] _wasFull;
 
-    public QueueWatch(ProtocolSettings settings, SendChannels channels)
+    public QueueWatch(ProtocolSettings settings, SendLanes lanes)
     {
-        _channels = channels;
-        _high = new long[channels.Count];
-        _low = new long[channels.Count];
-        _isHigh = new bool[channels.Count];
-        _wasFull = new bool[channels.Count];
-        for (var i = 0; i < channels.Count; i++)
+        _lanes = lanes;
+        _high = new long[lanes.Count];
+        _low = new long[lanes.Count];
+        _isHigh = new bool[lanes.Count];
+        _wasFull = new bool[lanes.Count];
+        for (var i = 0; i < lanes.Count; i++)
         {
             _high[i] = (long)(settings.SendQueueOf(i) * settings.HighWatermark);
             _low[i] = (long)(settings.SendQueueOf(i) * settings.LowWatermark);
@@ -28,13 +28,13 @@ internal sealed class QueueWatch
 
     /// <summary>A message was refused because a queue is full. Any thread.</summary>
     /// <returns>Whether the owner must be woken to raise the events.</returns>
-    public bool OnFull(int channel) => !Interlocked.Exchange(ref _wasFull[channel], true);
+    public bool OnFull(int lane) => !Interlocked.Exchange(ref _wasFull[lane], true);
 
     public void Collect(StructRing<ConnectionEvent> events)
     {
         for (var i = 0; i < _high.Length; i++)
         {
-            var queued = _channels[i].Log.QueuedBytes;
+            var queued = _lanes[i].Log.QueuedBytes;
             if (!_isHigh[i] && (queued >= _high[i] || Volatile.Read(ref _wasFull[i])))
                 Raise(events, i, isHigh: true);
             if (!_isHigh[i] || queued > _low[i])
@@ -45,9 +45,9 @@ internal sealed class QueueWatch
         }
     }
 
-    private void Raise(StructRing<ConnectionEvent> events, int channel, bool isHigh)
+    private void Raise(StructRing<ConnectionEvent> events, int lane, bool isHigh)
     {
-        _isHigh[channel] = isHigh;
-        events.Enqueue(new ConnectionEvent { Kind = ConnectionEventKind.Watermark, Channel = channel, IsHighWatermark = isHigh });
+        _isHigh[lane] = isHigh;
+        events.Enqueue(new ConnectionEvent { Kind = ConnectionEventKind.Watermark, Lane = lane, IsHighWatermark = isHigh });
     }
 }

@@ -67,12 +67,12 @@ internal sealed class SendSession
     /// <summary>After a loss, small datagrams are acknowledged in pairs for so long, so that further losses show early.</summary>
     private const long CautionAfterLoss = 10 * MonotonicNanos.PerSecond;
 
-    private readonly SendChannels _channels;
+    private readonly SendLanes _lanes;
     private readonly RttEstimator _rtt;
     private readonly ICongestionController _congestion;
     private readonly LossDetector _loss;
     private readonly Pacer _pacer;
-    private readonly BlockedChannels _blocked;
+    private readonly BlockedLanes _blocked;
     private readonly PathMtuDiscovery _mtu;
     private readonly SlowHost _host = new();
     private readonly ThrottleWatch _throttle = new();
@@ -93,22 +93,22 @@ internal sealed class SendSession
     private long _closeAt = Deadline.Never;
     private long _releaseAt;
 
-    public SendSession(ProtocolSettings settings, SendChannels channels, SessionTerms terms, ulong epoch, long now)
+    public SendSession(ProtocolSettings settings, SendLanes lanes, SessionTerms terms, ulong epoch, long now)
     {
         Terms = terms;
-        _channels = channels;
+        _lanes = lanes;
         _mtu = new PathMtuDiscovery(terms.BaseDatagramSize, terms.LargestDatagram);
-        _datagramSize = channels.DatagramSize = _mtu.Size;
+        _datagramSize = lanes.DatagramSize = _mtu.Size;
         _rtt = new RttEstimator(MonotonicNanos.ToNanos(settings.InitialRtt));
         if (terms.RttSample > 0)
             _rtt.OnSample(terms.RttSample, 0);
         _congestion = ICongestionController.Create(settings, _datagramSize, terms.IsSameMachine);
-        _loss = new LossDetector(_rtt, _congestion, settings.MaximumPacketsInFlight, terms.MaximumAckDelay, channels, _mtu);
+        _loss = new LossDetector(_rtt, _congestion, settings.MaximumPacketsInFlight, terms.MaximumAckDelay, lanes, _mtu);
         _pacer = new Pacer(_datagramSize);
-        _blocked = new BlockedChannels(channels, _loss);
+        _blocked = new BlockedLanes(lanes, _loss);
         _heartbeat = new Heartbeat(settings.HeartbeatInterval);
         _lastSent = now;
-        channels.BeginConnection(terms.InitialWindow, epoch);
+        lanes.BeginConnection(terms.InitialWindow, epoch);
         ChooseDatagramSize(now);
     }
 
@@ -160,7 +160,7 @@ internal sealed class SendSession
         {
             if (frame.Type == FrameType.Ack && (verdict = _loss.Check(frame.Ack)) != Verdict.Ok)
                 return verdict;
-            if (frame.Type == FrameType.Window && frame.Channel >= _channels.Count)
+            if (frame.Type == FrameType.Window && frame.Lane >= _lanes.Count)
                 return Verdict.BadChannel;
         }
         return Verdict.Ok;
@@ -175,8 +175,8 @@ internal sealed class SendSession
             if ((long)frame.Ack.Largest >= _askedSince)
                 _askedSince = Deadline.Never;
             if (Terms.IsSameMachine)
-                _host.OnAck(_loss.Delivered, _loss.PacketsLost, _channels.HasSendable ? _datagramSize : 0, now);
-            _throttle.OnAck(_loss, _rtt, _channels.HasSendable, now);
+                _host.OnAck(_loss.Delivered, _loss.PacketsLost, _lanes.HasSendable ? _datagramSize : 0, now);
+            _throttle.OnAck(_loss, _rtt, _lanes.HasSendable, now);
             ChooseDatagramSize(now);
             ChooseAckThreshold();
             if (_packetsLost != _loss.PacketsLost)
@@ -186,7 +186,7 @@ internal sealed class SendSession
         {
             _pathToken = frame.Token;
         }
-        else if (frame.Type == FrameType.Window && _channels[frame.Channel].RaiseSendLimit((long)frame.Offset))
+        else if (frame.Type == FrameType.Window && _lanes[frame.Lane].RaiseSendLimit((long)frame.Offset))
         {
             _blocked.OnWindow();
         }
@@ -225,7 +225,7 @@ internal sealed class SendSession
             _isPingRequested = true;
             // The peer owes an answer even if the PING can't be sent, because the peer's socket is full.
             ExpectResponse(now);
-            _channels.Trim();
+            _lanes.Trim();
             _loss.Trim(now);
         }
         _blocked.OnTimeout(now);
@@ -281,11 +281,11 @@ internal sealed class SendSession
         if (now >= _releaseAt)
         {
             _releaseAt = now + ReleaseInterval;
-            _channels.ReleaseUnused();
+            _lanes.ReleaseUnused();
             _loss.Trim(now);
         }
         Terms.Protection.Renew(now);
-        _channels.FindNewData();
+        _lanes.FindNewData();
         var mode = ChooseMode(now);
         if (mode == Mode.Nothing)
             return WritePathProbe(target, now);
@@ -300,7 +300,7 @@ internal sealed class SendSession
         if (_pathToken is { } token && writer.TryPathResponse(token))
             _pathToken = null;
         _loss.OnPatience(0);
-        var isTail = mode is Mode.Data or Mode.Control && FillFromChannels(ref writer, ref packet, mode);
+        var isTail = mode is Mode.Data or Mode.Control && FillFromLanes(ref writer, ref packet, mode);
         if (now >= _closeAt && writer.TryClose(_closeReason.GetValueOrDefault()))
         {
             packet.IsClose = true;
@@ -317,10 +317,10 @@ internal sealed class SendSession
     }
 
     /// <returns>Whether the datagram is the last one for now, and asks for an acknowledgement without delay.</returns>
-    private bool FillFromChannels(ref DatagramWriter writer, ref SentPacket packet, Mode mode)
+    private bool FillFromLanes(ref DatagramWriter writer, ref SentPacket packet, Mode mode)
     {
         var isProbe = IsSuspended || _loss.ProbesWanted > 0;
-        if (_channels.Fill(ref writer, ref packet, mode == Mode.Control))
+        if (_lanes.Fill(ref writer, ref packet, mode == Mode.Control))
             _heartbeat.OnMessage();
         // The last datagram of a flight must be acknowledged soon, because no other follows.
         if (!isProbe && writer.Remaining <= FullTolerance)
@@ -403,7 +403,7 @@ internal sealed class SendSession
             size = Math.Max(minimum, size / 2);
         if (size == _datagramSize)
             return;
-        _datagramSize = _pacer.DatagramSize = _channels.DatagramSize = size;
+        _datagramSize = _pacer.DatagramSize = _lanes.DatagramSize = size;
         _congestion.OnDatagramSize(size);
     }
 
@@ -425,12 +425,12 @@ internal sealed class SendSession
         Admission = Admission.Anything;
         if (IsSuspended)
             return isProbe || _isPingRequested || _pathToken is not null ? Mode.Data : Mode.Nothing;
-        if (_channels.HasSendable)
+        if (_lanes.HasSendable)
         {
             if (isProbe)
                 return Mode.Data;
             // An acknowledgement or a timer comes first. If control data is already waiting, more of it changes nothing.
-            Admission = !_loss.HasRoom || _channels.HasControl ? Admission.Nothing : Admission.Control;
+            Admission = !_loss.HasRoom || _lanes.HasControl ? Admission.Nothing : Admission.Control;
             if (!_loss.HasRoom)
                 return Ping();
             if (HasWindow(_congestion.Window))
@@ -440,7 +440,7 @@ internal sealed class SendSession
                 _pacedUntil = _pacer.NextTime;
             }
             _loss.OnWindowLimited();
-            if (_channels.HasControl && HasWindow(_congestion.Window + ControlReserveDatagrams * _datagramSize))
+            if (_lanes.HasControl && HasWindow(_congestion.Window + ControlReserveDatagrams * _datagramSize))
             {
                 _pacedUntil = Deadline.Never;
                 return Mode.Control;
@@ -472,17 +472,17 @@ internal sealed class SendSession
     private void ExpectResponse(long now)
     {
         if (UnansweredSince == Deadline.Never)
-            (UnansweredSince, _wasCaughtUp) = (now, _channels.IsCaughtUp);
+            (UnansweredSince, _wasCaughtUp) = (now, _lanes.IsCaughtUp);
     }
 
     private enum Mode : byte
     {
         Nothing,
 
-        /// <summary>Data of all channels.</summary>
+        /// <summary>Data of all lanes.</summary>
         Data,
 
-        /// <summary>Data of the control channel only.</summary>
+        /// <summary>Data of the control lane only.</summary>
         Control,
 
         /// <summary>No data: PING, BLOCKED, PATH_RESPONSE or CLOSE.</summary>

@@ -105,7 +105,7 @@ internal sealed class PeerRouting(PeerRoute route, ISecondPath second)
     /// <summary>Messages name an actor system at the peer's address that no earlier message on this link has named.</summary>
     /// <param name="connection">The connection.</param>
     /// <param name="isFirst">
-    /// Whether they are the first ones. A channel may have waited for the peer for a long time before.
+    /// Whether they are the first ones. A lane may have waited for the peer for a long time before.
     /// </param>
     /// <param name="since">When the first of them was sent.</param>
     /// <param name="now">The current time.</param>

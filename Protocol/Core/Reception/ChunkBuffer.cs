@@ -112,7 +112,7 @@ internal sealed class ChunkBuffer
 /// </summary>
 internal static class ChunkPool
 {
-    /// <summary>The maximum number of spare chunks. They fill the default maximum window of one channel.</summary>
+    /// <summary>The maximum number of spare chunks. They fill the default maximum window of one lane.</summary>
     private const int Maximum = (16 << 20) / ChunkBuffer.ChunkSize;
 
     private static readonly Lock _gate = new();

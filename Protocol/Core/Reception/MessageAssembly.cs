@@ -5,7 +5,7 @@ namespace ActorUdp.Protocol;
 
 /// <summary>
 /// Assembles a message that spans several chunks. The buffer grows with the received data, not with the announced length. It is
-/// reused until the channel is idle.
+/// reused until the lane is idle.
 /// </summary>
 internal sealed class MessageAssembly
 {

@@ -2,8 +2,8 @@ using System.Runtime.CompilerServices;
 
 namespace ActorUdp.Protocol;
 
-/// <summary>A range of channel data in a packet. Offsets are those of the wire format.</summary>
-internal readonly record struct SentRange(int Channel, long Offset, int Length)
+/// <summary>A range of lane data in a packet. Offsets are those of the wire format.</summary>
+internal readonly record struct SentRange(int Lane, long Offset, int Length)
 {
     public long End => Offset + Length;
 }
@@ -45,6 +45,6 @@ internal struct SentPacket
 
     public SentRanges Ranges;
 
-    public void Add(int channel, long offset, int length) =>
-        Ranges[RangeCount++] = new SentRange(channel, offset, length);
+    public void Add(int lane, long offset, int length) =>
+        Ranges[RangeCount++] = new SentRange(lane, offset, length);
 }

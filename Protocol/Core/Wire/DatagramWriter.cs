@@ -131,16 +131,16 @@ internal ref struct DatagramWriter
     }
 
     /// <summary>Appends a WINDOW.</summary>
-    /// <param name="channel">The channel.</param>
-    /// <param name="limit">The flow control limit of the channel in bytes.</param>
+    /// <param name="lane">The lane.</param>
+    /// <param name="limit">The flow control limit of the lane in bytes.</param>
     /// <returns>False if it doesn't fit.</returns>
-    public bool TryWindow(byte channel, ulong limit) => TryLimit(FrameType.Window, channel, limit);
+    public bool TryWindow(byte lane, ulong limit) => TryLimit(FrameType.Window, lane, limit);
 
     /// <summary>Appends a BLOCKED.</summary>
-    /// <param name="channel">The channel.</param>
+    /// <param name="lane">The lane.</param>
     /// <param name="limit">The flow control limit that prevents sending, in bytes.</param>
     /// <returns>False if it doesn't fit.</returns>
-    public bool TryBlocked(byte channel, ulong limit) => TryLimit(FrameType.Blocked, channel, limit);
+    public bool TryBlocked(byte lane, ulong limit) => TryLimit(FrameType.Blocked, lane, limit);
 
     /// <summary>Appends a PATH_CHALLENGE.</summary>
     /// <param name="token">The token that the dialer must return.</param>
@@ -153,12 +153,12 @@ internal ref struct DatagramWriter
     public bool TryPathResponse(ulong token) => TryToken(FrameType.PathResponse, token);
 
     /// <summary>Appends a STREAM with as much data as fits. The caller then copies it to <paramref name="data"/>.</summary>
-    /// <param name="channel">The channel.</param>
-    /// <param name="offset">The offset of the first byte in the channel.</param>
+    /// <param name="lane">The lane.</param>
+    /// <param name="offset">The offset of the first byte in the lane.</param>
     /// <param name="maximum">The number of bytes to send, at least 1.</param>
     /// <param name="data">The space for the data, 1 to <paramref name="maximum"/> bytes. The caller must fill all of it.</param>
     /// <returns>False if no data fits.</returns>
-    public bool TryStream(byte channel, ulong offset, int maximum, out Span<byte> data)
+    public bool TryStream(byte lane, ulong offset, int maximum, out Span<byte> data)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(maximum, 1);
         data = default;
@@ -168,7 +168,7 @@ internal ref struct DatagramWriter
             length = Math.Min(length, Remaining - StreamOverhead(offset, length));
         if (length <= 0 || !TryReserve(FrameType.Stream, StreamOverhead(offset, length) + length, out var writer))
             return false;
-        writer.WriteByte(channel);
+        writer.WriteByte(lane);
         writer.WriteVarInt(offset);
         writer.WriteVarInt((ulong)length);
         data = writer.Reserve(length);
@@ -239,11 +239,11 @@ internal ref struct DatagramWriter
         return above - below - 2;
     }
 
-    private bool TryLimit(FrameType type, byte channel, ulong limit)
+    private bool TryLimit(FrameType type, byte lane, ulong limit)
     {
         if (!TryReserve(type, 2 + VarInt.Length(limit), out var writer))
             return false;
-        writer.WriteByte(channel);
+        writer.WriteByte(lane);
         writer.WriteVarInt(limit);
         return true;
     }

@@ -9,11 +9,11 @@ internal readonly ref struct Frame
     /// <summary>The frame type.</summary>
     public FrameType Type { get; internal init; }
 
-    /// <summary>WINDOW, BLOCKED, STREAM: the channel, at most <see cref="ChannelIds.Maximum"/>.</summary>
-    public byte Channel { get; internal init; }
+    /// <summary>WINDOW, BLOCKED, STREAM: the lane, at most <see cref="LaneIds.Maximum"/>.</summary>
+    public byte Lane { get; internal init; }
 
     /// <summary>
-    /// STREAM: the offset of the first byte in the channel. WINDOW: the new flow control limit. BLOCKED: the flow control limit
+    /// STREAM: the offset of the first byte in the lane. WINDOW: the new flow control limit. BLOCKED: the flow control limit
     /// that prevents sending. In bytes.
     /// </summary>
     public ulong Offset { get; internal init; }

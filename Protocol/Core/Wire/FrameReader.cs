@@ -94,28 +94,28 @@ internal ref struct FrameReader(ReadOnlySpan<byte> body)
 
     private Verdict ReadLimit(FrameType type, out Frame frame)
     {
-        frame = new Frame { Type = type, Channel = _rest.ReadByte(), Offset = _rest.ReadVarInt() };
+        frame = new Frame { Type = type, Lane = _rest.ReadByte(), Offset = _rest.ReadVarInt() };
         if (_rest.Failed)
             return Verdict.TruncatedFrame;
-        return frame.Channel > ChannelIds.Maximum ? Verdict.BadChannel : Verdict.Ok;
+        return frame.Lane > LaneIds.Maximum ? Verdict.BadChannel : Verdict.Ok;
     }
 
     private Verdict ReadStream(out Frame frame)
     {
         frame = default;
-        var channel = _rest.ReadByte();
+        var lane = _rest.ReadByte();
         var offset = _rest.ReadVarInt();
         var length = _rest.ReadVarInt();
         var data = _rest.ReadBytes(length);
         if (_rest.Failed)
             return Verdict.TruncatedFrame;
-        if (channel > ChannelIds.Maximum)
+        if (lane > LaneIds.Maximum)
             return Verdict.BadChannel;
         if (length == 0)
             return Verdict.BadFrame;
         if (length > VarInt.MaxValue - offset)
             return Verdict.BadOffset;
-        frame = new Frame { Type = FrameType.Stream, Channel = channel, Offset = offset, Data = data };
+        frame = new Frame { Type = FrameType.Stream, Lane = lane, Offset = offset, Data = data };
         return Verdict.Ok;
     }
 }

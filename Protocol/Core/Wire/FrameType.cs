@@ -12,10 +12,10 @@ internal enum FrameType : byte
     /// <summary>Acknowledges packet numbers.</summary>
     Ack = 0x02,
 
-    /// <summary>Sets the flow control limit of a channel.</summary>
+    /// <summary>Sets the flow control limit of a lane.</summary>
     Window = 0x03,
 
-    /// <summary>The flow control limit prevents the dialer from sending on a channel.</summary>
+    /// <summary>The flow control limit prevents the dialer from sending on a lane.</summary>
     Blocked = 0x04,
 
     /// <summary>The listener validates a new address of the dialer.</summary>
@@ -24,7 +24,7 @@ internal enum FrameType : byte
     /// <summary>The dialer returns the token of a PATH_CHALLENGE.</summary>
     PathResponse = 0x06,
 
-    /// <summary>Bytes of a channel.</summary>
+    /// <summary>Bytes of a lane.</summary>
     Stream = 0x08,
 
     /// <summary>One unreliable message.</summary>

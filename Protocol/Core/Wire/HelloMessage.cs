@@ -35,7 +35,7 @@ internal readonly ref struct HelloMessage
     /// <summary>Whether the dialer uses TLS. Its complete Hello then follows inside TLS.</summary>
     public bool IsSecure { get; init; }
 
-    /// <summary>The number of ordinary lanes that the dialer uses, 1 to <see cref="ChannelIds.MaximumOrdinaryLanes"/>.</summary>
+    /// <summary>The number of ordinary lanes that the dialer uses, 1 to <see cref="LaneIds.MaximumOrdinaryLanes"/>.</summary>
     public byte OrdinaryLanes { get; init; }
 
     /// <summary>The dialer's incarnation UID, not 0.</summary>
@@ -134,6 +134,6 @@ internal readonly ref struct HelloMessage
     private bool HasAllowedValues =>
         MinimumVersion > 0
         && MinimumVersion <= MaximumVersion
-        && OrdinaryLanes is > 0 and <= ChannelIds.MaximumOrdinaryLanes
+        && OrdinaryLanes is > 0 and <= LaneIds.MaximumOrdinaryLanes
         && Uid != 0;
 }

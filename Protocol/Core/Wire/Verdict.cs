@@ -46,7 +46,7 @@ public enum Verdict : byte
     /// <summary>A frame that this end of a connection must not send.</summary>
     UnexpectedFrame = 12,
 
-    /// <summary>A channel that doesn't exist.</summary>
+    /// <summary>A lane that doesn't exist.</summary>
     BadChannel = 13,
 
     /// <summary>A range that ends above 2^62 − 1.</summary>
@@ -88,7 +88,7 @@ public enum Verdict : byte
     /// <summary>A message with an unreadable envelope.</summary>
     BadEnvelope = 26,
 
-    /// <summary>A range that would create more gaps in a channel than are stored. The dialer sends it again.</summary>
+    /// <summary>A range that would create more gaps in a lane than are stored. The dialer sends it again.</summary>
     TooManyHoles = 27,
 
     /// <summary>An encrypted datagram that was changed, or has another key.</summary>

@@ -24,7 +24,7 @@ internal readonly ref struct WelcomeMessage
     /// <summary>The offset of the maximum message size in the body: u32.</summary>
     public const int MaximumMessageSizeOffset = 8;
 
-    /// <summary>The offset of the initial window of each channel in the body: u32.</summary>
+    /// <summary>The offset of the initial window of each lane in the body: u32.</summary>
     public const int InitialWindowOffset = 12;
 
     /// <summary>The offset of the listener's connection ID in the body: u64.</summary>
@@ -43,7 +43,7 @@ internal readonly ref struct WelcomeMessage
     public byte Version { get; init; }
 
     /// <summary>
-    /// The number of ordinary lanes that the listener accepts, 1 to <see cref="ChannelIds.MaximumOrdinaryLanes"/>.
+    /// The number of ordinary lanes that the listener accepts, 1 to <see cref="LaneIds.MaximumOrdinaryLanes"/>.
     /// </summary>
     public byte OrdinaryLanes { get; init; }
 
@@ -64,7 +64,7 @@ internal readonly ref struct WelcomeMessage
     /// <summary>The largest message that the listener accepts, in bytes, at least 1.</summary>
     public uint MaximumMessageSize { get; init; }
 
-    /// <summary>The initial flow control limit of each channel in bytes, at least 1.</summary>
+    /// <summary>The initial flow control limit of each lane in bytes, at least 1.</summary>
     public uint InitialWindow { get; init; }
 
     /// <summary>The listener's connection ID, not 0. The dialer sends it in the header of Data.</summary>
@@ -154,7 +154,7 @@ internal readonly ref struct WelcomeMessage
 
     private bool HasAllowedValues =>
         Version > 0
-        && OrdinaryLanes is > 0 and <= ChannelIds.MaximumOrdinaryLanes
+        && OrdinaryLanes is > 0 and <= LaneIds.MaximumOrdinaryLanes
         && DatagramSize is >= Datagram.HelloMinimumSize and <= Datagram.MaximumSize
         && Compression <= Compression.Lz4
         && MaximumMessageSize > 0

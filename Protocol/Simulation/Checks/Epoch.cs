@@ -15,13 +15,13 @@ internal sealed class Epoch
         AcknowledgedBefore = stats.MessagesAcknowledged;
     }
 
-    /// <summary>Number of the first message of each channel.</summary>
+    /// <summary>Number of the first message of each lane.</summary>
     public long[] Start { get; }
 
-    /// <summary>Number after the last message of each channel. Null until the epoch ends.</summary>
+    /// <summary>Number after the last message of each lane. Null until the epoch ends.</summary>
     public long[]? End { get; private set; }
 
-    /// <summary>Number of the next message to deliver on each channel.</summary>
+    /// <summary>Number of the next message to deliver on each lane.</summary>
     public long[] Next { get; }
 
     /// <summary>The incarnation that receives the messages. Null while the sender is not connected.</summary>

@@ -19,11 +19,11 @@ internal static class MemoryBounds
     {
         var settings = link.Node.Settings;
         var stats = link.Connection.Stats;
-        Within(stats.ControlQueuedBytes, settings.ControlSendQueue + Largest(settings, ChannelIds.Control), link, "bytes queued on control");
-        Within(stats.BulkQueuedBytes, settings.BulkSendQueue + Largest(settings, ChannelIds.Bulk), link, "bytes queued on bulk");
+        Within(stats.ControlQueuedBytes, settings.ControlSendQueue + Largest(settings, LaneIds.Control), link, "bytes queued on control");
+        Within(stats.BulkQueuedBytes, settings.BulkSendQueue + Largest(settings, LaneIds.Bulk), link, "bytes queued on bulk");
         Within(
             stats.OrdinaryQueuedBytes,
-            settings.OrdinaryLanes * (settings.OrdinarySendQueue + Largest(settings, ChannelIds.FirstOrdinary)),
+            settings.OrdinaryLanes * (settings.OrdinarySendQueue + Largest(settings, LaneIds.FirstOrdinary)),
             link,
             "bytes queued on ordinary lanes");
         Within(link.Connection.PacketsRemembered, settings.MaximumPacketsInFlight, link, "packets remembered");
@@ -32,27 +32,27 @@ internal static class MemoryBounds
 
     public static void Check(InboundConnection connection, ProtocolSettings settings, object who)
     {
-        var channels = ChannelIds.FirstOrdinary + connection.Peer.OrdinaryLanes;
-        Within(connection.Stats.BytesBuffered, Windows(settings, channels), who, "bytes buffered");
-        Within(connection.BytesHeld, OfReceiver(settings, channels), who, "bytes of memory for messages");
-        Within(connection.HolesRemembered, channels * (long)MaximumHoles, who, "holes remembered");
+        var lanes = LaneIds.FirstOrdinary + connection.Peer.OrdinaryLanes;
+        Within(connection.Stats.BytesBuffered, Windows(settings, lanes), who, "bytes buffered");
+        Within(connection.BytesHeld, OfReceiver(settings, lanes), who, "bytes of memory for messages");
+        Within(connection.HolesRemembered, lanes * (long)MaximumHoles, who, "holes remembered");
         Within(connection.UnreliableBuffered, settings.UnreliableReceiveQueue, who, "bytes of unreliable messages");
     }
 
     /// <summary>
-    /// The memory that reliable messages can occupy at a receiver: windows, one more chunk for each channel, and incomplete
+    /// The memory that reliable messages can occupy at a receiver: windows, one more chunk for each lane, and incomplete
     /// messages.
     /// </summary>
     /// <param name="settings">The settings of the receiver.</param>
-    /// <param name="channels">The number of channels that the sender uses.</param>
-    public static long OfReceiver(ProtocolSettings settings, int channels) =>
-        Windows(settings, channels) + (channels * (long)Chunk)
-        + (settings.ChannelCount * (long)BitOperations.RoundUpToPowerOf2((uint)settings.MaximumMessageSize));
+    /// <param name="lanes">The number of lanes that the sender uses.</param>
+    public static long OfReceiver(ProtocolSettings settings, int lanes) =>
+        Windows(settings, lanes) + (lanes * (long)Chunk)
+        + (settings.LaneCount * (long)BitOperations.RoundUpToPowerOf2((uint)settings.MaximumMessageSize));
 
-    private static long Windows(ProtocolSettings settings, int channels) =>
-        Math.Max(settings.ChannelCount * (long)settings.MaximumWindow, channels * (long)Chunk);
+    private static long Windows(ProtocolSettings settings, int lanes) =>
+        Math.Max(settings.LaneCount * (long)settings.MaximumWindow, lanes * (long)Chunk);
 
-    private static long Largest(ProtocolSettings settings, int channel) => settings.MaximumMessageSizeOf(channel) + RecordHeader;
+    private static long Largest(ProtocolSettings settings, int lane) => settings.MaximumMessageSizeOf(lane) + RecordHeader;
 
     private static void Within(long value, long bound, object who, string what)
     {

@@ -8,17 +8,17 @@ internal sealed class MessageAccount
 {
     private readonly SenderLink _link;
 
-    // Lengths of the accepted messages of each channel.
-    private readonly List<int>[] _channels;
+    // Lengths of the accepted messages of each lane.
+    private readonly List<int>[] _lanes;
 
     // Messages of streams that are not delivered yet. All others are generated.
-    private readonly Dictionary<(int Channel, long Number), byte[]> _ofStreams = [];
+    private readonly Dictionary<(int Lane, long Number), byte[]> _ofStreams = [];
 
     private readonly List<Epoch> _epochs = [];
     private readonly List<int> _unreliable = [];
     private readonly HashSet<long> _unreliableDelivered = [];
     private byte[] _message = [];
-    private (int Channel, int Number, int Length) _generated;
+    private (int Lane, int Number, int Length) _generated;
     private long[]? _held;
     private Epoch _epoch;
     private long _takenBack;
@@ -27,9 +27,9 @@ internal sealed class MessageAccount
     {
         Id = id;
         _link = link;
-        _channels = new List<int>[link.Node.Settings.ChannelCount];
-        for (var i = 0; i < _channels.Length; i++)
-            _channels[i] = [];
+        _lanes = new List<int>[link.Node.Settings.LaneCount];
+        for (var i = 0; i < _lanes.Length; i++)
+            _lanes[i] = [];
         _epoch = Begin(Counts(), default);
     }
 
@@ -41,7 +41,7 @@ internal sealed class MessageAccount
 
     public long Delivered { get; private set; }
 
-    /// <summary>Called for each delivered reliable message with its channel, and its number on that channel from 0.</summary>
+    /// <summary>Called for each delivered reliable message with its lane, and its number on that lane from 0.</summary>
     public Action<int, long>? OnDelivered { get; set; }
 
     /// <summary>Messages that the sender reported as undelivered.</summary>
@@ -55,32 +55,32 @@ internal sealed class MessageAccount
     /// <summary>The number of connections so far, successful or not.</summary>
     public int Epochs => _epochs.Count;
 
-    /// <summary>Creates the next message of a channel. The span is valid until the next call.</summary>
-    public ReadOnlySpan<byte> Write(int channel, int length)
+    /// <summary>Creates the next message of a lane. The span is valid until the next call.</summary>
+    public ReadOnlySpan<byte> Write(int lane, int length)
     {
         var message = GetBuffer(length);
-        Generate(message, channel, _channels[channel].Count);
+        Generate(message, lane, _lanes[lane].Count);
         return message;
     }
 
-    public void OnAccepted(int channel, int length)
+    public void OnAccepted(int lane, int length)
     {
-        _link.Node.World.Trace?.Accepted(_link, channel, _channels[channel].Count, length);
-        _channels[channel].Add(length);
+        _link.Node.World.Trace?.Accepted(_link, lane, _lanes[lane].Count, length);
+        _lanes[lane].Add(length);
         Accepted++;
         _link.Node.World.Counters.MessagesAccepted++;
     }
 
-    public void OnStreamAccepted(int channel, byte[] message)
+    public void OnStreamAccepted(int lane, byte[] message)
     {
-        _ofStreams.Add((channel, _channels[channel].Count), message);
-        OnAccepted(channel, message.Length);
+        _ofStreams.Add((lane, _lanes[lane].Count), message);
+        OnAccepted(lane, message.Length);
     }
 
     public ReadOnlySpan<byte> WriteUnreliable(int length)
     {
         var message = GetBuffer(Math.Max(length, MessageContent.HeaderSize));
-        Generate(message, ChannelKinds.UnreliableChannel, _unreliable.Count);
+        Generate(message, ChannelKinds.UnreliableLane, _unreliable.Count);
         return message;
     }
 
@@ -112,7 +112,7 @@ internal sealed class MessageAccount
     }
 
     /// <summary>The sender may send messages of the last connection to another process, so nobody must have received them.</summary>
-    public void TakeBack(List<(int Channel, byte[] Message)> unread)
+    public void TakeBack(List<(int Lane, byte[] Message)> unread)
     {
         var lost = _epochs.FindLast(epoch => epoch.Receiver is not null)!;
         var ended = lost.Receiver!.EndedAt;
@@ -121,13 +121,13 @@ internal sealed class MessageAccount
             // No real process is replaced as fast as this.
             return;
         }
-        foreach (var (channel, message) in unread.AsEnumerable().Reverse())
+        foreach (var (lane, message) in unread.AsEnumerable().Reverse())
         {
-            var number = --lost.End![channel];
-            if (number < lost.Next[channel])
+            var number = --lost.End![lane];
+            if (number < lost.Next[lane])
                 throw new SimulationException($"{_link} takes back a message that {lost.Receiver} has delivered");
-            if (message.Length != _channels[channel][(int)number])
-                throw new SimulationException($"{_link} takes back another message than number {number} on channel {channel}");
+            if (message.Length != _lanes[lane][(int)number])
+                throw new SimulationException($"{_link} takes back another message than number {number} on channel {lane}");
         }
         UndeliveredExpected -= unread.Count;
         _takenBack += unread.Count;
@@ -139,29 +139,29 @@ internal sealed class MessageAccount
     {
         if (!ReferenceEquals(epoch.Receiver, receiver))
             throw new SimulationException($"{receiver} delivers a message of {_link} to {epoch.Receiver}");
-        if (message.Channel == ChannelKinds.UnreliableChannel)
+        if (message.Lane == ChannelKinds.UnreliableLane)
         {
             OnUnreliable(message.Payload.Span);
             return;
         }
-        var lengths = _channels[message.Channel];
-        var end = epoch.End?[message.Channel] ?? lengths.Count;
+        var lengths = _lanes[message.Lane];
+        var end = epoch.End?[message.Lane] ?? lengths.Count;
         var payload = message.Payload.Span;
-        var number = epoch.Next[message.Channel];
-        var isOfStream = _ofStreams.Remove((message.Channel, number), out var content);
+        var number = epoch.Next[message.Lane];
+        var isOfStream = _ofStreams.Remove((message.Lane, number), out var content);
         if (number < end && lengths[(int)number] == payload.Length
-            && (isOfStream ? payload.SequenceEqual(content) : MessageContent.Matches(payload, Id, message.Channel, number)))
+            && (isOfStream ? payload.SequenceEqual(content) : MessageContent.Matches(payload, Id, message.Lane, number)))
         {
-            epoch.Next[message.Channel]++;
+            epoch.Next[message.Lane]++;
             epoch.Delivered++;
             Delivered++;
-            OnDelivered?.Invoke(message.Channel, number);
+            OnDelivered?.Invoke(message.Lane, number);
             if (isOfStream)
                 receiver.Streams.OnMessage(payload, _link.Node.Place.Index);
             return;
         }
         throw new SimulationException(
-            $"{_link}, channel {message.Channel}: expected {(number < end ? $"message {number} of account {Id}" : "no message")}; "
+            $"{_link}, channel {message.Lane}: expected {(number < end ? $"message {number} of account {Id}" : "no message")}; "
             + $"received {MessageContent.Describe(payload)}");
     }
 
@@ -196,11 +196,11 @@ internal sealed class MessageAccount
     {
         if (_epoch.Receiver is not { IsDead: false })
             return;
-        for (var channel = 0; channel < _channels.Length; channel++)
+        for (var lane = 0; lane < _lanes.Length; lane++)
         {
-            var next = _epoch.Next[channel];
-            if (next < _channels[channel].Count)
-                throw new SimulationException($"{_link}: message {next} on channel {channel} was acknowledged but not delivered");
+            var next = _epoch.Next[lane];
+            if (next < _lanes[lane].Count)
+                throw new SimulationException($"{_link}: message {next} on channel {lane} was acknowledged but not delivered");
         }
     }
 
@@ -208,7 +208,7 @@ internal sealed class MessageAccount
     {
         var number = payload.Length < MessageContent.HeaderSize ? -1 : MessageContent.NumberOf(payload);
         var isOurs = number >= 0 && number < _unreliable.Count && _unreliable[(int)number] == payload.Length
-            && MessageContent.Matches(payload, Id, ChannelKinds.UnreliableChannel, number);
+            && MessageContent.Matches(payload, Id, ChannelKinds.UnreliableLane, number);
         if (!isOurs)
             throw new SimulationException($"{_link}: an unreliable message was changed: {MessageContent.Describe(payload)}");
         if (!_unreliableDelivered.Add(number))
@@ -224,18 +224,18 @@ internal sealed class MessageAccount
 
     private long[] Counts()
     {
-        var counts = new long[_channels.Length];
+        var counts = new long[_lanes.Length];
         for (var i = 0; i < counts.Length; i++)
-            counts[i] = _channels[i].Count;
+            counts[i] = _lanes[i].Count;
         return counts;
     }
 
     // While a queue is full, the same message is offered after each turn.
-    private void Generate(Span<byte> message, int channel, int number)
+    private void Generate(Span<byte> message, int lane, int number)
     {
-        if (_generated != (channel, number, message.Length))
-            MessageContent.Write(message, Id, channel, number);
-        _generated = (channel, number, message.Length);
+        if (_generated != (lane, number, message.Length))
+            MessageContent.Write(message, Id, lane, number);
+        _generated = (lane, number, message.Length);
     }
 
     private Span<byte> GetBuffer(int length)

@@ -3,11 +3,11 @@ using System.Buffers.Binary;
 namespace ActorUdp.Simulation.Checks;
 
 /// <summary>
-/// Generates and compares the bytes of messages. They depend only on the account, the channel and the number.
+/// Generates and compares the bytes of messages. They depend only on the account, the lane and the number.
 /// </summary>
 internal static class MessageContent
 {
-    /// <summary>Messages of at least this length start with their account, channel and number.</summary>
+    /// <summary>Messages of at least this length start with their account, lane and number.</summary>
     public const int HeaderSize = 20;
 
     // A prime number, so that bytes displaced by a power of two don't match.
@@ -15,13 +15,13 @@ internal static class MessageContent
 
     private static readonly byte[] _block = MakeBlock();
 
-    public static void Write(Span<byte> target, int account, int channel, long number)
+    public static void Write(Span<byte> target, int account, int lane, long number)
     {
-        var at = Start(account, channel, number);
+        var at = Start(account, lane, number);
         var rest = target;
         if (target.Length >= HeaderSize)
         {
-            WriteHeader(target, account, channel, number);
+            WriteHeader(target, account, lane, number);
             rest = target[HeaderSize..];
         }
         Fill(rest, at);
@@ -31,13 +31,13 @@ internal static class MessageContent
     public static void WritePart(Span<byte> target, int stream, int position) =>
         Fill(target, (Start(stream, 0, 0) + position) % BlockSize);
 
-    public static bool Matches(ReadOnlySpan<byte> message, int account, int channel, long number)
+    public static bool Matches(ReadOnlySpan<byte> message, int account, int lane, long number)
     {
-        var at = Start(account, channel, number);
+        var at = Start(account, lane, number);
         if (message.Length >= HeaderSize)
         {
             Span<byte> header = stackalloc byte[HeaderSize];
-            WriteHeader(header, account, channel, number);
+            WriteHeader(header, account, lane, number);
             // The caller compares the length.
             if (!message[..HeaderSize].SequenceEqual(header))
                 return false;
@@ -60,9 +60,9 @@ internal static class MessageContent
         if (message.Length < HeaderSize)
             return $"{message.Length} bytes";
         var account = BinaryPrimitives.ReadInt32LittleEndian(message);
-        var channel = BinaryPrimitives.ReadInt32LittleEndian(message[4..]);
+        var lane = BinaryPrimitives.ReadInt32LittleEndian(message[4..]);
         var number = BinaryPrimitives.ReadInt64LittleEndian(message[8..]);
-        return $"{message.Length} bytes with the header of message {number} on channel {channel} of account {account}";
+        return $"{message.Length} bytes with the header of message {number} on channel {lane} of account {account}";
     }
 
     /// <summary>Reads the number from the header of a message.</summary>
@@ -79,17 +79,17 @@ internal static class MessageContent
         }
     }
 
-    private static void WriteHeader(Span<byte> target, int account, int channel, long number)
+    private static void WriteHeader(Span<byte> target, int account, int lane, long number)
     {
         BinaryPrimitives.WriteInt32LittleEndian(target, account);
-        BinaryPrimitives.WriteInt32LittleEndian(target[4..], channel);
+        BinaryPrimitives.WriteInt32LittleEndian(target[4..], lane);
         BinaryPrimitives.WriteInt64LittleEndian(target[8..], number);
         BinaryPrimitives.WriteInt32LittleEndian(target[16..], 0x55AA);
     }
 
-    private static int Start(int account, int channel, long number)
+    private static int Start(int account, int lane, long number)
     {
-        var mixed = unchecked((ulong)number * 0x9E37_79B9_7F4A_7C15 + (ulong)(account * 131 + channel + 1) * 0xC2B2_AE3D_27D4_EB4F);
+        var mixed = unchecked((ulong)number * 0x9E37_79B9_7F4A_7C15 + (ulong)(account * 131 + lane + 1) * 0xC2B2_AE3D_27D4_EB4F);
         return (int)((mixed >> 32) % BlockSize);
     }
 

@@ -92,26 +92,26 @@ internal sealed class SenderLink : EndpointLink, ISender
     private SimulatedSocket? OwnSocket => Node.Place.Plan.SharesSocket || Flow is not null ? null : _socket;
 
     /// <summary>Sends one message, and adds it to the account if the connection accepts it.</summary>
-    public SendResult Send(int channel, int length) => IsOver
+    public SendResult Send(int lane, int length) => IsOver
         ? SendResult.Closed
-        : Send(channel, Account.Write(channel, length), (channel, length), static (to, m) => to.OnAccepted(m.channel, m.length));
+        : Send(lane, Account.Write(lane, length), (lane, length), static (to, m) => to.OnAccepted(m.lane, m.length));
 
     /// <summary>Sends a message of a stream. The receiving node processes it.</summary>
-    public SendResult SendOfStream(int channel, byte[] message) => IsOver
+    public SendResult SendOfStream(int lane, byte[] message) => IsOver
         ? SendResult.Closed
-        : Send(channel, message, (channel, message), static (to, m) => to.OnStreamAccepted(m.channel, m.message));
+        : Send(lane, message, (lane, message), static (to, m) => to.OnStreamAccepted(m.lane, m.message));
 
     public SendResult SendUnreliable(int length) => IsOver
         ? SendResult.Closed
-        : Send(ChannelKinds.UnreliableChannel, Account.WriteUnreliable(length), length, static (to, n) => to.OnUnreliableAccepted(n));
+        : Send(ChannelKinds.UnreliableLane, Account.WriteUnreliable(length), length, static (to, n) => to.OnUnreliableAccepted(n));
 
-    private SendResult Send<T>(int channel, ReadOnlySpan<byte> message, T argument, Action<MessageAccount, T> onAccepted)
+    private SendResult Send<T>(int lane, ReadOnlySpan<byte> message, T argument, Action<MessageAccount, T> onAccepted)
     {
-        var result = Connection.Send(new OutboundMessage { Channel = channel, Body = message }, out var wake);
+        var result = Connection.Send(new OutboundMessage { Lane = lane, Body = message }, out var wake);
         if (result == SendResult.Accepted)
             onAccepted(Account, argument);
-        else if (result == SendResult.TooLarge && channel >= 0 && message.Length <= SmallestLimitOf(channel))
-            throw new SimulationException($"{this} rejects {message.Length} bytes on channel {channel}, although all nodes accept that");
+        else if (result == SendResult.TooLarge && lane >= 0 && message.Length <= SmallestLimitOf(lane))
+            throw new SimulationException($"{this} rejects {message.Length} bytes on channel {lane}, although all nodes accept that");
         else if (result == SendResult.Closed && !Turn.IsEnding)
             throw new SimulationException($"{this} is closed without a call to Close");
         if (wake)
@@ -119,7 +119,7 @@ internal sealed class SenderLink : EndpointLink, ISender
         return result;
     }
 
-    private long SmallestLimitOf(int channel) => World.Places.Min(p => p.Plan.Settings.MaximumMessageSizeOf(channel));
+    private long SmallestLimitOf(int lane) => World.Places.Min(p => p.Plan.Settings.MaximumMessageSizeOf(lane));
 
     /// <summary>Makes a request for the next turn, and wakes the sender.</summary>
     public void Request(Action<PeerTurn> request)
@@ -275,7 +275,7 @@ internal sealed class SenderLink : EndpointLink, ISender
         {
             World.PausedSenders--;
             if (!Node.IsDead)
-                Node.LinkTo(World.Places[TargetPlace].Address, TargetPlace)?.Send(ChannelIds.Control, 100);
+                Node.LinkTo(World.Places[TargetPlace].Address, TargetPlace)?.Send(LaneIds.Control, 100);
         });
     }
 

@@ -45,7 +45,7 @@ internal sealed class ReachPhase(World world, SenderLink client, Random random)
     {
         world.Trace?.Note($"{client.Node} reaches {Server} through {what}");
         var link = Open(new(client.Node, client.Name, client.TargetPlace), addressee);
-        link.Send(ChannelIds.Control, 100);
+        link.Send(LaneIds.Control, 100);
         if (world.RunUntil(() => link.Connection.RemoteUid != 0, TimeSpan.FromSeconds(0.1 + random.NextDouble())))
             throw new SimulationException($"{link} has connected through {what}");
         End(link);
@@ -65,7 +65,7 @@ internal sealed class ReachPhase(World world, SenderLink client, Random random)
         for (var round = 0; round < Rounds; round++)
         {
             var delivered = link.Account.Delivered + link.Account.Reported;
-            if (!world.RunUntil(() => link.Send(ChannelIds.FirstOrdinary, random.Next(100, 5_000)) == SendResult.Accepted, Limit))
+            if (!world.RunUntil(() => link.Send(LaneIds.FirstOrdinary, random.Next(100, 5_000)) == SendResult.Accepted, Limit))
                 throw new SimulationException($"{link} accepts no message over the flow: {link.Connection.Stats}");
             if (random.Next(2) == 0)
                 client.Rebind();

@@ -152,9 +152,9 @@ internal sealed class SimulationRun
             + TimeSpan.FromTicks(blackHoleTime / 100);
         foreach (var link in links)
         {
-            for (var channel = 0; channel < link.Node.Settings.ChannelCount; channel++)
+            for (var lane = 0; lane < link.Node.Settings.LaneCount; lane++)
             {
-                var result = link.Send(channel, 1_000);
+                var result = link.Send(lane, 1_000);
                 if (result != SendResult.Accepted)
                     throw new SimulationException($"{link} is idle but doesn't accept a message: {result}");
             }
@@ -172,7 +172,7 @@ internal sealed class SimulationRun
         foreach (var link in _world.RunningSenders.Where(IsConnected).ToArray())
         {
             // Earlier iterations took time, so the connection may have changed.
-            if (!IsConnected(link) || !link.Connection.IsDrained || link.Send(ChannelIds.Control, 100) != SendResult.Accepted)
+            if (!IsConnected(link) || !link.Connection.IsDrained || link.Send(LaneIds.Control, 100) != SendResult.Accepted)
                 continue;
             link.SetBlocked(true);
             var isLost = _world.Clock.RunUntil(() => link.Connection.Stats.BytesInFlight > 0, TimeSpan.FromMilliseconds(5));
@@ -217,7 +217,7 @@ internal sealed class SimulationRun
         _world.Trace?.Note($"a firewall drops UDP from m{from} to m{to}");
         _world.Network.SetFirewall(from, to, true);
         if (!_world.RunUntil(() => link.UsesSecondPath && IsConnected(link), _pathLimit)
-            || link.Send(ChannelIds.Control, 100) != SendResult.Accepted
+            || link.Send(LaneIds.Control, 100) != SendResult.Accepted
             || !_world.RunUntil(() => link.Connection.IsDrained, _reconnectLimit))
         {
             throw new SimulationException($"{link} doesn't use the second path: {link.Connection.Stats}");

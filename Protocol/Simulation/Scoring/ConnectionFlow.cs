@@ -13,7 +13,7 @@ internal sealed class ConnectionFlow : Flow
     public const double Payload = 0.955;
 
     private const int MostQueued = 180;
-    private const int Lane = ChannelIds.FirstOrdinary;
+    private const int Lane = LaneIds.FirstOrdinary;
     private static readonly byte[] _large = new byte[Large];
 
     private readonly SharedPath _path;
@@ -95,7 +95,7 @@ internal sealed class ConnectionFlow : Flow
 
     private void Ask()
     {
-        if (_out.Send(new() { Channel = Lane, Body = _large.AsSpan(0, 300) }, out var wake) == SendResult.Accepted)
+        if (_out.Send(new() { Lane = Lane, Body = _large.AsSpan(0, 300) }, out var wake) == SendResult.Accepted)
             Asked.Enqueue(_path.Now);
         if (wake)
             _sender.Wake(_path.Now);
@@ -108,7 +108,7 @@ internal sealed class ConnectionFlow : Flow
         for (; _sender.Inbox.TryDequeue(out var packet); _path.Free(packet))
             _out.OnDatagram(new(packet.Bytes.AsSpan(0, packet.Length), now));
         while (_sent < Wanted && _sent - Arrived < MostQueued
-            && _out.Send(new() { Channel = Lane + 1, OwnedBody = _large }, out _) == SendResult.Accepted)
+            && _out.Send(new() { Lane = Lane + 1, OwnedBody = _large }, out _) == SendResult.Accepted)
         {
             _sent++;
         }
@@ -137,7 +137,7 @@ internal sealed class ConnectionFlow : Flow
             while (_in.PollMessage(out var message))
             {
                 Delivered += message.Payload.Length / Payload;
-                if (message.Channel == Lane)
+                if (message.Lane == Lane)
                     Latencies.Add(now.Value - Asked.Dequeue());
                 else
                     Arrived++;

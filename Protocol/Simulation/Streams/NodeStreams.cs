@@ -4,7 +4,7 @@ using ActorUdp.Simulation.Nodes;
 namespace ActorUdp.Simulation.Streams;
 
 /// <summary>
-/// The streams that an incarnation of a node sends and receives. It follows <c>StreamSends</c> and <c>StreamReceiver</c>.
+/// The streams that an incarnation of a node sends and receives. It follows <c>StreamSender</c> and <c>StreamReceiver</c>.
 /// </summary>
 internal sealed class NodeStreams(SimulatedNode node)
 {
@@ -41,7 +41,7 @@ internal sealed class NodeStreams(SimulatedNode node)
 
     /// <summary>Sends an answer. It is lost if the connection doesn't accept it.</summary>
     public void Answer(int to, StreamFrame frame) =>
-        node.FindSender(to)?.SendOfStream(Protocol.Wire.ChannelIds.FirstOrdinary, frame.Encode());
+        node.FindSender(to)?.SendOfStream(Protocol.Wire.LaneIds.FirstOrdinary, frame.Encode());
 
     /// <summary>All faults have ended.</summary>
     public void Resume()

@@ -120,7 +120,7 @@ internal sealed class StreamSendLink : EndpointLink
     private bool Send(byte[] message, long end)
     {
         var link = Node.FindSender(_transfer.To);
-        var result = link?.SendOfStream(ChannelIds.Bulk, message) ?? SendResult.NotConnected;
+        var result = link?.SendOfStream(LaneIds.Bulk, message) ?? SendResult.NotConnected;
         if (result == SendResult.BackPressured)
         {
             _blocked = (message, end);

@@ -42,12 +42,12 @@ internal sealed class Trace(Action<string> write)
         Write(node.ToString(), $"< {source} {DatagramText.Brief(datagram)}: {verdict}");
 
     public void Delivered(ReceiverLink by, MessageAccount account, in InboundMessage message) =>
-        Write(by.ToString(), $"delivers {message.Payload.Length} B of account {account.Id}, {ChannelText(message.Channel)}");
+        Write(by.ToString(), $"delivers {message.Payload.Length} B of account {account.Id}, {LaneText(message.Lane)}");
 
-    public void Accepted(SenderLink link, int channel, long number, int length) =>
-        Write(link.ToString(), $"accepts message {number} of {length} B, {ChannelText(channel)}");
+    public void Accepted(SenderLink link, int lane, long number, int length) =>
+        Write(link.ToString(), $"accepts message {number} of {length} B, {LaneText(lane)}");
 
-    private static string ChannelText(int channel) => channel == ChannelKinds.UnreliableChannel ? "unreliable" : $"channel {channel}";
+    private static string LaneText(int lane) => lane == ChannelKinds.UnreliableLane ? "unreliable" : $"channel {lane}";
 
     private static string EffectText(in LinkCounters before, in LinkCounters after)
     {
@@ -76,7 +76,7 @@ internal sealed class Trace(Action<string> write)
         ConnectionEventKind.Unreachable => $"Unreachable: {e.Unreachable}",
         ConnectionEventKind.Rejected => $"Rejected: {e.Reject} ({e.Text})",
         ConnectionEventKind.Undelivered => $"Undelivered: {e.Count} messages of {e.Bytes} B, {e.Undelivered}",
-        ConnectionEventKind.Watermark => $"Watermark: channel {e.Channel} {(e.IsHighWatermark ? "high" : "low")}",
+        ConnectionEventKind.Watermark => $"Watermark: channel {e.Lane} {(e.IsHighWatermark ? "high" : "low")}",
         ConnectionEventKind.ClosedByPeer => $"ClosedByPeer: {e.Close}",
         _ => e.Kind.ToString(),
     };
@@ -127,11 +127,11 @@ internal static class DatagramText
         switch (frame.Type)
         {
             case FrameType.Stream:
-                text.Append(Trace.Culture, $" STREAM {frame.Channel}@{frame.Offset}+{frame.Data.Length}");
+                text.Append(Trace.Culture, $" STREAM {frame.Lane}@{frame.Offset}+{frame.Data.Length}");
                 break;
             case FrameType.Window:
             case FrameType.Blocked:
-                text.Append(Trace.Culture, $" {NameOf(frame.Type)} {frame.Channel}@{frame.Offset}");
+                text.Append(Trace.Culture, $" {NameOf(frame.Type)} {frame.Lane}@{frame.Offset}");
                 break;
             case FrameType.Datagram:
                 text.Append(Trace.Culture, $" DATAGRAM {frame.Data.Length}");

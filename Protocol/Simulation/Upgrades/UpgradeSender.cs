@@ -5,7 +5,7 @@ namespace ActorUdp.Simulation.Upgrades;
 
 /// <summary>
 /// The sending node of an upgrade. It runs the product's outbox, turn, route and connection, and connects them as
-/// <c>RemotePeer</c>, <c>AkkaNode</c> and <c>AkkaSecondPath</c> do. The outbox outlives each link.
+/// <c>RemotePeer</c>, <c>AkkaLink</c> and <c>AkkaSecondPath</c> do. The outbox outlives each link.
 /// </summary>
 internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lanes), ISender, ISecondPath
 {
@@ -140,7 +140,7 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
             return false;
         var body = BitConverter.GetBytes(held.Message);
         var result = Connection.Send(
-            new() { Channel = ChannelIds.FirstOrdinary + held.Lane, Body = body, Epoch = _epoch }, out var wake);
+            new() { Lane = LaneIds.FirstOrdinary + held.Lane, Body = body, Epoch = _epoch }, out var wake);
         if (wake)
             Wake();
         return result == SendResult.Accepted;

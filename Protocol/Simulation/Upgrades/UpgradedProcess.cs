@@ -70,7 +70,7 @@ internal sealed class UpgradedProcess
             return [_buffer[.._listener.WriteReset(_buffer, header.ConnectionId, datagram.Length)]];
         connection.OnDatagram(new(datagram, now));
         while (connection.PollMessage(out var message))
-            Deliver(BitConverter.ToInt32(message.Payload.Span), message.Channel - ChannelIds.FirstOrdinary, "the connection");
+            Deliver(BitConverter.ToInt32(message.Payload.Span), message.Lane - LaneIds.FirstOrdinary, "the connection");
         connection.FlushAcknowledgements(now);
         List<byte[]> answers = [];
         while (connection.PollTransmit(_buffer, now) is > 0 and var length)

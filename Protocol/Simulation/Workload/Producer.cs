@@ -3,7 +3,7 @@ using ActorUdp.Simulation.Nodes;
 
 namespace ActorUdp.Simulation.Workload;
 
-/// <summary>Sends messages to one peer on one channel: at random times, or as fast as the connection accepts them.</summary>
+/// <summary>Sends messages to one peer on one lane: at random times, or as fast as the connection accepts them.</summary>
 internal sealed class Producer
 {
     private const int Overhead = 40;
@@ -11,7 +11,7 @@ internal sealed class Producer
     private readonly SenderLink _link;
     private readonly SendBudget _budget;
     private readonly Random _random;
-    private readonly int _channel;
+    private readonly int _lane;
     private readonly bool _isUnreliable;
     private readonly bool _isGreedy;
     private readonly int _burst;
@@ -27,7 +27,7 @@ internal sealed class Producer
         _budget = budget;
         _random = random;
         _produce = Produce;
-        _channel = DrawChannel();
+        _lane = DrawLane();
         _isUnreliable = random.Next(10) == 0;
         _isGreedy = random.Next(6) == 0;
         _burst = 1 << random.Next(7);
@@ -80,18 +80,18 @@ internal sealed class Producer
     }
 
     private SendResult Send(int length) =>
-        _isUnreliable ? _link.SendUnreliable(Math.Min(length, 1_100)) : _link.Send(_channel, length);
+        _isUnreliable ? _link.SendUnreliable(Math.Min(length, 1_100)) : _link.Send(_lane, length);
 
-    private int DrawChannel() => _random.Next(5) switch
+    private int DrawLane() => _random.Next(5) switch
     {
-        0 => ChannelIds.Control,
-        1 => ChannelIds.Bulk,
-        _ => ChannelIds.FirstOrdinary + _random.Next(_link.Node.Settings.OrdinaryLanes),
+        0 => LaneIds.Control,
+        1 => LaneIds.Bulk,
+        _ => LaneIds.FirstOrdinary + _random.Next(_link.Node.Settings.OrdinaryLanes),
     };
 
     private double Largest()
     {
-        double largest = _link.Node.Settings.MaximumMessageSizeOf(_channel);
+        double largest = _link.Node.Settings.MaximumMessageSizeOf(_lane);
         return _random.Next(12) == 0 ? largest : Math.Min(largest, Math.Pow(2, 8 + 8 * _random.NextDouble()));
     }
 }

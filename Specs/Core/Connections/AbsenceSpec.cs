@@ -7,7 +7,7 @@ namespace ActorUdp.Specs.Core.Connections;
 /// <summary>Time in which a process was suspended, or by which its clock jumped, doesn't count as silence of its peer.</summary>
 public class AbsenceSpec
 {
-    private const int Lane = ChannelIds.FirstOrdinary;
+    private const int Lane = LaneIds.FirstOrdinary;
 
     private static readonly TimeSpan _away = TimeSpan.FromHours(1);
 

@@ -25,7 +25,7 @@ public class AckRequestSpec
     public void Full_datagrams_on_a_local_path_request_four_acknowledgements_per_window()
     {
         var wired = Connect(64);
-        wired.Send(ChannelIds.FirstOrdinary, 5_000);
+        wired.Send(LaneIds.FirstOrdinary, 5_000);
         wired.Exchange();
         Assert.Equal(16, ThresholdOf(Flight(wired)[0]));
     }
@@ -103,7 +103,7 @@ public class AckRequestSpec
         var wired = Connect(window);
         // The handshake took no time here, so RTT samples must be larger.
         wired.Pass(TimeSpan.FromSeconds(1));
-        wired.Send(ChannelIds.FirstOrdinary, 5_000);
+        wired.Send(LaneIds.FirstOrdinary, 5_000);
         foreach (var datagram in wired.Sent())
         {
             wired.Pass(_roundTrip);
@@ -125,7 +125,7 @@ public class AckRequestSpec
 
     private static List<byte[]> Flight(Wired wired)
     {
-        Assert.Equal(SendResult.Accepted, wired.Send(ChannelIds.FirstOrdinary, 6_000));
+        Assert.Equal(SendResult.Accepted, wired.Send(LaneIds.FirstOrdinary, 6_000));
         return wired.Sent();
     }
 

@@ -10,19 +10,19 @@ namespace ActorUdp.Specs.Core.Connections;
 public class AllocationSpec
 {
     [Theory]
-    [InlineData(CongestionControl.Cubic, ChannelIds.FirstOrdinary, 100, 20_000)]
-    [InlineData(CongestionControl.Cubic, ChannelIds.Control, 1_500, 5_000)]
-    [InlineData(CongestionControl.Cubic, ChannelIds.Bulk, 60_000, 500)]
-    [InlineData(CongestionControl.Cubic, ChannelIds.Bulk, 65_536, 500)]
-    [InlineData(CongestionControl.Bounded, ChannelIds.FirstOrdinary, 100, 20_000)]
-    [InlineData(CongestionControl.Bounded, ChannelIds.Bulk, 60_000, 500)]
-    [InlineData(CongestionControl.Bounded, ChannelIds.FirstOrdinary, 65_536, 500)]
+    [InlineData(CongestionControl.Cubic, LaneIds.FirstOrdinary, 100, 20_000)]
+    [InlineData(CongestionControl.Cubic, LaneIds.Control, 1_500, 5_000)]
+    [InlineData(CongestionControl.Cubic, LaneIds.Bulk, 60_000, 500)]
+    [InlineData(CongestionControl.Cubic, LaneIds.Bulk, 65_536, 500)]
+    [InlineData(CongestionControl.Bounded, LaneIds.FirstOrdinary, 100, 20_000)]
+    [InlineData(CongestionControl.Bounded, LaneIds.Bulk, 60_000, 500)]
+    [InlineData(CongestionControl.Bounded, LaneIds.FirstOrdinary, 65_536, 500)]
     public void Sending_and_receiving_allocates_nothing_after_a_warm_up(CongestionControl control, int channel, int size, int messages) =>
         AssertAllocatesNothing(new Loop(Established(control), channel, size), messages);
 
     [Theory]
-    [InlineData(ChannelIds.FirstOrdinary, 1_000, 20_000)]
-    [InlineData(ChannelIds.Bulk, 65_536, 1_000)]
+    [InlineData(LaneIds.FirstOrdinary, 1_000, 20_000)]
+    [InlineData(LaneIds.Bulk, 65_536, 1_000)]
     public void The_largest_datagrams_allocate_nothing(int channel, int size, int messages)
     {
         var loop = new Loop(Established(CongestionControl.Fixed), channel, size) { DatagramSize = Datagram.MaximumSize };
@@ -36,17 +36,17 @@ public class AllocationSpec
     [InlineData(1 << 20)]
     public void Datagrams_that_refer_to_payloads_allocate_nothing(int size)
     {
-        var loop = new Loop(Established(CongestionControl.Fixed), ChannelIds.Bulk, size) { DatagramSize = Datagram.MaximumSize, Refers = true };
+        var loop = new Loop(Established(CongestionControl.Fixed), LaneIds.Bulk, size) { DatagramSize = Datagram.MaximumSize, Refers = true };
         AssertAllocatesNothing(loop, 200);
         Assert.True(loop.Referred > 500, $"only {loop.Referred} parts were referenced");
     }
 
     [Theory]
-    [InlineData(CongestionControl.Fixed, ChannelIds.FirstOrdinary, 100, 20_000, 1_200)]
-    [InlineData(CongestionControl.Cubic, ChannelIds.FirstOrdinary, 100, 20_000, 1_200)]
-    [InlineData(CongestionControl.Bounded, ChannelIds.Bulk, 60_000, 500, 1_200)]
-    [InlineData(CongestionControl.Bounded, ChannelIds.FirstOrdinary, 65_536, 500, 1_200)]
-    [InlineData(CongestionControl.Fixed, ChannelIds.Bulk, 65_536, 1_000, Datagram.MaximumSize)]
+    [InlineData(CongestionControl.Fixed, LaneIds.FirstOrdinary, 100, 20_000, 1_200)]
+    [InlineData(CongestionControl.Cubic, LaneIds.FirstOrdinary, 100, 20_000, 1_200)]
+    [InlineData(CongestionControl.Bounded, LaneIds.Bulk, 60_000, 500, 1_200)]
+    [InlineData(CongestionControl.Bounded, LaneIds.FirstOrdinary, 65_536, 500, 1_200)]
+    [InlineData(CongestionControl.Fixed, LaneIds.Bulk, 65_536, 1_000, Datagram.MaximumSize)]
     public void Retransmission_allocates_nothing(CongestionControl control, int channel, int size, int messages, int datagram)
     {
         var loop = new Loop(Established(control), channel, size) { DatagramSize = datagram, LosesOneOf = 10 };
@@ -126,8 +126,8 @@ public class AllocationSpec
 
         private SendResult Send() => wired.Outbound.Send(
             Refers
-                ? new OutboundMessage { Channel = channel, OwnedBody = _message }
-                : new OutboundMessage { Channel = channel, Body = _message },
+                ? new OutboundMessage { Lane = channel, OwnedBody = _message }
+                : new OutboundMessage { Lane = channel, Body = _message },
             out _);
 
         private int Transmit(MonotonicNanos now)

@@ -36,7 +36,7 @@ public class ConcurrentSendSpec
             var random = new Random(1);
             for (var i = 0; i < Rounds; i++)
             {
-                wired.Send(ChannelIds.Control, 1, out var wake);
+                wired.Send(LaneIds.Control, 1, out var wake);
                 if (wake)
                     woken.Set();
                 // The next message is sent shortly before or after the owner goes to sleep.
@@ -111,7 +111,7 @@ public class ConcurrentSendSpec
             BinaryPrimitives.WriteInt32LittleEndian(message, producer);
             BinaryPrimitives.WriteInt32LittleEndian(message[4..], i);
             bool wake;
-            var outbound = new OutboundMessage { Channel = ChannelIds.FirstOrdinary + producer % 4, Body = message };
+            var outbound = new OutboundMessage { Lane = LaneIds.FirstOrdinary + producer % 4, Body = message };
             while (wired.Outbound.Send(outbound, out wake) != SendResult.Accepted)
                 Thread.Yield();
             if (wake)

@@ -51,9 +51,9 @@ public class IdleMemorySpec
         var wired = new Wired().Connected();
         for (var i = 0; i < 20; i++)
         {
-            wired.Send(ChannelIds.Bulk, 100_000);
-            wired.Send(ChannelIds.FirstOrdinary, 100);
-            wired.Send(ChannelIds.Control, 100);
+            wired.Send(LaneIds.Bulk, 100_000);
+            wired.Send(LaneIds.FirstOrdinary, 100);
+            wired.Send(LaneIds.Control, 100);
             wired.Exchange();
         }
         Assert.True(wired.Outbound.IsDrained);

@@ -137,9 +137,9 @@ public class InboundConnectionSpec
     [Fact]
     public void Messages_are_delivered_by_priority()
     {
-        _wired.Send(ChannelIds.Bulk, 1);
-        _wired.Send(ChannelIds.FirstOrdinary, 2);
-        _wired.Send(ChannelIds.Control, 3);
+        _wired.Send(LaneIds.Bulk, 1);
+        _wired.Send(LaneIds.FirstOrdinary, 2);
+        _wired.Send(LaneIds.Control, 3);
         Assert.Equal([3, 2, 1], _wired.Exchange().Select(m => m.Payload.Length));
     }
 
@@ -255,7 +255,7 @@ public class InboundConnectionSpec
         var frames = new FrameReader(body);
         while (frames.TryNext(out var frame, out _))
         {
-            if (frame.Type == FrameType.Window && frame.Channel == channel)
+            if (frame.Type == FrameType.Window && frame.Lane == channel)
                 return (long)frame.Offset;
         }
         return -1;

@@ -6,7 +6,7 @@ namespace ActorUdp.Specs.Core.Connections;
 
 public class OutboundConnectionSpec
 {
-    private const int Lane = ChannelIds.FirstOrdinary;
+    private const int Lane = LaneIds.FirstOrdinary;
 
     [Fact]
     public void A_Hello_is_repeated_at_growing_intervals_until_the_dial_fails()
@@ -189,16 +189,16 @@ public class OutboundConnectionSpec
         var wired = new Wired(settings).Connected();
         Assert.Equal(SendResult.Accepted, wired.Send(Lane, 5_000));
         Assert.Equal(SendResult.TooLarge, wired.Send(Lane, 5_001));
-        Assert.Equal(SendResult.Accepted, wired.Send(ChannelIds.Control, 500));
-        Assert.Equal(SendResult.TooLarge, wired.Send(ChannelIds.Control, 501));
+        Assert.Equal(SendResult.Accepted, wired.Send(LaneIds.Control, 500));
+        Assert.Equal(SendResult.TooLarge, wired.Send(LaneIds.Control, 501));
     }
 
     [Fact]
     public void Head_and_body_are_one_message()
     {
         var wired = new Wired().Connected();
-        wired.Outbound.Send(new OutboundMessage { Channel = Lane, Head = [1, 2], Body = [3] }, out _);
-        wired.Outbound.Send(new OutboundMessage { Channel = Lane, Head = [4], OwnedBody = new byte[] { 5, 6 } }, out _);
+        wired.Outbound.Send(new OutboundMessage { Lane = Lane, Head = [1, 2], Body = [3] }, out _);
+        wired.Outbound.Send(new OutboundMessage { Lane = Lane, Head = [4], OwnedBody = new byte[] { 5, 6 } }, out _);
         Assert.Equal(["010203", "040506"], wired.Exchange().Select(m => Convert.ToHexString(m.Payload.Span)));
     }
 
@@ -214,7 +214,7 @@ public class OutboundConnectionSpec
         Assert.Equal(SendResult.Accepted, wired.Send(Lane + 1, 1_000));
         wired.Exchange();
         var marks = wired.Events().Where(e => e.Kind == ConnectionEventKind.Watermark).ToList();
-        Assert.Equal([(Lane, true), (Lane, false)], marks.Select(e => (e.Channel, e.IsHighWatermark)));
+        Assert.Equal([(Lane, true), (Lane, false)], marks.Select(e => (e.Lane, e.IsHighWatermark)));
         Assert.Equal(SendResult.Accepted, wired.Send(Lane, 1_000));
     }
 
@@ -278,7 +278,7 @@ public class OutboundConnectionSpec
     {
         var wired = new Wired().Connected();
         wired.Send(Lane, 10);
-        wired.Send(ChannelIds.Bulk, 20);
+        wired.Send(LaneIds.Bulk, 20);
         wired.Outbound.Abort(UndeliveredReason.Aborted, wired.Now);
         var events = wired.Events();
         var report = events[0];
@@ -295,7 +295,7 @@ public class OutboundConnectionSpec
     public void Closed_is_the_last_event_even_if_a_queue_was_full()
     {
         var wired = new Wired(ProtocolSettings.Default with { ControlSendQueue = 1_024 }).Connected();
-        wired.Send(ChannelIds.Control, 1_000);
+        wired.Send(LaneIds.Control, 1_000);
         wired.Sent();
         wired.Events();
         wired.Outbound.Abort(UndeliveredReason.Aborted, wired.Now);
@@ -330,8 +330,8 @@ public class OutboundConnectionSpec
     public void Unreliable_messages_are_delivered_and_must_fit_one_datagram()
     {
         var wired = new Wired().Connected();
-        Assert.Equal(SendResult.Accepted, wired.Send(ChannelKinds.UnreliableChannel, 1_173));
-        Assert.Equal(SendResult.TooLarge, wired.Send(ChannelKinds.UnreliableChannel, 1_174));
+        Assert.Equal(SendResult.Accepted, wired.Send(ChannelKinds.UnreliableLane, 1_173));
+        Assert.Equal(SendResult.TooLarge, wired.Send(ChannelKinds.UnreliableLane, 1_174));
         var message = Assert.Single(wired.Exchange());
         Assert.Equal((ChannelKind.Unreliable, 1_173), (message.Kind, message.Payload.Length));
     }
@@ -342,8 +342,8 @@ public class OutboundConnectionSpec
         var counts = new int[4];
         for (ulong hash = 0; hash < 4_000; hash++)
         {
-            var lane = ChannelIds.OrdinaryFor(hash, counts.Length);
-            Assert.Equal(lane, ChannelIds.OrdinaryFor(hash, counts.Length));
+            var lane = LaneIds.OrdinaryFor(hash, counts.Length);
+            Assert.Equal(lane, LaneIds.OrdinaryFor(hash, counts.Length));
             counts[lane - Lane]++;
         }
         Assert.All(counts, count => Assert.InRange(count, 800, 1_200));

@@ -7,7 +7,7 @@ namespace ActorUdp.Specs.Core.Connections;
 /// <summary>Another process connects from the address of a peer. Messages that may be replies to it must not go to the old one.</summary>
 public class ReplacedPeerSpec
 {
-    private const int Lane = ChannelIds.FirstOrdinary;
+    private const int Lane = LaneIds.FirstOrdinary;
     private const ulong Other = 99;
 
     [Theory, InlineData(false), InlineData(true)]
@@ -18,7 +18,7 @@ public class ReplacedPeerSpec
         wired.Send(Lane, 10);
         wired.Outbound.Verify(wired.Now, Other);
         wired.Send(Lane, 11);
-        wired.Send(ChannelIds.Control, 12);
+        wired.Send(LaneIds.Control, 12);
         Assert.Equal(0UL, wired.Outbound.Epoch);
 
         var sent = wired.Sent();
@@ -63,7 +63,7 @@ public class ReplacedPeerSpec
         old.Send(Lane, 40_000);
         old.Outbound.Verify(old.Now, Other);
         old.Send(Lane, 11);
-        old.Send(ChannelIds.Control, 12);
+        old.Send(LaneIds.Control, 12);
         old.Send(Lane, 50_000);
 
         next.Pass(TimeSpan.FromSeconds(2));

@@ -9,7 +9,7 @@ namespace ActorUdp.Specs.Core.Connections;
 /// </summary>
 public class WakeSpec
 {
-    private const int Lane = ChannelIds.FirstOrdinary;
+    private const int Lane = LaneIds.FirstOrdinary;
 
     [Theory]
     [InlineData(CongestionControl.Fixed)]
@@ -23,7 +23,7 @@ public class WakeSpec
         {
             Assert.False(Wakes(wired, Lane));
             Assert.False(Wakes(wired, Lane + 1));
-            Assert.False(Wakes(wired, ChannelIds.Bulk));
+            Assert.False(Wakes(wired, LaneIds.Bulk));
             Assert.False(WakesUnreliable(wired));
             // If the owner is woken anyway, it has nothing to send.
             Assert.Empty(wired.Sent());
@@ -35,10 +35,10 @@ public class WakeSpec
     {
         var wired = Connect(CongestionControl.Fixed);
         Fill(wired, Lane);
-        Assert.True(Wakes(wired, ChannelIds.Control));
-        Assert.False(Wakes(wired, ChannelIds.Control));
+        Assert.True(Wakes(wired, LaneIds.Control));
+        Assert.False(Wakes(wired, LaneIds.Control));
         Assert.Single(wired.Sent());
-        Assert.True(Wakes(wired, ChannelIds.Control));
+        Assert.True(Wakes(wired, LaneIds.Control));
     }
 
     [Fact]
@@ -48,9 +48,9 @@ public class WakeSpec
         Fill(wired, Lane);
         // More than the reserve of eight datagrams and the rest of the window.
         for (var i = 0; i < 100; i++)
-            Assert.Equal(SendResult.Accepted, wired.Send(ChannelIds.Control, 1_000));
+            Assert.Equal(SendResult.Accepted, wired.Send(LaneIds.Control, 1_000));
         Assert.NotEmpty(wired.Sent());
-        Assert.False(Wakes(wired, ChannelIds.Control));
+        Assert.False(Wakes(wired, LaneIds.Control));
         Assert.Empty(wired.Sent());
     }
 
@@ -62,7 +62,7 @@ public class WakeSpec
         Assert.False(Wakes(wired, Lane + 1));
         foreach (var datagram in flight)
             wired.Arrive(datagram);
-        Assert.Contains(wired.Exchange(), message => message.Channel == Lane + 1);
+        Assert.Contains(wired.Exchange(), message => message.Lane == Lane + 1);
         Assert.True(Wakes(wired, Lane));
     }
 
@@ -177,7 +177,7 @@ public class WakeSpec
 
     private static bool WakesUnreliable(Wired wired)
     {
-        wired.Send(ChannelKinds.UnreliableChannel, 100, out var wake);
+        wired.Send(ChannelKinds.UnreliableLane, 100, out var wake);
         return wake;
     }
 

@@ -97,7 +97,7 @@ public class EndpointSpec
         {
             var dialer = NewDialer();
             Exchange(dialer);
-            dialer.Send(new OutboundMessage { Channel = ChannelIds.FirstOrdinary, Body = new byte[1] }, out _);
+            dialer.Send(new OutboundMessage { Lane = LaneIds.FirstOrdinary, Body = new byte[1] }, out _);
             var length = dialer.PollTransmit(_buffer, _now);
             _connections.Find(dialer.RemoteConnectionId)!.Connection.OnDatagram(new(_buffer.AsSpan(0, length), _now, "path"));
         }

@@ -55,7 +55,7 @@ public class IllegalInputSpec
     public void Data_with_a_bad_frame_is_not_applied_at_all()
     {
         var wired = new Wired().Connected();
-        wired.Send(ChannelIds.FirstOrdinary, 100);
+        wired.Send(LaneIds.FirstOrdinary, 100);
         wired.Sent();
         var target = new byte[200];
         var writer = new DatagramWriter(target, wired.Outbound.LocalConnectionId, 9);
@@ -71,7 +71,7 @@ public class IllegalInputSpec
     public void An_acknowledgement_of_an_unsent_packet_is_not_applied(ulong smallest, ulong largest)
     {
         var wired = new Wired().Connected();
-        wired.Send(ChannelIds.FirstOrdinary, 100);
+        wired.Send(LaneIds.FirstOrdinary, 100);
         wired.Sent();
         var target = new byte[200];
         var writer = new DatagramWriter(target, wired.Outbound.LocalConnectionId, 9);

@@ -61,7 +61,7 @@ public class ListenerHandshakeSpec
     public void A_dialer_with_another_cluster_id_is_rejected_with_both_ids()
     {
         var wired = new Wired(dialer: new LocalIdentity(11, "other", "dialer", ""));
-        wired.Send(ChannelIds.FirstOrdinary, 10);
+        wired.Send(LaneIds.FirstOrdinary, 10);
         wired.Outbound.Open(wired.Now);
         wired.Exchange();
         var events = wired.Events();

@@ -24,7 +24,7 @@ public class ReceiverMemorySpec
     {
         var inbound = Accept(lanes);
         var window = InitialWindowOf(inbound);
-        var channels = ChannelIds.FirstOrdinary + lanes;
+        var channels = LaneIds.FirstOrdinary + lanes;
         for (var channel = 0; channel < channels; channel++)
         {
             var writer = new DatagramWriter(_buffer, Id, ++_number);
@@ -32,7 +32,7 @@ public class ReceiverMemorySpec
                 Write(ref writer, channel, end - 1);
             Assert.Equal(Verdict.Ok, inbound.OnDatagram(new(_buffer.AsSpan(0, writer.Finish()), _now)));
         }
-        Assert.InRange(inbound.BytesHeld, 1, (_settings.ChannelCount * (long)_settings.MaximumWindow) + (channels * Chunk));
+        Assert.InRange(inbound.BytesHeld, 1, (_settings.LaneCount * (long)_settings.MaximumWindow) + (channels * Chunk));
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public class ReceiverMemorySpec
     {
         var inbound = Accept(1);
         var writer = new DatagramWriter(_buffer, Id, ++_number);
-        for (var i = 0; i <= StreamReassembly.MaximumHoles; i++)
+        for (var i = 0; i <= LaneReassembly.MaximumHoles; i++)
             Write(ref writer, 0, 2 * i + 1);
         Assert.Equal(Verdict.TooManyHoles, inbound.OnDatagram(new(_buffer.AsSpan(0, writer.Finish()), _now)));
         Assert.Equal(0, inbound.HolesRemembered);

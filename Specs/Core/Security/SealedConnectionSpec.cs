@@ -8,7 +8,7 @@ namespace ActorUdp.Specs.Core.Security;
 /// <summary>Attacks on a connection with TLS, by an attacker who can read and change the traffic.</summary>
 public class SealedConnectionSpec
 {
-    private const int Lane = ChannelIds.FirstOrdinary;
+    private const int Lane = LaneIds.FirstOrdinary;
     private readonly Wired _wired = new Wired(usesTls: true, accepts: TlsPolicy.Required).Connected();
 
     [Fact]
@@ -31,7 +31,7 @@ public class SealedConnectionSpec
         var contents = new Dictionary<ulong, byte[]>();
         for (var i = 0; i < 2_000; i++)
         {
-            _wired.Send(random.Next(ChannelIds.FirstOrdinary + 1), random.Next(3_000));
+            _wired.Send(random.Next(LaneIds.FirstOrdinary + 1), random.Next(3_000));
             foreach (var datagram in _wired.Sent())
             {
                 PacketHeader.Read(datagram, out var header);

@@ -6,7 +6,7 @@ namespace ActorUdp.Specs.Core.Security;
 
 public class TlsHandshakeSpec
 {
-    private const int Lane = ChannelIds.FirstOrdinary;
+    private const int Lane = LaneIds.FirstOrdinary;
 
     [Theory]
     [InlineData(true, TlsPolicy.Refused, "this node doesn't use TLS")]

@@ -49,7 +49,7 @@ internal sealed class Wired
     public void Pass(TimeSpan time) => Now += time;
     public SendResult Send(int channel, int length) => Send(channel, length, out _);
     public SendResult Send(int channel, int length, out bool wake) =>
-        Outbound.Send(new OutboundMessage { Channel = channel, Body = new byte[length] }, out wake);
+        Outbound.Send(new OutboundMessage { Lane = channel, Body = new byte[length] }, out wake);
     public List<byte[]> Sent() => All((out byte[] next) => (next = _buffer[..Outbound.PollTransmit(_buffer, Now)]).Length > 0);
     public List<byte[]> Answers() => All((out byte[] next) => (next = _buffer[..Inbound!.PollTransmit(_buffer, Now)]).Length > 0);
     public List<byte[]> HandshakeAnswers()

@@ -50,10 +50,10 @@ public class WireDocumentSpec
     public void Channels_are_listed() => _document.AssertRows(
         "channels",
         [
-            $"{ChannelIds.Control} {nameof(ChannelIds.Control)}",
-            $"{ChannelIds.Bulk} {nameof(ChannelIds.Bulk)}",
-            $"{ChannelIds.FirstOrdinary} {nameof(ChannelIds.FirstOrdinary)}",
-            $"{ChannelIds.Maximum} {nameof(ChannelIds.Maximum)}",
+            $"{LaneIds.Control} {nameof(LaneIds.Control)}",
+            $"{LaneIds.Bulk} {nameof(LaneIds.Bulk)}",
+            $"{LaneIds.FirstOrdinary} {nameof(LaneIds.FirstOrdinary)}",
+            $"{LaneIds.Maximum} {nameof(LaneIds.Maximum)}",
         ],
         0, 1);
 
@@ -109,7 +109,7 @@ public class WireDocumentSpec
     public void The_memory_limits_follow_from_the_defaults()
     {
         var settings = ProtocolSettings.Default;
-        var channels = Enumerable.Range(0, settings.ChannelCount).ToArray();
+        var channels = Enumerable.Range(0, settings.LaneCount).ToArray();
         var bounds = new Dictionary<string, long>
         {
             ["SendQueues"] = channels.Sum(settings.SendQueueOf),
@@ -130,7 +130,7 @@ public class WireDocumentSpec
         foreach (var types in (TheoryData<Type>[])[CodedEnums, NamedEnums, Messages])
             compared.UnionWith(((IEnumerable<object[]>)types).Select(row => ((Type)row[0]).Name));
         // EnvelopeDocumentSpec and RecordDocumentSpec compare the tables about messages.
-        compared.UnionWith(["EnvelopeLimits", "RecordKind"]);
+        compared.UnionWith(["EnvelopeLimits", "WireRecordKind"]);
         Assert.Equal(compared.Order(), _document.Names.Order());
     }
 

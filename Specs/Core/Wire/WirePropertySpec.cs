@@ -52,24 +52,24 @@ public class WirePropertySpec
 
     [Fact]
     public void Every_stream_and_flow_control_frame_survives_a_round_trip() => Check(
-        from channel in Gen.Choose(0, ChannelIds.Maximum)
+        from channel in Gen.Choose(0, LaneIds.Maximum)
         from offset in _varint
         from data in _bytes
-        select (Channel: (byte)channel, Offset: offset, Data: data),
+        select (Lane: (byte)channel, Offset: offset, Data: data),
         c =>
         {
             var streamable = c.Data.Length > 0 && c.Offset <= VarInt.MaxValue - (ulong)c.Data.Length;
             var body = Frames.Body(
-                (ref w) => !streamable || Frames.Stream(ref w, c.Channel, c.Offset, c.Data),
-                (ref w) => w.TryBlocked(c.Channel, c.Offset),
-                (ref w) => w.TryWindow(c.Channel, c.Offset),
+                (ref w) => !streamable || Frames.Stream(ref w, c.Lane, c.Offset, c.Data),
+                (ref w) => w.TryBlocked(c.Lane, c.Offset),
+                (ref w) => w.TryWindow(c.Lane, c.Offset),
                 (ref w) => Frames.Unreliable(ref w, c.Data));
             var hex = Convert.ToHexStringLower(c.Data);
             var expected = new List<string>();
             if (streamable)
-                expected.Add($"STREAM channel={c.Channel} offset={c.Offset} data={hex}");
-            expected.Add($"BLOCKED channel={c.Channel} offset={c.Offset}");
-            expected.Add($"WINDOW channel={c.Channel} offset={c.Offset}");
+                expected.Add($"STREAM channel={c.Lane} offset={c.Offset} data={hex}");
+            expected.Add($"BLOCKED channel={c.Lane} offset={c.Offset}");
+            expected.Add($"WINDOW channel={c.Lane} offset={c.Offset}");
             expected.Add($"DATAGRAM data={hex}");
             return expected.SequenceEqual(Describe.Frames(body));
         });
@@ -95,7 +95,7 @@ public class WirePropertySpec
     [Fact]
     public void Every_hello_survives_a_round_trip() => Check(
         from versions in Gen.Choose(1, 255).Two()
-        from lanes in Gen.Choose(1, ChannelIds.MaximumOrdinaryLanes)
+        from lanes in Gen.Choose(1, LaneIds.MaximumOrdinaryLanes)
         from uid in _id
         from texts in _text.Three()
         from cookie in _bytes.Where(b => b.Length <= 255)
@@ -216,7 +216,7 @@ public class WirePropertySpec
         Verdict verdict;
         while (reader.TryNext(out var frame, out verdict))
         {
-            if (verdict != Verdict.Ok || frame.Channel > ChannelIds.Maximum
+            if (verdict != Verdict.Ok || frame.Lane > LaneIds.Maximum
                 || frame.Offset + (ulong)frame.Data.Length > VarInt.MaxValue)
             {
                 return false;

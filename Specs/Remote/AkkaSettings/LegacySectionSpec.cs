@@ -1,4 +1,5 @@
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
+using ActorUdp.Remote.Settings;
 using ActorUdp.Specs.Remote.Security;
 
 namespace ActorUdp.Specs.Remote.AkkaSettings;

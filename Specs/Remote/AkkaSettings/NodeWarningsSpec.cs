@@ -1,5 +1,5 @@
 using ActorUdp.Configuration;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Settings;
 
 namespace ActorUdp.Specs.Remote.AkkaSettings;
 

@@ -1,4 +1,5 @@
 using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using ActorUdp.Specs.Remote.Paths;
 using Akka.Cluster;
 using Akka.Remote.Transport;

@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using ActorUdp.Endpoints;
-using ActorUdp.Remote;
 using ActorUdp.Sockets;
 using ActorUdp.Specs.Transport;
 

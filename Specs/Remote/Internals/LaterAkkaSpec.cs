@@ -2,7 +2,8 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.Loader;
 using System.Text;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Internals;
+using ActorUdp.Remote.Messages;
 
 namespace ActorUdp.Specs.Remote;
 

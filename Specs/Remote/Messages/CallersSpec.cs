@@ -1,4 +1,4 @@
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 
 namespace ActorUdp.Specs.Remote;
 
@@ -32,7 +32,7 @@ public sealed class CallersSpec : IAsyncLifetime
 
             resolved.Tell(name);
 
-            Assert.Equal((server.LastSender as UdpActorRef)?.Channel, (resolved as UdpActorRef)?.Channel);
+            Assert.Equal((server.LastSender as UdpActorRef)?.Lane, (resolved as UdpActorRef)?.Lane);
             Assert.Equal(name, await answer.Task.WaitAsync(_timeout));
         }
     }

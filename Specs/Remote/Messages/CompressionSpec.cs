@@ -1,6 +1,6 @@
 using System.Net;
 using ActorUdp.Messaging;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using ActorUdp.Specs.Transport;
 using K4os.Compression.LZ4;
 
@@ -66,7 +66,7 @@ public sealed class CompressionSpec : NodesSpec
         Assert.True(peer.Connect());
         var path = probe.Ref.Path.ToStringWithAddress(node.Address);
         byte[] content = new byte[100_000], head = new byte[CompressedFormat.MaximumHeader], compressed = new byte[100_000];
-        var length = CompressedFormat.WriteHeader(head, (byte)RecordKind.Compressed, content.Length + wrong);
+        var length = CompressedFormat.WriteHeader(head, (byte)WireRecordKind.Compressed, content.Length + wrong);
         compressed = compressed[..LZ4Codec.Encode(content, compressed)];
 
         peer.SendRecord([.. head[..length], .. Records.Message(path, null, compressed)]);

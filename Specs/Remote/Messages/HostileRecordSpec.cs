@@ -1,5 +1,5 @@
 using System.Net;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using ActorUdp.Specs.Transport;
 using Envelope = ActorUdp.Messaging.Envelope;
 
@@ -38,9 +38,9 @@ public sealed class HostileRecordSpec : IAsyncLifetime
     public async Task A_message_that_waits_for_a_marker_and_cannot_be_delivered_is_dropped()
     {
         var probe = _node.Probe("probe");
-        _peer.SendRecord(Records.Message(RecordKind.MessageAfterMarker, PathOf(probe), null, Json, "null"u8, checkpoint: 1));
+        _peer.SendRecord(Records.Message(WireRecordKind.MessageAfterMarker, PathOf(probe), null, Json, "null"u8, checkpoint: 1));
         PassMarker(1);
-        _peer.SendRecord(Records.Message(RecordKind.Message, PathOf(probe), null, Records.Bytes, "after"u8));
+        _peer.SendRecord(Records.Message(WireRecordKind.Message, PathOf(probe), null, Records.Bytes, "after"u8));
 
         Assert.Equal("after"u8.ToArray(), await probe.ExpectMsgAsync<byte[]>(_timeout));
         Assert.Equal(MessageDropReason.DeserializationFailed, (await _dropped.ExpectMsgAsync<MessageDropped>(_timeout)).Reason);
@@ -52,7 +52,7 @@ public sealed class HostileRecordSpec : IAsyncLifetime
     public async Task A_message_with_too_many_messages_inside_each_other_is_dropped(int levels, int length)
     {
         var probe = _node.Probe("probe");
-        _peer.SendRecord(Records.Message(RecordKind.Message, PathOf(probe), null, Selection, Records.NestedSelections(levels, new byte[length])));
+        _peer.SendRecord(Records.Message(WireRecordKind.Message, PathOf(probe), null, Selection, Records.NestedSelections(levels, new byte[length])));
 
         Assert.Equal(MessageDropReason.UnknownType, (await _dropped.ExpectMsgAsync<MessageDropped>(_timeout)).Reason);
     }
@@ -62,7 +62,7 @@ public sealed class HostileRecordSpec : IAsyncLifetime
     {
         var probe = _node.Probe("probe");
         var large = new byte[100_000];
-        _peer.SendRecord(Records.Message(RecordKind.Message, PathOf(probe), null, Selection, Records.NestedSelections(1, large)));
+        _peer.SendRecord(Records.Message(WireRecordKind.Message, PathOf(probe), null, Selection, Records.NestedSelections(1, large)));
 
         Assert.Equal(large, await probe.ExpectMsgAsync<byte[]>(_timeout));
     }
@@ -77,13 +77,13 @@ public sealed class HostileRecordSpec : IAsyncLifetime
     {
         var errors = _node.Subscribe(typeof(Error));
         var supervisor = $"{_node.Address}/system/actor-udp";
-        _peer.SendRecord(Records.Message(RecordKind.Message, supervisor, sender, Records.Bytes, []));
-        _peer.SendRecord(Records.Message(RecordKind.Message, supervisor, sender, Records.Bytes, new byte[1_200]));
-        _peer.SendRecord(Records.Message(RecordKind.Message, supervisor, sender, Records.Bytes, new byte[200_000]));
+        _peer.SendRecord(Records.Message(WireRecordKind.Message, supervisor, sender, Records.Bytes, []));
+        _peer.SendRecord(Records.Message(WireRecordKind.Message, supervisor, sender, Records.Bytes, new byte[1_200]));
+        _peer.SendRecord(Records.Message(WireRecordKind.Message, supervisor, sender, Records.Bytes, new byte[200_000]));
         var echo = _node.Echo("echo");
-        _peer.SendRecord(Records.Message(RecordKind.Message, PathOf(echo), sender, Records.Bytes, [1]));
+        _peer.SendRecord(Records.Message(WireRecordKind.Message, PathOf(echo), sender, Records.Bytes, [1]));
         var probe = _node.Probe("probe");
-        _peer.SendRecord(Records.Message(RecordKind.Message, PathOf(probe), null, Records.Bytes, "after"u8));
+        _peer.SendRecord(Records.Message(WireRecordKind.Message, PathOf(probe), null, Records.Bytes, "after"u8));
         await probe.ExpectMsgAsync<byte[]>(_timeout);
         await _node.System.ActorSelection("/system/actor-udp").Ask<ActorIdentity>(new Identify(1), _timeout);
         await echo.Ask<string>("hi", _timeout);
@@ -95,7 +95,7 @@ public sealed class HostileRecordSpec : IAsyncLifetime
     public async Task Long_paths_get_no_number()
     {
         var path = $"{_node.Address}/user/{new string('x', Envelope.MaximumNumberedLength)}";
-        _peer.SendRecord(Records.Message(RecordKind.Message, path, null, Records.Bytes, [], number: 1));
+        _peer.SendRecord(Records.Message(WireRecordKind.Message, path, null, Records.Bytes, [], number: 1));
 
         Assert.Equal(MessageDropReason.BadEnvelope, (await _dropped.ExpectMsgAsync<MessageDropped>(_timeout)).Reason);
     }
@@ -106,7 +106,7 @@ public sealed class HostileRecordSpec : IAsyncLifetime
         var probe = _node.Probe("probe");
         var large = new byte[100_000];
         var path = PathOf(probe);
-        _peer.SendRecord(Records.Message(RecordKind.MessageAfterMarker, path, null, Records.Bytes, large, checkpoint: 1));
+        _peer.SendRecord(Records.Message(WireRecordKind.MessageAfterMarker, path, null, Records.Bytes, large, checkpoint: 1));
 
         await probe.ExpectMsgAsync<byte[]>(_timeout);
     }
@@ -115,12 +115,12 @@ public sealed class HostileRecordSpec : IAsyncLifetime
     public async Task Lanes_cannot_wait_for_each_other_or_for_a_channel_that_is_not_ordinary()
     {
         var probe = _node.Probe("probe");
-        foreach (var channel in (byte[])[ChannelIds.Control, ChannelIds.Bulk, byte.MaxValue])
-            _peer.SendRecord([(byte)RecordKind.Barrier, 1, channel]);
-        _peer.SendRecord([(byte)RecordKind.Barrier, 5, 3], channel: 2);
+        foreach (var channel in (byte[])[LaneIds.Control, LaneIds.Bulk, byte.MaxValue])
+            _peer.SendRecord([(byte)WireRecordKind.Barrier, 1, channel]);
+        _peer.SendRecord([(byte)WireRecordKind.Barrier, 5, 3], channel: 2);
         _peer.SendRecord(Records.Message(PathOf(probe), null, [2]), channel: 2);
         _peer.SendRecord(Records.Message(PathOf(probe), null, [1]), channel: 3);
-        _peer.SendRecord([(byte)RecordKind.Barrier, 6, 2], channel: 3);
+        _peer.SendRecord([(byte)WireRecordKind.Barrier, 6, 2], channel: 3);
 
         Assert.Equal([[1], [2]], probe.ReceiveN(2, _timeout).Cast<byte[]>());
         Assert.Equal(MessageDropReason.BadEnvelope, (await _dropped.ExpectMsgAsync<MessageDropped>(_timeout)).Reason);
@@ -132,7 +132,7 @@ public sealed class HostileRecordSpec : IAsyncLifetime
         var probe = _node.Probe("probe");
         for (byte channel = 2; channel <= 3; channel++)
         {
-            _peer.SendRecord([(byte)RecordKind.Barrier, (byte)(10 - channel), (byte)(channel + 1)], channel);
+            _peer.SendRecord([(byte)WireRecordKind.Barrier, (byte)(10 - channel), (byte)(channel + 1)], channel);
             _peer.SendRecord(Records.Message(PathOf(probe), null, [channel]), channel);
         }
 
@@ -147,10 +147,10 @@ public sealed class HostileRecordSpec : IAsyncLifetime
 
     private void PassMarker(byte marker)
     {
-        for (var channel = 0; channel < new ProtocolSettings().ChannelCount; channel++)
+        for (var channel = 0; channel < new ProtocolSettings().LaneCount; channel++)
         {
-            if (channel != ChannelIds.Bulk)
-                _peer.SendRecord([(byte)RecordKind.Marker, marker], channel);
+            if (channel != LaneIds.Bulk)
+                _peer.SendRecord([(byte)WireRecordKind.Marker, marker], channel);
         }
     }
 }

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using ActorUdp.Specs.Transport;
 
 namespace ActorUdp.Specs.Remote;
@@ -8,7 +8,7 @@ namespace ActorUdp.Specs.Remote;
 /// <summary>A node reads slow messages ahead, and deserializes them before it can deliver them.</summary>
 public sealed class ReadAheadSpec : IAsyncLifetime
 {
-    private const int OtherChannel = ChannelIds.FirstOrdinary + 1;
+    private const int OtherChannel = LaneIds.FirstOrdinary + 1;
 
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
@@ -44,7 +44,7 @@ public sealed class ReadAheadSpec : IAsyncLifetime
     public async Task Messages_behind_a_closed_gate_are_not_deserialized()
     {
         Send(1, 5);
-        _peer.SendRecord([(byte)RecordKind.Gate, 1]);
+        _peer.SendRecord([(byte)WireRecordKind.Latch, 1]);
         Send(6, 10);
         _haveArrived.Set();
 
@@ -52,7 +52,7 @@ public sealed class ReadAheadSpec : IAsyncLifetime
         Assert.Equal([1, 2, 3, 4, 5], _deserialized.Order());
         Assert.False(_probe.HasMessages);
 
-        _peer.SendRecord(Records.Message(RecordKind.MessageForGate, PathOf(_probe), null, Records.Bytes, "open"u8, checkpoint: 1), OtherChannel);
+        _peer.SendRecord(Records.Message(WireRecordKind.MessageForLatch, PathOf(_probe), null, Records.Bytes, "open"u8, checkpoint: 1), OtherChannel);
 
         Assert.Equal("open"u8.ToArray(), await _probe.ExpectMsgAsync<byte[]>(_timeout));
         await Expect(6, 10);
@@ -71,7 +71,7 @@ public sealed class ReadAheadSpec : IAsyncLifetime
         };
 
         Send(1, 5);
-        _peer.SendRecord(Records.Message(RecordKind.MessageForGate, PathOf(recipient), null, Records.Bytes, "open"u8, checkpoint: 1));
+        _peer.SendRecord(Records.Message(WireRecordKind.MessageForLatch, PathOf(recipient), null, Records.Bytes, "open"u8, checkpoint: 1));
         Send(6, 10);
         _haveArrived.Set();
 
@@ -130,10 +130,10 @@ public sealed class ReadAheadSpec : IAsyncLifetime
     }
 
     private byte[] Slow(int number) =>
-        Records.Message(RecordKind.Message, PathOf(_probe), null, ObservedSerializer.Id, ObservedSerializer.Serialize(new Numbered("probe", number)));
+        Records.Message(WireRecordKind.Message, PathOf(_probe), null, ObservedSerializer.Id, ObservedSerializer.Serialize(new Numbered("probe", number)));
 
     private void Queue(byte[] record) =>
-        Assert.Equal(SendResult.Accepted, _peer.Connection.Send(new OutboundMessage { Channel = ChannelIds.FirstOrdinary, Body = record }, out _));
+        Assert.Equal(SendResult.Accepted, _peer.Connection.Send(new OutboundMessage { Lane = LaneIds.FirstOrdinary, Body = record }, out _));
 
     private async Task Expect(int first, int last)
     {

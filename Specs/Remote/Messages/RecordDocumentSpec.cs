@@ -1,5 +1,5 @@
 using System.Globalization;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 
 namespace ActorUdp.Specs.Remote;
 
@@ -8,6 +8,6 @@ public sealed class RecordDocumentSpec
 {
     [Fact]
     public void Kinds_match_the_code() => Assert.Equal(
-        Enum.GetValues<RecordKind>().Select(kind => string.Create(CultureInfo.InvariantCulture, $"0x{(int)kind:X} {kind}")),
-        DocumentTables.Load()["RecordKind"].Select(row => $"{row[0]} {row[1]}"));
+        Enum.GetValues<WireRecordKind>().Select(kind => string.Create(CultureInfo.InvariantCulture, $"0x{(int)kind:X} {kind}")),
+        DocumentTables.Load()["WireRecordKind"].Select(row => $"{row[0]} {row[1]}"));
 }

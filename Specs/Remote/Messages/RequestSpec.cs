@@ -109,9 +109,9 @@ public sealed class RequestSpec
         {
             var answer = target.Ask<int>(i, _timeout);
             await server.ExpectMsgAsync<int>(_timeout);
-            var caller = (ActorUdp.Remote.UdpActorRef)server.LastSender;
-            var resolved = (ActorUdp.Remote.UdpActorRef)b.Provider.ResolveActorRef(caller.Path.ToSerializationFormat());
-            Assert.Equal((resolved.Path, resolved.Channel), (caller.Path, caller.Channel));
+            var caller = (ActorUdp.Remote.Messages.UdpActorRef)server.LastSender;
+            var resolved = (ActorUdp.Remote.Messages.UdpActorRef)b.Provider.ResolveActorRef(caller.Path.ToSerializationFormat());
+            Assert.Equal((resolved.Path, resolved.Lane), (caller.Path, caller.Lane));
             resolved.Tell(i);
             Assert.Equal(i, await answer);
         }
@@ -158,7 +158,7 @@ public sealed class RequestSpec
         await using var a = RemoteNode.Start("a");
         var ended = a.Provider.ResolveActorRef($"{a.Address}/temp/ended");
 
-        var encoded = ActorUdp.Remote.DirectRemoting.Of(a.System)!.Encoder.SenderPathOf(ended)!;
+        var encoded = ActorUdp.Remote.Messages.DirectRemoting.Of(a.System)!.Encoder.SenderPathOf(ended)!;
 
         Assert.Equal(("ended", true), (encoded.Name, encoded.Container is not null));
     }

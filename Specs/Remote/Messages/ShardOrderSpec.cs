@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
 

@@ -1,4 +1,4 @@
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
 

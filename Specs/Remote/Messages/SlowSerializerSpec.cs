@@ -1,4 +1,5 @@
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
+using ActorUdp.Remote.Sharding;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
 

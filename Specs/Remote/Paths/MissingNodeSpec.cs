@@ -1,4 +1,5 @@
 using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 
 namespace ActorUdp.Specs.Remote.Paths;
 

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using ActorUdp.Remote;
+using ActorUdp.Remote.Failover;
+using ActorUdp.Remote.Messages;
 using Akka.Cluster;
 
 namespace ActorUdp.Specs.Remote.Paths;

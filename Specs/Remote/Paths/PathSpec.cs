@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 
 namespace ActorUdp.Specs.Remote.Paths;
 

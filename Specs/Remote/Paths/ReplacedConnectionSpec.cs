@@ -1,4 +1,5 @@
 using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 
 namespace ActorUdp.Specs.Remote.Paths;
 
@@ -20,7 +21,7 @@ public sealed class ReplacedConnectionSpec : TwoPathsSpec
         a.System.ActorSelection($"{b.Address.WithHost("localhost")}/user").Tell("hello");
         await dropped.ExpectMsgAsync<MessageDropped>(_timeout);
 
-        var lanes = Enumerable.Range(0, core.Protocol.ChannelCount).Select(first.Find).OfType<InboundLane>().ToArray();
+        var lanes = Enumerable.Range(0, core.Protocol.LaneCount).Select(first.Find).OfType<InboundLane>().ToArray();
         Assert.NotEmpty(lanes);
         Assert.All(lanes, lane => Assert.Equal(0UL, lane.Barrier));
     }

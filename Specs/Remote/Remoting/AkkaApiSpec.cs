@@ -1,4 +1,4 @@
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 
 namespace ActorUdp.Specs.Remote;
 

@@ -1,4 +1,4 @@
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using Akka.Cluster;
 
 namespace ActorUdp.Specs.Remote;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 
 namespace ActorUdp.Specs.Remote;
 

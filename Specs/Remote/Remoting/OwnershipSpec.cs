@@ -1,4 +1,4 @@
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using Akka.Dispatch.SysMsg;
 
 namespace ActorUdp.Specs.Remote;
@@ -21,10 +21,10 @@ public sealed class OwnershipSpec : NodesSpec
             () => _ = link.SecondPath,
             () => _ = link.EndPoint,
             () => link.Connection.OnTimeout(link.Core.Clock.Now),
-            () => _ = AkkaNode.Of(link),
+            () => _ = AkkaLink.Of(link),
             () => _ = peer.Report,
             () => peer.Snapshot = peer.Snapshot with { },
-            () => peer.Backlog.Move(RouteState.Udp),
+            () => peer.OverflowQueue.Move(RouteState.Udp),
         ];
         var inTurn = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
 

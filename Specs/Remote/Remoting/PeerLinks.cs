@@ -1,5 +1,5 @@
 using ActorUdp.Endpoints;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 
 namespace ActorUdp.Specs.Remote;
 

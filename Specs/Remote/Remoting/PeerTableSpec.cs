@@ -1,6 +1,6 @@
 using System.Net;
 using System.Runtime.Serialization;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using ActorUdp.Specs.Transport;
 using Akka.Serialization;
 
@@ -103,7 +103,7 @@ public sealed class PeerTableSpec : IAsyncLifetime
     {
         var serializer = _node.System.Serialization.FindSerializerFor(answer);
         peer.SendRecord(Records.Message(
-            RecordKind.Message,
+            WireRecordKind.Message,
             $"{_node.Address}/system/actor-udp",
             null,
             serializer.Identifier,

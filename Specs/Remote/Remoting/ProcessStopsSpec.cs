@@ -1,4 +1,4 @@
-using ActorUdp.Remote;
+using ActorUdp.Timing;
 
 namespace ActorUdp.Specs.Remote;
 

@@ -1,4 +1,5 @@
 using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 
 namespace ActorUdp.Specs.Remote;
 
@@ -138,7 +139,7 @@ public sealed class RestartedCallerSpec : NodesSpec
 
     /// <summary>Waits for the attempt to connect in which DotNetty would drop the answer.</summary>
     private static Task FindsNobody(RemoteNode server, UdpActorRef caller) => Eventually.Holds(
-        () => caller.Peer.Snapshot.HeldAt is > PeerSnapshot.Never and var told && caller.Peer.Vacancy.OnTcp >= told,
+        () => caller.Peer.Snapshot.HeldAt is > PeerSnapshot.Never and var told && caller.Peer.AbsenceTimes.OnTcp >= told,
         () => $"{server.Address} doesn't try to connect.");
 
     /// <summary>Ends the link, as happens when a port is closed and no message waits for it.</summary>

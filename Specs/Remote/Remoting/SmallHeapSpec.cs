@@ -1,5 +1,6 @@
 using System.Globalization;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
+using ActorUdp.Remote.Settings;
 
 namespace ActorUdp.Specs.Remote;
 
@@ -38,7 +39,7 @@ public sealed class SmallHeapSpec
         var target = (UdpActorRef)a.Provider.ResolveActorRef($"{b.Address}/system/target");
         for (var i = 0; i < Messages; i++)
             target.Tell(i);
-        var lane = target.Peer.Backlog;
+        var lane = target.Peer.OverflowQueue;
         await Eventually.Holds(() => lane.Capacity >= Messages, () => "The messages don't wait.");
 
         firewall.IsClosed = false;

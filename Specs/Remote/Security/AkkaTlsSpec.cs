@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using Akka.Actor.Setup;
 using Akka.Remote.Transport.DotNetty;
 using TlsCertificateSource = Akka.IO.TlsCertificateSource;

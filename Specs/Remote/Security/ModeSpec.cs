@@ -1,7 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using ActorUdp.Security;
+using ActorUdp.Sockets;
 using Akka.Cluster;
 
 namespace ActorUdp.Specs.Remote.Security;

@@ -1,4 +1,4 @@
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using ActorUdp.Security;
 
 namespace ActorUdp.Specs.Remote.Security;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography.X509Certificates;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Settings;
 using ActorUdp.Security;
 using ActorUdp.TestKit;
 using Akka.Actor.Setup;

@@ -1,5 +1,6 @@
 using System.Text;
 using ActorUdp.Remote;
+using ActorUdp.Remote.Serializers;
 using Akka.Actor.Setup;
 using Akka.Serialization;
 

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using ActorUdp.Specs.Transport;
 
 namespace ActorUdp.Specs.Remote;
@@ -12,7 +12,7 @@ internal static class Records
     public const int Bytes = 4;
 
     public static byte[] Message(string recipient, string? sender, ReadOnlySpan<byte> payload) =>
-        Message(RecordKind.Message, recipient, sender, Bytes, payload);
+        Message(WireRecordKind.Message, recipient, sender, Bytes, payload);
 
     /// <param name="kind">The kind.</param>
     /// <param name="recipient">The recipient's path.</param>
@@ -23,7 +23,7 @@ internal static class Records
     /// <param name="number">The number that the recipient's path gets; 0: none.</param>
     /// <param name="manifest">The serializer's manifest.</param>
     public static byte[] Message(
-        RecordKind kind,
+        WireRecordKind kind,
         string recipient,
         string? sender,
         int serializer,
@@ -35,7 +35,7 @@ internal static class Records
         var record = new byte[payload.Length + recipient.Length + (sender?.Length ?? 0) + manifest.Length + 100];
         var writer = new SpanWriter(record);
         writer.WriteByte((byte)kind);
-        if (kind != RecordKind.Message)
+        if (kind != WireRecordKind.Message)
             writer.WriteByte(checkpoint);
         byte[] type = [.. new byte[sizeof(int)], .. Encoding.UTF8.GetBytes(manifest)];
         BinaryPrimitives.WriteInt32LittleEndian(type, serializer);
@@ -54,7 +54,7 @@ internal static class Records
     {
         var record = new byte[payload.Length + name.Length + 100];
         var writer = new SpanWriter(record);
-        writer.WriteByte((byte)RecordKind.Message);
+        writer.WriteByte((byte)WireRecordKind.Message);
         writer.WriteVarInt(2_048 + (2 * number));
         writer.WriteVarInt((ulong)name.Length);
         writer.WriteBytes(Encoding.UTF8.GetBytes(name));
@@ -95,9 +95,9 @@ internal static class Records
     }
 
     /// <summary>Sends a record and waits until the node has confirmed it.</summary>
-    public static void SendRecord(this HostilePeer peer, byte[] record, int channel = ChannelIds.FirstOrdinary)
+    public static void SendRecord(this HostilePeer peer, byte[] record, int channel = LaneIds.FirstOrdinary)
     {
-        Assert.Equal(SendResult.Accepted, peer.Connection.Send(new OutboundMessage { Channel = channel, Body = record }, out _));
+        Assert.Equal(SendResult.Accepted, peer.Connection.Send(new OutboundMessage { Lane = channel, Body = record }, out _));
         peer.Run(() => peer.Connection.IsDrained);
     }
 

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Internals;
 using Akka.Dispatch;
 using Akka.Persistence;
 using Akka.Routing;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Net;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using ActorUdp.Specs.Transport;
 using Akka.Actor.Dsl;
 using Akka.Cluster.Sharding;
@@ -155,7 +155,7 @@ public sealed class RemoteTraceSpec(TracedNodes nodes) : NodesSpec
     [InlineData(new byte[] { 0x86, 0xFF, 0xFF, 0x80 })]
     [InlineData(new byte[] { 0x86, 0, 0, 0x83, 1 })]
     [InlineData(new byte[] { 0x86, 0, 0, 0x86, 0, 0 })]
-    public void A_trace_without_a_message_is_invalid(byte[] record) => Assert.False(InboundRecord.Read(record).IsValid);
+    public void A_trace_without_a_message_is_invalid(byte[] record) => Assert.False(InboundWireRecord.Read(record).IsValid);
 
     [Fact]
     public async Task Messages_keep_their_traces_while_a_shard_starts_and_moves()

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Reflection.Emit;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Internals;
+using ActorUdp.Remote.Messages;
 using ActorUdp.TestKit;
 using Akka.Dispatch.MessageQueues;
 using Akka.TestKit.TestActors;

@@ -1,4 +1,6 @@
-using ActorUdp.Remote;
+using ActorUdp.Remote.HandOff;
+using ActorUdp.Remote.Internals;
+using ActorUdp.Remote.Traces;
 using Akka.Dispatch;
 
 namespace ActorUdp.Specs.Remote.Traces;
@@ -6,10 +8,10 @@ namespace ActorUdp.Specs.Remote.Traces;
 public sealed class TracedDequeSpec
 {
     [Fact]
-    public void A_mailbox_rests_if_a_gate_has_kept_a_message_from_the_stash()
+    public void A_mailbox_rests_if_a_filter_has_kept_a_message_from_the_stash()
     {
-        var gated = new GatedQueue.Type(new UnboundedDequeBasedMailbox(null, null), self => new ClosedGate(self));
-        var queue = new TracedDeque(gated.Create(ActorRefs.Nobody, null!), ActorRole.Forwarder);
+        var filtered = new FilteredQueue.Type(new UnboundedDequeBasedMailbox(null, null), self => new ClosedFilter(self));
+        var queue = new TracedDeque(filtered.Create(ActorRefs.Nobody, null!), ActorRole.Forwarder, traces: null!);
         ((IDequeBasedMessageQueueSemantics)queue).EnqueueFirst(new Envelope("stashed", ActorRefs.NoSender));
 
         Assert.False(queue.TryDequeue(out _));
@@ -17,7 +19,7 @@ public sealed class TracedDequeSpec
         Assert.False(queue.HasMessages);
     }
 
-    private sealed class ClosedGate(IActorRef self) : MailboxGate(null!, self)
+    private sealed class ClosedFilter(IActorRef self) : MailboxFilter(null!, self)
     {
         protected override bool Passes(in Envelope envelope) => false;
     }

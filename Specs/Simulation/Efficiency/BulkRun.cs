@@ -46,7 +46,7 @@ internal sealed class BulkRun
         };
         _nodes = new TwoNodes(_conditions, ProtocolSettings.Default with { CongestionControl = control }, seed: seed).Connected();
         _nodes.Link.Account.OnDelivered = OnDelivered;
-        _nodes.Feed(ChannelIds.Bulk, BulkSize, long.MaxValue);
+        _nodes.Feed(LaneIds.Bulk, BulkSize, long.MaxValue);
         _connectedAt = _nodes.NowNanos;
         Mark();
     }
@@ -110,7 +110,7 @@ internal sealed class BulkRun
         while (_nodes.NowNanos < end)
         {
             _sentAt[_controlSent] = _nodes.NowNanos;
-            if (_nodes.Send(ChannelIds.Control, ControlSize) == SendResult.Accepted)
+            if (_nodes.Send(LaneIds.Control, ControlSize) == SendResult.Accepted)
                 _controlSent++;
             _nodes.Run(_controlInterval);
         }
@@ -124,7 +124,7 @@ internal sealed class BulkRun
 
     private void OnDelivered(int channel, long number)
     {
-        if (channel != ChannelIds.Control)
+        if (channel != LaneIds.Control)
             _bulk++;
         else if (_sentAt.Remove(number, out var sentAt))
             _latencies.Add(_nodes.NowNanos - sentAt);

@@ -21,7 +21,7 @@ public class BusyMachineSpec
             nodes.Link.Connection.IsSameMachine = true;
             nodes.Connected();
             var random = new Random(seed);
-            nodes.Feed(ChannelIds.Bulk, Size, long.MaxValue);
+            nodes.Feed(LaneIds.Bulk, Size, long.MaxValue);
             nodes.RunBusy(FromSeconds(1), random, longestRun: 3_000, longestStall: 12_000, unit: FromMicroseconds(1));
             var before = nodes.Delivered;
             nodes.RunBusy(FromSeconds(2), random, longestRun: 3_000, longestStall: 12_000, unit: FromMicroseconds(1));

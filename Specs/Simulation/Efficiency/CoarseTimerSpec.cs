@@ -32,7 +32,7 @@ public class CoarseTimerSpec
                     Queue = Math.Max(128 << 10, (long)(bandwidth * milliseconds / 1e3)),
                 },
                 tick: TimeSpan.FromMilliseconds(tick)).Connected();
-            nodes.Feed(ChannelIds.Bulk, Size, long.MaxValue);
+            nodes.Feed(LaneIds.Bulk, Size, long.MaxValue);
             nodes.Run(TimeSpan.FromSeconds(2));
             var before = nodes.Delivered;
             nodes.Run(TimeSpan.FromSeconds(3));

@@ -16,10 +16,10 @@ public class FairnessSpec
     public void Two_transfers_share_a_bottleneck_within_a_factor_of_two_and_use_it()
     {
         var nodes = new TwoNodes(new LinkConditions { Bandwidth = Bandwidth, Latency = FromMilliseconds(10), Queue = 250_000 });
-        nodes.Feed(ChannelIds.Bulk, Size, long.MaxValue);
+        nodes.Feed(LaneIds.Bulk, Size, long.MaxValue);
         nodes.Run(FromSeconds(4));
         var other = nodes.AddSender();
-        nodes.Feed(ChannelIds.Bulk, Size, long.MaxValue, other);
+        nodes.Feed(LaneIds.Bulk, Size, long.MaxValue, other);
         nodes.Run(FromSeconds(30));
         var (firstBefore, secondBefore) = (nodes.Delivered, other.Account.Delivered);
         nodes.Run(FromSeconds(10));

@@ -19,7 +19,7 @@ internal sealed class SharedRun
     private const int LargeSize = 20_000;
     private const int LargeQueued = 150;
     private const int RequestSize = 300;
-    private const int RequestLane = ChannelIds.FirstOrdinary;
+    private const int RequestLane = LaneIds.FirstOrdinary;
     private const int LargeLane = RequestLane + 1;
 
     private readonly TwoNodes _nodes;

@@ -20,7 +20,7 @@ public class StallSpec
             var random = new Random(seed);
             nodes.RunBusy(FromSeconds(1), random, longestRun: 100, longestStall: 60, unit: FromMilliseconds(1));
             var before = nodes.Delivered;
-            nodes.Feed(ChannelIds.Bulk, Size, long.MaxValue);
+            nodes.Feed(LaneIds.Bulk, Size, long.MaxValue);
             nodes.RunBusy(FromSeconds(2), random, longestRun: 100, longestStall: 60, unit: FromMilliseconds(1));
             var share = (double)(nodes.Delivered - before) * Size / (2 * Bandwidth);
             Assert.True(share >= 0.35, $"seed {seed}: {share:p0}; {nodes.Stats}");

@@ -8,7 +8,7 @@ namespace ActorUdp.Specs.Simulation.Scenarios;
 /// <summary>A NAT assigns another address to a sender and drops datagrams to the old one.</summary>
 public class AddressChangeSpec
 {
-    private const int Lane = ChannelIds.FirstOrdinary;
+    private const int Lane = LaneIds.FirstOrdinary;
 
     private readonly TwoNodes _nodes = new();
 

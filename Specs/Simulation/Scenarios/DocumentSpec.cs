@@ -11,7 +11,7 @@ public sealed class DocumentSpec
     {
         // <example>
         var nodes = new TwoNodes(new LinkConditions { Loss = LossModel.Random(0.1) }).Connected();
-        nodes.Feed(ChannelIds.Bulk, length: 10_000, count: 1_000);
+        nodes.Feed(LaneIds.Bulk, length: 10_000, count: 1_000);
         nodes.Await(() => nodes.Delivered == 1_000, TimeSpan.FromSeconds(2));
         nodes.Settle();
         // </example>

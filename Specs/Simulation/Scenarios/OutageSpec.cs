@@ -8,7 +8,7 @@ namespace ActorUdp.Specs.Simulation.Scenarios;
 /// <summary>Links that fail for a while, and peers that stop, restart or close connections.</summary>
 public class OutageSpec
 {
-    private const int Lane = ChannelIds.FirstOrdinary;
+    private const int Lane = LaneIds.FirstOrdinary;
 
     [Fact]
     public void Tail_loss_is_repaired_within_a_few_probe_timeouts()

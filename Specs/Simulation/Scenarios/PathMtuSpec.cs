@@ -63,7 +63,7 @@ public class PathMtuSpec
         Transfer(nodes, 1_000);
         Assert.Equal(before, nodes.Stats.PathDatagramSize);
         nodes.Conditions = LinkConditions.Perfect with { Mtu = after };
-        nodes.Feed(ChannelIds.Bulk, 10_000, 1_000);
+        nodes.Feed(LaneIds.Bulk, 10_000, 1_000);
         nodes.Await(() => nodes.Delivered == 2_000, FromSeconds(1));
         EndSearch(nodes);
         Assert.InRange(nodes.Stats.PathDatagramSize, after - Math.Max(16, after / 64) - 1, after);
@@ -87,7 +87,7 @@ public class PathMtuSpec
     {
         var nodes = new TwoNodes().Connected();
         Transfer(nodes, 1_000);
-        nodes.Feed(ChannelIds.Bulk, 10_000, 20_000);
+        nodes.Feed(LaneIds.Bulk, 10_000, 20_000);
         for (var i = 0; i < 10; i++)
         {
             nodes.Run(FromMilliseconds(3));
@@ -131,7 +131,7 @@ public class PathMtuSpec
 
     private static void Transfer(TwoNodes nodes, long count)
     {
-        nodes.Feed(ChannelIds.Bulk, 10_000, count);
+        nodes.Feed(LaneIds.Bulk, 10_000, count);
         nodes.Await(() => nodes.Delivered == count, FromSeconds(60));
         EndSearch(nodes);
     }

@@ -7,7 +7,7 @@ namespace ActorUdp.Specs.Simulation.Scenarios;
 /// <summary>Peers whose settings allow less than the sender's. The sender learns from the Welcome how long messages may be.</summary>
 public class PeerLimitSpec
 {
-    private const int Lane = ChannelIds.FirstOrdinary;
+    private const int Lane = LaneIds.FirstOrdinary;
 
     private readonly TwoNodes _nodes = new(settingsOfB: ProtocolSettings.Default with { MaximumMessageSize = 5_000 });
 
@@ -16,13 +16,13 @@ public class PeerLimitSpec
     {
         foreach (var length in new[] { 10, 5_001, 20 })
             Assert.Equal(SendResult.Accepted, _nodes.Send(Lane, length));
-        Assert.Equal(SendResult.Accepted, _nodes.Send(ChannelIds.Bulk, 5_000));
+        Assert.Equal(SendResult.Accepted, _nodes.Send(LaneIds.Bulk, 5_000));
         var channels = new List<int>();
         _nodes.Link.Account.OnDelivered = (channel, _) => channels.Add(channel);
         _nodes.Settle();
         var report = _nodes.Event(ConnectionEventKind.Undelivered);
         Assert.Equal((3, 5_031, UndeliveredReason.TooLarge), (report.Count, report.Bytes, report.Undelivered));
-        Assert.Equal([ChannelIds.Bulk], channels);
+        Assert.Equal([LaneIds.Bulk], channels);
         Assert.Equal(OutboundState.Established, _nodes.State);
     }
 
@@ -43,9 +43,9 @@ public class PeerLimitSpec
         const int Message = 256 << 10;
         var settings = ProtocolSettings.Default with { MaximumMessageSize = Message, InitialWindow = 64 << 10, MaximumWindow = 64 << 10 };
         var nodes = new TwoNodes(settings: settings with { OrdinaryLanes = 64 }, settingsOfB: settings with { OrdinaryLanes = 1 });
-        for (var channel = 0; channel <= ChannelIds.Maximum; channel++)
+        for (var channel = 0; channel <= LaneIds.Maximum; channel++)
             Assert.Equal(SendResult.Accepted, nodes.Send(channel, Message));
         nodes.Settle();
-        Assert.Equal(ChannelIds.Maximum + 1, nodes.Delivered);
+        Assert.Equal(LaneIds.Maximum + 1, nodes.Delivered);
     }
 }

@@ -19,19 +19,19 @@ public class PrioritySpec
     public void Bulk_traffic_does_not_delay_control_messages()
     {
         var nodes = new TwoNodes(_hundredMegabits).Connected();
-        nodes.Feed(ChannelIds.Bulk, 100_000, 1_000);
+        nodes.Feed(LaneIds.Bulk, 100_000, 1_000);
         nodes.Run(FromSeconds(1));
         var sentAt = new Dictionary<long, long>();
         var worst = 0L;
         nodes.Link.Account.OnDelivered = (channel, number) =>
         {
-            if (channel == ChannelIds.Control)
+            if (channel == LaneIds.Control)
                 worst = Math.Max(worst, nodes.NowNanos - sentAt[number]);
         };
         for (var i = 0; i < 100; i++)
         {
             sentAt[i] = nodes.NowNanos;
-            Assert.Equal(SendResult.Accepted, nodes.Send(ChannelIds.Control, 100));
+            Assert.Equal(SendResult.Accepted, nodes.Send(LaneIds.Control, 100));
             nodes.Run(FromMilliseconds(17));
         }
         Assert.True(nodes.Delivered > 250, $"{nodes.Delivered} messages: control stops bulk");
@@ -47,13 +47,13 @@ public class PrioritySpec
         long bulk = 0, ordinary = 0;
         nodes.Link.Account.OnDelivered = (channel, _) =>
         {
-            if (channel == ChannelIds.Bulk)
+            if (channel == LaneIds.Bulk)
                 bulk++;
             else
                 ordinary++;
         };
-        nodes.Feed(ChannelIds.Bulk, 10_000, 100_000);
-        nodes.Feed(ChannelIds.FirstOrdinary, 10_000, 100_000);
+        nodes.Feed(LaneIds.Bulk, 10_000, 100_000);
+        nodes.Feed(LaneIds.FirstOrdinary, 10_000, 100_000);
         nodes.Run(FromSeconds(3));
         Assert.InRange((double)bulk / (bulk + ordinary), 0.08, 0.14);
     }
@@ -62,12 +62,12 @@ public class PrioritySpec
     public void Ordinary_lanes_share_the_bandwidth_equally()
     {
         var nodes = new TwoNodes(_hundredMegabits).Connected();
-        var counts = new int[ProtocolSettings.Default.ChannelCount];
+        var counts = new int[ProtocolSettings.Default.LaneCount];
         nodes.Link.Account.OnDelivered = (channel, _) => counts[channel]++;
         for (var lane = 0; lane < ProtocolSettings.Default.OrdinaryLanes; lane++)
-            nodes.Feed(ChannelIds.FirstOrdinary + lane, 10_000, 100_000);
+            nodes.Feed(LaneIds.FirstOrdinary + lane, 10_000, 100_000);
         nodes.Run(FromSeconds(2));
-        var lanes = counts[ChannelIds.FirstOrdinary..];
+        var lanes = counts[LaneIds.FirstOrdinary..];
         Assert.True(lanes.Min() > 0.9 * lanes.Max(), string.Join(' ', lanes));
     }
 
@@ -78,11 +78,11 @@ public class PrioritySpec
         var order = new List<int>();
         nodes.Link.Account.OnDelivered = (channel, _) => order.Add(channel);
         nodes.AToB.Drops = (_, _) => true;
-        nodes.Send(ChannelIds.FirstOrdinary, 100);
+        nodes.Send(LaneIds.FirstOrdinary, 100);
         nodes.Run(FromMilliseconds(0.1));
         nodes.AToB.Drops = null;
-        nodes.Send(ChannelIds.FirstOrdinary + 1, 100);
+        nodes.Send(LaneIds.FirstOrdinary + 1, 100);
         nodes.Run(FromMilliseconds(100));
-        Assert.Equal([ChannelIds.FirstOrdinary + 1, ChannelIds.FirstOrdinary], order);
+        Assert.Equal([LaneIds.FirstOrdinary + 1, LaneIds.FirstOrdinary], order);
     }
 }

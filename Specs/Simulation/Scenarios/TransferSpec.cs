@@ -8,7 +8,7 @@ namespace ActorUdp.Specs.Simulation.Scenarios;
 /// <summary>Throughput and retransmissions on different links.</summary>
 public class TransferSpec
 {
-    private const int Lane = ChannelIds.FirstOrdinary;
+    private const int Lane = LaneIds.FirstOrdinary;
 
     [Fact]
     public void A_hundred_thousand_small_messages_arrive_in_order()
@@ -22,7 +22,7 @@ public class TransferSpec
     public void A_message_of_64_MiB_arrives()
     {
         var nodes = new TwoNodes().Connected();
-        Assert.Equal(SendResult.Accepted, nodes.Send(ChannelIds.Bulk, 64 << 20));
+        Assert.Equal(SendResult.Accepted, nodes.Send(LaneIds.Bulk, 64 << 20));
         Deliver(nodes, 1, FromSeconds(5));
     }
 
@@ -30,7 +30,7 @@ public class TransferSpec
     public void A_message_of_16_MiB_arrives_through_ten_percent_loss()
     {
         var nodes = new TwoNodes(new LinkConditions { Loss = LossModel.Random(0.1) }).Connected();
-        Assert.Equal(SendResult.Accepted, nodes.Send(ChannelIds.Bulk, 16 << 20));
+        Assert.Equal(SendResult.Accepted, nodes.Send(LaneIds.Bulk, 16 << 20));
         Deliver(nodes, 1, FromSeconds(5));
     }
 
@@ -55,7 +55,7 @@ public class TransferSpec
             Corruption = 0.01,
             Mtu = 1_200,
         }).Connected();
-        nodes.Feed(ChannelIds.Bulk, 16_000, 2_000);
+        nodes.Feed(LaneIds.Bulk, 16_000, 2_000);
         Deliver(nodes, 2_000, FromSeconds(32_000_000 / 5e6));
         Assert.True(nodes.B.Count(Verdict.BadChecksum) > 100, "few damaged datagrams are detected");
         Assert.True(nodes.B.Count(Verdict.Duplicate) > 100, "few duplicates are detected");
@@ -138,7 +138,7 @@ public class TransferSpec
         var settings = ProtocolSettings.Default with { DatagramSize = Datagram.MaximumSize };
         var nodes = new TwoNodes(new LinkConditions { Loss = LossModel.Random(0.02) }, settings).Connected();
         nodes.Feed(Lane, 100_000, 500);
-        nodes.Feed(ChannelIds.Control, 100, 500);
+        nodes.Feed(LaneIds.Control, 100, 500);
         Deliver(nodes, 1_000, FromSeconds(10));
     }
 

@@ -1,4 +1,4 @@
-using ActorUdp.Remote;
+using ActorUdp.Remote.Settings;
 
 namespace ActorUdp.Specs.TestKit.Deployments;
 

@@ -1,4 +1,4 @@
-using ActorUdp.Remote;
+using ActorUdp.Remote.Internals;
 using ActorUdp.Specs.TestKit.Failover;
 using Akka.Cluster;
 

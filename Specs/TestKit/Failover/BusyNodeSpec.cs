@@ -1,5 +1,7 @@
 using System.Reflection;
 using ActorUdp.Remote;
+using ActorUdp.Remote.Liveness;
+using ActorUdp.Remote.Messages;
 using ActorUdp.Specs.TestKit.Support;
 using Akka.Cluster;
 using Akka.Remote;

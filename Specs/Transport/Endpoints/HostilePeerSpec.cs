@@ -150,7 +150,7 @@ public sealed class HostilePeerSpec
         long sent = 0;
         for (var i = 0; i < 100; i++)
         {
-            dialer.Connection.Send(new OutboundMessage { Channel = ChannelIds.FirstOrdinary, Body = new byte[1] }, out _);
+            dialer.Connection.Send(new OutboundMessage { Lane = LaneIds.FirstOrdinary, Body = new byte[1] }, out _);
             dialer.Transmit(datagram =>
             {
                 victim.SendTo(datagram, node.EndPoint);

@@ -14,7 +14,7 @@ public sealed class InboundLimitsSpec
         using var sender = new HostilePeer(node.EndPoint);
         Assert.True(sender.Connect());
         var connection = sender.Connection.RemoteConnectionId;
-        sender.Connection.Send(new OutboundMessage { Channel = ChannelIds.FirstOrdinary, Body = new byte[4 << 20] }, out _);
+        sender.Connection.Send(new OutboundMessage { Lane = LaneIds.FirstOrdinary, Body = new byte[4 << 20] }, out _);
         var before = sender.BytesSent;
         sender.Run(() => sender.BytesSent > before + 20_000);
         Assert.False(sender.Connection.IsDrained);
@@ -79,7 +79,7 @@ public sealed class InboundLimitsSpec
             "node", isUnix, "heartbeat-interval = 100 ms, unreachable-timeout = 400 ms, give-up-timeout = 500 ms, idle-timeout = 1 s");
         using var client = new HostilePeer(node.EndPoint);
         Assert.True(client.Connect());
-        client.Connection.Send(new OutboundMessage { Channel = ChannelIds.FirstOrdinary, Body = new byte[1] }, out _);
+        client.Connection.Send(new OutboundMessage { Lane = LaneIds.FirstOrdinary, Body = new byte[1] }, out _);
         using var attacker = new MuteSocket(isUnix);
         byte[] captured = [];
         client.Transmit(datagram => captured = datagram);

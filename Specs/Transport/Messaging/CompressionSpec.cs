@@ -278,7 +278,7 @@ public sealed class CompressionSpec
         var head = new byte[CompressedFormat.MaximumHeader + Envelope.MaximumLength];
         var written = CompressedFormat.WriteHeader(head, CompressedFormat.Mark, length);
         written += Envelope.Write(head.AsSpan(written), 0, Envelope.Heading(recipient, null));
-        var message = new OutboundMessage { Channel = ChannelIds.FirstOrdinary, Head = head.AsSpan(0, written), Body = payload };
+        var message = new OutboundMessage { Lane = LaneIds.FirstOrdinary, Head = head.AsSpan(0, written), Body = payload };
         Assert.Equal(SendResult.Accepted, peer.Connection.Send(message, out _));
     }
 }

@@ -113,7 +113,7 @@ public sealed class MessageAllocationSpec : IAsyncLifetime
         // The decoder of no receiver, but with the connection from a to b.
         var decoder = _b.Udp.Core.Inbound.Single().NewDecoder();
         var isReliable = kind != ChannelKind.Unreliable;
-        var channel = isReliable ? ChannelIds.FirstOrdinary : ChannelKinds.UnreliableChannel;
+        var channel = isReliable ? LaneIds.FirstOrdinary : ChannelKinds.UnreliableLane;
         var message = Message(isReliable ? 1 : 0, Envelope.Heading(recipient, "replies"));
         var next = isReliable ? Message(1, []) : message;
         var least = long.MaxValue;

@@ -144,7 +144,7 @@ public abstract class MessagingSpec(bool isUnix) : IAsyncLifetime
         using var peer = new HostilePeer(_b.EndPoint);
         Assert.True(peer.Connect());
 
-        peer.Connection.Send(new OutboundMessage { Channel = ChannelIds.FirstOrdinary, Body = Convert.FromHexString(hex) }, out _);
+        peer.Connection.Send(new OutboundMessage { Lane = LaneIds.FirstOrdinary, Body = Convert.FromHexString(hex) }, out _);
         peer.Send("inbox", [1]);
         peer.Run(() => peer.Connection.IsDrained);
 

@@ -188,7 +188,7 @@ public sealed class TraceSpec : IDisposable
     {
         var envelope = new byte[ActorUdp.Messaging.Envelope.MaximumLength];
         var length = recipient is null ? 0 : ActorUdp.Messaging.Envelope.Write(envelope, 0, ActorUdp.Messaging.Envelope.Heading(recipient, null));
-        var message = new OutboundMessage { Channel = ChannelIds.FirstOrdinary, Head = [.. context, .. envelope[..length]] };
+        var message = new OutboundMessage { Lane = LaneIds.FirstOrdinary, Head = [.. context, .. envelope[..length]] };
         Assert.Equal(SendResult.Accepted, peer.Connection.Send(message, out _));
     }
 

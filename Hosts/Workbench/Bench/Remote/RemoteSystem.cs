@@ -5,6 +5,7 @@ using ActorUdp.Cli.Certificates;
 using ActorUdp.Cli.Console;
 using ActorUdp.Configuration;
 using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using ActorUdp.Workbench.Bench.Records;
 using ActorUdp.Workbench.Bench.Subjects;
 using ActorUdp.Workbench.Bench.Subjects.Actors;

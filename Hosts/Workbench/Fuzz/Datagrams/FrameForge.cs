@@ -69,7 +69,7 @@ internal sealed class FrameForge(Random random, ConnectionSide sender)
     public byte[] Frame(FrameType type) => type switch
     {
         FrameType.Ack => [(byte)type, .. Ack()],
-        FrameType.Window or FrameType.Blocked => [(byte)type, Channel(), .. Number(random.Around(Window * 2))],
+        FrameType.Window or FrameType.Blocked => [(byte)type, Lane(), .. Number(random.Around(Window * 2))],
         FrameType.Stream => [(byte)type, .. Stream()],
 
         // Targets use the tokens 1, 2, 3 and so on.
@@ -99,11 +99,11 @@ internal sealed class FrameForge(Random random, ConnectionSide sender)
         return random.Pick(sender == ConnectionSide.Dialer || random.OneIn(64) ? _ofDialer : _ofListener);
     }
 
-    private byte Channel() => random.OneIn(64) ? (byte)random.Edge() : (byte)random.Next(Channels);
+    private byte Lane() => random.OneIn(64) ? (byte)random.Edge() : (byte)random.Next(Channels);
 
     private byte[] Stream()
     {
-        var channel = Channel();
+        var channel = Lane();
         var next = _offsets.GetValueOrDefault(channel);
         var offset = random.Next(8) switch
         {

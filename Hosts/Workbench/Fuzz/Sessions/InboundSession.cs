@@ -22,7 +22,7 @@ internal sealed class InboundSession : Session
     private const int OwnLanes = 4;
 
     // Option 0 means the number of lanes of the listener, this one the maximum number.
-    private const int MostLanes = (OwnLanes - 1) ^ (ChannelIds.MaximumOrdinaryLanes - 1);
+    private const int MostLanes = (OwnLanes - 1) ^ (LaneIds.MaximumOrdinaryLanes - 1);
 
     private static readonly LocalIdentity _identity = new(22, "c", "listener", "");
     private static readonly ResetToken _token = new(1, 2);
@@ -59,7 +59,7 @@ internal sealed class InboundSession : Session
         : base(trail)
     {
         _channels = ChannelsOf(option);
-        var dialer = new HelloInfo(11, DialerId, "c", "dialer", "", _channels - ChannelIds.FirstOrdinary, 1);
+        var dialer = new HelloInfo(11, DialerId, "c", "dialer", "", _channels - LaneIds.FirstOrdinary, 1);
         _connection = new InboundConnection(_settings, _identity, dialer, LocalId, _token, Now, _paths[0], () => ++_lastToken);
     }
 
@@ -137,14 +137,14 @@ internal sealed class InboundSession : Session
         // Each message has at least a byte, which was buffered or is in this datagram.
         for (var i = 0; _connection.PollMessage(out var message); i++)
         {
-            Must.BeAtMost(i, _settings.ChannelCount * _settings.MaximumWindow, "messages come to an end");
+            Must.BeAtMost(i, _settings.LaneCount * _settings.MaximumWindow, "messages come to an end");
             Must.BeAtMost(message.Payload.Length, _settings.MaximumMessageSize, "a message is not above the maximum");
-            Must.Hold(message.Kind == ChannelKinds.Of(message.Channel), "a message has the kind of its channel");
-            Must.Hold(message.Channel < _channels, "a message is of a channel that exists");
-            Trail.See(3, message.Channel, FuzzTrail.Magnitude(message.Payload.Length));
+            Must.Hold(message.Kind == ChannelKinds.Of(message.Lane), "a message has the kind of its channel");
+            Must.Hold(message.Lane < _channels, "a message is of a channel that exists");
+            Trail.See(3, message.Lane, FuzzTrail.Magnitude(message.Payload.Length));
         }
         MemoryBounds.Check(_connection, _settings, "inbound");
-        Trail.See(5, _connection.BytesHeld >> 18, FuzzTrail.Magnitude(_channels - ChannelIds.FirstOrdinary));
+        Trail.See(5, _connection.BytesHeld >> 18, FuzzTrail.Magnitude(_channels - LaneIds.FirstOrdinary));
     }
 
     private void PollDatagrams()
@@ -178,7 +178,7 @@ internal sealed class InboundSession : Session
         }
     }
 
-    private static int ChannelsOf(int option) => ChannelIds.FirstOrdinary + (option ^ (OwnLanes - 1)) + 1;
+    private static int ChannelsOf(int option) => LaneIds.FirstOrdinary + (option ^ (OwnLanes - 1)) + 1;
 
     private static ulong LargestToken(ReadOnlySpan<byte> body)
     {

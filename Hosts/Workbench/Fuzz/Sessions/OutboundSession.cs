@@ -109,12 +109,12 @@ internal sealed class OutboundSession : Session
     {
         if (payload.Length < 4)
             return;
-        var channel = payload[1] % Settings.ChannelCount;
+        var channel = payload[1] % Settings.LaneCount;
         ReadOnlySpan<byte> content = _content.AsSpan(0, (payload[2] | payload[3] << 8) % _content.Length);
         if (payload[0] < 190)
             Send(channel, content);
         else if (payload[0] < 215)
-            Send(ChannelKinds.UnreliableChannel, content[..Math.Min(content.Length, 1_300)]);
+            Send(ChannelKinds.UnreliableLane, content[..Math.Min(content.Length, 1_300)]);
         else if (payload[0] < 240)
             _connection.OnRefused(Now);
         else if (payload[0] < 250)
@@ -157,7 +157,7 @@ internal sealed class OutboundSession : Session
     private static FrameForge CreateForge(Random random, int option) => new(random, ConnectionSide.Listener)
     {
         ConnectionId = FirstId + 1,
-        Channels = Settings.ChannelCount,
+        Channels = Settings.LaneCount,
         Window = (ulong)Settings.InitialWindow,
     };
 
@@ -180,7 +180,7 @@ internal sealed class OutboundSession : Session
 
     private void Send(int channel, ReadOnlySpan<byte> content)
     {
-        var result = _connection.Send(new OutboundMessage { Channel = channel, Body = content }, out _);
+        var result = _connection.Send(new OutboundMessage { Lane = channel, Body = content }, out _);
         Trail.See(6, (long)result, (long)_connection.State);
     }
 

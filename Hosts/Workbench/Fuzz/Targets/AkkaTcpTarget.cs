@@ -1,7 +1,8 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using ActorUdp.Configuration;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Settings;
+using ActorUdp.Remote.Tcp;
 using ActorUdp.Security;
 using ActorUdp.Workbench.Fuzz.Engine;
 

@@ -70,7 +70,7 @@ internal static class DatagramTarget
     private static void CheckFrame(in Frame frame, ReadOnlySpan<byte> body)
     {
         Must.Hold(frame.Data.IsEmpty || body.Overlaps(frame.Data), "a frame's data lies in its datagram");
-        Must.Hold(frame.Channel <= ChannelIds.Maximum, "a frame's channel can exist");
+        Must.Hold(frame.Lane <= LaneIds.Maximum, "a frame's channel can exist");
         Must.Hold(frame.Offset + (ulong)frame.Data.Length <= VarInt.MaxValue, "a range ends below 2^62");
         if (frame.Type != FrameType.Ack)
             return;
@@ -91,12 +91,12 @@ internal static class DatagramTarget
         FrameType.Ping => writer.TryPing(),
         FrameType.Ack =>
             writer.TryAck(frame.Ack.DelayMicroseconds, RangesOf(frame.Ack, stackalloc AckRange[AckFrame.MaximumRanges])),
-        FrameType.Window => writer.TryWindow(frame.Channel, frame.Offset),
-        FrameType.Blocked => writer.TryBlocked(frame.Channel, frame.Offset),
+        FrameType.Window => writer.TryWindow(frame.Lane, frame.Offset),
+        FrameType.Blocked => writer.TryBlocked(frame.Lane, frame.Offset),
         FrameType.PathChallenge => writer.TryPathChallenge(frame.Token),
         FrameType.PathResponse => writer.TryPathResponse(frame.Token),
         FrameType.Stream =>
-            writer.TryStream(frame.Channel, frame.Offset, frame.Data.Length, out var data) && frame.Data.TryCopyTo(data),
+            writer.TryStream(frame.Lane, frame.Offset, frame.Data.Length, out var data) && frame.Data.TryCopyTo(data),
         FrameType.Datagram => writer.TryDatagram(frame.Data.Length, out var data) && frame.Data.TryCopyTo(data),
         FrameType.Close => writer.TryClose(frame.CloseReason),
         _ => throw new NotSupportedException($"DatagramTarget.Rewrite has no case for {frame.Type}."),
@@ -111,7 +111,7 @@ internal static class DatagramTarget
         {
             Must.Hold(after.TryNext(out var actual, out _), "a frame that was written can be read");
             Must.Hold(
-                actual.Type == expected.Type && actual.Channel == expected.Channel && actual.Offset == expected.Offset
+                actual.Type == expected.Type && actual.Lane == expected.Lane && actual.Offset == expected.Offset
                 && actual.CloseReason == expected.CloseReason && actual.Token == expected.Token
                 && actual.Data.SequenceEqual(expected.Data)
                 && (actual.Type != FrameType.Ack || SameAck(actual.Ack, expected.Ack)),

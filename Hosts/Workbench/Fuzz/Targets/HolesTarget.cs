@@ -22,7 +22,7 @@ internal static class HolesTarget
     private static readonly MonotonicNanos _now = new(MonotonicNanos.PerSecond);
 
     // The memory is for chunks of the whole windows. The lists of gaps are much smaller.
-    public static FuzzTarget Target { get; } = new("holes", Generate, Run, 2L * _settings.ChannelCount * _settings.MaximumWindow)
+    public static FuzzTarget Target { get; } = new("holes", Generate, Run, 2L * _settings.LaneCount * _settings.MaximumWindow)
     {
         MaximumLength = 8 * SeriesLength,
         TimeBound = TimeSpan.FromMilliseconds(40),
@@ -43,7 +43,7 @@ internal static class HolesTarget
         for (var reader = new SpanReader(input); reader.Rest.Length >= SeriesLength && left > 0;)
         {
             (var first, var offset, var distance) = (reader.ReadByte(), reader.ReadUInt16() * 16, (short)reader.ReadUInt16());
-            var channel = (byte)((first & 0x7F) % _settings.ChannelCount);
+            var channel = (byte)((first & 0x7F) % _settings.LaneCount);
             for (var end = Math.Max(0, left - reader.ReadUInt16()); left > end;)
             {
                 var writer = new DatagramWriter(

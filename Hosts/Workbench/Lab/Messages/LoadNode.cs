@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Runtime;
 using System.Text.Json.Nodes;
 using ActorUdp.Cli.Processes;
-using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
 using ActorUdp.Workbench.Bench;
 using ActorUdp.Workbench.Bench.Records;
 using ActorUdp.Workbench.Bench.Remote;
@@ -84,7 +84,7 @@ internal sealed class LoadNode(BenchOptions options, RemoteSystem node, ArrivalT
         }
         await node.WhenOnPathAsync(_stopped.Token);
 
-        int? LaneOf(string name) => DirectRemoting.Of(node.System) is { } udp ? UdpActorRef.ChannelOf(udp, $"/user/{name}") : null;
+        int? LaneOf(string name) => DirectRemoting.Of(node.System) is { } udp ? UdpActorRef.LaneOf(udp, $"/user/{name}") : null;
     }
 
     private async Task SendLargeAsync(string sharded)

@@ -1,4 +1,0 @@
-namespace ActorUdp.Remote;
-
-/// <summary>All that fast failover uses of its node.</summary>
-internal sealed record FailoverContext(LocalNode Local, RemotePeers Peers, ILiveness Liveness, ITestLinks? TestLinks);

@@ -1,0 +1,4 @@
+namespace ActorUdp.Remote.Failover;
+
+/// <summary>All that fast failover uses of its node.</summary>
+internal sealed record FailoverContext(LocalNode Local, RemotePeers Peers, ILiveness Liveness, ITestLinks? TestLinks);

@@ -1,0 +1,56 @@
+using ActorUdp.Protocol;
+
+namespace ActorUdp.Remote.Failover;
+
+/// <summary>The shard regions and singleton managers that run on this node. Owned by <see cref="FastFailover"/>.</summary>
+/// <param name="margin">The cluster's <c>down-removal-margin</c>.</param>
+internal sealed class LocalHosts(TimeSpan margin)
+{
+    // Four retries, because a region warns from the fifth on.
+    private const long FirstDelay = 50 * MonotonicNanos.PerMillisecond;
+    private const long LastDelay = 8 * FirstDelay;
+
+    private readonly Dictionary<IActorRef, Props> _hosts = [];
+    private long _retryAt;
+    private long _delay;
+
+    /// <summary>
+    /// How long a member that was removed without a proof may continue to run, in nanoseconds. A singleton can have a longer
+    /// margin than the cluster.
+    /// </summary>
+    public long Margin { get; private set; } = MonotonicNanos.ToNanos(margin);
+
+    /// <summary>Whether no shard and no singleton exists here. An actor only ends after its children.</summary>
+    public bool IsEmpty => _hosts.Count == 0;
+
+    /// <summary>Whether <see cref="OnTick"/> has work soon.</summary>
+    public bool IsRetrying => _delay is > 0 and <= LastDelay;
+
+    /// <summary>The paths of those that use a lease.</summary>
+    public IEnumerable<string> WithLease =>
+        _hosts.Where(host => FailoverInternals.UsesLease(host.Value)).Select(host => host.Key.Path.ToStringWithoutAddress());
+
+    public void Add(IActorRef host, Props props)
+    {
+        _hosts[host] = props;
+        Margin = Math.Max(Margin, MonotonicNanos.ToNanos(FailoverInternals.MarginOf(props)));
+    }
+
+    public void Remove(IActorRef host) => _hosts.Remove(host);
+
+    /// <summary>
+    /// Makes the regions repeat their questions a few times. A coordinator ignores questions while it starts or moves the shards
+    /// of a removed member, and regions only repeat them every two seconds.
+    /// </summary>
+    public void RetrySoon(MonotonicNanos now) => (_retryAt, _delay) = (now.Value + FirstDelay, FirstDelay);
+
+    public void OnTick(MonotonicNanos now)
+    {
+        if (!IsRetrying || now.Value < _retryAt)
+            return;
+        _delay *= 2;
+        _retryAt = now.Value + _delay;
+        foreach (var (region, _) in _hosts.Where(host => FailoverInternals.IsRegion(host.Value)))
+            region.Tell(FailoverInternals.Retry(), ActorRefs.NoSender);
+    }
+}

@@ -1,0 +1,203 @@
+using ActorUdp.Protocol;
+using Akka.Cluster;
+
+namespace ActorUdp.Remote.HandOff;
+
+/// <summary>
+/// Connects a singleton's proxy with its <see cref="ProxyHold"/>, and looks for the next singleton while it holds messages. No
+/// manager is involved, so no hand-over waits for it.
+/// </summary>
+internal sealed class ProxyFilter(HandOffContext context, IActorRef proxy, Relay relay) : MailboxFilter(context, proxy)
+{
+    private const string Search = "actor-udp-successor", Fence = "actor-udp-singleton";
+    private const long SearchInterval = 50 * MonotonicNanos.PerMillisecond, GossipInterval = 6 * SearchInterval;
+
+    private readonly ProxyHold _hold = new();
+    private readonly List<Envelope> _held = [];
+    private readonly List<HostLeaves> _requests = [];
+
+    // For each node that leaves: whether it still waits for this proxy.
+    private readonly Dictionary<Address, bool> _leaving = [];
+    private volatile bool _isHolding;
+    private bool _isFencing, _holdsForSingleton;
+    private long _searchAt = long.MinValue, _gossipAt = long.MaxValue;
+    private IActorRef? _last;
+    private Type? _ordinary;
+
+    // Whether the proxy has got one of Akka's messages since the last poll, and may know another singleton.
+    private bool _isStale;
+
+    public Relay Relay => relay;
+
+    /// <summary>Any thread.</summary>
+    public bool IsHolding => _isHolding;
+
+    protected override bool IsWaiting => !relay.IsOn && (_hold.IsActive || _isStale);
+
+    private HandOffInternals.ProxyState State => new(ActorInternals.ActorOf(Cell));
+
+    public override void End(IEnumerable<Envelope> unread, Action<Envelope> drop)
+    {
+        _requests.ForEach(request => request.Done.TrySetResult());
+        if (relay.IsArmed && Context.Membership.Cluster.IsTerminated)
+            BeginRelay();
+
+        // Without this filter, the proxy would have forwarded them.
+        _held.ForEach(_last is { } singleton ? held => singleton.Tell(held.Message, TracedSender.Remove(held.Sender)) : drop);
+        base.End(unread.Where(envelope => !relay.TryTake(envelope)), drop);
+        if (relay.IsOn)
+            relay.Start(_last is null ? [] : [_last], fallback: _last);
+        else if (relay.IsArmed)
+            relay.Finish();
+    }
+
+    protected override bool Passes(in Envelope envelope)
+    {
+        var message = envelope.Message;
+        if (message.GetType() == _ordinary && !IsWaiting && !relay.IsOn)
+            return true;
+        if (relay.TryTake(envelope) || relay.TryAnswer(envelope))
+            return false;
+        if (HandOffInternals.OfApplication(message) is not { } content)
+            return OnControl(message);
+        _ordinary = ReferenceEquals(content, message) ? message.GetType() : null;
+        var isFree = !IsWaiting || (!_isHolding && !_isStale);
+        if (message is OfSingleton)
+        {
+            // The singletons of this node finish together, so they must reach each other.
+            _holdsForSingleton |= !isFree && (State.Singleton is null or RemoteActorRef || !Context.Membership.IsUp);
+            if (!_holdsForSingleton)
+            {
+                Release(new(content, envelope.Sender));
+                return false;
+            }
+        }
+        else if (isFree)
+        {
+            return true;
+        }
+        _held.Add(new(content, envelope.Sender));
+        if (_isStale || _held.Count >= HandOffLimits.Held)
+            Poll();
+        return false;
+    }
+
+    protected override void Poll()
+    {
+        if (relay.IsOn)
+            return;
+        var (now, members, singleton) = (Context.Now, Context.Membership, State.Singleton);
+        var host = singleton is null ? null : members.AddressOf(singleton);
+        var next = Successor();
+        var state = host is null ? SingletonHost.Unknown
+            : !_leaving.ContainsKey(host) ? SingletonHost.Stays
+            : next is not null && !members.IsStuck ? SingletonHost.Leaves : SingletonHost.IsStuck;
+        _hold.Update(state, _held.Count, isNeeded: state == SingletonHost.Leaves && _leaving[host!] && Context.IsDraining, now);
+        (_isStale, _last) = (false, singleton ?? _last);
+        var holds = _hold.IsHolding && next is not null;
+        if (!holds)
+            ReleaseHeld(hasSingleton: singleton is not null);
+        _isHolding = holds;
+
+        _requests.RemoveAll(request => (state != SingletonHost.Leaves || request.Host != host) && request.Done.TrySetResult());
+        if (_isHolding && _requests.Count > 0 && !_isFencing)
+        {
+            _isFencing = true;
+            singleton!.Tell(new Identify(Fence), Self);
+        }
+        if (_isHolding && now.Value >= _searchAt)
+        {
+            _searchAt = now.Value + MonotonicNanos.PerSecond;
+            members.Select(next!, State.Path).Tell(new Identify(Search), Self);
+        }
+
+        // After Cluster.Leave, the shutdown only begins when all members know. Until then, their proxies wait.
+        if (_isHolding && now.Value >= _gossipAt && host == members.Cluster.SelfAddress
+            && !Context.Singletons.Running.Any(one => ActorInternals.HasWorkOutsideMailbox(one.Singleton)))
+        {
+            _gossipAt = now.Value + GossipInterval;
+            members.Gossip();
+        }
+    }
+
+    private bool OnControl(object message)
+    {
+        _last = State.Singleton ?? _last;
+        _isStale |= _leaving.Count > 0;
+        switch (message)
+        {
+            case HostLeaves request:
+                _requests.Add(request);
+                OnStep(request.Host, waits: true);
+                return false;
+            case ActorIdentity { MessageId: Fence }:
+                _isFencing = false;
+                _requests.RemoveAll(request => request.Done.TrySetResult());
+                return false;
+            case ActorIdentity { MessageId: Search, Subject: var found }:
+                _searchAt = Context.Now.Value + SearchInterval;
+                return found is not null && !found.Equals(State.Singleton);
+            case ClusterEvent.IMemberEvent { Member: { Status: MemberStatus.Leaving or MemberStatus.Exiting } member }:
+                var isSelf = member.Address == Context.Membership.Cluster.SelfAddress;
+                if (isSelf && member.Status == MemberStatus.Leaving && !relay.IsArmed)
+                    _gossipAt = Context.Now.Value + GossipInterval;
+                OnStep(member.Address, waits: false);
+                break;
+            case ClusterEvent.MemberRemoved when relay.IsArmed && Context.Membership.Cluster.IsTerminated:
+                BeginRelay();
+                break;
+            case ClusterEvent.MemberRemoved removed:
+                _leaving.Remove(removed.Member.Address);
+                break;
+            case Terminated { AddressTerminated: false } stopped when stopped.ActorRef.Equals(_last):
+                _last = null;
+                break;
+        }
+        if (IsWaiting)
+            PollLater();
+        return true;
+    }
+
+    private void OnStep(Address node, bool waits)
+    {
+        (_leaving[node], _isStale) = (waits, true);
+
+        // At the exit of the previous host, the proxy forgets the singleton, even if that is already the next one.
+        if (!_hold.IsActive || (_last is not null && Context.Membership.AddressOf(_last) == node))
+            _hold.OnStep(Context.Now.Plus(waits ? Context.Budget.Total : 0));
+    }
+
+    private Address? Successor() => Context.Membership.Cluster.State.Members
+        .Where(member => member.Status == MemberStatus.Up && !_leaving.ContainsKey(member.Address)
+            && (string.IsNullOrEmpty(relay.Role) || member.HasRole(relay.Role)))
+        .Min(Member.AgeOrdering)?.Address;
+
+    private void ReleaseHeld(bool hasSingleton)
+    {
+        // The proxy would drop the oldest ones without a report.
+        var excess = hasSingleton || !_isHolding ? 0 : Math.Max(0, _held.Count - State.BufferSize);
+        if (excess > 0)
+        {
+            Context.Local.Log.Warning(
+                "{Recipient} hasn't found the next singleton, so messages may be lost. {Count} don't fit into its buffer, "
+                    + "and are dead letters (docs/troubleshooting.md#a-deployment-loses-messages).",
+                Self.Path.ToStringWithoutAddress(), excess);
+        }
+        var letters = Cell.System.DeadLetters;
+        foreach (var held in _held.Take(excess))
+            letters.Tell(new DeadLetter(held.Message, TracedSender.Remove(held.Sender) ?? letters, Self), ActorRefs.NoSender);
+        _held[excess..].ForEach(Release);
+        _held.Clear();
+        _holdsForSingleton = false;
+    }
+
+    private void BeginRelay()
+    {
+        relay.Begin([.. State.TakeBuffer(), .. _held]);
+        _held.Clear();
+        _isHolding = false;
+    }
+
+    /// <summary>A node will hand its singletons over. It is done when this proxy's messages to them have arrived.</summary>
+    public sealed record HostLeaves(Address Host, TaskCompletionSource Done) : IFilterMessage;
+}

@@ -1,0 +1,237 @@
+using ActorUdp.Protocol;
+using ActorUdp.Protocol.Wire;
+
+namespace ActorUdp.Remote.HandOff;
+
+/// <summary>Connects a shard region or proxy with its <see cref="RegionHandOff{TMessage, TRegion}"/>.</summary>
+internal sealed class RegionFilter : MailboxFilter, IShardRegion<Envelope, IActorRef>
+{
+    // The part of Akka's times that a region may use up.
+    private const double Share = 0.9;
+
+    private readonly RegionHandOff<Envelope, IActorRef> _handOff;
+
+    // That of the last message of the application. Most regions get few types.
+    private Type? _ordinary;
+
+    private volatile bool _movesShards, _isLeaveKnown, _hasEnded;
+    private bool _wasRegistered, _cannotWait;
+    private long? _shutdownAt, _moveTime;
+
+    public RegionFilter(HandOffContext context, IActorRef region, Relay relay)
+        : base(context, region) => (_handOff, Relay) = (new(this), relay);
+
+    public Relay Relay { get; }
+
+    /// <summary>Any thread.</summary>
+    public IEnumerable<IActorRef> ShardActors => Cell.GetChildren();
+
+    /// <summary>The shards whose entities haven't got their stop message. Any thread.</summary>
+    public IEnumerable<ShardFilter> Unmoved => ShardActors.Select(Of).OfType<ShardFilter>().Where(shard => !shard.IsStopping);
+
+    /// <summary>Whether all entities have got their stop message, and no shard will follow. Any thread.</summary>
+    public bool HasMovedShards => _hasEnded || (_isLeaveKnown && !Unmoved.Any());
+
+    public bool CanRelay => Relay.IsArmed;
+
+    public bool KeepsCoordinator => Context.Membership is { HasLeft: true, MayWait: true }
+        && Coordinator is { } coordinator && Of(coordinator) is CoordinatorFilter { IsBusy: true };
+
+    public IEnumerable<IActorRef> Homes => State.Homes.Values.Distinct();
+
+    public IActorRef? Coordinator => State.Coordinator;
+
+    public bool IsLeaving => State.IsLeaving;
+
+    public int Shards => State.Shards.Count;
+
+    public bool HasBuffers => State.HasBuffers;
+
+    public long MoveTime =>
+        _moveTime ??= (long)(MonotonicNanos.ToNanos(HandOffInternals.HandOffTimeoutOf(Cell.Props)) * Share);
+
+    public long LatestEnd => Context.Membership.MayWait && _shutdownAt is { } since
+        ? since + (long)(Context.Departure.RegionTime * Share)
+        : long.MinValue;
+
+    protected override bool IsWaiting => _handOff.IsWaiting || _movesShards;
+
+    // Akka would stop a shard that starts now together with its messages.
+    private bool IsAboutToStop => Relay.IsOn || (CanRelay
+        && Context.Now.Value - _shutdownAt > Math.Max(Context.Departure.RegionTime * Share, MonotonicNanos.PerSecond));
+
+    private HandOffInternals.RegionState State => new(ActorInternals.ActorOf(Cell)!);
+
+    /// <summary>Asks the coordinator to move all shards away, while the region keeps running. Any thread.</summary>
+    public void MoveShards()
+    {
+        _movesShards = true;
+        PollSoon();
+    }
+
+    public bool MayDelayEnd(long since) => !Context.Membership.Leaves || Context.Budget.TryUse(since);
+
+    public void BeginRelay()
+    {
+        if (CanRelay)
+            Relay.Begin(State.TakeBuffers());
+    }
+
+    public override void End(IEnumerable<Envelope> unread, Action<Envelope> drop)
+    {
+        _hasEnded = true;
+        var relays = CanRelay && ActorInternals.ActorOf(Cell) is not null;
+        if (relays)
+            BeginRelay();
+        base.End(unread.Where(envelope => !Relay.TryTake(envelope)), drop);
+        if (relays)
+            Relay.Start(Homes, fallback: null);
+    }
+
+    public IActorRef? HomeOf(string shard) => State.Homes.GetValueOrDefault(shard);
+
+    public bool HasBuffer(string shard) => State.HasBuffer(shard);
+
+    public bool IsStopping(string shard) => State.Shards.TryGetValue(shard, out var actor) && State.Stopping.Contains(actor);
+
+    public void ReleaseBegin(string shard) => Release(new(HandOffInternals.BeginHandOff(shard), ActorRefs.Nobody));
+
+    public void ReleaseOwnHome(string shard) => Release(new(HandOffInternals.ShardHome(shard, Self), ActorRefs.Nobody));
+
+    public void Acknowledge(string shard, Envelope begin) =>
+        TracedSender.Remove(begin.Sender)?.Tell(HandOffInternals.BeginHandOffAck(shard), Self);
+
+    public bool TryFence(IActorRef home, string? shard, long number)
+    {
+        // A local region already has the messages. One without the feature drops them, and for longer if this one waits.
+        // A node that hasn't answered yet must be asked, because the messages to it still wait here.
+        if (Context.Peers.Find(home.Path.Address)?.Snapshot is not { IsPlain: false } node
+            || (node.IsConnected && node.Incarnation?.Features.HasFlag(Features.HandOff) == false))
+        {
+            return false;
+        }
+        home.Tell(Fence.Question(number, shard), Self);
+        return true;
+    }
+
+    public bool MakesProgress(IActorRef home, long since) =>
+        Context.Peers.Find(home.Path.Address) is { Snapshot: { Responds: true, Link: { } link } } peer
+        && (link.Connection.Heard.At.Value > since || (link.Connection.IsDrained && !peer.Forwarded.IsEmpty));
+
+    public bool TryAnnounceLeave()
+    {
+        if (State is not { IsProxy: false, Coordinator: { } coordinator })
+            return false;
+
+        // See CoordinatorFilter. Only a member that is Up can register with the next coordinator.
+        var canWait = !_cannotWait && Unmoved.Any() && Context.Membership.IsUp;
+        coordinator.Tell(HandOffInternals.GracefulShutdownRequest(Self), canWait ? ActorRefs.NoSender : Self);
+        return true;
+    }
+
+    public void Ask(IActorRef coordinator) => coordinator.Tell(HandOffInternals.GetCurrentRegions(), Self);
+
+    public void OnTimeout(HandOffWait wait, string? shard, long waited) => Context.Report(
+        wait, Self.Path, shard,
+        wait switch
+        {
+            HandOffWait.Fence => $"The owner of shard {shard} hasn't confirmed this node's messages",
+            HandOffWait.Start => $"Shard {shard} must move, but hasn't started",
+            _ => "This region stops, but the coordinator or another region hasn't confirmed its last messages",
+        },
+        waited);
+
+    protected override bool Passes(in Envelope envelope)
+    {
+        var message = envelope.Message;
+        if (message.GetType() == _ordinary && !Relay.IsOn)
+            return true;
+        if (Relay.TryTake(envelope) || Relay.TryAnswer(envelope))
+            return false;
+        var now = Context.Now;
+        _wasRegistered = _wasRegistered || Coordinator is not null;
+        switch (HandOffInternals.KindOf(message.GetType()))
+        {
+            case ShardingMessage.BeginHandOff:
+                return _handOff.OnBeginHandOff(HandOffInternals.ShardOf(message), envelope, now);
+            case ShardingMessage.HandOff:
+                return _handOff.OnHandOff(HandOffInternals.ShardOf(message), envelope, now);
+            case ShardingMessage.HostShard when IsAboutToStop:
+            case ShardingMessage.ShardHome when IsAboutToStop && Self.Equals(HandOffInternals.HomeOf(message)):
+                return false;
+            case ShardingMessage.HostShard:
+                return _handOff.OnHostShard(HandOffInternals.ShardOf(message), envelope, TracedSender.Remove(envelope.Sender));
+            case ShardingMessage.ShardHome:
+                return _handOff.OnShardHome(HandOffInternals.ShardOf(message), HandOffInternals.HomeOf(message), envelope);
+            case ShardingMessage.GracefulShutdown:
+                OnGracefulShutdown(now);
+                return _handOff.OnLast(envelope, beginsLeave: true, endsShard: false, now);
+            case ShardingMessage.Timer when HandOffInternals.IsShutdownTimeout(message):
+                OnForcedStop(now);
+                return true;
+            case ShardingMessage.Timer when HandOffInternals.OfApplication(message) is not null:
+                return true;
+            case ShardingMessage.Timer:
+                return _handOff.OnLast(envelope, beginsLeave: false, endsShard: false, now);
+            case ShardingMessage.CurrentRegions:
+                _handOff.OnAnswer(TracedSender.Remove(envelope.Sender), now);
+                return false;
+        }
+        switch (message)
+        {
+            case ActorIdentity when Fence.NumberOf(message) is { } number:
+                _handOff.OnFenced(number, now);
+                return false;
+            case Terminated { ActorRef.Path.Parent: var parent }:
+                if (!parent.Equals(Self.Path))
+                    return true;
+
+                // The shard may come back, and that is only believed after the answer to a question.
+                PollSoon();
+                return _handOff.OnLast(envelope, beginsLeave: false, endsShard: true, now);
+            case not (ActorIdentity or Identify):
+                _ordinary = message.GetType();
+                break;
+        }
+        return true;
+    }
+
+    protected override void Poll()
+    {
+        var (now, state) = (Context.Now, State);
+        if (_movesShards)
+        {
+            _handOff.AnnounceLeave();
+            _isLeaveKnown = state.IsProxy || _handOff.IsLeaveKnown
+                || (state.Coordinator is null && !(_wasRegistered && Context.Departure.Neighbours.AnyStays(Relay.Role)));
+        }
+        if (Context.Departure.IsOverdue)
+        {
+            OnForcedStop(now);
+            _movesShards = false;
+            Cell.Stop();
+        }
+        _handOff.Poll(now);
+    }
+
+    private void OnGracefulShutdown(MonotonicNanos now)
+    {
+        // After Cluster.Leave, the coordinator may send it before the shutdown does.
+        if (Context.Membership.HasLeft)
+            Context.Departure.Arm(Relay);
+        (_cannotWait, _shutdownAt) = (true, now.Value);
+        if (_movesShards && State.Stopping.Count == 0 && Shards > 0)
+            _handOff.AnnounceLeave(again: true);
+    }
+
+    private void OnForcedStop(MonotonicNanos now)
+    {
+        if (Shards > 0 && !Relay.IsOn)
+        {
+            Context.Report(
+                HandOffWait.Farewell, Self.Path, shard: null, $"This region stops, but {Shards} of its shards haven't moved",
+                now.Value - (_shutdownAt ?? now.Value));
+        }
+        BeginRelay();
+    }
+}

@@ -1,0 +1,77 @@
+using System.Collections.Concurrent;
+using ActorUdp.Endpoints;
+using ActorUdp.Protocol;
+
+namespace ActorUdp.Remote.Messages;
+
+/// <summary>
+/// A process that has connected to this node, and claims an address. Several may claim the same one. References to its actors
+/// that arrive from it are bound to it, so that their messages can use its flow. Thread-safe.
+/// </summary>
+/// <param name="remoting">The remoting.</param>
+/// <param name="name">The address that it claims.</param>
+/// <param name="alias">The name of the link over its flow.</param>
+/// <param name="uid">Its UID.</param>
+internal sealed class Claimant(DirectRemoting remoting, PeerAddress name, PeerAddress alias, ulong uid)
+{
+    private volatile RemotePeer? _flow;
+    private volatile bool _wasDialed;
+    private volatile bool _hadFlow;
+
+    public PeerAddress Alias => alias;
+
+    public ulong Uid => uid;
+
+    /// <summary>The peer whose link uses its flow; null while its messages go to the peer of the address.</summary>
+    public RemotePeer? Flow => _flow is { IsRetired: false } flow ? flow : null;
+
+    /// <summary>Its newest connection; null if it has ended.</summary>
+    public InboundLink? Connection =>
+        remoting.Core.Peers.FlowOf(alias) is { RemotingState: not InboundPeer { HasEnded: true } } link ? link : null;
+
+    public Claim Claim => new(Connection?.Connection.HeardAt.Value, _wasDialed, _hadFlow, remoting.Binding.IsMember(name, uid));
+
+    /// <summary>The processes that claim an address and have sent messages, the newest first.</summary>
+    public static IEnumerable<Claimant> At(DirectRemoting remoting, PeerAddress name) =>
+        remoting.Core.Peers.DialersAt(name).Select(link => (link.RemotingState as InboundPeer)?.Claimant).OfType<Claimant>().Distinct();
+
+    /// <summary>Whether it claims the host and port of an address.</summary>
+    public bool Claims(Address address) =>
+        address.Port == name.Port && address.Host.AsSpan().Trim("[]").Equals(name.Host, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>It has answered at the address.</summary>
+    public void OnDialed() => (_wasDialed, _hadFlow) = (true, false);
+
+    /// <summary>Its messages use its flow from now on. Called by the sender of the address.</summary>
+    public void UseFlow(RemotePeer flow) => (_flow, _hadFlow) = (flow, true);
+
+    /// <summary>Its new messages go to the peer of the address again. References then no longer keep the flow's queues.</summary>
+    public void LeaveFlow(RemotePeer flow) => Interlocked.CompareExchange(ref _flow, null, flow);
+}
+
+/// <summary>Gives all connections of a process the same <see cref="Claimant"/>, while references are bound to it. Thread-safe.</summary>
+internal sealed class Claimants(DirectRemoting remoting)
+{
+    private const int FirstSweep = 64;
+
+    private readonly Lock _lock = new();
+    private readonly ConcurrentDictionary<PeerAddress, WeakReference<Claimant>> _known = new();
+    private int _sweepAt = FirstSweep;
+
+    /// <returns>Null if this node never answers over the flow of the connection.</returns>
+    public Claimant? Of(InboundLink link)
+    {
+        if (link.Alias is not { } alias || !remoting.Provider.RemoteSettings.UsePassiveConnections)
+            return null;
+        using var locked = _lock.EnterScope();
+        if (!_known.TryGetValue(alias, out var weak) || !weak.TryGetTarget(out var claimant))
+            _known[alias] = new(claimant = new(remoting, link.Peer, alias, link.Connection.Peer.Uid));
+        if (_known.Count >= _sweepAt)
+        {
+            foreach (var entry in _known.Where(entry => !entry.Value.TryGetTarget(out _)))
+                _known.TryRemove(entry);
+            _sweepAt = Math.Max(FirstSweep, 2 * _known.Count);
+        }
+        return claimant;
+    }
+}

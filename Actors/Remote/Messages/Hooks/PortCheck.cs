@@ -1,0 +1,26 @@
+namespace ActorUdp.Remote.Messages;
+
+/// <summary>What a connection to the TCP port of an Akka node has shown. Without any property: nothing.</summary>
+/// <param name="Runs">Whether Akka's own remoting may connect.</param>
+/// <param name="IsClosed">Whether the network has said that there is no such port or host.</param>
+/// <param name="IsLate">Whether the port has neither accepted nor refused the connection in time.</param>
+/// <param name="TlsProblem">Why the TLS handshake has failed.</param>
+/// <param name="IsNode">Whether the other end of that handshake has behaved like a node, and not like another server.</param>
+/// <param name="HasTransport">Whether a node with ActorUdp has accepted this one.</param>
+internal readonly record struct PortCheck(
+    bool Runs = false, bool IsClosed = false, bool IsLate = false, string? TlsProblem = null, bool IsNode = false,
+    bool HasTransport = false);
+
+/// <summary>Connects to the TCP ports of other nodes, apart from Akka's own remoting. Thread-safe.</summary>
+internal interface IPortChecker
+{
+    /// <summary>Connects to a node, and checks its certificate.</summary>
+    /// <param name="peer">The node.</param>
+    /// <param name="accepted">Called when the port has accepted the connection.</param>
+    /// <param name="mismatch">Called, maybe after the result, if only the other node uses TLS. Null: that isn't asked.</param>
+    /// <param name="keep">Takes the connection if Akka can use it. Null: it is closed.</param>
+    Task<PortCheck> RunAsync(PeerAddress peer, Action accepted, Action<string>? mismatch = null, Action<IDisposable>? keep = null);
+
+    /// <returns>The UID of another node, or 0 if that isn't known. Null: it is the seed node, or doesn't say.</returns>
+    Task<ulong?> AskForOtherAsync(Address seed, PeerAddress peer);
+}

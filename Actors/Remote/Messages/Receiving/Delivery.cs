@@ -1,0 +1,228 @@
+using System.Runtime.Serialization;
+using System.Text;
+using Akka.Dispatch.SysMsg;
+
+namespace ActorUdp.Remote.Messages;
+
+/// <summary>
+/// Deserializes a message and delivers it as Akka.Remote would, with the same rules for untrusted mode. A message that can't be delivered
+/// affects only itself. Owned by a lane.
+/// </summary>
+internal sealed class Delivery(InboundPeer peer)
+{
+    // Only Terminated waits for markers, which contains one path. Flow control doesn't count messages that wait.
+    private const int MaximumSetAside = 4 << 10;
+
+    private readonly DirectRemoting _remoting = peer.Remoting;
+    private readonly TemporaryActors _temporary = new(peer.Remoting, peer.AskerAt);
+    private readonly RemoteActorRefProvider _provider = peer.Remoting.Provider;
+    private readonly RemoteSettings _settings = peer.Remoting.Provider.RemoteSettings;
+    private readonly bool _checksMessages = peer.Remoting.Provider.RemoteSettings is { UntrustedMode: true } or { LogReceive: true }
+        || peer.Remoting.TestLinks is not null;
+
+    public void Deliver(
+        WireRecordKind kind, ulong checkpoint, InboundPart recipient, InboundPart? sender, InboundPart type, byte[] payload,
+        MessageTrace? trace)
+    {
+        try
+        {
+            var message = type.IsBytes ? payload : Deserialize(type, payload);
+            var from = sender?.Actor(_remoting, _temporary) ?? _remoting.System.DeadLetters;
+            if (kind == WireRecordKind.MessageAfterMarker && payload.Length <= MaximumSetAside)
+                SetAside(checkpoint, recipient.Actor(_remoting, _temporary), recipient.Path, message, from);
+            else
+                Deliver(recipient, type, message, from, trace);
+        }
+        catch (Exception e)
+        {
+            DropFailed(e, recipient, type, payload);
+        }
+        finally
+        {
+            if (kind == WireRecordKind.MessageForLatch)
+                peer.Open(checkpoint);
+        }
+    }
+
+    /// <summary>Delivers an ordinary message from the lane's buffer.</summary>
+    public void Deliver(InboundPart recipient, InboundPart? sender, InboundPart type, ReadOnlySpan<byte> payload)
+    {
+        try
+        {
+            if (!type.TryRead(payload, out var message))
+                message = type.IsBytes ? payload.ToArray() : Deserialize(type, payload.ToArray());
+            Deliver(recipient, type, message, sender?.Actor(_remoting, _temporary) ?? _remoting.System.DeadLetters, trace: null);
+        }
+        catch (Exception e)
+        {
+            DropFailed(e, recipient, type, payload);
+        }
+    }
+
+    /// <summary>Delivers an ordinary message that is deserialized, or reports why it isn't.</summary>
+    public void Deliver(PendingMessage message)
+    {
+        try
+        {
+            if (message.Failure is { } failure)
+            {
+                DropFailed(failure, message.Recipient, message.Type, message.Payload);
+                return;
+            }
+            var from = message.Sender?.Actor(_remoting, _temporary) ?? _remoting.System.DeadLetters;
+            Deliver(message.Recipient, message.Type, message.Message!, from, message.Trace);
+        }
+        catch (Exception e)
+        {
+            DropFailed(e, message.Recipient, message.Type, message.Payload);
+        }
+    }
+
+    /// <summary>Deserializes a payload. Thread-safe.</summary>
+    public object Deserialize(InboundPart type, byte[] payload) => Nesting.IsTooDeep(payload)
+        ? throw new SerializationException("messages are nested too deeply")
+        : type.Deserialize(_remoting, payload);
+
+    public void DropInvalid(int length)
+    {
+        _remoting.Core.Counters.Count(Verdict.BadEnvelope);
+        Drop(MessageDropReason.BadEnvelope, $"{length} bytes");
+    }
+
+    private void SetAside(ulong marker, IInternalActorRef recipient, string path, object message, IActorRef sender) =>
+        peer.AfterMarker(marker, () =>
+        {
+            try
+            {
+                Deliver(recipient, path, message, sender);
+            }
+            catch (Exception e)
+            {
+                DropFailed(e, $"for {path}", "");
+            }
+        });
+
+    private void Deliver(InboundPart recipient, InboundPart type, object message, IActorRef sender, MessageTrace? trace)
+    {
+        if (!_checksMessages
+            && (type.IsBytes || message is not (ActorSelectionMessage or ISystemMessage))
+            && (recipient.LocalActor ?? recipient.Temporary(_temporary)) is { } local and (ActorRefWithCell or MinimalActorRef)
+            && (trace is null || _remoting.Traces!.AreKeptBy(local)))
+        {
+            local.Tell(message, trace is null ? sender : new TracedSender(sender, trace));
+        }
+        else if (trace is not null)
+        {
+            using var scope = new TraceScope(trace);
+            Deliver(recipient.Actor(_remoting, _temporary), recipient.Path, message, sender);
+        }
+        else
+        {
+            Deliver(recipient.Actor(_remoting, _temporary), recipient.Path, message, sender);
+        }
+    }
+
+    private void Deliver(IInternalActorRef recipient, string path, object message, IActorRef sender)
+    {
+        if (_remoting.TestLinks?.Find(peer.Link.Peer, recipient) is { } link)
+            DeliverThrough(link, recipient, path, message, sender);
+        else
+            DeliverNow(recipient, path, message, sender);
+    }
+
+    // A method of its own, so that other messages allocate no closure.
+    private void DeliverThrough(ITestLink link, IInternalActorRef recipient, string path, object message, IActorRef sender) =>
+        link.Receive(
+            message, Protocol.AkkaUid.In(peer.Link.Connection.Peer.Uid), () => DeliverNow(recipient, path, message, sender));
+
+    private void DeliverNow(IInternalActorRef recipient, string path, object message, IActorRef sender)
+    {
+        if (_settings.LogReceive)
+            _remoting.Local.MessageLog.Debug("received {Content} for {Recipient} from {Sender}", message, recipient, sender);
+        var isForDaemon = recipient.Equals(_provider.RemoteDaemon);
+        if (isForDaemon && !_settings.UntrustedMode)
+        {
+            recipient.Tell(message, sender);
+        }
+        else if (!isForDaemon && (recipient is RemoteActorRef || !recipient.IsLocal))
+        {
+            // An actor with a local path may have been deployed at another node.
+            var isForThisNode = ActorPath.TryParseAddress(path, out var address) && _provider.HasAddress(address);
+            if (_settings.UntrustedMode || !isForThisNode)
+                Drop(MessageDropReason.UnknownRecipient, $"{path} isn't at this node, {_provider.DefaultAddress}", path);
+            else
+                recipient.Tell(message, sender);
+        }
+        else if (_settings.UntrustedMode && (isForDaemon || !IsTrusted(recipient, message)))
+        {
+            Drop(MessageDropReason.NotAllowed, $"{message.GetType()} for {recipient.Path} in untrusted mode", message.GetType().Name);
+        }
+        else if (message is ActorSelectionMessage selection)
+        {
+            // Here and not in the mailbox of the root guardian, which would change the order.
+            new ActorSelection(recipient, selection.Elements).Tell(selection.Message, sender);
+        }
+        else if (message is ISystemMessage system)
+        {
+            if (system is DeathWatchNotification ended && peer.Claimant?.Flow is { } flow)
+                ForgetWatch(flow, ended.Actor, recipient);
+            recipient.SendSystemMessage(system);
+        }
+        else
+        {
+            recipient.Tell(message, sender);
+        }
+    }
+
+    private static void ForgetWatch(RemotePeer flow, IActorRef watchee, IInternalActorRef watcher) =>
+        flow.Post((_, _) => flow.Client!.OnTerminated(watchee, watcher));
+
+    private bool IsTrusted(IInternalActorRef recipient, object message) => message is ActorSelectionMessage selection
+        ? selection.Message is not IPossiblyHarmful
+            && recipient.Equals(_provider.RootGuardian)
+            && _settings.TrustedSelectionPaths.Contains(UdpActorRef.PathOf(selection, anchor: ""))
+        : message is not IPossiblyHarmful;
+
+    private void DropFailed(Exception cause, InboundPart recipient, InboundPart type, ReadOnlySpan<byte> payload) =>
+        DropFailed(cause, $"{UnreadableType.Describe(type, payload)} for {recipient.Path}", UnreadableType.Distinguish(type, payload, cause));
+
+    /// <summary>Serializers and actor references may throw any exception for bytes from the network.</summary>
+    private void DropFailed(Exception cause, string detail, string subject) =>
+        Drop(
+            cause is SerializationException ? MessageDropReason.UnknownType : MessageDropReason.DeserializationFailed,
+            $"{detail}: {cause.Message}{(cause.InnerException is null ? "" : $" {cause.GetBaseException().Message}")}",
+            subject);
+
+    private void Drop(MessageDropReason reason, string detail, string subject = "") =>
+        _remoting.Core.Reports.OnDropped(new MessageDropped(peer.Link.Peer, reason, detail), subject);
+}
+
+/// <summary>What is known about the type of a message that can't be deserialized.</summary>
+internal static class UnreadableType
+{
+    // The largest ID of Akka's own serializers. Their manifest may be that of an envelope.
+    private const int LastOfAkka = 100;
+
+    // The type is at the beginning of a message, also inside most envelopes.
+    private const int MaximumSearched = 4 << 10;
+
+    /// <summary>The type for the log.</summary>
+    public static string Describe(InboundPart type, ReadOnlySpan<byte> payload) => FindInJson(payload) is { } name
+        ? $"{name} (serializer {type.Serializer})"
+        : $"serializer {type.Serializer}, '{type.Manifest}'";
+
+    /// <summary>A text that differs between types. If only the exception knows the type, this is its message.</summary>
+    public static string Distinguish(InboundPart type, ReadOnlySpan<byte> payload, Exception cause) =>
+        FindInJson(payload) ?? (type.Serializer > LastOfAkka && type.Manifest.Length > 0 ? type.Manifest : type.Manifest + cause.Message);
+
+    /// <summary>The type that Akka's default serializer writes into the text.</summary>
+    private static string? FindInJson(ReadOnlySpan<byte> payload)
+    {
+        var searched = payload[..Math.Min(payload.Length, MaximumSearched)];
+        var key = "\"$type\":\""u8;
+        if (searched.IndexOf(key) is not (>= 0 and int start))
+            return null;
+        var name = searched[(start + key.Length)..];
+        return name.IndexOf((byte)'"') is > 0 and int length ? Encoding.UTF8.GetString(name[..length]) : null;
+    }
+}

@@ -1,0 +1,262 @@
+using System.Buffers;
+using System.Diagnostics;
+using ActorUdp.Endpoints;
+using ActorUdp.Protocol.Wire;
+
+namespace ActorUdp.Remote.Messages;
+
+/// <summary>
+/// Delivers the messages of a lane in order. The transport's thread adds records in batches. An executor's thread deserializes them and
+/// delivers them, so that lanes work in parallel and a slow serializer delays only its lane. Others help with slow messages.
+/// </summary>
+internal sealed class InboundLane : IRunnable
+{
+    /// <summary>How long the lane uses a thread before others may run, in milliseconds.</summary>
+    public const int MaximumTurn = 10;
+
+    private readonly InboundPeer _peer;
+    private readonly bool _isControl;
+    private readonly Delivery _delivery;
+    private readonly DeliveryExecutor _executor;
+    private readonly ReadAhead _ahead;
+    private readonly HeaderReader _headers = new();
+    private int _isScheduled;
+    private int _observers;
+    private ulong _marker;
+    private ulong _barrier;
+    private volatile int _awaitedLane = -1;
+
+    // Used by the executor's thread.
+    private LaneQueue.Batch _current;
+    private int _position;
+
+    // The latch or barrier at which the lane has stopped.
+    private ulong _checkpoint;
+
+    public InboundLane(InboundPeer peer, bool isControl)
+    {
+        _peer = peer;
+        _isControl = isControl;
+        _delivery = new Delivery(peer);
+        _executor = isControl ? peer.Remoting.Local.Control : peer.Remoting.Local.Messages;
+        _ahead = new ReadAhead(peer, this, _delivery, _executor);
+        Queue = new LaneQueue(peer.Link);
+    }
+
+    /// <summary>What a lane waits for. Whoever ends the wait schedules the lane again.</summary>
+    private enum Stop { None, Records, EarlierConnection, Deserializer, Latch, Barrier }
+
+    public LaneQueue Queue { get; }
+
+    /// <summary>The last marker that the lane has passed.</summary>
+    public ulong Marker => Volatile.Read(ref _marker);
+
+    /// <summary>The highest barrier that the lane has reached. A lane that has ended has reached all.</summary>
+    public ulong Barrier => Volatile.Read(ref _barrier);
+
+    /// <summary>The lane that this one waits for at a barrier; -1: none.</summary>
+    public int AwaitedLane => _awaitedLane;
+
+    private bool IsEnding => Volatile.Read(ref _observers) > 0;
+
+    /// <summary>Delivers the added records. Called by the transport's thread.</summary>
+    /// <returns>The number of records since the last call.</returns>
+    public int Publish()
+    {
+        var messages = Queue.Publish();
+        if (messages > 0)
+            Schedule();
+        return messages;
+    }
+
+    /// <summary>
+    /// Calls an action when all published messages are delivered. Until then, latches are open: the message that opens one may have been lost with the
+    /// connection. Thread-safe.
+    /// </summary>
+    /// <param name="delivered">The action. Its argument is whether this is the control lane.</param>
+    public void AfterDelivery(Action<bool> delivered)
+    {
+        Interlocked.Increment(ref _observers);
+        Queue.Add(delivered);
+        Schedule();
+    }
+
+    /// <summary>Runs the lane soon, unless it is already running. Thread-safe.</summary>
+    public void Schedule()
+    {
+        if (Interlocked.Exchange(ref _isScheduled, 1) == 0)
+            _executor.Execute(this);
+    }
+
+    /// <summary>Runs the lane on this thread of its executor, unless it is already running. Thread-safe.</summary>
+    public void Continue()
+    {
+        if (Interlocked.Exchange(ref _isScheduled, 1) == 0)
+            Run();
+    }
+
+    public void Execute() => Run();
+
+    public void Run()
+    {
+        InboundPeer.Delivering = _peer;
+
+        // With some dispatchers, the thread has the trace of other work.
+        if (_peer.Remoting.Traces is not null && Activity.Current is not null)
+            Activity.Current = null;
+        Stop stop;
+        (PendingMessage? Message, int Lane, ulong Checkpoint) awaited;
+        try
+        {
+            stop = _peer.MustWait(_isControl) ? Stop.EarlierConnection : DeliverSome();
+            awaited = (_ahead.Awaited, _awaitedLane, _checkpoint);
+        }
+        finally
+        {
+            // Afterwards, another thread may run the lane.
+            InboundPeer.Delivering = null;
+            Interlocked.Exchange(ref _isScheduled, 0);
+        }
+
+        // The wait may have ended after the last look, while the lane still counted as running.
+        var continues = stop switch
+        {
+            Stop.Records => !Queue.IsEmpty,
+            Stop.EarlierConnection => !_peer.MustWait(_isControl),
+            Stop.Deserializer => awaited.Message!.IsDeserialized,
+            Stop.Latch => IsOpen(awaited.Checkpoint),
+            Stop.Barrier => HasReached(awaited.Lane, awaited.Checkpoint),
+            _ => true,
+        };
+        if (continues)
+            Schedule();
+    }
+
+    private bool IsOpen(ulong latch) => IsEnding || _peer.IsOpen(latch);
+
+    private bool HasReached(int lane, ulong barrier) => _peer.Find(lane) is { } other ? other.Barrier >= barrier : IsEnding;
+
+    private void Reach(ulong barrier)
+    {
+        if (barrier <= _barrier)
+            return;
+        Interlocked.Exchange(ref _barrier, barrier);
+        _peer.OnBarrier(this);
+    }
+
+    private Stop DeliverSome()
+    {
+        var started = Environment.TickCount64;
+        do
+        {
+            var stop = !_current.IsEmpty || Queue.TryTake(out _current) ? DeliverBatch()
+                : _ahead.IsEmpty || _ahead.TryDeliver() ? Stop.None
+                : Stop.Deserializer;
+            if (stop != Stop.None)
+                return stop;
+
+            // The recipients run next, while these messages are in the processor's cache. Otherwise, tens of thousands of
+            // messages would wait in mailboxes, and each garbage collection would copy them.
+            if (_ahead.IsEmpty)
+                return Stop.Records;
+        }
+        while (Environment.TickCount64 - started < MaximumTurn);
+        return Stop.None;
+    }
+
+    private Stop DeliverBatch()
+    {
+        var batch = _current;
+        if (batch.Delivered is { } delivered)
+        {
+            if (!_ahead.TryDeliverAll())
+                return Stop.Deserializer;
+            _current = default;
+            Interlocked.Decrement(ref _observers);
+            Reach(ulong.MaxValue);
+            delivered(_isControl);
+            return Stop.None;
+        }
+        var size = batch.Size;
+        if (batch.Payload is not null)
+        {
+            if (Deliver(batch.Buffer.AsSpan(0, batch.Used), batch.Payload) is not Stop.None and var stop)
+                return stop;
+        }
+        else
+        {
+            while (_position < batch.Used)
+            {
+                VarInt.TryRead(batch.Buffer.AsSpan(_position), out var length, out var header);
+                if (Deliver(batch.Buffer.AsSpan(_position + header, (int)length), null) is not Stop.None and var stop)
+                    return stop;
+                _position += header + (int)length;
+            }
+            ArrayPool<byte>.Shared.Return(batch.Buffer!);
+        }
+        (_current, _position) = (default, 0);
+        _ahead.ReleaseAfterDelivery(size);
+        return Stop.None;
+    }
+
+    /// <returns>What the record must wait for. Then it is read again later.</returns>
+    private Stop Deliver(ReadOnlySpan<byte> bytes, byte[]? payload)
+    {
+        while (!_ahead.HasRoom)
+        {
+            if (!_ahead.TryDeliver())
+                return Stop.Deserializer;
+        }
+        return payload is null && _headers.ReadKnown(bytes, out var parts) is > 0 and var header
+            ? Deliver(parts, bytes[header..])
+            : Deliver(InboundWireRecord.Read(bytes), payload, bytes.Length);
+    }
+
+    /// <summary>Delivers an ordinary message from the lane's buffer.</summary>
+    private Stop Deliver(in MessageParts parts, ReadOnlySpan<byte> payload)
+    {
+        if (!_isControl && _ahead.MustAdd(parts.Type))
+            _ahead.Add(new(parts.Recipient, parts.Sender, parts.Type, Payloads.Copy(payload)) { Copied = payload.Length });
+        else
+            _delivery.Deliver(parts.Recipient, parts.Sender, parts.Type, payload);
+        return Stop.None;
+    }
+
+    private Stop Deliver(in InboundWireRecord record, byte[]? payload, int length)
+    {
+        // Later messages may contain references to an actor that one with a latch creates.
+        if (record.Kind != WireRecordKind.Message && !_ahead.TryDeliverAll())
+            return Stop.Deserializer;
+        switch (record.Kind)
+        {
+            case WireRecordKind.Latch when record.IsValid:
+                _checkpoint = record.Checkpoint;
+                return IsOpen(record.Checkpoint) ? Stop.None : Stop.Latch;
+            case WireRecordKind.Marker when record.IsValid:
+                Volatile.Write(ref _marker, Math.Max(_marker, record.Checkpoint));
+                _peer.OnMarker();
+                return Stop.None;
+            case WireRecordKind.Barrier when record.IsValid && !_isControl && _peer.IsOrdinary(record.Lane):
+                // A lane has reached the barrier at which it waits. So lanes can't wait for each other, whatever a peer sends.
+                Reach(_checkpoint = record.Checkpoint);
+                _awaitedLane = HasReached(record.Lane, record.Checkpoint) ? -1 : record.Lane;
+                return _awaitedLane < 0 ? Stop.None : Stop.Barrier;
+        }
+        if (_headers.PartsOf(record) is not var (recipient, sender, type)
+            || (record.Length > 0 && !_peer.TryDecompress(payload ?? record.Payload, record.Length, out payload)))
+        {
+            _delivery.DropInvalid(length);
+            return Stop.None;
+        }
+        if (payload is null && record is { Kind: WireRecordKind.Message, Trace: [] })
+            return Deliver(new MessageParts(recipient, sender, type), record.Payload);
+        var copied = (payload is null ? record.Payload.Length : (int)record.Length) + (2 * record.Trace.Length);
+        payload ??= record.Payload.ToArray();
+        var trace = _peer.Remoting.Traces is null ? null : TraceFormat.Read(record.Trace);
+        if (record.Kind == WireRecordKind.Message && !_isControl && _ahead.MustAdd(type))
+            _ahead.Add(new PendingMessage(recipient, sender, type, payload) { Copied = copied, Trace = trace });
+        else
+            _delivery.Deliver(record.Kind, record.Checkpoint, recipient, sender, type, payload, trace);
+        return Stop.None;
+    }
+}

@@ -1,0 +1,208 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using System.Text;
+using Google.Protobuf;
+
+namespace ActorUdp.Remote.Messages;
+
+/// <summary>A received path or type. Owned by its lane; other threads may read serializer and manifest, and deserialize.</summary>
+internal sealed class InboundPart
+{
+    // The ID of Akka's serializer for byte arrays, which returns its input.
+    private const int ByteArraySerializer = 4;
+
+    private const int MaximumChildName = 128;
+
+    // So many digits always fit into a long.
+    private const int MaximumUidDigits = 18;
+
+    // Akka takes names with these characters as they are.
+    private static readonly SearchValues<byte> _plain =
+        SearchValues.Create("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_$+~%"u8);
+
+    // An actor beside another one has that part and its own name, and seldom needs its bytes.
+    private readonly InboundPart? _beside;
+    private readonly string? _name;
+
+    // Where the UID of a child begins in that name. 0 for a caller.
+    private readonly int _uid;
+    private byte[]? _bytes;
+    private IInternalActorRef? _actor;
+    private ActorRefWithCell? _local;
+    private Details? _details;
+
+    public InboundPart(byte[] bytes) =>
+        (_bytes, IsBytes) = (bytes, bytes.Length >= sizeof(int) && BinaryPrimitives.ReadInt32LittleEndian(bytes) == ByteArraySerializer);
+
+    private InboundPart(InboundPart beside, string name, int uid = 0) => (_beside, _name, _uid) = (beside, name, uid);
+
+    /// <summary>The path.</summary>
+    public string Path => More.Path ??= Encoding.UTF8.GetString(Bytes);
+
+    /// <summary>The ID of the serializer.</summary>
+    public int Serializer => Bytes.Length < sizeof(int) ? -1 : BinaryPrimitives.ReadInt32LittleEndian(Bytes);
+
+    /// <summary>The manifest of the serializer.</summary>
+    public string Manifest => More.Manifest ??= Encoding.UTF8.GetString(Bytes.AsSpan(Math.Min(Bytes.Length, sizeof(int))));
+
+    /// <summary>Whether messages of this type are byte arrays, which need no deserialization.</summary>
+    public bool IsBytes { get; }
+
+    /// <summary>The actor, if it is known, runs at this node, and gets all messages in its mailbox.</summary>
+    public ActorRefWithCell? LocalActor => _local is { } known && !HasStopped(known) ? known : null;
+
+    /// <summary>How long messages of this type take.</summary>
+    public ref DeserializationCost Cost => ref More.Cost;
+
+    private byte[] Bytes => _bytes ??= [.. _beside!.Container, .. Encoding.ASCII.GetBytes(_name!)];
+
+    private ReadOnlySpan<byte> Container => Bytes.AsSpan(0, Bytes.AsSpan().LastIndexOf((byte)'/') + 1);
+
+    private Details More => _details ??= new();
+
+    /// <summary>Whether this is a plain name with a UID.</summary>
+    public static bool IsChildName(ReadOnlySpan<byte> name) =>
+        name is [.., >= (byte)'0' and <= (byte)'9'] and { Length: <= MaximumChildName }
+        && name.IndexOfAnyExcept(_plain) is > 0 and var end
+        && name[end..] is [(byte)'#', .. { Length: <= MaximumUidDigits } uid]
+        && !uid.ContainsAnyExceptInRange((byte)'0', (byte)'9');
+
+    /// <summary>Reads a payload of this type. Thread-safe.</summary>
+    public object Deserialize(DirectRemoting remoting, byte[] payload)
+    {
+        if (IsBytes)
+            return payload;
+        var message = remoting.System.Serialization.Deserialize(payload, Serializer, Manifest.Length == 0 ? null : Manifest);
+        if (!More.WasRead)
+        {
+            More.WasRead = true;
+            More.Parser = message is IBufferMessage read ? remoting.Encoder.Protobuf.ParserOf(read, Serializer) : null;
+            More.Json = Manifest.Length == 0 ? AkkaJsonSerializer.ReaderOf(message, Serializer, remoting.System.Serialization) : null;
+        }
+        return message;
+    }
+
+    /// <summary>Reads a payload of this type without an array for it.</summary>
+    /// <returns>False if that needs <see cref="Deserialize"/>.</returns>
+    public bool TryRead(ReadOnlySpan<byte> payload, [NotNullWhen(true)] out object? message)
+    {
+        if (_details?.Json is { } json)
+        {
+            message = json.Read(payload);
+            return true;
+        }
+        message = null;
+        return _details?.Parser is { } parser && !Nesting.IsTooDeep(payload) && _details.Attempts.MayTry()
+            && _details.Attempts.OnResult(DirectProtobuf.TryRead(parser, payload, out message));
+    }
+
+    public bool Is(ReadOnlySpan<byte> other) => other.SequenceEqual(Bytes);
+
+    /// <summary>The path of an actor beside this one.</summary>
+    public InboundPart Sibling(ReadOnlySpan<byte> name) =>
+        TemporaryActors.IsName(name) ? new(this, Encoding.ASCII.GetString(name)) : new([.. Container, .. name]);
+
+    /// <summary>Like <see cref="Sibling"/>, for a name with <see cref="IsChildName"/>. Its actor is found without parsing a path.</summary>
+    public InboundPart Child(ReadOnlySpan<byte> name) => new(this, Encoding.ASCII.GetString(name), name.IndexOf((byte)'#') + 1);
+
+    public bool IsChild(InboundPart beside, ReadOnlySpan<byte> name) => _beside == beside && Ascii.Equals(name, _name);
+
+    /// <summary>The actor with this path, if it is one that waits for the answer to an <c>Ask</c>, and is named beside another one.</summary>
+    public IInternalActorRef? Temporary(TemporaryActors temporary) =>
+        _beside is null || _uid != 0 ? null : (_beside.More.Parent ??= temporary.ParentOf(_beside.Bytes))?.Find(_name!);
+
+    /// <summary>The actor with this path.</summary>
+    public IInternalActorRef Actor(DirectRemoting remoting, TemporaryActors temporary)
+    {
+        if (_actor is { } known && (_local is null || !HasStopped(known)))
+            return known;
+        if ((_beside is null ? temporary.Find(Bytes) : Temporary(temporary)) is { } once)
+            return once;
+        var provider = remoting.Provider;
+        var resolved = _uid != 0 && _beside!.RemoteParent(provider) is { } parent
+            ? new UdpActorRef(remoting, provider.DefaultAddress, new ChildActorPath(
+                parent, _name![..(_uid - 1)], long.Parse(_name.AsSpan(_uid), CultureInfo.InvariantCulture)))
+            : provider.ResolveActorRefWithLocalAddress(Path, provider.DefaultAddress);
+        if (HasStopped(resolved))
+        {
+            // Akka's cache still contains an actor that has stopped, even if another one has the same name now.
+            resolved = (IInternalActorRef)provider.InternalResolveActorRef(Path);
+        }
+        resolved = (resolved as UdpActorRef)?.Bound() ?? resolved;
+
+        // Other kinds of references stand for actors that may start later, or that are used once.
+        _actor = resolved is ActorRefWithCell { IsLocal: true } or RemoteActorRef && !HasStopped(resolved) ? resolved : null;
+        _local = _actor as ActorRefWithCell;
+        return resolved;
+    }
+
+    /// <summary>The path of this actor's parent; null unless that is at another node.</summary>
+    private ActorPath? RemoteParent(RemoteActorRefProvider provider) => More.RemoteParent ??=
+        ActorPath.TryParse(Encoding.UTF8.GetString(Container), out var path) && !provider.HasAddress(path.Address) ? path : null;
+
+#pragma warning disable CS0618 // Watching every recipient would cost a message for each.
+    private static bool HasStopped(IInternalActorRef actor) => actor.IsTerminated;
+#pragma warning restore CS0618
+
+    /// <summary>What only lasting parts need. Each request has two parts of its own, which must be small.</summary>
+    private sealed class Details
+    {
+        public string? Path;
+        public string? Manifest;
+        public TemporaryParent? Parent;
+        public ActorPath? RemoteParent;
+        public DeserializationCost Cost;
+        public MessageParser? Parser;
+        public AkkaJsonSerializer? Json;
+        public Backoff Attempts;
+        public bool WasRead;
+    }
+}
+
+/// <summary>
+/// How long a lane's messages of one type take to deserialize: an average in which old messages count less and less. Owned by a lane.
+/// </summary>
+internal struct DeserializationCost
+{
+    // Of a fast type, one message in so many is measured.
+    private const int Interval = 64;
+
+    // The weight of a new measurement is 1/8.
+    private const int Weight = 8;
+
+    private long _sum;
+    private int _fast;
+
+    /// <summary>The time from which a message is worth reading ahead, in ticks of <see cref="Stopwatch"/>.</summary>
+    public static long Slow { get; } = Microseconds(4);
+
+    /// <summary>
+    /// The longest time that counts, in ticks of <see cref="Stopwatch"/>. A message may be slow only because the system paused its thread, or
+    /// because its type was new.
+    /// </summary>
+    public static long Maximum { get; } = Microseconds(200);
+
+    /// <summary>The expected time for a message, in ticks of <see cref="Stopwatch"/>. The maximum if nothing is known.</summary>
+    public readonly long Expected => _sum == 0 ? Maximum : _sum / Weight;
+
+    /// <summary>Whether to measure the next message.</summary>
+    public bool IsDue()
+    {
+        if (Expected < Slow && ++_fast < Interval)
+            return false;
+        _fast = 0;
+        return true;
+    }
+
+    /// <summary>Adds a measurement.</summary>
+    public void Add(long elapsed)
+    {
+        var measured = Math.Clamp(elapsed, 1, Maximum);
+        _sum = _sum == 0 ? Weight * measured : _sum - (_sum / Weight) + measured;
+    }
+
+    private static long Microseconds(int count) => count * Stopwatch.Frequency / 1_000_000;
+}

@@ -1,0 +1,256 @@
+using System.Diagnostics.CodeAnalysis;
+using ActorUdp.Endpoints;
+using ActorUdp.Messaging;
+using ActorUdp.Protocol;
+using ActorUdp.Protocol.Wire;
+
+namespace ActorUdp.Remote.Messages;
+
+/// <summary>
+/// The receiving side of a connection: its lanes, and the checkpoints between them. The transport's thread adds records, and the
+/// lanes deliver them on other threads.
+/// </summary>
+internal sealed class InboundPeer
+{
+    private readonly InboundLane?[] _lanes;
+    private readonly Lock _lock = new();
+    private ulong _openLatch;
+    private readonly PriorityQueue<Action, ulong> _afterMarker = new();
+    private readonly Action _publish;
+    private volatile bool _hasEnded;
+
+    // How many lanes of the dialer's earlier connection haven't delivered their messages, and whether the control lane is one of them.
+    private int _earlierLanes;
+    private volatile bool _awaitsControl;
+
+    /// <param name="remoting">The remoting.</param>
+    /// <param name="link">The connection.</param>
+    /// <param name="previous">
+    /// The last connection of the same incarnation; null if there is none. What has arrived on it is delivered first, even if it hasn't ended.
+    /// </param>
+    public InboundPeer(DirectRemoting remoting, InboundLink link, InboundPeer? previous)
+    {
+        Remoting = remoting;
+        Link = link;
+        Claimant = remoting.Claimants.Of(link);
+        _lanes = new InboundLane?[LaneIds.FirstOrdinary + link.Connection.Peer.OrdinaryLanes];
+        _publish = Publish;
+        link.Connection.IsPaused = id => _lanes[id] is { Queue.IsFull: true };
+        link.Connection.HeadLength = InboundWireRecord.HeaderLength;
+        if (previous is not null)
+        {
+            _earlierLanes = previous._lanes.Length;
+            _awaitsControl = true;
+            previous.AfterDelivery(OnEarlierDelivered);
+        }
+    }
+
+    /// <summary>The connection whose messages this thread delivers. References in them are attributed to it.</summary>
+    [field: ThreadStatic]
+    public static InboundPeer? Delivering { get; set; }
+
+    public static Introducer? Introducing => Delivering?.Link.Introducer;
+
+    /// <summary>The dialer's process; null if messages never use its flow.</summary>
+    public Claimant? Claimant { get; }
+
+    public DirectRemoting Remoting { get; }
+
+    public InboundLink Link { get; }
+
+    /// <summary>Whether no more messages arrive.</summary>
+    public bool HasEnded => _hasEnded;
+
+    /// <summary>The dialer's process, if it has an address. Null: the dialer only forwards questions from there.</summary>
+    public Asker? AskerAt(Address address) =>
+        AkkaAddresses.TryToPeer(address, out var name) && name == Link.Peer ? new(Link.Connection.Peer.Uid, Link.AcceptedAt) : null;
+
+    /// <summary>Called by the transport's thread.</summary>
+    public void OnMessage(in InboundMessage message)
+    {
+        if (message.Lane < 0)
+        {
+            // Remoting doesn't use unreliable messages.
+            Remoting.Core.Counters.Count(Verdict.BadEnvelope);
+            return;
+        }
+        var lane = LaneOf(message.Lane).Queue;
+        lane.Add(message);
+        AddFollowing(lane);
+        Link.AfterReceiving ??= _publish;
+    }
+
+    /// <summary>Decompresses a payload. Accepts any bytes, but none if this node doesn't allow compression.</summary>
+    /// <param name="compressed">The compressed payload.</param>
+    /// <param name="length">The length that the peer claims.</param>
+    /// <param name="payload">The payload; null if it is invalid.</param>
+    public bool TryDecompress(ReadOnlySpan<byte> compressed, ulong length, [NotNullWhen(true)] out byte[]? payload)
+    {
+        payload = null;
+        var compression = Link.Connection.Compression;
+        if (!CompressedFormat.IsAllowed(compression, length, compressed.Length, Remoting.Core.Settings.MaximumMessageSize))
+            return false;
+        var target = GC.AllocateUninitializedArray<byte>((int)length);
+        payload = CompressedFormat.TryDecompress(compression, compressed, target) ? target : null;
+        return payload is not null;
+    }
+
+    /// <summary>The connection has ended. What has arrived is still delivered, without waiting for anything that can't arrive any more.</summary>
+    public void End()
+    {
+        Publish();
+        Action[] deliver;
+        lock (_lock)
+        {
+            _hasEnded = true;
+            deliver = [.. _afterMarker.UnorderedItems.OrderBy(waiting => waiting.Priority).Select(waiting => waiting.Element)];
+            _afterMarker.Clear();
+        }
+        ScheduleLanes();
+
+        // The transport's thread may end a connection, and must not call the dispatchers of the recipients.
+        if (deliver is [_, ..])
+            LaneOf(LaneIds.Control).AfterDelivery(_ => Array.ForEach(deliver, action => action()));
+        var lanes = _lanes.Length;
+        AfterDelivery(_ =>
+        {
+            if (Interlocked.Decrement(ref lanes) == 0)
+                Remoting.Binding.OnDelivered(this);
+        });
+    }
+
+    /// <summary>
+    /// Whether a lane must wait for the messages of an earlier connection. If so, it is scheduled again. The control lane waits only for control
+    /// messages, because heartbeats can't wait until the application has read everything.
+    /// </summary>
+    public bool MustWait(bool isControl) => isControl ? _awaitsControl : Volatile.Read(ref _earlierLanes) > 0;
+
+    /// <summary>Whether a lane may pass a latch. Latches open in the order of their numbers. If it may not, it is scheduled again when the latch opens.</summary>
+    public bool IsOpen(ulong latch)
+    {
+        lock (_lock)
+            return _hasEnded || _openLatch >= latch;
+    }
+
+    public void Open(ulong latch)
+    {
+        lock (_lock)
+            _openLatch = Math.Max(_openLatch, latch);
+        ScheduleLanes();
+    }
+
+    /// <summary>Delivers a message when all lanes have passed a marker.</summary>
+    public void AfterMarker(ulong marker, Action deliver)
+    {
+        lock (_lock)
+        {
+            if (!_hasEnded && _afterMarker.Count < Remoting.Local.Limits.SystemMessages && !HavePassed(marker))
+            {
+                _afterMarker.Enqueue(deliver, marker);
+                return;
+            }
+        }
+        deliver();
+    }
+
+    /// <summary>A lane has passed a marker.</summary>
+    public void OnMarker()
+    {
+        List<Action>? deliver = null;
+        lock (_lock)
+        {
+            while (_afterMarker.TryPeek(out _, out var marker) && HavePassed(marker))
+                (deliver ??= []).Add(_afterMarker.Dequeue());
+        }
+        deliver?.ForEach(action => action());
+    }
+
+    public bool IsOrdinary(int id) => id >= LaneIds.FirstOrdinary && id < _lanes.Length;
+
+    /// <returns>Null if nothing has arrived on the lane.</returns>
+    public InboundLane? Find(int id) => _lanes[id];
+
+    /// <summary>A lane has reached a barrier. Schedules the lanes that wait for it.</summary>
+    public void OnBarrier(InboundLane reached)
+    {
+        foreach (var lane in _lanes)
+        {
+            if (lane?.AwaitedLane is >= 0 and { } id && _lanes[id] == reached)
+                lane.Schedule();
+        }
+    }
+
+    /// <summary>Adds the messages that are behind the last one in the receive buffer, with a single copy.</summary>
+    private void AddFollowing(LaneQueue lane)
+    {
+        var following = Link.Connection.Following;
+        (var messages, var length) = (0, 0);
+        while (following.TryNext(out var message) && message is [>= IRemoting.FirstByte, ..])
+            (messages, length) = (messages + 1, following.Position);
+        if (messages > 0)
+        {
+            lane.Add(following.Until(length), messages);
+            Link.Connection.Take(messages, length);
+        }
+    }
+
+    // This connection may end on one thread while the next one begins on another. A lane that is replaced would wait for ever.
+    private InboundLane LaneOf(int id)
+    {
+        if (_lanes[id] is null)
+            Interlocked.CompareExchange(ref _lanes[id], new InboundLane(this, id == LaneIds.Control), null);
+        return _lanes[id]!;
+    }
+
+    /// <summary>Calls an action for each lane when it has delivered what has arrived so far. The argument is whether it is the control lane.</summary>
+    private void AfterDelivery(Action<bool> delivered)
+    {
+        for (var id = 0; id < _lanes.Length; id++)
+        {
+            var isControl = id == LaneIds.Control;
+            if (_lanes[id] is null && !MustWait(isControl))
+            {
+                delivered(isControl);
+            }
+            else
+            {
+                // A lane without messages may still wait for those of an earlier connection.
+                LaneOf(id).AfterDelivery(delivered);
+            }
+        }
+    }
+
+    private void OnEarlierDelivered(bool isControl)
+    {
+        if (isControl)
+            _awaitsControl = false;
+        if (Interlocked.Decrement(ref _earlierLanes) == 0 || isControl)
+            ScheduleLanes();
+    }
+
+    private void ScheduleLanes()
+    {
+        foreach (var lane in _lanes)
+            lane?.Schedule();
+    }
+
+    // Every lane except bulk gets every marker.
+    private bool HavePassed(ulong marker)
+    {
+        for (var id = 0; id < _lanes.Length; id++)
+        {
+            if (id != LaneIds.Bulk && (_lanes[id]?.Marker ?? 0) < marker)
+                return false;
+        }
+        return true;
+    }
+
+    private void Publish()
+    {
+        var messages = 0;
+        foreach (var lane in _lanes)
+            messages += lane?.Publish() ?? 0;
+        Remoting.Core.Counters.Delivered(messages);
+        EndpointThread.OnDelivered(messages);
+    }
+}

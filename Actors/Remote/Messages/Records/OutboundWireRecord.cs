@@ -1,0 +1,114 @@
+using ActorUdp.Messaging;
+
+namespace ActorUdp.Remote.Messages;
+
+/// <summary>A message to an actor of another node, serialized, or a marker, latch or barrier between such messages.</summary>
+internal readonly struct OutboundWireRecord
+{
+    /// <summary>What a waiting record uses beside its payload, in bytes.</summary>
+    private const int Overhead = 256;
+
+    public required WireRecordKind Kind { get; init; }
+
+    /// <summary>The checkpoint that the record belongs to. Null for <see cref="WireRecordKind.Message"/>.</summary>
+    public Checkpoint? Checkpoint { get; init; }
+
+    public object Message { get; init; }
+
+    /// <summary>The sender, which is a <see cref="TracedSender"/> if the message has a trace.</summary>
+    public IActorRef? Sender { get; init; }
+
+    public UdpActorRef Recipient { get; init; }
+
+    /// <summary>The sender's path; null if there is none.</summary>
+    public EnvelopePart? SenderPath { get; init; }
+
+    /// <summary>Serializer and manifest.</summary>
+    public EnvelopePart Type { get; init; }
+
+    public byte[] Payload { get; init; }
+
+    /// <summary>The compressed payload, for a node that allows it; null if there is none.</summary>
+    public byte[]? Compressed { get; init; }
+
+    /// <summary>The only process that may get the payload, because others may get messages of this type in another format; null: any.</summary>
+    public Incarnation? Reader { get; init; }
+
+    /// <summary>The formats from which one is chosen when it is known which process gets the message; null: there is no choice.</summary>
+    public FormatChoice? Choice { get; init; }
+
+    /// <summary>
+    /// Whether the message is one of Akka's system messages, which must not be lost while both nodes live, or a marker for one.
+    /// </summary>
+    public bool IsSystem { get; init; }
+
+    /// <summary>Whether the record contains a message.</summary>
+    public bool HasMessage => Kind < WireRecordKind.Marker;
+
+    public bool IsSystemMessage => IsSystem && HasMessage;
+
+    /// <summary>The process that the record is for; null if its recipient only names an address.</summary>
+    public Claimant? Claimant => Checkpoint?.Claimant ?? Recipient?.Claimant;
+
+    /// <summary>The length of recipient, sender and type in bytes.</summary>
+    public int PartsLength =>
+        HasMessage ? Recipient.Encoded.Bytes.Length + (SenderPath?.Bytes.Length ?? 0) + Type.Bytes.Length : 0;
+
+    /// <summary>
+    /// An estimate of the memory that the record uses while it waits. An object needs about twice as much as its payload.
+    /// </summary>
+    public long Size => Overhead + (Choice?.Size ?? Payload?.Length ?? 0) + (Compressed?.Length ?? 0)
+        + (Message is byte[]? 0 : 2L * (Payload?.Length ?? 0));
+
+    /// <summary>Its lane at another peer, where nothing has moved to a side lane.</summary>
+    public int HomeOf(int lane) => HasMessage ? Recipient.LaneFor(Message) : lane;
+
+    /// <summary>The same record in the format that was chosen for it.</summary>
+    public OutboundWireRecord With(in SerializedMessage chosen) =>
+        this with
+        {
+            Payload = chosen.Payload,
+            Type = TypePart.Of(
+            chosen.Serializer, chosen.Manifest),
+            Reader = chosen.Reader,
+            Choice = null
+        };
+}
+
+/// <summary>
+/// A message that concerns several lanes, and its markers or latches on the other lanes. They are useful only on the same connection: a
+/// receiver must not wait for what was lost with an earlier one. Owned by the sender's turn. The two parts of a
+/// barrier may be queued by different threads, one after the other.
+/// </summary>
+internal sealed class Checkpoint
+{
+    private ulong _epoch;
+
+    // Whether some part isn't on the same connection as the others.
+    private bool _isSplit;
+
+    /// <summary>From 1; 0 until the sender has the first part.</summary>
+    public ulong Number { get; set; }
+
+    /// <summary>For a barrier: the lane of its first part, which the second one waits for.</summary>
+    public int Lane { get; init; }
+
+    /// <summary>That of the message's recipient. Its markers and latches go where the message goes.</summary>
+    public Claimant? Claimant { get; init; }
+
+    /// <summary>Whether the first part was queued on a connection.</summary>
+    public bool IsQueued => Volatile.Read(ref _epoch) != 0;
+
+    /// <summary>A part was queued on a connection.</summary>
+    public void OnQueued(ulong epoch)
+    {
+        _isSplit = !IsValidOn(epoch);
+        Volatile.Write(ref _epoch, epoch);
+    }
+
+    /// <summary>The message isn't sent, so no lane may wait for it.</summary>
+    public void Cancel() => _isSplit = true;
+
+    /// <summary>Whether no part was queued on another connection.</summary>
+    public bool IsValidOn(ulong epoch) => !_isSplit && (_epoch == 0 || _epoch == epoch);
+}

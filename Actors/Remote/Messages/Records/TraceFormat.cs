@@ -1,0 +1,101 @@
+using System.Diagnostics;
+using System.Text;
+using ActorUdp.Protocol.Wire;
+
+namespace ActorUdp.Remote.Messages;
+
+/// <summary>The trace that precedes the record of a message. docs/internals/wire.md describes the format.</summary>
+internal static class TraceFormat
+{
+    /// <summary>
+    /// The longest <c>tracestate</c>, and the most items and bytes of baggage, that W3C requires to be passed on.
+    /// </summary>
+    public const int MaximumState = 512, MaximumItems = 64, MaximumBaggage = 8_192;
+
+    private const int TraceIdLength = 16;
+    private const int SpanIdLength = 8;
+    private const int FixedLength = TraceIdLength + SpanIdLength + 1;
+
+    // In the byte of the depth.
+    private const int UnsampledBit = 0x80;
+
+    // Each text has a length of at most two bytes.
+    private const int MaximumLength = FixedLength + MaximumState + MaximumBaggage + (2 * (1 + (2 * MaximumItems)));
+
+    /// <summary>An upper limit for the bytes that <see cref="Write"/> writes.</summary>
+    public static int RoomFor(MessageTrace trace) =>
+        1 + sizeof(ushort) + (trace.Baggage.Length > 0 ? MaximumLength : FixedLength + 2 + MaximumState);
+
+    /// <summary>Writes the kind and the trace. It leaves out what exceeds the limits.</summary>
+    public static void Write(ref SpanWriter writer, MessageTrace trace)
+    {
+        writer.WriteByte((byte)WireRecordKind.Traced);
+        var length = writer.Reserve(sizeof(ushort));
+        var start = writer.Position;
+        trace.Parent.TraceId.CopyTo(writer.Reserve(TraceIdLength));
+        trace.Parent.SpanId.CopyTo(writer.Reserve(SpanIdLength));
+        writer.WriteByte((byte)(trace.Depth | (trace.IsSampled ? 0 : UnsampledBit)));
+        WriteText(ref writer, trace.Parent.TraceState is { } state && IsValidState(state) ? state : "");
+        (var items, var bytes) = (0, 0);
+        foreach ((var key, var value) in trace.Baggage)
+        {
+            var size = Encoding.UTF8.GetByteCount(key ?? "") + Encoding.UTF8.GetByteCount(value ?? "");
+            if (string.IsNullOrEmpty(key) || items == MaximumItems || size > MaximumBaggage - bytes)
+                continue;
+            (items, bytes) = (items + 1, bytes + size);
+            WriteText(ref writer, key);
+            WriteText(ref writer, value ?? "");
+        }
+        new SpanWriter(length).WriteUInt16((ushort)(writer.Position - start));
+    }
+
+    /// <summary>Reads what follows the length. Accepts any bytes.</summary>
+    /// <returns>Null if the trace is invalid or exceeds a limit.</returns>
+    public static MessageTrace? Read(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.Length is <= FixedLength or > MaximumLength)
+            return null;
+        ReadOnlySpan<byte> trace = bytes[..TraceIdLength], span = bytes.Slice(TraceIdLength, SpanIdLength);
+        var reader = new SpanReader(bytes[FixedLength..]);
+        var total = 0;
+        var state = ReadText(ref reader, ref total);
+        total = 0;
+        List<KeyValuePair<string, string?>>? baggage = null;
+        while (!reader.Failed && !reader.Rest.IsEmpty)
+        {
+            (baggage ??= []).Add(new(ReadText(ref reader, ref total), ReadText(ref reader, ref total)));
+            if (baggage.Count > MaximumItems || total > MaximumBaggage || baggage[^1].Key.Length == 0)
+                return null;
+        }
+        if (reader.Failed || !IsValidState(state) || !trace.ContainsAnyExcept((byte)0) || !span.ContainsAnyExcept((byte)0))
+            return null;
+        var depth = bytes[FixedLength - 1];
+        var parent = new ActivityContext(
+            ActivityTraceId.CreateFromBytes(trace),
+            ActivitySpanId.CreateFromBytes(span),
+            depth < UnsampledBit ? ActivityTraceFlags.Recorded : ActivityTraceFlags.None,
+            state.Length == 0 ? null : state,
+            isRemote: true);
+        return new MessageTrace(parent, baggage?.ToArray() ?? [], Math.Min(depth & ~UnsampledBit, MessageTrace.MaximumDepth));
+    }
+
+    // HTTP clients copy it into a header.
+    private static bool IsValidState(string state) =>
+        state.Length <= MaximumState && !state.Replace('\t', ' ').AsSpan().ContainsAnyExceptInRange(' ', '~');
+
+    private static void WriteText(ref SpanWriter writer, string text)
+    {
+        var length = Encoding.UTF8.GetByteCount(text);
+        writer.WriteVarInt((ulong)length);
+        Encoding.UTF8.GetBytes(text, writer.Reserve(length));
+    }
+
+    private static string ReadText(ref SpanReader reader, ref int total)
+    {
+        var text = reader.ReadBytes(reader.ReadVarInt());
+        total += text.Length;
+        if (!WireText.IsValid(text))
+            reader.Fail();
+        return WireText.Decode(text);
+    }
+}

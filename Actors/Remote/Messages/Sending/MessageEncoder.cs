@@ -1,0 +1,168 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text;
+using ActorUdp.Diagnostics;
+using ActorUdp.Messaging;
+using Akka.Dispatch.SysMsg;
+using Akka.Remote.Serialization;
+using Akka.Serialization;
+
+namespace ActorUdp.Remote.Messages;
+
+/// <summary>Serializes messages and the paths of their senders. Thread-safe.</summary>
+internal sealed class MessageEncoder(DirectRemoting remoting)
+{
+    private const string FastMessagesPackage = "ActorUdp.FastMessages";
+
+    private readonly IMessageFormats? _formats = FormatsOf(remoting.System);
+    private readonly ConditionalWeakTable<IActorRef, EnvelopePart> _senders = [];
+    private readonly ConditionalWeakTable<ActorPath, EnvelopePart> _parents = [];
+
+    // The path of all actors that wait for the answer to an Ask.
+    private EnvelopePart? _temporaryActors;
+
+    // The last sender on this thread. An actor usually sends several messages in a row.
+    [ThreadStatic]
+    private static (IActorRef? Actor, EnvelopePart? Encoded) _lastSender;
+
+    /// <summary>The largest payload in bytes. Known when the transport has started.</summary>
+    public int MaximumMessage { get; set; } = int.MaxValue;
+
+    public DirectProtobuf Protobuf => field ??= new DirectProtobuf(remoting.System);
+
+    /// <summary>Whether this node accepts messages in other formats than the default.</summary>
+    public bool AcceptsFormats => _formats is not null;
+
+    /// <summary>How long messages wait until a node that responds has said which formats it accepts.</summary>
+    public TimeSpan FormatPatience =>
+        TimeSpan.FromTicks(
+            Math.Min(remoting.Local.Patience.Answer / TimeSpan.NanosecondsPerTick, remoting.Core.Settings.GiveUpTimeout.Ticks));
+
+    /// <summary>Called once, before other nodes can connect.</summary>
+    public void Start() => _formats?.Start(remoting);
+
+    /// <summary>Encodes a message on the caller's thread.</summary>
+    /// <param name="message">The message.</param>
+    /// <param name="sender">Its sender.</param>
+    /// <param name="recipient">Its recipient.</param>
+    /// <param name="direct">The lane that is offered JSON before it is copied into an array; null: none.</param>
+    /// <returns>
+    /// A record without a payload if that lane has taken the message. Also, after a dead letter, if the serializer fails or the
+    /// message is too large.
+    /// </returns>
+    public OutboundWireRecord Encode(object message, IActorRef? sender, UdpActorRef recipient, DirectLane? direct = null)
+    {
+        try
+        {
+            if (_formats is null || !_formats.TrySerialize(message, recipient.Peer, out var serialized))
+            {
+                var serializer = remoting.System.Serialization.FindSerializerFor(message);
+                if (direct is { } lane && serializer is AkkaJsonSerializer { IncludeManifest: false } json)
+                {
+                    using var text = Serialization.WithTransport(remoting.System, (json, message), static state => state.json.Write(state.message));
+                    if (lane.TrySend(text.Bytes, TypePart.Of(json.Identifier, ""), SenderPathOf(sender, recipient), recipient))
+                        return new() { Kind = WireRecordKind.Message };
+                    serialized = new(json.Identifier, "", text.ToArray());
+                }
+                else
+                {
+                    serialized = Serialize(message, serializer);
+                }
+            }
+            if (serialized.Payload.Length <= MaximumMessage || serialized.Choice is not null)
+            {
+                return new OutboundWireRecord
+                {
+                    Kind = WireRecordKind.Message,
+                    Message = message,
+                    Sender = sender,
+                    Recipient = recipient,
+                    SenderPath = SenderPathOf(TracedSender.Remove(sender), recipient),
+                    Type = TypePart.Of(serialized.Serializer, serialized.Manifest),
+                    Payload = serialized.Payload,
+                    Reader = serialized.Reader,
+                    Choice = serialized.Choice,
+                    IsSystem = message is ISystemMessage,
+                };
+            }
+            var problem = $"{serialized.Payload.Length} bytes exceed actor-udp.maximum-message-size = {MaximumMessage}. Raise it on both nodes";
+            remoting.DeadLetters.Reject(message, sender, recipient, new(UnsentReason.MessageTooLarge, problem));
+        }
+        catch (Exception e)
+        {
+            // Whatever a serializer throws concerns only this message, not the actor that sends it.
+            remoting.DeadLetters.Reject(message, sender, recipient, Rejection.NotSerializable(e));
+        }
+        return new() { Kind = WireRecordKind.Message };
+    }
+
+    /// <summary>Serializes a message with the serializer that Akka has for it.</summary>
+    public SerializedMessage SerializeByDefault(object message) =>
+        Serialize(message, remoting.System.Serialization.FindSerializerFor(message));
+
+    /// <summary>The encoded path of a sender; null if there is none, or if the recipient doesn't read it.</summary>
+    public EnvelopePart? SenderPathOf(IActorRef? sender, UdpActorRef? recipient = null) =>
+        sender is null or Nobody || recipient is { IgnoresSender: true } ? null : EncodedPathOf(sender);
+
+    /// <summary>The path of an actor for other nodes, as UTF-8.</summary>
+    public ReadOnlySpan<byte> PathOf(IActorRef actor) => EncodedPathOf(actor).Bytes;
+
+    private static IMessageFormats? FormatsOf(ExtendedActorSystem system)
+    {
+        if (system.Settings.Config.GetStringList(MessageSelection.Key, []) is [])
+            return null;
+
+        // The package depends on this assembly.
+        return Type.GetType($"{FastMessagesPackage}.FastFormats, {FastMessagesPackage}") is { } type
+            ? (IMessageFormats)Activator.CreateInstance(type, BindingFlags.DoNotWrapExceptions, null, [system], null)!
+            : throw new ConfigurationException($"{MessageSelection.Key} needs the package {FastMessagesPackage}. Reference it, or remove the setting.");
+    }
+
+    private SerializedMessage Serialize(object message, Serializer serializer)
+    {
+        if (message is byte[] bytes && serializer is ByteArraySerializer)
+            return new(serializer.Identifier, "", bytes);
+
+        // It needs no address, which others put into references to actors.
+        if (serializer is PrimitiveSerializers primitive)
+            return new(primitive.Identifier, primitive.Manifest(message), primitive.ToBinary(message));
+        var payload = Serialization.WithTransport(remoting.System, (serializer, message), static state => state.serializer.ToBinary(state.message));
+        return new(serializer.Identifier, Serialization.ManifestFor(serializer, message) ?? "", payload);
+    }
+
+    private EnvelopePart EncodedPathOf(IActorRef sender)
+    {
+        (var last, var encoded) = _lastSender;
+        if (ReferenceEquals(last, sender))
+            return encoded!;
+        if (sender is UdpActorRef remote)
+            return remote.Encoded;
+        if (sender is not ActorRefWithCell && sender.Path is var path && IsTemporary(sender, path))
+        {
+            // Nothing may remember the sender of an Ask.
+            var container = _temporaryActors ??= new EnvelopePart(
+                Encoding.UTF8.GetBytes($"{remoting.DefaultAddress}/{RemotingInternals.Temporary}/"), isLasting: true);
+            return new EnvelopePart(container, path.Name);
+        }
+        encoded = _senders.GetValue(sender, EncodePath);
+        _lastSender = (sender, encoded);
+        return encoded;
+    }
+
+    // The reference to an actor whose Ask has ended has a parent of its own.
+    private bool IsTemporary(IActorRef sender, ActorPath path) => ReferenceEquals(path.Parent, remoting.Provider.TempContainer.Path)
+        || (UdpActorRef.IsTemporary(path) && ForeignActor.BelongsTo(remoting.System, sender));
+
+    private EnvelopePart EncodePath(IActorRef sender)
+    {
+        var reachable = ForeignActor.Reachable(remoting.System, sender);
+        var path = Serialization.WithTransport(remoting.System, reachable, static actor => Serialization.SerializedActorPath(actor));
+
+        // The container below the root would have the same bytes, and so the same number, as the root's own path.
+        if (reachable.Path.Parent is not ChildActorPath parent)
+            return new(Encoding.UTF8.GetBytes(path), isLasting: true);
+        var name = path.LastIndexOf('/') + 1;
+        var container = _parents.GetOrAdd(parent, static (_, text) => new(Encoding.UTF8.GetBytes(text), isLasting: true), path[..name]);
+        return new(container, path[name..], isLasting: true);
+    }
+}

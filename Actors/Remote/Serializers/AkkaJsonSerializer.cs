@@ -1,0 +1,262 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using ActorUdp.Endpoints;
+using Akka.Serialization;
+using Newtonsoft.Json;
+using Newtonsoft.Json.Converters;
+using Newtonsoft.Json.Serialization;
+
+// Configurations name these types, so they keep this namespace.
+namespace ActorUdp.Remote;
+
+/// <summary>
+/// Akka's default serializer with the same identifier and the same bytes, only faster. Akka's configuration names it, so that Akka also uses it for
+/// messages inside others and for persisted events.
+/// </summary>
+internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer
+{
+    // Messages and stored events contain it, also if Akka's configuration doesn't.
+    private const int DefaultIdentifier = 1;
+
+    // This class answers it with itself. For other serializers, it is ordinary JSON.
+    private static readonly byte[] _whoReads = "{}"u8.ToArray();
+
+    private readonly JsonConverter? _numbers;
+    private readonly WatchedResolver? _resolver;
+
+    // Null if this version of Akka or Newtonsoft may write something else than compiled code.
+    private readonly JsonSlot? _message;
+
+    /// <summary>Called by Akka if the application has removed <c>akka.actor.serialization-settings.json</c>.</summary>
+    public AkkaJsonSerializer(ExtendedActorSystem system)
+        : this(system, NewtonSoftJsonSerializerSettings.Default, JsonFormats.DefaultPatience, compilesAtOnce: false)
+    {
+    }
+
+    /// <summary>Called by Akka with <c>akka.actor.serialization-settings.json</c>.</summary>
+    public AkkaJsonSerializer(ExtendedActorSystem system, Config config)
+        : this(system, NewtonSoftJsonSerializerSettings.Create(config), JsonFormats.DefaultPatience, compilesAtOnce: false)
+    {
+    }
+
+    /// <param name="system">The actor system.</param>
+    /// <param name="settings">The settings.</param>
+    /// <param name="patience">How many messages with a type Newtonsoft handles before code for it is compiled.</param>
+    /// <param name="compilesAtOnce">Whether the next message waits for that code. In a simulation, it always does.</param>
+    internal AkkaJsonSerializer(
+        ExtendedActorSystem system, NewtonSoftJsonSerializerSettings settings, int patience, bool compilesAtOnce)
+        : base(system, settings)
+    {
+        NumberConverter.Add(this, system);
+        Identifier = IdentifierIn(system.Settings.Config);
+        for (var i = 0; i < Settings.Converters.Count; i++)
+        {
+            if (Settings.Converters[i].GetType() == typeof(DiscriminatedUnionConverter))
+                Settings.Converters[i] = new UnionConverter();
+        }
+        _numbers = Settings.Converters.OfType<NumberConverter>().LastOrDefault();
+        if (typeof(JsonConvert).Assembly.GetName().Version?.Major == 13
+            && Settings.ContractResolver is DefaultContractResolver akkas)
+        {
+            Settings.ContractResolver = ((JsonSerializer)Serializer).ContractResolver = _resolver = new WatchedResolver(akkas);
+
+            // Simulations must be repeatable. A system may get its simulated network after its serializers.
+            var formats = new JsonFormats(
+                akkas, patience, () => compilesAtOnce || TransportEnvironment.Of(system).Network.IsSimulated);
+            _message = new JsonSlot(formats, typeof(object));
+        }
+    }
+
+    /// <summary>Replaces Akka's default serializer, unless the application has set another one.</summary>
+    public static Config Configuration { get; } =
+        ConfigurationFactory.ParseString($"akka.actor.serializers.json = \"{typeof(AkkaJsonSerializer).FullName}, ActorUdp.Remote\"");
+
+    public override int Identifier { get; }
+
+    /// <summary>Returns the serializer that has read a message with this identifier, if it is one of this class.</summary>
+    public static AkkaJsonSerializer? ReaderOf(object message, int identifier, Serialization serialization)
+    {
+        try
+        {
+            // A serializer of the application may have the same identifier. Only Akka knows which one reads.
+            return serialization.FindSerializerFor(message) is AkkaJsonSerializer json && json.Identifier == identifier
+                ? serialization.Deserialize(_whoReads, identifier, manifest: null) as AkkaJsonSerializer
+                : null;
+        }
+        catch (Exception)
+        {
+            return null;
+        }
+    }
+
+    public override byte[] ToBinary(object obj)
+    {
+        using var text = Write(obj);
+        return text.ToArray();
+    }
+
+    /// <summary>Like <see cref="ToBinary"/>, but usually without an array.</summary>
+    public JsonText Write(object message)
+    {
+        if (HasAkkasSettings(out var converters) && TryWrite(message, converters) is { } output)
+            return new(output, array: null);
+        var outer = UseResolver();
+        try
+        {
+            return new(output: null, base.ToBinary(message));
+        }
+        finally
+        {
+            WatchedResolver.Use(outer);
+            RecordedGetter.Use(null);
+        }
+    }
+
+    public override object FromBinary(byte[] bytes, Type type) => bytes == _whoReads ? this
+        : HasAkkasSettings(out var converters) && TryRead(JsonInput.Rent(system, bytes, converters)) is (true, var message) ? message!
+        : ReadWithNewtonsoft(bytes, type);
+
+    /// <summary>Reads a message without a manifest as Akka would, but usually without an array.</summary>
+    public object Read(ReadOnlySpan<byte> bytes) => HasAkkasSettings(out var converters)
+        && Serialization.WithTransport(system, (Json: this, Input: JsonInput.Rent(system, bytes, converters)), static state => state.Json.TryRead(state.Input))
+            is (true, var message)
+            ? message!
+            : Serialization.WithTransport(system, (Json: this, Bytes: bytes.ToArray()), static state => state.Json.ReadWithNewtonsoft(state.Bytes, null));
+
+    private static int IdentifierIn(Config config) => config.GetConfig("akka.actor.serialization-identifiers")?.AsEnumerable()
+        .FirstOrDefault(row => Type.GetType(row.Key) == typeof(NewtonSoftJsonSerializer)).Value?.GetInt() ?? DefaultIdentifier;
+
+    // A resolver of the application may ask this one for contracts, and change them.
+    private WatchedResolver? UseResolver() => WatchedResolver.Use(Settings.ContractResolver == _resolver ? _resolver : null);
+
+    /// <summary>Whether compiled code has the same result as Newtonsoft. The settings can change between messages.</summary>
+    /// <param name="converters">The converters of the application; null: none.</param>
+    private bool HasAkkasSettings(out List<JsonConverter>? converters)
+    {
+        converters = null;
+        var settings = Settings;
+
+        // Context only reaches code that Newtonsoft calls, and Akka overrides Formatting.
+        if (JsonConvert.DefaultSettings is not null
+            || settings.ContractResolver != _resolver
+            || _resolver is not { IsUnchanged: true }
+            || !ReferenceEquals(settings.Culture, CultureInfo.InvariantCulture)
+            || settings is not
+            {
+                CheckAdditionalContent: false,
+                ConstructorHandling: ConstructorHandling.AllowNonPublicDefaultConstructor,
+                Converters: { } all,
+                DateFormatHandling: DateFormatHandling.IsoDateFormat,
+                DateFormatString: "yyyy'-'MM'-'dd'T'HH':'mm':'ss.FFFFFFFK",
+                DateParseHandling: DateParseHandling.DateTime,
+                DateTimeZoneHandling: DateTimeZoneHandling.RoundtripKind,
+                DefaultValueHandling: DefaultValueHandling.Ignore,
+                EqualityComparer: null,
+                Error: null,
+                FloatFormatHandling: FloatFormatHandling.String,
+                FloatParseHandling: FloatParseHandling.Double,
+                MaxDepth: null or >= 64,
+                MetadataPropertyHandling: MetadataPropertyHandling.Default,
+                MissingMemberHandling: MissingMemberHandling.Ignore,
+                NullValueHandling: NullValueHandling.Ignore,
+                ObjectCreationHandling: ObjectCreationHandling.Replace,
+                PreserveReferencesHandling: PreserveReferencesHandling.Objects,
+                ReferenceLoopHandling: ReferenceLoopHandling.Error,
+                ReferenceResolverProvider: null,
+                SerializationBinder: null,
+                StringEscapeHandling: StringEscapeHandling.Default,
+                TraceWriter: null,
+                TypeNameAssemblyFormatHandling: TypeNameAssemblyFormatHandling.Simple,
+                TypeNameHandling: TypeNameHandling.All,
+            })
+        {
+            return false;
+        }
+        var hasNumbers = false;
+        for (var i = 0; i < all.Count; i++)
+        {
+            var converter = all[i];
+            if (converter == _numbers)
+                hasNumbers = true;
+            else if (converter is not UnionConverter)
+                (converters ??= []).Add(converter);
+        }
+        return hasNumbers;
+    }
+
+    /// <summary>Returns null if only Newtonsoft can write the message, or knows why it can't be written.</summary>
+    /// <remarks>The caller disposes the result.</remarks>
+    private JsonOutput? TryWrite(object message, List<JsonConverter>? converters)
+    {
+        var output = JsonOutput.Rent(system, converters);
+        var isWritten = false;
+        try
+        {
+            _message!.Write(output, message, hasNumber: true);
+            isWritten = !output.HasFailed;
+        }
+        catch (Exception) when (!output.IsCalling)
+        {
+            // Newtonsoft throws another one.
+        }
+        finally
+        {
+            if (!isWritten)
+            {
+                if (!output.IsCalling)
+                    RecordedGetter.Use(output.Values);
+                output.Dispose();
+            }
+        }
+        return isWritten ? output : null;
+    }
+
+    /// <summary>Disposes the input. Fails if only Newtonsoft can read the message, or knows why it can't be read.</summary>
+    private (bool IsRead, object? Message) TryRead(JsonInput rented)
+    {
+        using var input = rented;
+        try
+        {
+            var message = _message!.Read(input);
+            if (input.HasFailed || !input.IsAtEnd)
+                return default;
+            if (input.HasSkippedCode)
+            {
+                input.Restart();
+                message = _message.Read(input);
+            }
+            return (true, message);
+        }
+        catch (Exception) when (!input.RunsCode)
+        {
+            // Newtonsoft throws another one.
+            return default;
+        }
+    }
+
+    private object ReadWithNewtonsoft(byte[] bytes, Type? type)
+    {
+        var outer = UseResolver();
+        try
+        {
+            return base.FromBinary(bytes, type);
+        }
+        finally
+        {
+            WatchedResolver.Use(outer);
+        }
+    }
+}
+
+/// <summary>
+/// Converts F# unions. Newtonsoft asks each converter for each value of a message, and this one would read the attributes of the value's type each
+/// time: a third of the time for a message.
+/// </summary>
+internal sealed class UnionConverter : DiscriminatedUnionConverter
+{
+    // Newtonsoft keeps the same types as long.
+    private readonly ConcurrentDictionary<Type, bool> _unions = new();
+
+    public override bool CanConvert(Type objectType) =>
+        _unions.TryGetValue(objectType, out var isUnion) ? isUnion : _unions.GetOrAdd(objectType, base.CanConvert(objectType));
+}

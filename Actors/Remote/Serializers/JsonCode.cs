@@ -1,0 +1,82 @@
+using System.Linq.Expressions;
+using System.Reflection;
+
+namespace ActorUdp.Remote.Serializers;
+
+/// <summary>
+/// Creates the code that writes and reads a value. The methods of <see cref="JsonOutput"/> and <see cref="JsonInput"/> decide which types are simple.
+/// </summary>
+internal static class JsonCode
+{
+    private static readonly Dictionary<Type, MethodInfo> _writers = typeof(JsonOutput).GetMethods()
+        .Where(method => method.Name == nameof(JsonOutput.Write))
+        .ToDictionary(method => method.GetParameters()[0].ParameterType);
+
+    private static readonly Dictionary<Type, MethodInfo> _readers = typeof(JsonInput).GetMethods()
+        .Where(method => method.DeclaringType == typeof(JsonInput) && method.Name.StartsWith("Read", StringComparison.Ordinal))
+        .ToDictionary(method => method.ReturnType);
+
+    /// <summary>Whether a type has a format of its own, which isn't that of an object.</summary>
+    public static bool IsSimple(Type type) => _writers.ContainsKey(type) || IsLikeLong(type);
+
+    /// <summary>Creates the code that writes a value.</summary>
+    /// <param name="formats">The formats.</param>
+    /// <param name="output">The output.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="hasNumber">Whether an object gets a number.</param>
+    public static Expression Write(JsonFormats formats, Expression output, Expression value, bool hasNumber = true)
+    {
+        var type = value.Type;
+        if (!IsSupported(formats, type))
+            return Expression.Call(output, nameof(JsonOutput.Fail), null);
+        if (_writers.TryGetValue(type, out var method))
+            return Expression.Call(output, method, value);
+        if (IsLikeLong(type))
+        {
+            var number = type.IsEnum && Enum.GetUnderlyingType(type) == typeof(ulong) ? typeof(ulong) : typeof(long);
+            return Expression.Call(output, _writers[number], Expression.Convert(value, number));
+        }
+        if (Nullable.GetUnderlyingType(type) is not null)
+        {
+            return Expression.IfThenElse(
+                Expression.Property(value, nameof(Nullable<>.HasValue)),
+                Write(formats, output, Expression.Property(value, nameof(Nullable<>.Value))),
+                Expression.Call(output, nameof(JsonOutput.WriteNull), null));
+        }
+        return Expression.Call(
+            Expression.Constant(new JsonSlot(formats, type)),
+            nameof(JsonSlot.Write),
+            null,
+            output,
+            Expression.Convert(value, typeof(object)),
+            Expression.Constant(hasNumber));
+    }
+
+    /// <summary>Creates the code that reads a value.</summary>
+    public static Expression Read(JsonFormats formats, Expression input, Type type)
+    {
+        if (!IsSupported(formats, type))
+            return Expression.Block(Expression.Call(input, nameof(JsonInput.Fail), null), Expression.Default(type));
+        if (_readers.TryGetValue(type, out var method) && type != typeof(object))
+            return Expression.Call(input, method);
+        if (IsLikeLong(type))
+            return Expression.ConvertChecked(Expression.Call(input, _readers[typeof(long)]), type);
+        if (Nullable.GetUnderlyingType(type) is { } plain)
+        {
+            return Expression.Condition(
+                Expression.Call(input, nameof(JsonInput.TryReadNull), null),
+                Expression.Default(type),
+                Expression.Convert(Read(formats, input, plain), type));
+        }
+        Expression slot = Expression.Constant(new JsonSlot(formats, type));
+        return type.IsValueType
+            ? Expression.Call(slot, nameof(JsonSlot.ReadStruct), [type], input)
+            : Expression.Convert(Expression.Call(slot, nameof(JsonSlot.Read), null, input), type);
+    }
+
+    private static bool IsLikeLong(Type type) => type.IsEnum || Type.GetTypeCode(type)
+        is TypeCode.SByte or TypeCode.Byte or TypeCode.Int16 or TypeCode.UInt16 or TypeCode.UInt32;
+
+    private static bool IsSupported(JsonFormats formats, Type type) => formats.ContractOf(type) is not null
+        && (Nullable.GetUnderlyingType(type) is not { } plain || (IsSimple(plain) && formats.ContractOf(plain) is not null));
+}

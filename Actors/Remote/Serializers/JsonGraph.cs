@@ -1,0 +1,147 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+
+namespace ActorUdp.Remote.Serializers;
+
+/// <summary>
+/// The objects of a message that is written: those with a number, which are written once, and those around the current value. Owned by one thread.
+/// </summary>
+internal sealed class JsonGraph
+{
+    /// <summary>Newtonsoft reads up to 64 levels, and the innermost ones may be those of a number.</summary>
+    public const int MaximumDepth = 60;
+
+    // Above, a hash table is faster than looking at all of them.
+    private const int Few = 32;
+
+    // The tables of larger messages aren't kept.
+    private const int MaximumKept = 1_024;
+
+    // With so many slots for each object, most searches end at the first one.
+    private const int Spread = 4;
+
+    private readonly object[] _path = new object[MaximumDepth];
+    private object?[] _objects = new object?[Few];
+
+    // The numbers by the objects' hash codes; 0: free. Empty for few objects.
+    private int[] _slots = [];
+    private int _count;
+    private int _depth;
+
+    /// <summary>Gives an object the next number. The first one is 1.</summary>
+    public int Add(object value)
+    {
+        var indexed = _count > Few ? _count : 0;
+        if (_count == _objects.Length)
+        {
+            Array.Resize(ref _objects, 2 * _count);
+            (_slots, indexed) = (new int[Spread * _objects.Length], 0);
+        }
+        _objects[_count++] = value;
+        for (; _count > Few && indexed < _count; indexed++)
+            SlotOf(_objects[indexed]!) = indexed + 1;
+        return _count;
+    }
+
+    /// <summary>Returns the number of an object; 0: none.</summary>
+    public int NumberOf(object value)
+    {
+        if (_count > Few)
+            return SlotOf(value);
+        for (var i = 0; i < _count; i++)
+        {
+            if (ReferenceEquals(_objects[i], value))
+                return i + 1;
+        }
+        return 0;
+    }
+
+    /// <summary>Begins an object. Returns false if it's inside itself or too deep.</summary>
+    public bool TryEnter(object value)
+    {
+        for (var i = 0; i < _depth; i++)
+        {
+            // Not the reference: Newtonsoft takes an object for one around it if they are equal.
+            if (_path[i].Equals(value))
+                return false;
+        }
+        if (_depth == MaximumDepth)
+            return false;
+        _path[_depth++] = value;
+        return true;
+    }
+
+    public void Leave() => _path[--_depth] = null!;
+
+    /// <summary>Forgets the message.</summary>
+    public void Clear()
+    {
+        Array.Clear(_objects, 0, _count);
+        Array.Clear(_path, 0, _depth);
+        if (_objects.Length > MaximumKept)
+            (_objects, _slots) = (new object?[Few], []);
+        else if (_count > Few)
+            Array.Clear(_slots);
+        _count = 0;
+        _depth = 0;
+    }
+
+    private ref int SlotOf(object value)
+    {
+        for (var index = RuntimeHelpers.GetHashCode(value); ; index++)
+        {
+            ref var slot = ref _slots[index & (_slots.Length - 1)];
+            if (slot == 0 || ReferenceEquals(_objects[slot - 1], value))
+                return ref slot;
+        }
+    }
+}
+
+/// <summary>The objects of a message that were read with a number. Others can refer to them. Owned by one thread.</summary>
+internal sealed class JsonReferences
+{
+    // The shortest object with a number has more bytes.
+    private const int MinimumLength = 8;
+
+    // Larger arrays are pooled, because allocating them causes full garbage collections.
+    private readonly object?[] _few = new object?[256];
+    private object?[] _objects;
+    private int _count;
+
+    public JsonReferences() => _objects = _few;
+
+    /// <summary>Returns false for numbers that Akka's serializer doesn't write.</summary>
+    /// <param name="number">The number, from 1.</param>
+    /// <param name="value">The object.</param>
+    /// <param name="messageLength">Limits the number.</param>
+    public bool TryAdd(int number, object value, int messageLength)
+    {
+        if (number > _objects.Length && number <= messageLength / MinimumLength)
+        {
+            var larger = ArrayPool<object?>.Shared.Rent(Math.Max(number, 2 * _objects.Length));
+            var count = _count;
+            Array.Clear(larger);
+            Array.Copy(_objects, larger, count);
+            Clear();
+            (_objects, _count) = (larger, count);
+        }
+        if (number <= 0 || number > _objects.Length || _objects[number - 1] is not null)
+            return false;
+        _objects[number - 1] = value;
+        _count = Math.Max(_count, number);
+        return true;
+    }
+
+    public object? Find(int number) => number > 0 && number <= _count ? _objects[number - 1] : null;
+
+    public void Clear()
+    {
+        Array.Clear(_objects, 0, _count);
+        _count = 0;
+        if (_objects != _few)
+        {
+            ArrayPool<object?>.Shared.Return(_objects);
+            _objects = _few;
+        }
+    }
+}

@@ -1,0 +1,345 @@
+using System.Buffers.Text;
+using System.Globalization;
+using System.Numerics;
+using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.Json;
+using Newtonsoft.Json;
+
+namespace ActorUdp.Remote.Serializers;
+
+/// <summary>
+/// Reads values as <see cref="JsonOutput"/> writes them. Fails if a message has another form, for example spaces between values; Newtonsoft then reads
+/// it or reports the problem. Each type with a format of its own has one method that returns it. Owned by one thread.
+/// </summary>
+internal sealed class JsonInput : IDisposable
+{
+    // A failed input continues here, so that objects end without a check after each value. Each level consumes one byte.
+    private static readonly byte[] _ends = Enumerable.Repeat((byte)'}', 2 * JsonGraph.MaximumDepth).ToArray();
+
+    [ThreadStatic]
+    private static JsonInput? _idle;
+
+    private readonly JsonReferences _objects = new();
+
+    // A copy of the message ends where this array ends, so that its length also limits the reading.
+    private byte[] _buffer = [];
+    private byte[] _bytes = _ends;
+    private int _start;
+    private int _at;
+    private int _depth;
+
+    private JsonInput()
+    {
+    }
+
+    /// <summary>For references to actors.</summary>
+    public ExtendedActorSystem System { get; private set; } = null!;
+
+    /// <summary>The converters of the application, until it's known that none of them applies; null: none.</summary>
+    public List<JsonConverter>? Converters { get; private set; }
+
+    /// <summary>Whether only Newtonsoft can read the message.</summary>
+    public bool HasFailed { get; private set; }
+
+    /// <summary>
+    /// Whether code of the application runs that it can notice. Before, the message is read without this code, so that it runs only once if Newtonsoft
+    /// must read the message.
+    /// </summary>
+    public bool RunsCode { get; private set; }
+
+    /// <summary>
+    /// Whether such code was skipped. The rest of the message is then only checked: its objects are placeholders, which no
+    /// code of the application may see.
+    /// </summary>
+    public bool HasSkippedCode { get; private set; }
+
+    /// <summary>Whether the message ended after the last value.</summary>
+    public bool IsAtEnd => _at == _bytes.Length;
+
+    public byte Next => _bytes[_at];
+
+    public bool IsAtNull => Next == 'n';
+
+    public ReadOnlySpan<byte> Rest => _bytes.AsSpan(_at);
+
+    /// <summary>Returns this thread's input. While it's in use, a message inside the message gets another one.</summary>
+    public static JsonInput Rent(ExtendedActorSystem system, byte[] bytes, List<JsonConverter>? converters)
+    {
+        var input = _idle ?? new JsonInput();
+        _idle = null;
+        input.System = system;
+        input.Converters = converters;
+        input._bytes = bytes;
+        return input;
+    }
+
+    /// <summary>The same for a message without an array of its own.</summary>
+    public static JsonInput Rent(ExtendedActorSystem system, ReadOnlySpan<byte> bytes, List<JsonConverter>? converters)
+    {
+        var input = Rent(system, _ends, converters);
+        if (input._buffer.Length < bytes.Length)
+            input._buffer = new byte[BitOperations.RoundUpToPowerOf2((uint)bytes.Length)];
+        input._bytes = input._buffer;
+        input._at = input._start = input._buffer.Length - bytes.Length;
+        bytes.CopyTo(input._buffer.AsSpan(input._start));
+        return input;
+    }
+
+    /// <summary>Starts again, and runs the code.</summary>
+    public void Restart()
+    {
+        _objects.Clear();
+        _at = _start;
+        Converters = null;
+        HasSkippedCode = false;
+        RunsCode = true;
+    }
+
+    public void Dispose()
+    {
+        _objects.Clear();
+        System = null!;
+        Converters = null;
+        HasFailed = false;
+        HasSkippedCode = false;
+        RunsCode = false;
+        _bytes = _ends;
+        _at = _start = 0;
+        _depth = 0;
+        _idle = _buffer.Length > JsonOutput.MaximumKept ? null : this;
+    }
+
+    public void Fail()
+    {
+        HasFailed = true;
+        _bytes = _ends;
+        _at = _start = 0;
+    }
+
+    public T? Fail<T>()
+        where T : allows ref struct
+    {
+        Fail();
+        return default;
+    }
+
+    /// <summary>Returns false if code of the application must not run yet.</summary>
+    /// <param name="isPlain">Whether the application can't notice that the code runs.</param>
+    public bool TryRunCode(bool isPlain)
+    {
+        if (!isPlain && !RunsCode)
+            HasSkippedCode = true;
+        return !HasSkippedCode && !HasFailed;
+    }
+
+    /// <summary>Begins an object or collection.</summary>
+    /// <param name="levels">How many levels it has in the message.</param>
+    public void Enter(int levels)
+    {
+        _depth += levels;
+        if (_depth > JsonGraph.MaximumDepth)
+            Fail();
+    }
+
+    public void Leave(int levels) => _depth -= levels;
+
+    /// <summary>Remembers an object, which may be needed again.</summary>
+    /// <param name="number">Its number; 0: none.</param>
+    /// <param name="value">The object.</param>
+    /// <returns>The object.</returns>
+    public object Remember(int number, object value)
+    {
+        if (number != 0 && !_objects.TryAdd(number, value, _bytes.Length - _start))
+            Fail();
+        return value;
+    }
+
+    public object? Find(int number) => _objects.Find(number) ?? Fail<object>();
+
+    /// <summary>Continues after some bytes if they are next.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool TrySkip(ReadOnlySpan<byte> expected)
+    {
+        if (!Rest.StartsWith(expected))
+            return false;
+        _at += expected.Length;
+        return true;
+    }
+
+    public void Skip(int bytes) => _at += bytes;
+
+    /// <summary>Continues after some bytes. Fails if others are next.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void Expect(ReadOnlySpan<byte> expected)
+    {
+        if (!TrySkip(expected))
+            Fail();
+    }
+
+    public bool TryReadNull() => IsAtNull && TrySkip("null"u8);
+
+    /// <summary>Skips a value of any type.</summary>
+    public void SkipValue()
+    {
+        var options = new JsonReaderOptions { MaxDepth = Math.Max(JsonGraph.MaximumDepth - _depth, 1) };
+        var reader = new Utf8JsonReader(Rest, isFinalBlock: false, new JsonReaderState(options));
+        if (reader.Read() && reader.TrySkip())
+            _at += (int)reader.BytesConsumed;
+        else
+            Fail();
+    }
+
+    public string? ReadString()
+    {
+        var rest = Rest;
+        if (rest[0] != '"')
+        {
+            if (!TryReadNull())
+                Fail();
+            return null;
+        }
+        rest = rest[1..];
+        var end = rest.IndexOfAny((byte)'"', (byte)'\\');
+        if (end < 0)
+            return Fail<string>();
+        if (rest[end] == '"')
+        {
+            _at += end + 2;
+            return Encoding.UTF8.GetString(rest[..end]);
+        }
+        // Throws for invalid text and for halves of surrogate pairs, which Newtonsoft replaces.
+        var reader = new Utf8JsonReader(Rest, isFinalBlock: false, default);
+        reader.Read();
+        _at += (int)reader.BytesConsumed;
+        return reader.GetString();
+    }
+
+    public bool ReadBoolean()
+    {
+        var value = TrySkip("true"u8);
+        if (!value)
+            Expect("false"u8);
+        return value;
+    }
+
+    public char ReadChar() => ReadString() is [char value] ? value : Fail<char>();
+
+    public long ReadInt64()
+    {
+        if (!Utf8Parser.TryParse(Rest, out long value, out var length)
+            || Rest[..length] is [(byte)'+', ..] or [(byte)'0', _, ..] or [(byte)'-', (byte)'0', _, ..])
+        {
+            return Fail<long>();
+        }
+        _at += length;
+        return value;
+    }
+
+    public ulong ReadUInt64()
+    {
+        if (!Utf8Parser.TryParse(Rest, out ulong value, out var length) || Rest[..length] is [(byte)'0', _, ..])
+            return Fail<ulong>();
+        _at += length;
+        return value;
+    }
+
+    public double ReadDouble()
+    {
+        var isValid = Next == '"'
+            ? double.TryParse(SimpleText(), NumberStyles.Float | NumberStyles.AllowThousands, CultureInfo.InvariantCulture, out var value)
+            : JsonNumber.TryRead(NumberToken(), out value);
+        if (!isValid)
+            return Fail<double>();
+        return value == 0 && !JsonNumber.HasManyZeros ? 0 : value;
+    }
+
+    /// <summary>Reads a number whose type isn't known.</summary>
+    public object? ReadNumber() =>
+        Rest[..JsonNumber.LengthOf(Rest)].ContainsAny((byte)'.', (byte)'E') ? ReadDouble() : (object)ReadInt64();
+
+    public int ReadInt32()
+    {
+        Expect("{\"$\":\"I"u8);
+        var value = checked((int)ReadInt64());
+        Expect("\"}"u8);
+        return value;
+    }
+
+    public float ReadSingle() =>
+        float.TryParse(MarkedNumber('F'), NumberStyles.Float | NumberStyles.AllowThousands, NumberFormatInfo.InvariantInfo, out var value)
+            ? value
+            : Fail<float>();
+
+    public decimal ReadDecimal()
+    {
+        var mark = "{\"$\":\"M"u8;
+        if (Rest.StartsWith(mark) && JsonNumber.ReadShort(Rest[mark.Length..], out var value) is > 0 and var length)
+        {
+            _at += mark.Length + length;
+            Expect("\"}"u8);
+            return value;
+        }
+        return decimal.TryParse(MarkedNumber('M'), NumberStyles.Number, NumberFormatInfo.InvariantInfo, out value)
+            ? value
+            : Fail<decimal>();
+    }
+
+    // Akka's converter doesn't know the nullable types.
+    public int? ReadNullableInt32() => TryReadNull() ? null : checked((int)ReadInt64());
+
+    public decimal? ReadNullableDecimal()
+    {
+        if (TryReadNull())
+            return null;
+
+        // Newtonsoft rounds longer numbers in its own way.
+        var token = NumberToken();
+        if (token.Length > 28 || JsonNumber.IsOctal(token)
+            || !decimal.TryParse(token, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var value))
+        {
+            return Fail<decimal?>();
+        }
+        return value == 0 && !JsonNumber.HasManyZeros ? 0 : value;
+    }
+
+    public float? ReadNullableSingle() => TryReadNull() ? null : (float)ReadDouble();
+
+    public Guid ReadGuid() => Utf8Parser.TryParse(SimpleText(), out Guid value, out var length, 'D') && length == 36 ? value : Fail<Guid>();
+
+    public TimeSpan ReadTimeSpan()
+    {
+        var text = SimpleText();
+        return Utf8Parser.TryParse(text, out TimeSpan value, out var length, 'c') && length == text.Length ? value : Fail<TimeSpan>();
+    }
+
+    public DateTime ReadDateTime() => JsonTime.TryRead(SimpleText(), out DateTime value) ? value : Fail<DateTime>();
+
+    public DateTimeOffset ReadDateTimeOffset() => JsonTime.TryRead(SimpleText(), out DateTimeOffset value) ? value : Fail<DateTimeOffset>();
+
+    private ReadOnlySpan<byte> NumberToken()
+    {
+        var token = Rest[..JsonNumber.LengthOf(Rest)];
+        _at += token.Length;
+        return token;
+    }
+
+    private ReadOnlySpan<byte> MarkedNumber(char type)
+    {
+        Expect("{\"$\":"u8);
+        var text = SimpleText();
+        Expect("}"u8);
+        return text.Length > 1 && text[0] == type ? text[1..] : Fail<ReadOnlySpan<byte>>();
+    }
+
+    /// <summary>Reads a text without escaped characters.</summary>
+    private ReadOnlySpan<byte> SimpleText()
+    {
+        var rest = Rest;
+        var end = rest[0] == '"' ? rest[1..].IndexOfAny((byte)'"', (byte)'\\') : -1;
+        if (end < 0 || rest[end + 1] != '"')
+            return Fail<ReadOnlySpan<byte>>();
+        _at += end + 2;
+        return rest.Slice(1, end);
+    }
+}

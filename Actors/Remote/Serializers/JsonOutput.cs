@@ -1,0 +1,325 @@
+using System.Buffers;
+using System.Buffers.Text;
+using System.Globalization;
+using System.Numerics;
+using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.Unicode;
+using Newtonsoft.Json;
+
+namespace ActorUdp.Remote.Serializers;
+
+/// <summary>
+/// Writes values as Newtonsoft does with Akka's settings, but directly as UTF-8. <see cref="Write(string?)"/> has an overload for each type with a
+/// format of its own. Owned by one thread.
+/// </summary>
+internal sealed class JsonOutput : IDisposable
+{
+    /// <summary>Buffers of larger messages aren't kept.</summary>
+    public const int MaximumKept = 64 << 10;
+
+    // The longest number is a decimal with 31 characters. The text around a value of Akka's converter has 9.
+    private const int MaximumNumber = 64;
+
+    private static readonly SearchValues<char> _plain =
+        SearchValues.Create([.. Enumerable.Range(' ', 95).Select(c => (char)c).Where(c => c is not ('"' or '\\'))]);
+
+    private static readonly SearchValues<char> _escaped =
+        SearchValues.Create([.. Enumerable.Range(0, ' ').Select(c => (char)c), '"', '\\', '\u0085', '\u2028', '\u2029']);
+
+    private static readonly double[] _powers = [1, 10, 100, 1_000];
+
+    [ThreadStatic]
+    private static JsonOutput? _idle;
+
+    private byte[] _buffer = new byte[1_024];
+    private int _length;
+
+    private JsonOutput()
+    {
+    }
+
+    /// <summary>The objects around the current value, and those that have a number.</summary>
+    public JsonGraph Graph { get; } = new();
+
+    /// <summary>For references to actors.</summary>
+    public ExtendedActorSystem System { get; private set; } = null!;
+
+    /// <summary>The converters of the application; null: none.</summary>
+    public List<JsonConverter>? Converters { get; private set; }
+
+    /// <summary>Whether the message contains something that only Newtonsoft can write.</summary>
+    public bool HasFailed { get; private set; }
+
+    /// <summary>What getters with code of the application have returned.</summary>
+    public Queue<(RecordedGetter Getter, object? Value)>? Values { get; private set; }
+
+    /// <summary>Whether such a getter is running. What it throws is the result.</summary>
+    public bool IsCalling { get; private set; }
+
+    public ReadOnlySpan<byte> Written => _buffer.AsSpan(0, _length);
+
+    /// <summary>Returns this thread's output. While it's in use, a message inside the message gets another one.</summary>
+    public static JsonOutput Rent(ExtendedActorSystem system, List<JsonConverter>? converters)
+    {
+        var output = _idle ?? new JsonOutput();
+        _idle = null;
+        output.System = system;
+        output.Converters = converters;
+        return output;
+    }
+
+    public void Dispose()
+    {
+        Graph.Clear();
+        System = null!;
+        Converters = null;
+        IsCalling = false;
+        Values = null;
+        _length = 0;
+        HasFailed = false;
+        _idle = _buffer.Length > MaximumKept ? null : this;
+    }
+
+    public void Fail() => HasFailed = true;
+
+    /// <summary>Runs a getter, and remembers the value.</summary>
+    public object? Get(RecordedGetter getter, object target)
+    {
+        IsCalling = true;
+        var value = getter.Run(target);
+        IsCalling = false;
+        (Values ??= []).Enqueue((getter, value));
+        return value;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void WriteRaw(ReadOnlySpan<byte> bytes)
+    {
+        bytes.CopyTo(Reserve(bytes.Length));
+        _length += bytes.Length;
+    }
+
+    /// <summary>Writes a constant of compiled code, which can't pass spans.</summary>
+    public void WriteName(byte[] name) => WriteRaw(name);
+
+    /// <summary>Writes bytes as a text in Base64.</summary>
+    public void WriteBase64(ReadOnlySpan<byte> bytes)
+    {
+        // With room for the end of the message, so that a large buffer needn't grow again.
+        var target = Reserve(Base64.GetMaxEncodedToUtf8Length(bytes.Length) + 1_024);
+        Base64.EncodeToUtf8(bytes, target[1..], out _, out var written);
+        target[0] = target[written + 1] = (byte)'"';
+        _length += written + 2;
+    }
+
+    public void WriteNull() => WriteRaw("null"u8);
+
+    /// <summary>Begins an object. Fails if it's inside itself or too deep.</summary>
+    public bool TryEnter(object value)
+    {
+        HasFailed |= !Graph.TryEnter(value);
+        return !HasFailed;
+    }
+
+    public void Leave() => Graph.Leave();
+
+    /// <summary>Writes only the number of an object that occurred before. Returns false for others.</summary>
+    public bool TryWriteReference(object value)
+    {
+        var number = Graph.NumberOf(value);
+        if (number == 0)
+            return false;
+        WriteRaw("{\"$ref\":\""u8);
+        Write((long)number);
+        WriteRaw("\"}"u8);
+        return true;
+    }
+
+    public void Write(string? value)
+    {
+        if (value is null)
+        {
+            WriteNull();
+            return;
+        }
+        if (value.AsSpan().ContainsAnyExcept(_plain))
+        {
+            WriteEscaped(value);
+            return;
+        }
+        var target = Reserve(value.Length + 2);
+        target[0] = (byte)'"';
+        Ascii.FromUtf16(value, target[1..], out _);
+        target[value.Length + 1] = (byte)'"';
+        _length += value.Length + 2;
+    }
+
+    public void Write(bool value) => WriteRaw(value ? "true"u8 : "false"u8);
+
+    public void Write(char value) => Write(value.ToString());
+
+    public void Write(long value)
+    {
+        Utf8Formatter.TryFormat(value, Reserve(MaximumNumber), out var written);
+        _length += written;
+    }
+
+    public void Write(ulong value)
+    {
+        Utf8Formatter.TryFormat(value, Reserve(MaximumNumber), out var written);
+        _length += written;
+    }
+
+    public void Write(double value)
+    {
+        // A number with up to 15 digits is the shortest text for its value. Most doubles in messages have few decimals.
+        for (var decimals = 0; decimals < _powers.Length; decimals++)
+        {
+            var scaled = Math.Round(value * _powers[decimals]);
+            if (Math.Abs(scaled) < 1e15 && scaled != 0 && scaled / _powers[decimals] == value)
+            {
+                WriteFixed((long)scaled, decimals);
+                return;
+            }
+        }
+        WriteFloat<double>(value);
+    }
+
+    // Akka's converter marks these types, because Newtonsoft reads each number as a long, double or decimal if the type isn't known.
+    public void Write(int value) => WriteMarked('I', value);
+
+    public void Write(float value) => WriteMarked('F', value);
+
+    public void Write(decimal value)
+    {
+        WriteRaw("{\"$\":\"M"u8);
+        _length += JsonNumber.Write(value, Reserve(MaximumNumber));
+        WriteRaw("\"}"u8);
+    }
+
+    // The converter doesn't know the nullable types.
+    public void Write(int? value)
+    {
+        if (value is { } number)
+            Write((long)number);
+        else
+            WriteNull();
+    }
+
+    public void Write(float? value) => WriteFloat(value);
+
+    public void Write(decimal? value) => WriteFloat(value);
+
+    public void Write(Guid value) => WriteQuoted(value, "D");
+
+    public void Write(TimeSpan value) => WriteQuoted(value, "c");
+
+    public void Write(DateTime value) => _length += JsonTime.Write(Reserve(MaximumNumber), value);
+
+    public void Write(DateTimeOffset value) => _length += JsonTime.Write(Reserve(MaximumNumber), value);
+
+    private void WriteEscaped(ReadOnlySpan<char> text)
+    {
+        WriteRaw("\""u8);
+        while (true)
+        {
+            var next = text.IndexOfAny(_escaped);
+            var plain = next < 0 ? text : text[..next];
+            Utf8.FromUtf16(plain, Reserve(3 * plain.Length), out _, out var written);
+            _length += written;
+            if (next < 0)
+                break;
+            WriteEscaped(text[next]);
+            text = text[(next + 1)..];
+        }
+        WriteRaw("\""u8);
+    }
+
+    private void WriteEscaped(char character)
+    {
+        if ("\t\n\r\f\b\"\\".IndexOf(character) is >= 0 and var known)
+        {
+            WriteRaw([(byte)'\\', "tnrfb\"\\"u8[known]]);
+            return;
+        }
+        WriteRaw("\\u"u8);
+        Utf8Formatter.TryFormat(character, Reserve(MaximumNumber), out var written, new StandardFormat('x', 4));
+        _length += written;
+    }
+
+    /// <summary>Writes a number with some of its digits after the point, at least one.</summary>
+    private void WriteFixed(long digits, int decimals)
+    {
+        for (; decimals > 1 && digits % 10 == 0; decimals--)
+            digits /= 10;
+        var target = Reserve(MaximumNumber);
+        var unit = (long)_powers[decimals];
+        var length = 0;
+        if (digits < 0)
+        {
+            target[length++] = (byte)'-';
+            digits = -digits;
+        }
+        (var whole, var rest) = Math.DivRem(digits, unit);
+        Utf8Formatter.TryFormat(whole, target[length..], out var written);
+        length += written;
+        target[length++] = (byte)'.';
+        Utf8Formatter.TryFormat(rest, target[length..], out written, new StandardFormat('D', (byte)Math.Max(decimals, 1)));
+        _length += length + written;
+    }
+
+    /// <summary>Writes a number that Newtonsoft gives a decimal point.</summary>
+    private void WriteFloat<T>(T? value)
+        where T : struct, INumberBase<T>
+    {
+        if (value is not { } number)
+        {
+            WriteNull();
+        }
+        else if (!T.IsFinite(number))
+        {
+            Write(number.ToString(null, CultureInfo.InvariantCulture));
+        }
+        else
+        {
+            var target = Reserve(MaximumNumber);
+            number.TryFormat(target, out var written, default, CultureInfo.InvariantCulture);
+            _length += written;
+            if (!target[..written].ContainsAny((byte)'.', (byte)'E'))
+                WriteRaw(".0"u8);
+        }
+    }
+
+    private void WriteMarked<T>(char type, T value)
+        where T : IUtf8SpanFormattable
+    {
+        var target = Reserve(MaximumNumber);
+        "{\"$\":\""u8.CopyTo(target);
+        target[6] = (byte)type;
+        value.TryFormat(target[7..], out var written, default, NumberFormatInfo.InvariantInfo);
+        "\"}"u8.CopyTo(target[(7 + written)..]);
+        _length += 9 + written;
+    }
+
+    private void WriteQuoted<T>(T value, ReadOnlySpan<char> format)
+        where T : IUtf8SpanFormattable
+    {
+        var target = Reserve(MaximumNumber);
+        target[0] = (byte)'"';
+        value.TryFormat(target[1..], out var written, format, CultureInfo.InvariantCulture);
+        target[1 + written] = (byte)'"';
+        _length += 2 + written;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private Span<byte> Reserve(int length)
+    {
+        if (_buffer.Length - _length < length)
+            Grow(length);
+        return _buffer.AsSpan(_length);
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void Grow(int length) => Array.Resize(ref _buffer, Math.Max(2 * _buffer.Length, _length + length));
+}

@@ -1,0 +1,119 @@
+using Akka.Util;
+
+namespace ActorUdp.Remote.Serializers;
+
+/// <summary>
+/// A place for objects whose type is only known at run time: a message, a member, or the items of a collection. Thread-safe.
+/// </summary>
+/// <param name="formats">The formats.</param>
+/// <param name="declared">The type that the place allows.</param>
+internal sealed class JsonSlot(JsonFormats formats, Type declared)
+{
+    // Akka's converter restores what these types replace in messages, for example references to actors.
+    private readonly bool _isRestored = declared == typeof(object) || typeof(ISurrogated).IsAssignableFrom(declared);
+
+    private readonly Type _allowed = typeof(ISurrogated).IsAssignableFrom(declared) ? typeof(object) : declared;
+    private readonly bool _isSealed = formats.IsSealed(declared);
+
+    // The last ones. Most places always contain the same type.
+    private JsonFormat? _written;
+    private JsonFormat? _read;
+
+    /// <inheritdoc cref="JsonFormat.Write"/>
+    public void Write(JsonOutput output, object? value, bool hasNumber)
+    {
+        if (value is null)
+        {
+            output.WriteNull();
+            return;
+        }
+        var format = _written;
+        if (format is null || format.Type != value.GetType())
+        {
+            format = formats.Of(value.GetType());
+            if (format is null || (_isSealed && declared != value.GetType()))
+            {
+                output.Fail();
+                return;
+            }
+            _written = format;
+        }
+        if (output.Converters is { } converters && format.IsConverted(converters))
+            output.Fail();
+        if (!output.HasFailed)
+            format.Write(output, value, hasNumber);
+    }
+
+    /// <summary>Reads an object of any type that the place allows.</summary>
+    public object? Read(JsonInput input)
+    {
+        var value = input.Next == '{' ? ReadObject(input) : ReadSimple(input);
+        return _isRestored && value is ISurrogate surrogate && !input.HasFailed ? surrogate.FromSurrogate(input.System) : value;
+    }
+
+    /// <summary>Reads a value type other than the simple ones.</summary>
+    public T ReadStruct<T>(JsonInput input)
+        where T : struct => Read(input) is T value ? value : input.Fail<T>();
+
+    private object? ReadSimple(JsonInput input)
+    {
+        if (input.TryReadNull())
+            return null;
+        if (declared == typeof(object))
+        {
+            switch (input.Next)
+            {
+                case (byte)'"' when input.ReadString() is { } text && !MayBeDate(text):
+                    return text;
+                case (byte)'t' or (byte)'f':
+                    return input.ReadBoolean();
+                case (byte)'-' or (>= (byte)'0' and <= (byte)'9'):
+                    return input.ReadNumber();
+            }
+        }
+        return input.Fail<object>();
+    }
+
+    private object? ReadObject(JsonInput input)
+    {
+        var number = 0;
+        if (input.TrySkip("{\"$id\":\""u8))
+        {
+            number = (int)Math.Min(input.ReadInt64(), int.MaxValue);
+            input.Expect("\",\"$type\":\""u8);
+        }
+        else if (input.TrySkip("{\"$ref\":\""u8))
+        {
+            number = (int)Math.Min(input.ReadInt64(), int.MaxValue);
+            input.Expect("\"}"u8);
+            return input.Find(number);
+        }
+        else if (!input.TrySkip("{\"$type\":\""u8))
+        {
+            return _isRestored ? ReadMarked(input) : input.Fail<object>();
+        }
+        var format = _read;
+        if (format is null || !input.TrySkip(format.Name))
+        {
+            format = formats.Named(input, _allowed);
+            if (format is null)
+                return input.Fail<object>();
+            _read = format;
+        }
+        return input.Converters is { } converters && format.IsConverted(converters)
+            ? input.Fail<object>()
+            : format.Read(input, number);
+    }
+
+    /// <summary>Reads an int, float or decimal.</summary>
+    private static object? ReadMarked(JsonInput input) => input.Rest switch
+    {
+        [_, _, _, _, _, _, (byte)'I', ..] => input.ReadInt32(),
+        [_, _, _, _, _, _, (byte)'F', ..] => input.ReadSingle(),
+        [_, _, _, _, _, _, (byte)'M', ..] => input.ReadDecimal(),
+        _ => input.Fail<object>(),
+    };
+
+    // Newtonsoft reads a text that looks like a date as one.
+    private static bool MayBeDate(string text) => text is ['/', ..] || (text.Length >= 19 && char.IsDigit(text[0]) && text[10] == 'T');
+}

@@ -1,0 +1,233 @@
+using System.Linq.Expressions;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Akka.Util;
+using Newtonsoft.Json;
+using Newtonsoft.Json.Serialization;
+
+namespace ActorUdp.Remote.Serializers;
+
+/// <summary>Creates the code that writes and reads the members of a class.</summary>
+internal static class ObjectCode
+{
+    private const BindingFlags All = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+
+    /// <summary>Creates the code that writes all members that don't have their default value.</summary>
+    public static Action<JsonOutput, object> Write(JsonFormats formats, JsonObjectContract contract, List<JsonMember> members)
+    {
+        var output = Expression.Parameter(typeof(JsonOutput));
+        var boxed = Expression.Parameter(typeof(object));
+        var instance = Expression.Variable(contract.UnderlyingType);
+        var end = Expression.Label();
+        var code = new List<Expression> { Expression.Assign(instance, Expression.Convert(boxed, contract.UnderlyingType)) };
+        foreach (var member in members.Where(member => member.Contract.Readable))
+        {
+            // Newtonsoft gives objects no number if it can't read them again.
+            var hasNumber = member.Contract.Writable || contract.CreatorParameters.Contains(member.Contract.PropertyName!);
+            var value = Expression.Variable(member.Type);
+            var get = member.Get(instance);
+            if (!member.HasPlainGetter)
+            {
+                Expression getter = Expression.Constant(RecordedGetter.Of(member.Contract));
+                get = Expression.Convert(Expression.Call(output, nameof(JsonOutput.Get), null, getter, boxed), member.Type);
+                code.Add(Expression.IfThen(Expression.Property(output, nameof(JsonOutput.HasFailed)), Expression.Return(end)));
+            }
+            code.Add(Expression.Block(
+                [value],
+                Expression.Assign(value, get),
+                Expression.IfThen(
+                    HasValue(value),
+                    Expression.Block(
+                        Expression.Call(output, nameof(JsonOutput.WriteName), null, Expression.Constant(member.Name)),
+                        JsonCode.Write(formats, output, value, hasNumber)))));
+        }
+        code.Add(Expression.Label(end));
+        return Expression.Lambda<Action<JsonOutput, object>>(Expression.Block([instance], code), output, boxed).Compile();
+    }
+
+    /// <summary>Creates the code that reads an object. Returns null if only Newtonsoft can create it.</summary>
+    public static Func<JsonInput, int, object?>? Read(JsonFormats formats, JsonObjectContract contract, List<JsonMember> members)
+    {
+        var constructor = FindConstructor(contract);
+        var parameters = constructor?.GetParameters() ?? [];
+        var isPlain = PlainCode.Is(constructor, contract.UnderlyingType);
+
+        // What Akka restores from a surrogate has a type, which must be checked. So a surrogate is never a placeholder.
+        var isSurrogate = typeof(ISurrogate).IsAssignableFrom(contract.UnderlyingType);
+        if ((constructor is null && !IsEmptyStruct(contract.UnderlyingType))
+            || PlainCode.HasFinalizer(contract.UnderlyingType)
+            || (isSurrogate && !(isPlain && members.All(member => member.HasPlainSetter && member.HasPlainComparison)))
+            || !Fits(formats, contract, parameters, members))
+        {
+            return null;
+        }
+        var input = Expression.Parameter(typeof(JsonInput));
+        var number = Expression.Parameter(typeof(int));
+        var instance = Expression.Variable(contract.UnderlyingType);
+        var index = Expression.Variable(typeof(int));
+        ParameterExpression[] values = [.. members.Select(member => Expression.Variable(member.Type))];
+        ParameterExpression[] isRead = [.. members.Select(_ => Expression.Variable(typeof(bool)))];
+        Expression[] arguments = [.. parameters.Select((parameter, i) =>
+            members.FindIndex(member => member.Parameter == i) is >= 0 and var from
+                ? (Expression)values[from]
+                : Expression.Default(parameter.ParameterType))];
+
+        Expression create = constructor is null ? Expression.Default(instance.Type) : Expression.New(constructor, arguments);
+        create = Expression.Assign(instance, Expression.Condition(RunsCode(isPlain), create, Placeholder(instance.Type)));
+
+        // An object whose constructor has no parameters is created first, because its members can refer to it.
+        var isFirst = parameters.Length == 0;
+        Expression remember = Expression.Call(input, nameof(JsonInput.Remember), null, number, Boxed(instance));
+        var done = remember;
+        if (isFirst && !instance.Type.IsValueType)
+        {
+            create = Expression.Block(create, remember);
+            done = Boxed(instance);
+        }
+        SwitchCase[] cases = [.. members.Select((member, i) =>
+        {
+            Expression read = Expression.Assign(values[i], JsonCode.Read(formats, input, member.Type));
+            return Expression.SwitchCase(
+                isFirst && !member.Contract.Writable && !JsonCode.IsSimple(Nullable.GetUnderlyingType(member.Type) ?? member.Type)
+                    ? Expression.Call(input, nameof(JsonInput.SkipValue), null)
+                    : Expression.Block(typeof(void), isFirst
+                        ? [CheckGetter(member), read, Set(member, i)]
+                        : [read, Expression.Assign(isRead[i], Expression.Constant(true))]),
+                Expression.Constant(i));
+        })];
+        var end = Expression.Label();
+        Expression next = Expression.Call(Expression.Constant(new MemberNames(contract, members)), nameof(MemberNames.Next), null, input, index);
+        Expression loop = Expression.Loop(
+            Expression.Block(
+                Expression.Assign(index, next),
+                cases.Length == 0
+                    ? Expression.Break(end)
+                    : Expression.Switch(typeof(void), index, Expression.Break(end), null, cases)),
+            end);
+        Expression[] setters = [.. members.Select((member, i) =>
+            member.Parameter < 0 ? Expression.IfThen(isRead[i], Set(member, i)) : (Expression)Expression.Empty())];
+        var result = Expression.Label(typeof(object));
+        Expression stop = Expression.IfThen(
+            Expression.Property(input, nameof(JsonInput.HasFailed)),
+            Expression.Return(result, Expression.Constant(null)));
+        Expression[] code = isFirst
+            ? [Expression.Assign(index, Expression.Constant(-1)), create, loop]
+            : [Expression.Assign(index, Expression.Constant(-1)), loop, stop, create, .. setters];
+        Expression body = Expression.Block([instance, index, .. values, .. isRead], [.. code, Expression.Label(result, done)]);
+        return Expression.Lambda<Func<JsonInput, int, object?>>(body, input, number).Compile();
+
+        Expression RunsCode(bool isPlain) => isPlain && isSurrogate
+            ? Expression.Constant(true)
+            : Expression.Call(input, nameof(JsonInput.TryRunCode), null, Expression.Constant(isPlain));
+
+        Expression CheckGetter(JsonMember member) => member.IsReadBeforeSet
+            ? Expression.IfThen(
+                Expression.AndAlso(Expression.Not(Expression.Property(input, nameof(JsonInput.IsAtNull))), RunsCode(false)),
+                Expression.Call(Expression.Constant(member.Contract.ValueProvider), nameof(IValueProvider.GetValue), null, instance))
+            : Expression.Empty();
+
+        // Newtonsoft doesn't set default values.
+        Expression Set(JsonMember member, int i) => !member.Contract.Writable ? Expression.Empty() : Expression.IfThen(
+            Expression.AndAlso(
+                Expression.AndAlso(RunsCode(member.HasPlainComparison), HasValue(values[i])), RunsCode(member.HasPlainSetter)),
+            Store(member, instance, values[i]));
+    }
+
+    private static Expression Store(JsonMember member, Expression instance, Expression value)
+    {
+        Expression provider = Expression.Constant(member.Contract.ValueProvider);
+        Expression newtonsofts = Expression.Call(provider, nameof(IValueProvider.SetValue), null, Boxed(instance), Boxed(value));
+
+        // If a plain setter refuses a value, it runs again, so that the exception is Newtonsoft's.
+        return !member.HasPlainSetter ? newtonsofts
+            : member.IsOnlyStored ? member.Set(instance, value)
+            : Expression.TryCatch(
+                Expression.Block(typeof(void), member.Set(instance, value)),
+                Expression.Catch(typeof(Exception), Expression.Block(newtonsofts, Expression.Rethrow())));
+    }
+
+    /// <summary>An object whose constructor didn't run. It only has the right type, and is never changed.</summary>
+    private static Expression Placeholder(Type type) =>
+        type.IsValueType ? Expression.Default(type) : Expression.Constant(RuntimeHelpers.GetUninitializedObject(type), type);
+
+    private static Expression HasValue(Expression value)
+    {
+        Expression nothing = Expression.Default(value.Type);
+
+        // Newtonsoft compares characters with the number 0, and writes all.
+        return value.Type == typeof(char) ? Expression.Constant(true)
+            : !value.Type.IsValueType ? Expression.ReferenceNotEqual(value, nothing)
+            : JsonCode.IsSimple(value.Type) ? Expression.NotEqual(value, nothing)
+            : Nullable.GetUnderlyingType(value.Type) is not null ? Expression.Property(value, nameof(Nullable<>.HasValue))
+            : Expression.Not(Expression.Call(Boxed(value), nameof(Equals), null, Boxed(nothing)));
+    }
+
+    private static Expression Boxed(Expression value) => Expression.Convert(value, typeof(object));
+
+    /// <summary>Whether a struct has no initial values. Some versions of Newtonsoft use those of others, some don't.</summary>
+    private static bool IsEmptyStruct(Type type) => type.IsValueType && type.GetConstructor([]) is null;
+
+    /// <summary>Returns the constructor that Newtonsoft calls; null: none.</summary>
+    private static ConstructorInfo? FindConstructor(JsonObjectContract contract)
+    {
+        var type = contract.UnderlyingType;
+        if (contract.OverrideCreator is not null)
+        {
+            return type.GetConstructors(All).FirstOrDefault(constructor => constructor.IsDefined(typeof(JsonConstructorAttribute), inherit: true))
+                ?? type.GetConstructors().FirstOrDefault();
+        }
+        return type.IsAbstract || type.IsValueType ? null
+            : contract.DefaultCreator is not null ? type.GetConstructor(All, [])
+            : type.GetConstructors() is [var single] ? single : null;
+    }
+
+    private static bool Fits(JsonFormats formats, JsonObjectContract contract, ParameterInfo[] parameters, List<JsonMember> members)
+    {
+        // The provider would set the member of a copy.
+        if (contract.UnderlyingType.IsValueType && members.Any(member => member.IsReadBeforeSet || !member.HasPlainSetter))
+            return false;
+        if (parameters.Length == 0)
+            return members.All(member => member.Parameter < 0);
+        return parameters.Length == contract.CreatorParameters.Count
+            && contract.CreatorParameters.All(JsonMember.IsPlain)
+            && members.All(member => member.Parameter < 0
+                ? member.Type != typeof(char) && (member.Contract.Writable || !IsCollection(formats, member.Type))
+                : parameters[member.Parameter].ParameterType == member.Type && members.Count(other => other.Parameter == member.Parameter) == 1);
+    }
+
+    /// <summary>Newtonsoft adds items to collections that the constructor has created.</summary>
+    private static bool IsCollection(JsonFormats formats, Type type) =>
+        formats.ContractOf(type) is not (JsonObjectContract or JsonPrimitiveContract or JsonStringContract);
+}
+
+/// <summary>
+/// A getter that runs code of the application. If compiled code can't finish a message, Newtonsoft gets the values that the getters returned before, so
+/// that each runs once.
+/// </summary>
+internal sealed class RecordedGetter(IValueProvider getter) : IValueProvider
+{
+    // The values for the message that Newtonsoft writes on this thread, in the order of the calls.
+    [ThreadStatic]
+    private static Queue<(RecordedGetter Getter, object? Value)>? _known;
+
+    /// <summary>Makes Newtonsoft use the recorded getters of a type.</summary>
+    public static RecordedGetter Of(JsonProperty property)
+    {
+        lock (property)
+        {
+            var getter = property.ValueProvider as RecordedGetter ?? new RecordedGetter(property.ValueProvider!);
+            property.ValueProvider = getter;
+            return getter;
+        }
+    }
+
+    public static void Use(Queue<(RecordedGetter Getter, object? Value)>? values) => _known = values;
+
+    /// <summary>Runs the getter.</summary>
+    public object? Run(object target) => getter.GetValue(target);
+
+    public object? GetValue(object target) =>
+        _known is { Count: > 0 } && _known.Peek().Getter == this ? _known.Dequeue().Value : getter.GetValue(target);
+
+    public void SetValue(object target, object? value) => getter.SetValue(target, value);
+}
