@@ -103,7 +103,7 @@ internal sealed record ComparePage(
         With ActorUdp, it waits for the same timeouts if that setting is off, or if a whole machine stops answering.
 
         **A node is replaced.** One of {DeployRun.Workers} nodes leaves in an orderly way, but not the oldest. A new node joins.
-        Meanwhile, persistent entities get {DeployRun.Rate:#,0} requests per second. A request counts as lost if no entity has stored it in the journal.
+        Meanwhile, persistent entities get {DeployPlan.DefaultRate:#,0} requests per second. A request counts as lost if no entity has stored it in the journal.
 
         {Table(["", "ActorUdp", "DotNetty"], [
             ["processor time of an idle node", .. Idle.Select(idle => $"{idle.CoreShare:0.0 %} of a core")],

@@ -15,7 +15,10 @@ namespace ActorUdp.Workbench.Bench.Deploy;
 internal sealed record DeployPlan(
     int Replacements, Traffic[] Kinds, string StateStore = "ddata", string Settings = "", string? Postgres = null)
 {
-    public const int DefaultShards = 30;
+    public const int DefaultShards = 30, DefaultRate = 2_000;
+
+    /// <summary>Commands per second, of all nodes together.</summary>
+    public int Rate { get; init; } = DefaultRate;
 
     public int Shards { get; init; } = DefaultShards;
 
@@ -63,17 +66,12 @@ internal sealed record DeployResult(
 }
 
 /// <summary>A cluster with one transport, whose workers are replaced while all nodes send commands.</summary>
-internal sealed class DeployRun(ProcessCluster cluster, CancellationToken cancelled)
+internal sealed class DeployRun(ProcessCluster cluster, int share, CancellationToken cancelled)
 {
     public const int Workers = 3;
 
-    /// <summary>Commands per second, of all nodes together.</summary>
-    public const int Rate = 2_000;
-
     /// <summary>With 10 ms for each write, an entity writes for 7 % of the time.</summary>
     public const int Entities = 300;
-
-    private const int Share = Rate / (Workers + 1);
 
     // Code is compiled meanwhile.
     private static readonly TimeSpan _warmUp = TimeSpan.FromSeconds(3);
@@ -110,7 +108,7 @@ internal sealed class DeployRun(ProcessCluster cluster, CancellationToken cancel
             {{(isUdp ? plan.Settings : "")}}
             """;
         cluster.Options = new(isUdp, settings, new ServicePlan(plan.Kinds, plan.Entities, plan.Shards));
-        var run = new DeployRun(cluster, cancelled);
+        var run = new DeployRun(cluster, share: plan.Rate / (Workers + 1), cancelled);
         try
         {
             return await run.MeasureAsync(plan.Replacements, store, replaced).ConfigureAwait(false);
@@ -136,7 +134,7 @@ internal sealed class DeployRun(ProcessCluster cluster, CancellationToken cancel
         await cluster.AllDoAsync("regions", ("count", Workers));
         await _proxy.DoAsync("check");
         var sending = Stopwatch.StartNew();
-        await cluster.AllDoAsync("send", ("rate", Share));
+        await cluster.AllDoAsync("send", ("rate", share));
         await Task.Delay(_warmUp, cancelled);
         await _proxy.DoAsync("check");
 
@@ -179,14 +177,14 @@ internal sealed class DeployRun(ProcessCluster cluster, CancellationToken cancel
         _timeline.BeginReplacement($"the leave of {names} begins");
 
         // The proxy sends the share of the missing workers, so that the total stays the same.
-        await _proxy.DoAsync("send", ("rate", (1 + old.Length) * Share));
+        await _proxy.DoAsync("send", ("rate", (1 + old.Length) * share));
         var began = Stopwatch.GetTimestamp();
         await Task.WhenAll(old.Select(cluster.LeaveAsync));
         _replacements.Add(new(began, IsPair: old.Length > 1, Stopwatch.GetElapsedTime(began)));
         _timeline.Add($"the leave has ended, and node {cluster.Members.Count} starts");
         var next = NewWorkers(old.Length);
         await StartAsync(next, Workers);
-        await cluster.AllDoAsync("send", ("rate", Share));
+        await cluster.AllDoAsync("send", ("rate", share));
         _timeline.Add($"{next[0].Name} begins to send");
         await next[0].SeesAsync("FirstEntity");
         await Task.Delay(_betweenReplacements, cancelled);

@@ -28,6 +28,7 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
             "--replacements", $"How often a node is replaced. Each fourth time, two are. Default: {DefaultReplacements}.", "N", 1,
             1_000);
         var shards = Verb.Number("--shards", $"For each type of entity. Default: {DeployPlan.DefaultShards}.", "N", 3, 10_000);
+        var rate = Verb.Number("--rate", $"Commands per second. Default: {DeployPlan.DefaultRate}.", "N", 100, 100_000);
         var remembers = new Option<bool>("--remember-entities")
         {
             Description = "Shards remember their entities. With ddata, each node also writes them to its disk.",
@@ -49,13 +50,14 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
         };
         return new BenchVerb(
             "deploy", "Counts the commands to persistent entities that are lost, repeated or overtaken while nodes are replaced.",
-            defaults, "--set") { replacements, shards, remembers, rivals, stateStore, postgres, verbose }.Does(async session =>
+            defaults, "--set") { replacements, shards, rate, remembers, rivals, stateStore, postgres, verbose }.Does(async session =>
         {
             var plan = new DeployPlan(
                 session.Parsed.GetValue(replacements) ?? DefaultReplacements, Enum.GetValues<Traffic>(),
                 session.Parsed.GetValue(stateStore) ?? "ddata", session.Options.Settings, session.Parsed.GetValue(postgres))
             {
                 Shards = session.Parsed.GetValue(shards) ?? DeployPlan.DefaultShards,
+                Rate = session.Parsed.GetValue(rate) ?? DeployPlan.DefaultRate,
                 Remembers = session.Parsed.GetValue(remembers),
             };
             var report = new DeployVerb(plan, session.Parsed.GetValue(verbose));
