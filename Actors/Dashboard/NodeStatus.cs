@@ -43,6 +43,11 @@ internal sealed class NodeStatus(ActorSystem system)
         foreach (var member in (transport?.Core.Remoting?.Members ?? []).Take(MaximumPeers))
             Write(json, member);
         json.WriteEndArray();
+        if (transport?.Core.Remoting?.ReadStatistics() is { } report)
+        {
+            json.WritePropertyName("statistics");
+            StatisticsJson.Write(json, report);
+        }
         var rows = Rows(transport);
         json.WriteNumber("peerCount", rows.Length);
         WriteRows(json, rows);
@@ -53,6 +58,8 @@ internal sealed class NodeStatus(ActorSystem system)
     /// <param name="time">The time of the sample.</param>
     public ReadOnlyMemory<byte> WriteSample(TimeSpan time)
     {
+        // Timeouts count when they are noticed. A page that is opened later must not take old ones for new.
+        Transport()?.Core.Remoting?.ReadStatistics();
         var buffer = new ArrayBufferWriter<byte>(4096);
         using var json = new Utf8JsonWriter(buffer);
         json.WriteStartObject();

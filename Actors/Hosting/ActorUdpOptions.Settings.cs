@@ -93,6 +93,9 @@ public sealed partial class ActorUdpOptions
     /// <inheritdoc cref="UdpSettings.TraceMessageTypes"/>
     public bool? TraceMessageTypes { get; set; }
 
+    /// <inheritdoc cref="UdpSettings.Statistics"/>
+    public bool? Statistics { get; set; }
+
     /// <inheritdoc cref="UdpSettings.Path"/>
     public PathKind? Path { get; set; }
 

@@ -90,7 +90,8 @@ internal sealed class ClusterFeatures(DirectRemoting remoting, LivenessWatch liv
     {
         var cluster = _cluster = Cluster.Get(remoting.System);
         liveness.Start(new(cluster.FailureDetector, cluster.Settings.FailureDetectorConfig, IsOfCluster: true));
-        var members = AkkaProps.Create(() => new ClusterPeers(remoting.Log, remoting.Peers, remoting.Quarantines, remoting.TestLinks));
+        var members = AkkaProps.Create(
+            () => new ClusterPeers(remoting.Log, remoting.Peers, remoting.Quarantines, remoting.TestLinks));
         _members = remoting.System.SystemActorOf(OrdinaryDispatcher.For(members), "actor-udp-cluster");
         if (_handOff is not null)
         {

@@ -36,7 +36,7 @@ public sealed class UdpRemoteActorRefProvider : RemoteActorRefProvider, IRemoteA
         bool lookupDeploy, bool async) =>
         _remoting!.ActorOf(props, supervisor, path, systemService, deploy, lookupDeploy, async, cluster: null);
 
-    FutureActorRef<T> IActorRefProvider.CreateFutureRef<T>(TaskCompletionSource<T> tcs) => _remoting!.Direct.Callers.Create(tcs);
+    FutureActorRef<T> IActorRefProvider.CreateFutureRef<T>(TaskCompletionSource<T> tcs) => _remoting!.CreateCaller(tcs);
 
     ActorPath IActorRefProvider.TempPath() => _remoting!.Direct.Callers.NextPath();
 

@@ -128,6 +128,27 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
         Assert.Empty(_problems);
     }
 
+    [BrowserFact]
+    public async Task The_headline_names_the_recipient_that_does_not_answer()
+    {
+        await using var network = new SimulatedNetwork(seed: 1, SimulatedTime.Virtual);
+        var asker = network.CreateNode("a", "akka.actor.provider = remote").System;
+        var other = (ExtendedActorSystem)network.CreateNode("b", "akka.actor.provider = remote").System;
+        var region = $"{other.Provider.DefaultAddress}/system/sharding/{Uri.EscapeDataString(HostileName)}";
+        _ = asker.ActorSelection(region).Ask("secret content", Timeout.InfiniteTimeSpan);
+        await network.Advance(TimeSpan.FromSeconds(6));
+        var node = await WebNode.Start(system: asker);
+        await using var server = node.Server;
+        await using var page = await chromium.Open(node.Page, _problems);
+
+        await Until(page, "document.querySelector('#summary').className === 'bad'");
+        Assert.Equal([$"Requests to {HostileName} at b:9000: 1 open for more than 5 s"], await Texts(page, "#summary"));
+        Assert.Equal([HostileName, "String", "b:9000"], await Texts(page, "#requests td:not(.number)"));
+        Assert.Equal(["1"], await Texts(page, "#requests .high"));
+        Assert.DoesNotContain("secret content", await page.GetContentAsync(), StringComparison.Ordinal);
+        Assert.Empty(_problems);
+    }
+
     // In virtual time, a node that is blocked or cut off would wait long for its orderly shutdown.
     private sealed class Ending(SimulatedNetwork network) : IAsyncDisposable
     {

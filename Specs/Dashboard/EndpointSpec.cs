@@ -8,7 +8,7 @@ namespace ActorUdp.Specs.Dashboard;
 
 public sealed partial class EndpointSpec
 {
-    /// <summary>What docs/guide/monitoring.md shows for an application without authentication.</summary>
+    /// <summary>Applications written for earlier releases have such a filter.</summary>
     [Fact]
     public async Task A_filter_keeps_all_of_the_page_on_a_private_port()
     {

@@ -1,10 +1,11 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using ActorUdp.TestKit;
+using Akka.Actor.Dsl;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -73,32 +74,46 @@ public sealed partial class MonitoringSpec
         };
     }
 
+    private static int FreePort()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        return ((IPEndPoint)listener.LocalEndpoint).Port;
+    }
+
     private static async Task<List<Series>> Scrape()
     {
-        string[] args = [];
+        await using HostedNode a = await HostedNode.StartRemoting(), b = await HostedNode.StartRemoting();
+        var port = FreePort();
+        string[] args = [$"--PrivatePort={port}"];
         var builder = WebApplication.CreateBuilder(args);
         builder.Logging.ClearProviders();
-        builder.WebHost.UseUrls("http://127.0.0.1:0", "http://127.0.0.1:0");
+        builder.WebHost.UseUrls("http://127.0.0.1:0", $"http://127.0.0.1:{port}");
+        builder.Services.AddSingleton(a.System);
         builder.Services.AddOpenTelemetry()
             .WithMetrics(metrics => metrics.AddMeter("ActorUdp").AddPrometheusExporter())
             .WithTracing(tracing => tracing.AddSource("ActorUdp"));
         await using var app = builder.Build();
-        app.MapPrometheusScrapingEndpoint().AddEndpointFilter(async (call, next) =>
-            call.HttpContext.Connection.LocalPort == app.Configuration.GetValue("MetricsPort", 9464)
-                ? await next(call)
-                : Results.NotFound());
+        app.MapActorUdpOnPort(app.Configuration.GetValue("PrivatePort", 9464)).MapPrometheusScrapingEndpoint();
         await app.StartAsync();
-        await using HostedNode a = await HostedNode.StartRemoting(), b = await HostedNode.StartRemoting();
         using var authority = new CertificateAuthority("root");
         using var certificate = authority.Issue("node");
         await using var withTls = await HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp(
             options => options.Tls = new() { Certificate = () => certificate, TrustedAuthorities = [authority.Certificate] }));
         await a.Reach(b);
         await a.HasPath(b, RemotePath.Udp);
+        b.System.ActorOf(actor => actor.ReceiveAny((message, context) => context.Sender.Tell(message)), "echo");
+        var echo = a.System.ActorSelection($"{b.Address}/user/echo");
+        await echo.Ask("question", TimeSpan.FromMinutes(1));
+        await Eventually.Holds(
+            () => UdpTransport.Get(a.System).Core.Remoting!.ReadStatistics()!.Requests.Length > 1, () => "It isn't counted.");
         using var http = new HttpClient();
-        app.Configuration["MetricsPort"] = $"{new Uri(app.Urls.Last()).Port}";
-        using var onPublicPort = await http.GetAsync($"{app.Urls.First()}/metrics");
-        Assert.Equal(HttpStatusCode.NotFound, onPublicPort.StatusCode);
+        foreach (var path in (string[])["metrics", "actor-udp/", "actor-udp/status", "actor-udp/dashboard.js"])
+        {
+            using var onPublicPort = await http.GetAsync($"{app.Urls.First()}/{path}");
+            using var onPrivatePort = await http.GetAsync($"{app.Urls.Last()}/{path}", HttpCompletionOption.ResponseHeadersRead);
+            Assert.Equal((HttpStatusCode.NotFound, HttpStatusCode.OK), (onPublicPort.StatusCode, onPrivatePort.StatusCode));
+        }
         var text = await http.GetStringAsync($"{app.Urls.Last()}/metrics");
 
         // Prometheus adds the label job.

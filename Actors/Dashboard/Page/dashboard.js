@@ -375,7 +375,75 @@ function renderMembers() {
   document.querySelector('#members tbody').replaceChildren(...rows);
 }
 
+// Requests and traffic
+
+const perSecond = value => [value.toLocaleString('en', { maximumFractionDigits: value < 10 ? 1 : 0 })];
+const seconds = value => duration(value * 1e6);
+const problems = value => [value.toLocaleString('en')];
+const requestColumns = [
+  ['Recipient'], ['Type'], ['Node'], ['Per second', perSecond], ['p50', seconds], ['p99', seconds],
+  ['Failed', problems], ['Timed out', problems], ['Cancelled', problems], ['Open > 5 s', problems],
+];
+
+/** Keeps the cells whose text is the same, so that a selected text stays selected. Returns the rows. */
+function fill(table, columns, rows) {
+  const addRow = (parent, name, role) => {
+    const row = add(parent, 'tr');
+    row.setAttribute('role', 'row');
+    for (const [title, format] of columns) {
+      const cell = add(row, name, format && 'number', title);
+      cell.setAttribute('role', role);
+      cell.dataset.title = title;
+    }
+    return row;
+  };
+  if (!table.tHead) {
+    addRow(add(table, 'thead'), 'th', 'columnheader');
+    add(table, 'tbody');
+  }
+  table.hidden = rows.length === 0;
+  const [body] = table.tBodies;
+  [...body.rows].slice(rows.length).forEach(row => row.remove());
+  return rows.map((values, index) => {
+    const row = body.rows[index] ?? addRow(body, 'td', 'cell');
+    columns.forEach(([, format], column) => {
+      const [cell, value] = [row.cells[column], values[column]];
+      setText(cell, format ? format(value).join(' ') : value);
+      cell.classList.toggle('zero', value === 0);
+      cell.classList.toggle('high', format === problems && value > 0);
+    });
+    return row;
+  });
+}
+
+function renderStatistics() {
+  const { statistics } = status;
+  byId('statistics').hidden = !statistics;
+  if (!statistics) {
+    return;
+  }
+  const { requests, largest, sampledOneIn } = statistics;
+  fill(byId('requests'), requestColumns, requests);
+  byId('no-requests').hidden = requests.length > 0;
+  for (const [id, title] of [['types', 'Type'], ['recipients', 'Recipient'], ['shards', 'Shard']]) {
+    const rows = statistics[id].map(([name, count, size, isSlow]) => [isSlow ? `${name} (slow serializer)` : name, count, size, isSlow]);
+    fill(byId(id), [[title], ['Per second', perSecond], ['Bytes', rate]], rows)
+      .forEach((row, index) => row.classList.toggle('blocked', rows[index][3]));
+  }
+  const sampled = sampledOneIn > 1 ? `; rates and times from a sample of 1 in ${sampledOneIn}` : '';
+  setText(byId('sampling'), `failures of the last 30 to 60 s${sampled}`);
+  setText(byId('largest'), largest ? `largest: ${largest[0]} to ${largest[1]}, ${bytes(largest[2]).join(' ')}` : '');
+}
+
 // Page
+
+/** Problems of nodes come first, because they also cause those of requests. */
+function headline() {
+  const nodes = summary();
+  const lines = [nodes, ...(status.isStopped ? [] : status.statistics?.findings ?? [])].filter(([level]) => level !== 'good');
+  const level = lines.some(([level]) => level === 'bad') ? 'bad' : 'warning';
+  return lines.length ? [level, lines.map(([, text]) => text).join('\n')] : nodes;
+}
 
 function summary() {
   const count = status.peerCount - [...peers.values()].filter(peer => peer.state === 'left').length;
@@ -407,7 +475,7 @@ function render() {
     return;
   }
   selected = peers.get(selected?.address) ?? null;
-  const [level, text] = summary();
+  const [level, text] = headline();
   byId('summary').className = level;
   setText(byId('summary'), text);
   setText(byId('node'), status.name);
@@ -416,6 +484,7 @@ function render() {
   setText(byId('tls'), status.tls ?? '');
   setText(byId('tls-problem'), status.tlsProblem ?? '');
   document.title = `${status.name} – ActorUdp`;
+  renderStatistics();
   renderMembers();
   renderCharts();
   renderTable();

@@ -44,6 +44,9 @@ internal sealed class ShardInternals(Config config, ILoggingAdapter log)
     public bool IsSharding(string path) => path.StartsWith(_guardian, StringComparison.Ordinal)
         && (path.IndexOf('/', _guardian.Length) < 0 || path.EndsWith(Coordinator, StringComparison.Ordinal));
 
+    /// <summary>Whether a path is below the guardian of sharding. Its next elements are the region, a shard and an entity.</summary>
+    public bool IsBelowGuardian(string path) => path.StartsWith(_guardian, StringComparison.Ordinal);
+
     private static Type? TypeOf(string field) => AkkaEntry.FindType(Region, Sharding)?.GetField(field, AkkaEntry.Any)?.FieldType;
 
     /// <summary>Whether a sender is a coordinator, or one of its children, which move the shards.</summary>
@@ -51,23 +54,23 @@ internal sealed class ShardInternals(Config config, ILoggingAdapter log)
         && path.ToStringWithoutAddress() is var text
         && text.StartsWith(_guardian, StringComparison.Ordinal) && text.Contains(Coordinator, StringComparison.Ordinal);
 
-    /// <returns>Null unless the calling thread runs a region or proxy that forwards the message, or moves a shard.</returns>
-    public string? ShardOf(object message, ActorPath recipient)
+    /// <returns>No shard unless the calling thread runs a region or proxy that forwards the message, or moves a shard.</returns>
+    public (string? Shard, string? Entity) ShardOf(object message, ActorPath recipient)
     {
         try
         {
             if (InternalCurrentActorCellKeeper.Current is not { } cell || ActorInternals.ActorOf(cell) is not { } actor)
-                return null;
+                return default;
             if (!_regions.TryGetValue(actor, out var region))
                 _regions.Add(actor, region = actor.GetType().FullName == Region && _works.Value ? new(actor) : null);
             return region is not null ? region.ShardOf(message, recipient)
-                : message.GetType().FullName == HandOff && _works.Value ? HandOffInternals.ShardOf(message)
-                : null;
+                : message.GetType().FullName == HandOff && _works.Value ? (HandOffInternals.ShardOf(message), null)
+                : default;
         }
         catch (Exception)
         {
             // The extractor belongs to the application. Without a shard, the message follows all others.
-            return null;
+            return default;
         }
     }
 
@@ -79,14 +82,14 @@ internal sealed class ShardInternals(Config config, ILoggingAdapter log)
         private readonly Func<string, object, string?> _shardOf = Method<Func<string, object, string?>>(region, "ShardId");
         private readonly Type _startEntity = AkkaEntry.FindType(StartEntity, Sharding)!;
 
-        public string? ShardOf(object message, ActorPath recipient)
+        public (string? Shard, string? Entity) ShardOf(object message, ActorPath recipient)
         {
             if (recipient.Name != _name)
-                return null;
+                return default;
             var entity = message.GetType() == _startEntity
                 ? HandOffInternals.Read<string>(message, "EntityId")
                 : _entityOf(message);
-            return entity is null ? null : _shardOf(entity, message);
+            return entity is null ? default : (_shardOf(entity, message), entity);
         }
 
         private static object Read(ActorBase owner, string field) =>

@@ -63,6 +63,9 @@ internal sealed class DirectRemoting : RemoteTransport
     /// <summary>Null without a cluster.</summary>
     public IClusterFeatures? Cluster { get; set; }
 
+    /// <summary>Null if they are off, and until the transport has started.</summary>
+    public IStatistics? Statistics { get; set; }
+
     public IShards Shards { get; set; } = null!;
 
     public ILiveness Liveness { get; set; } = null!;
@@ -138,6 +141,7 @@ internal sealed class DirectRemoting : RemoteTransport
                 Local.MessageLog.Debug("sending {Content} to {Recipient} from {Sender}", message, recipient, sender);
             if (Cluster?.TryTake(message, sender, to) == true)
                 return;
+            Statistics?.OnSending(message, sender, to);
             to.SendToPeer(message, Traces is null || message is ISystemMessage ? sender : Traces.AddTo(sender, message));
         }
     }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using ActorUdp.Configuration;
+using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
@@ -51,6 +52,8 @@ internal sealed class RemotingBinding(DirectRemoting remoting) : IRemoting
     public IReadOnlyList<MemberView> Members => remoting.Cluster?.Describe() ?? [];
 
     private TransportCore Core => remoting.Core;
+
+    public MessageReport? ReadStatistics() => remoting.Statistics?.Read();
 
     public UdpSettings InForce(UdpSettings settings)
     {

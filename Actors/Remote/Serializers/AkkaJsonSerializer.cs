@@ -71,6 +71,10 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer
     public static Config Configuration { get; } =
         ConfigurationFactory.ParseString($"akka.actor.serializers.json = \"{typeof(AkkaJsonSerializer).FullName}, ActorUdp.Remote\"");
 
+    /// <summary>The type of the last message that Newtonsoft has written on this thread. The reader resets it.</summary>
+    [field: ThreadStatic]
+    public static Type? LastFallback { get; set; }
+
     public override int Identifier { get; }
 
     /// <summary>Returns the serializer that has read a message with this identifier, if it is one of this class.</summary>
@@ -100,6 +104,7 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer
     {
         if (HasAkkasSettings(out var converters) && TryWrite(message, converters) is { } output)
             return new(output, array: null);
+        LastFallback = message?.GetType();
         var outer = UseResolver();
         try
         {

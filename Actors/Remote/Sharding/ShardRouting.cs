@@ -19,14 +19,14 @@ internal sealed class ShardRouting(LocalNode local, DeadLetterLog deadLetters) :
             return default;
 
         // Without a UID, a later process could get the messages again, and their barriers would be missing.
-        if (recipient.Uid != ActorCell.UndefinedUid && ShardOf(message, recipient) is { } shard)
-            return new(region, shard);
+        if (recipient.Uid != ActorCell.UndefinedUid && ShardOf(message, recipient) is ({ } shard, var entity))
+            return new(region, shard, entity);
 
         // The coordinator forwards nothing, and its messages must keep their own order.
         return _akka.IsOfCoordinator(TracedSender.Remove(sender)) ? default : new(region, Name: null);
     }
 
     // Some extractors find an entity for every message, but a region never forwards Identify.
-    private string? ShardOf(object message, ActorPath recipient) =>
-        message is Identify question ? Fence.ShardOf(question) : _akka.ShardOf(message, recipient);
+    private (string? Shard, string? Entity) ShardOf(object message, ActorPath recipient) =>
+        message is Identify question ? (Fence.ShardOf(question), null) : _akka.ShardOf(message, recipient);
 }

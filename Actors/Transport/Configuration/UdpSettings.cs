@@ -153,6 +153,10 @@ public sealed record UdpSettings : ProtocolSettings
     [Setting("trace-message-types")]
     public bool TraceMessageTypes { get; init; }
 
+    /// <summary>Whether an Akka node counts requests and messages by type and recipient, for the dashboard and metrics.</summary>
+    [Setting("statistics")]
+    public bool Statistics { get; init; } = true;
+
     /// <summary>Whether datagrams travel over UDP, TCP, or the one that works.</summary>
     [Setting("path")]
     public PathKind Path { get; init; } = PathKind.Auto;

@@ -34,6 +34,8 @@ internal sealed class MeteredNode
 
     public required Func<long> BusyPeers { get; init; }
 
+    public required Func<MessageReport?> Statistics { get; init; }
+
     public required SecurityFigures Security { get; init; }
 
     public required string SystemName { get; init; }

@@ -12,7 +12,7 @@ namespace ActorUdp.Diagnostics;
 /// <summary>
 /// The metrics of all transports in this process, on the meter <c>ActorUdp</c>. docs/reference/metrics.md describes them. They
 /// read existing counters when they are collected, and cost nothing otherwise. Attributes contain no peers, because their number
-/// is unlimited. The exceptions are members that have crashed, and shards that didn't move in time.
+/// is unlimited. The exceptions are members that have crashed, shards that didn't move in time, and <see cref="MessageMetrics"/>.
 /// </summary>
 internal static class TransportMetrics
 {
@@ -116,6 +116,11 @@ internal static class TransportMetrics
             [(node.SystemName, node.Members().Count())]);
         Gauge("actorudp.cluster.view", "{hash}", "A hash of their addresses; 0 without members.", ClusterName, node =>
             [(node.SystemName, HashOf(node.Members()))]);
+        MessageMetrics.Create(_meter, () =>
+            from node in _nodes.Keys
+            let report = node.Statistics()
+            where report is not null
+            select (report, (Tag[])[new(NodeName, node.Name), new(NodeAddress, node.Address)]));
     }
 
     /// <summary>Whether somebody collects round-trip times, so that <see cref="RecordRtt"/> should be called.</summary>

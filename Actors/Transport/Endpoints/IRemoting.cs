@@ -1,4 +1,5 @@
 using ActorUdp.Configuration;
+using ActorUdp.Diagnostics;
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
 using ActorUdp.Security;
@@ -54,6 +55,9 @@ internal interface IRemoting
 
     /// <summary>The configuration path of the settings with this node's address.</summary>
     string Section { get; }
+
+    /// <summary>Null if <c>statistics</c> is off. Thread-safe.</summary>
+    MessageReport? ReadStatistics();
 
     /// <summary>The settings in force. Logs a warning for each one that has no effect on this node.</summary>
     UdpSettings InForce(UdpSettings settings);

@@ -17,6 +17,15 @@ groups:
           summary: "{{ $labels.actorudp_node_address }} can't deliver messages that it has received ({{ $labels.error_type }})."
           description: "Usually, the nodes run different versions of the application. Search its log for 'is dropped': the line names the sender and the type."
 
+      - alert: ActorUdpRequestsUnanswered
+        # A deployment only delays requests for a moment. If tokens are your timeouts, add the outcome cancelled.
+        expr: sum by (actorudp_node_address, actorudp_recipient) (actorudp_request_overdue) + sum by (actorudp_node_address, actorudp_recipient) (increase(actorudp_request_ended_total{actorudp_request_outcome=~"timed_out"}[1m])) > 0
+        for: 90s
+        labels: { severity: critical }
+        annotations:
+          summary: "Requests of {{ $labels.actorudp_node_address }} to {{ $labels.actorudp_recipient }} get no answer in time."
+          description: "That node's dashboard shows their types and nodes. If all nodes are affected, check what the recipient waits for, such as its database."
+
       - alert: ActorUdpPeersDisconnected
         expr: sum by (actorudp_node_address) (actorudp_peer_disconnected) > 0
         # A node that only channels use is forgotten when it hasn't answered for ten minutes.

@@ -108,7 +108,7 @@ public sealed class MetricsSpec : IDisposable
     private static string TypeOf(Instrument instrument) => instrument switch
     {
         Histogram<double> => "histogram",
-        ObservableUpDownCounter<long> => "gauge",
+        ObservableUpDownCounter<long> or ObservableUpDownCounter<double> => "gauge",
         ObservableCounter<long> or ObservableCounter<double> or Counter<long> => "counter",
         _ => $"{instrument.GetType()}",
     };

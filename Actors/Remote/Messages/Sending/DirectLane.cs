@@ -26,10 +26,10 @@ internal readonly struct DirectLane(DirectRemoting remoting, RemotePeer peer, in
     }
 
     [SkipLocalsInit]
-    public bool TrySend(IBufferMessage message, IActorRef? sender, UdpActorRef recipient)
+    public bool TrySend(IBufferMessage message, IActorRef? sender, UdpActorRef recipient, out int length)
     {
         Span<byte> payload = stackalloc byte[PayloadCompressor.MinimumLength - 1];
-        if (remoting.Encoder.Protobuf.TryWrite(message, payload, out var length) is not { } type)
+        if (remoting.Encoder.Protobuf.TryWrite(message, payload, out length) is not { } type)
             return false;
         EnvelopePart? from;
         try

@@ -41,17 +41,22 @@ internal sealed class MessageEncoder(DirectRemoting remoting)
     /// <summary>Called once, before other nodes can connect.</summary>
     public void Start() => _formats?.Start(remoting);
 
+    public OutboundWireRecord Encode(object message, IActorRef? sender, UdpActorRef recipient) =>
+        Encode(message, sender, recipient, direct: null, out _);
+
     /// <summary>Encodes a message on the caller's thread.</summary>
     /// <param name="message">The message.</param>
     /// <param name="sender">Its sender.</param>
     /// <param name="recipient">Its recipient.</param>
     /// <param name="direct">The lane that is offered JSON before it is copied into an array; null: none.</param>
+    /// <param name="size">The bytes of the payload.</param>
     /// <returns>
     /// A record without a payload if that lane has taken the message. Also, after a dead letter, if the serializer fails or the
     /// message is too large.
     /// </returns>
-    public OutboundWireRecord Encode(object message, IActorRef? sender, UdpActorRef recipient, DirectLane? direct = null)
+    public OutboundWireRecord Encode(object message, IActorRef? sender, UdpActorRef recipient, DirectLane? direct, out int size)
     {
+        size = 0;
         try
         {
             if (_formats is null || !_formats.TrySerialize(message, recipient.Peer, out var serialized))
@@ -60,6 +65,7 @@ internal sealed class MessageEncoder(DirectRemoting remoting)
                 if (direct is { } lane && serializer is AkkaJsonSerializer { IncludeManifest: false } json)
                 {
                     using var text = Serialization.WithTransport(remoting.System, (json, message), static state => state.json.Write(state.message));
+                    size = text.Bytes.Length;
                     if (lane.TrySend(text.Bytes, TypePart.Of(json.Identifier, ""), SenderPathOf(sender, recipient), recipient))
                         return new() { Kind = WireRecordKind.Message };
                     serialized = new(json.Identifier, "", text.ToArray());
@@ -69,7 +75,8 @@ internal sealed class MessageEncoder(DirectRemoting remoting)
                     serialized = Serialize(message, serializer);
                 }
             }
-            if (serialized.Payload.Length <= MaximumMessage || serialized.Choice is not null)
+            size = serialized.Payload.Length;
+            if (size <= MaximumMessage || serialized.Choice is not null)
             {
                 return new OutboundWireRecord
                 {

@@ -213,14 +213,21 @@ internal sealed class RemotePeer
         var (message, sender, recipient, sequence) = outgoing;
         var lane = recipient.LaneFor(message);
         if (_snapshot.IsPlain && TrySendPlain(message, sender, recipient, lane))
+        {
+            _remoting.Statistics?.OnSerialized(outgoing, size: 0);
             return;
+        }
         var isAside = _sides.IsUsed && !sequence.IsNone && _sides.Concern(sequence);
         DirectLane? direct = isAside || sender is TracedSender || recipient.IsDaemon || message is ISystemMessage
             ? null
             : new(_remoting, this, lane);
-        if (message is IBufferMessage protobuf && direct?.TrySend(protobuf, sender, recipient) == true)
+        if (message is IBufferMessage protobuf && direct?.TrySend(protobuf, sender, recipient, out var length) == true)
+        {
+            _remoting.Statistics?.OnSerialized(outgoing, length);
             return;
-        var record = _remoting.Encoder.Encode(message, sender, recipient, direct);
+        }
+        var record = _remoting.Encoder.Encode(message, sender, recipient, direct, out var size);
+        _remoting.Statistics?.OnSerialized(outgoing, size);
         if (record.Payload is null)
             return;
         if (record.Payload.Length >= PayloadCompressor.MinimumLength && record.Choice is null)

@@ -1,0 +1,67 @@
+using ActorUdp.Diagnostics;
+
+namespace ActorUdp.Dashboard;
+
+/// <summary>A sentence for the page's headline. It is bad if requests get no answer, and otherwise a warning.</summary>
+internal sealed record Finding(string Text, bool IsBad = false);
+
+/// <summary>Says what stands out in the statistics of a node.</summary>
+internal static class Findings
+{
+    private const int Maximum = 3;
+
+    // Fewer answers say little about a node, and so does a difference below that of a busy machine.
+    private const int LeastAnswers = 5, SlowFactor = 4;
+    private const double LeastDelay = 0.002;
+
+    // In a quiet cluster, some entity always has most of the bytes.
+    private const double HotShare = 2 / 3.0, LeastByteRate = 10_000;
+
+    /// <summary>The most important findings first.</summary>
+    public static Finding[] In(MessageReport report)
+    {
+        var recipients = report.Requests.GroupBy(row => row.Recipient)
+            .OrderByDescending(rows => rows.Sum(row => row.Overdue + row.Recent.TimedOut)).ToArray();
+        Finding?[] all = [.. recipients.Select(Unanswered), .. recipients.Select(SlowNode), HotEntity(report.Entities)];
+        return [.. all.OfType<Finding>().Take(Maximum)];
+    }
+
+    private static Finding? Unanswered(IGrouping<string, RequestFigures> rows)
+    {
+        // Applications also cancel and refuse some requests when all is well.
+        long Many(long count) => 10 * count >= Math.Max(rows.Sum(row => row.Recent.All), 10 * LeastAnswers) ? count : 0;
+        (long Count, string What)[] problems =
+        [
+            (rows.Sum(row => row.Overdue), $"open for more than {MessageReport.OverdueSeconds} s"),
+            (rows.Sum(row => row.Recent.TimedOut), "timed out"),
+            (Many(rows.Sum(row => row.Recent.Cancelled)), "cancelled"),
+            (Many(rows.Sum(row => row.Recent.Failed)), "failed"),
+        ];
+        if (problems.Where(one => one.Count > 0).Select(one => $"{one.Count} {one.What}").ToArray() is not [_, ..] parts)
+            return null;
+        var nodes = rows.Where(row => row.Overdue > 0 || row.Recent.All > row.Recent.Answered).Select(row => row.Node).Distinct();
+        var where = nodes.ToArray() is [not (MessageReport.Others or MessageReport.ThisNode) and var only] ? $" at {only}" : "";
+        return new($"Requests to {rows.Key}{where}: {string.Join(", ", parts)}", IsBad: true);
+    }
+
+    // Only equal requests are compared. Those that stay on this node need no network, so they are no measure for others.
+    private static Finding? SlowNode(IGrouping<string, RequestFigures> rows) => (
+        from row in rows
+        where row.TimesNow.Count >= LeastAnswers
+        let others = rows.Where(other => other.Type == row.Type && other.Node != row.Node
+            && other is { Node: not MessageReport.ThisNode, TimesNow.Count: >= LeastAnswers }).ToArray()
+        where others.Length > 0
+        let usual = others.Select(other => other.TimesNow.P50).Order().ElementAt(others.Length / 2)
+        where row.TimesNow.P50 >= Math.Max(SlowFactor * usual, usual + LeastDelay)
+        let factor = row.TimesNow.P50 / usual
+        orderby factor descending
+        let node = row.Node == MessageReport.ThisNode ? "This node" : row.Node
+        select new Finding($"{node} answers requests to {rows.Key} {factor:0} times more slowly than other nodes"))
+        .FirstOrDefault();
+
+    private static Finding? HotEntity(TrafficFigures[] entities) =>
+        entities.Where(row => row.Name != MessageReport.Others).MaxBy(row => row.ByteRate) is { ByteRate: >= LeastByteRate } top
+        && top.ByteRate / entities.Sum(row => row.ByteRate) is >= HotShare and < 1 and var share
+            ? new($"The entity {top.Name} has {Math.Floor(100 * share)} % of the bytes that this node sends for entities")
+            : null;
+}

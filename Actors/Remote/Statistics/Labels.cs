@@ -1,0 +1,90 @@
+using System.Globalization;
+using ActorUdp.Diagnostics;
+
+namespace ActorUdp.Remote.Statistics;
+
+/// <summary>
+/// The names under which messages are counted. Only <see cref="OfEntity"/> returns the ID of an entity. Other nodes choose
+/// some of these names, so each is a short line of text. Thread-safe.
+/// </summary>
+internal sealed class Labels(ShardInternals sharding)
+{
+    private const int MaximumLength = 100, MaximumEnvelopes = 4;
+
+    /// <summary>The type of a message without its envelopes.</summary>
+    public static Type TypeOf(object message)
+    {
+        try
+        {
+            for (var depth = 0; depth < MaximumEnvelopes && message is IWrappedMessage { Message: { } inner }; depth++)
+                message = inner;
+        }
+        catch (Exception)
+        {
+            // The envelope belongs to the application.
+        }
+        return message?.GetType() ?? typeof(object);
+    }
+
+    public static bool IsOfApplication(Type message) =>
+        !ActorInternals.IsOfAkka(message) && message.Assembly != typeof(Labels).Assembly;
+
+    public static bool IsRegion(ActorRefWithCell actor) => actor.Underlying?.Props is { Type: not null } props
+        && FailoverInternals.IsRegion(props);
+
+    /// <summary>What <see cref="OfRecipient"/> needs. It is cheap, and doesn't keep the message alive.</summary>
+    public static object TargetOf(object message, IActorRef recipient) =>
+        message is ActorSelectionMessage selection ? new Selection(recipient.Path, selection.Elements) : recipient;
+
+    public static string Of(Type type) => Clean(
+        type.IsConstructedGenericType ? $"{type.Name.Split('`')[0]}<{string.Join(", ", type.GenericTypeArguments.Select(Of))}>"
+        : type.DeclaringType is { } outer ? $"{outer.Name}.{type.Name}"
+        : type.Name);
+
+    public static string Of(Address? node) => node is null ? MessageReport.ThisNode : Clean($"{node.Host}:{node.Port}");
+
+    /// <summary>A type of entity, or the path of a top-level actor. The names of its descendants may be IDs.</summary>
+    public string OfRecipient(object target)
+    {
+        // The name of a proxy differs from that of its region. One that has stopped has no arguments.
+        if (target is ActorRefWithCell { Underlying.Props: { Arguments: [string type, ..] } })
+            return Clean(type);
+        var path = (target as IActorRef)?.Path.ToStringWithoutAddress() ?? $"{target}";
+        return Clean(path.Split('/', 5) switch
+        {
+            [_, RemotingInternals.Temporary, ..] => "(callers of Ask)",
+            [_, _, _, var region, ..] when sharding.IsBelowGuardian(path) => Uri.UnescapeDataString(region),
+            [_, var guardian, var top, _, ..] => $"/{guardian}/{top}/*",
+            _ => path,
+        });
+    }
+
+    /// <summary>The entity that a region forwards a message to, or else the local one that sends it; null: none.</summary>
+    public (string Shard, string Entity)? OfEntity(in Outgoing message, string recipient)
+    {
+        if (message.Sequence is { Name: { } to, Entity: { } id })
+            return Join(recipient, to, id);
+        return TracedSender.Remove(message.Sender) is ActorRefWithCell { Path: { Depth: >= 5 } sender }
+            && sender.ToStringWithoutAddress() is var path && sharding.IsBelowGuardian(path)
+            && !sharding.IsOfCoordinator(message.Sender)
+            && Array.ConvertAll(path.Split('/'), Uri.UnescapeDataString) is [_, _, _, var region, var from, var name, ..]
+                ? Join(region, from, name)
+                : null;
+
+        // Some extractors give each entity a shard with the same name. Hashing extractors number their shards.
+        static (string, string) Join(string type, string shard, string entity) =>
+            (Clean($"{type}/{(shard == entity && !ushort.TryParse(shard, out _) ? "*" : shard)}"),
+                Clean($"{type}/{shard}/{entity}"));
+    }
+
+    private static string Clean(string name) => name.Length <= MaximumLength && !name.AsSpan().ContainsAnyExceptInRange(' ', '~')
+        ? name
+        : string.Concat(name.EnumerateRunes().Take(MaximumLength).Select(letter => System.Text.Rune.GetUnicodeCategory(letter)
+            is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator
+                or UnicodeCategory.ParagraphSeparator ? "?" : $"{letter}"));
+
+    private sealed record Selection(ActorPath Anchor, SelectionPathElement[] Elements)
+    {
+        public override string ToString() => UdpActorRef.PathOf(new(this, Elements), Anchor.ToStringWithoutAddress());
+    }
+}

@@ -1,0 +1,53 @@
+namespace ActorUdp.Remote.Statistics;
+
+/// <summary>One call of <c>Ask</c>.</summary>
+internal interface IRequest
+{
+    Task Answer { get; }
+
+    ref RequestState State { get; }
+}
+
+/// <summary>What <see cref="RequestCounts"/> knows of a request. It is a part of the caller, which saves an object.</summary>
+internal struct RequestState
+{
+    /// <summary>The type of the message; null while the request doesn't count.</summary>
+    public Type? Type;
+
+    /// <summary>A local region, the actor of another node, or a selection.</summary>
+    public object Recipient;
+
+    /// <summary>Null until it leaves this node.</summary>
+    public Address? Node;
+
+    public long StartedAt;
+    public int Slot;
+}
+
+/// <summary>Akka's actor for the answer to an <c>Ask</c>, which also reports the beginning and the answer. Thread-safe.</summary>
+internal sealed class ObservedCaller<T>(
+    RequestCounts counts, TaskCompletionSource<T> answer, ActorPath path, IActorRefProvider provider)
+    : FutureActorRef<T>(answer, path, provider), IRequest
+{
+    private RequestState _state;
+
+    public Task Answer { get; } = answer.Task;
+
+    public ref RequestState State => ref _state;
+
+    // Other requests only count once they leave this node, for example through a router or the proxy of a singleton.
+    public override void DeliverAsk(object message, ICanTell destination)
+    {
+        if (message is not null && destination is ActorRefWithCell { Path.Depth: 3 } actor && Labels.IsRegion(actor))
+            counts.Begin(this, message, actor);
+        base.DeliverAsk(message, destination);
+    }
+
+    protected override void TellInternal(object message, IActorRef sender)
+    {
+        var isOpen = _state.Type is not null && !Answer.IsCompleted && counts.TryRemove(this);
+        base.TellInternal(message, sender);
+        if (isOpen)
+            counts.OnAnswered(this, isFailure: message is Status.Failure or not (T or null));
+    }
+}

@@ -1,0 +1,65 @@
+namespace ActorUdp.Diagnostics;
+
+/// <summary>The statistics of Akka's messages, for metrics and the dashboard. Names may come from other nodes.</summary>
+internal sealed record MessageReport
+{
+    /// <summary>The name of the row for all that a table has no room for.</summary>
+    public const string Others = "(others)";
+
+    /// <summary>The node of requests that a region hasn't forwarded.</summary>
+    public const string ThisNode = "(this node)";
+
+    /// <summary>A request is overdue if it has been open for so many seconds.</summary>
+    public const int OverdueSeconds = 5;
+
+    public RequestFigures[] Requests { get; init; } = [];
+
+    public TrafficFigures[] Types { get; init; } = [];
+
+    public TrafficFigures[] Recipients { get; init; } = [];
+
+    public TrafficFigures[] Shards { get; init; } = [];
+
+    /// <summary>Not for metrics.</summary>
+    public TrafficFigures[] Entities { get; init; } = [];
+
+    public LargestMessage? Largest { get; init; }
+
+    /// <summary>Only one in so many answers or small messages is examined at the moment.</summary>
+    public int SampledOneIn { get; init; } = 1;
+}
+
+/// <summary>How many requests have ended in each way.</summary>
+internal readonly record struct Outcomes(long Answered, long Failed, long TimedOut, long Cancelled)
+{
+    public long All => Answered + Failed + TimedOut + Cancelled;
+}
+
+/// <summary>The times of some answers in seconds; 0 without any.</summary>
+internal readonly record struct AnswerTimes(long Count, double P50, double P99);
+
+/// <summary>The requests of one type to one recipient at one node. "Now" covers 3 to 6 s, and "recent" 30 to 60 s.</summary>
+internal sealed record RequestFigures(string Type, string Recipient, string Node)
+{
+    public Outcomes Total { get; init; }
+
+    public Outcomes Recent { get; init; }
+
+    public long Overdue { get; init; }
+
+    /// <summary>The requests that end now, per second.</summary>
+    public double Rate { get; init; }
+
+    public AnswerTimes TimesNow { get; init; }
+
+    public AnswerTimes RecentTimes { get; init; }
+}
+
+/// <summary>Sent messages and their bytes: in all, and per second in the last 3 to 6 s.</summary>
+internal sealed record TrafficFigures(string Name, long Messages, long Bytes, double MessageRate, double ByteRate)
+{
+    /// <summary>Whether most of them have fallen back to Newtonsoft.Json.</summary>
+    public bool IsSlow { get; init; }
+}
+
+internal sealed record LargestMessage(string Type, string Recipient, int Bytes);

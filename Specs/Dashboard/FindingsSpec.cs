@@ -1,0 +1,39 @@
+using ActorUdp.Diagnostics;
+
+namespace ActorUdp.Specs.Dashboard;
+
+public sealed class FindingsSpec
+{
+    [Fact]
+    public void Ordinary_differences_are_no_finding() => Assert.Empty(Findings.In(new()
+    {
+        Requests =
+        [
+            Row(MessageReport.ThisNode, 0.000_05), Row("a:1", 0.005), Row("b:1", 0.009) with { Recent = new(100, 3, 0, 3) },
+            Row("b:1", 2) with { Type = "Report" }, Row("c:1", 1) with { Recipient = "mail" },
+        ],
+        Entities = [Entity("orders/1/ada", 50_000), Entity(MessageReport.Others, 950_000)],
+    }));
+
+    [Fact]
+    public void Each_incident_is_named_and_missing_answers_come_first() => Assert.Equal(
+        [
+            new("Requests to stock at b:1: 7 open for more than 5 s, 2 timed out", IsBad: true),
+            new("b:1 answers requests to orders 10 times more slowly than other nodes"),
+            new Finding("The entity orders/1/ada has 90 % of the bytes that this node sends for entities"),
+        ],
+        Findings.In(new()
+        {
+            Requests =
+            [
+                Row("a:1", 0.005), Row("b:1", 0.05), Row("a:1", 0.005) with { Recipient = "stock" },
+                Row("b:1", 0.005) with { Recipient = "stock", Overdue = 7, Recent = new(100, 0, 2, 0) },
+            ],
+            Entities = [Entity("orders/1/ada", 900_000), Entity(MessageReport.Others, 100_000)],
+        }));
+
+    private static RequestFigures Row(string node, double seconds) =>
+        new("Order", "orders", node) { Recent = new(100, 0, 0, 0), TimesNow = new(100, seconds, seconds) };
+
+    private static TrafficFigures Entity(string name, double bytes) => new(name, 0, 0, 1, bytes);
+}

@@ -1,0 +1,91 @@
+using ActorUdp.Diagnostics;
+using ActorUdp.Remote.Statistics;
+using Microsoft.Extensions.Time.Testing;
+
+namespace ActorUdp.Specs.Remote.Statistics;
+
+/// <summary>The tables of the statistics under load, on a clock of their own.</summary>
+public sealed class CountsSpec
+{
+    private readonly FakeTimeProvider _time = new();
+    private readonly Labels _labels = new(new(ConfigurationFactory.Default(), NoLogger.Instance));
+    private readonly RequestCounts _counts;
+
+    public CountsSpec() => _counts = new(new(_time), _labels);
+
+    [Fact]
+    public void Requests_without_an_answer_are_exact_while_answers_are_sampled()
+    {
+        var open = Enumerable.Range(0, 5_000).Select(_ => Ask()).ToArray();
+        Parallel.For(0, 100_000, _ => Ask().Caller.Tell("answer", ActorRefs.NoSender));
+        Assert.Equal((0, true), (Read().Overdue, _counts.AddTo(new()).SampledOneIn > 1));
+
+        _time.Advance(TimeSpan.FromSeconds(6));
+        Assert.Equal(5_000, Read().Overdue);
+        Parallel.ForEach(open[..3_000], request => request.Answer.SetException(new AskTimeoutException("late")));
+        Parallel.ForEach(open[3_000..3_500], request => request.Caller.Tell(new Status.Failure(new IOException())));
+
+        Assert.Equal((1_500, 3_000, 500), (Read().Overdue, Read().Total.TimedOut, Read().Total.Failed));
+        Assert.InRange(Read().Total.Answered, 80_000, 120_000);
+    }
+
+    [Fact]
+    public void Times_follow_a_change_within_six_seconds_and_old_requests_leave_the_recent_figures()
+    {
+        foreach (var milliseconds in (int[])[10, 100])
+        {
+            for (var i = 0; i < 6_000 / milliseconds; i++)
+            {
+                var request = Ask();
+                _time.Advance(TimeSpan.FromMilliseconds(milliseconds));
+                request.Caller.Tell("answer");
+            }
+            Assert.InRange(Read().TimesNow.P50 * 1_000 / milliseconds, 0.9, 1.1);
+            Assert.InRange(Read().Rate * milliseconds, 900, 1_100);
+        }
+        Assert.InRange(Read().RecentTimes.P99 / Read().RecentTimes.P50, 8, 12);
+
+        _time.Advance(TimeSpan.FromMinutes(1));
+        Assert.Equal((660, 0), (Read().Total.All, Read().Recent.All));
+    }
+
+    [Theory]
+    [InlineData(1_000)]
+    [InlineData(1_000_000)]
+    public void A_full_table_keeps_its_rows_among_equal_keys_but_admits_an_important_one(int keys)
+    {
+        var (table, random, now) = (new TopTable<int>(maximum: 50, columns: 1, others: -1), new Random(1), 0L);
+        for (var i = 0; i < 50; i++)
+            table.Add(i, 1, now)[0]++;
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        for (var i = 0; i < 200_000; i++)
+            table.Add(random.Next(keys), 1, now += MonotonicNanos.PerMillisecond)[0]++;
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 100_000);
+        Assert.InRange(table.Read(now).Count(row => row.Key >= 50), 0, 5);
+
+        for (var i = 0; i < 1_000; i++)
+            table.Add(i % 10 == 0 ? keys : random.Next(keys), 1, now += MonotonicNanos.PerMillisecond)[0]++;
+
+        Assert.Equal(51, table.Read(now).Count());
+        Assert.InRange(table.Read(now).Single(row => row.Key == keys).Value.Totals[0], 25, 100);
+    }
+
+    [Theory]
+    [InlineData("/system/sharding/orders/7/ada", "orders")]
+    [InlineData("/system/sharding/a%0Ab%E2%80%AE", "a?b?")]
+    [InlineData("/temp/abc", "(callers of Ask)")]
+    [InlineData("/user/carts/ada/payment", "/user/carts/*")]
+    [InlineData("/", "/")]
+    public void A_recipient_is_one_line_without_an_entity(string path, string label) =>
+        Assert.Equal(label, _labels.OfRecipient(path));
+
+    private RequestFigures Read() => _counts.AddTo(new()).Requests[0];
+
+    private (IActorRef Caller, TaskCompletionSource<string> Answer) Ask()
+    {
+        TaskCompletionSource<string> answer = new();
+        var caller = new ObservedCaller<string>(_counts, answer, ActorRefs.Nobody.Path, provider: null!);
+        _counts.Begin(caller, "question", ActorRefs.Nobody);
+        return (caller, answer);
+    }
+}
