@@ -58,8 +58,6 @@ internal sealed class NodeStatus(ActorSystem system)
     /// <param name="time">The time of the sample.</param>
     public ReadOnlyMemory<byte> WriteSample(TimeSpan time)
     {
-        // Timeouts count when they are noticed. A page that is opened later must not take old ones for new.
-        Transport()?.Core.Remoting?.ReadStatistics();
         var buffer = new ArrayBufferWriter<byte>(4096);
         using var json = new Utf8JsonWriter(buffer);
         json.WriteStartObject();

@@ -1,7 +1,7 @@
 namespace ActorUdp.Remote.Statistics;
 
 /// <summary>One call of <c>Ask</c>.</summary>
-internal interface IRequest
+internal interface IRequest : IActorRef
 {
     Task Answer { get; }
 

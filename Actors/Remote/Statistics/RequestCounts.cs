@@ -6,7 +6,7 @@ namespace ActorUdp.Remote.Statistics;
 
 /// <summary>
 /// Knows the open requests, and counts how they end. Whoever removes a request counts it. Answers are sampled; all other ends are
-/// exact. A timeout is noticed when the figures are read, or its slot is needed, so it needs no continuation. Thread-safe.
+/// exact. The number of a caller selects its slot, so an ordinary request needs no lock and no further object. Thread-safe.
 /// </summary>
 internal sealed class RequestCounts(TransportClock clock, Labels labels)
 {
@@ -31,8 +31,6 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels)
     private readonly TopTable<(string Type, string Recipient, string Node)> _table =
         new(MaximumRows, FirstBucket + Buckets, (MessageReport.Others, MessageReport.Others, MessageReport.Others));
 
-    private int _next;
-
     /// <summary>A request goes to a local region, or to another node. The first recipient and the first node count.</summary>
     public void Begin(IRequest request, object message, IActorRef recipient)
     {
@@ -41,13 +39,24 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels)
         if (state.Type is not null || Interlocked.CompareExchange(ref state.Type, Labels.TypeOf(message), null) is not null)
             return;
         state.Recipient = Labels.TargetOf(message, recipient);
-        (state.StartedAt, state.Slot) = (clock.Now.Value, Interlocked.Increment(ref _next) & (Slots - 1));
+        (state.StartedAt, state.Slot) = (clock.Now.Value, SlotOf(request.Path));
         ref var slot = ref _slots[state.Slot];
-        if (Interlocked.CompareExchange(ref slot, request, null) is null)
-            return;
-        using var locked = _lock.EnterScope();
-        if (Interlocked.Exchange(ref slot, request) is { } earlier)
-            Displace(earlier);
+        if (Interlocked.CompareExchange(ref slot, request, null) is not null)
+        {
+            using var locked = _lock.EnterScope();
+            if (Interlocked.Exchange(ref slot, request) is { } earlier)
+                Displace(earlier);
+        }
+
+        // It may have timed out in the buffer of a proxy.
+        Settle(request);
+    }
+
+    /// <summary>Akka removes a caller, with or without an answer.</summary>
+    public void OnEnded(ActorPath caller)
+    {
+        if (Volatile.Read(ref _slots[SlotOf(caller)]) is { } request)
+            Settle(request);
     }
 
     public bool TryRemove(IRequest request)
@@ -101,6 +110,8 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels)
         };
     }
 
+    private static int SlotOf(ActorPath caller) => Callers.LowBitsOf(caller.Name) & (Slots - 1);
+
     private static Outcomes OutcomesOf(long[] counts) =>
         new(counts[Answered], counts[Failed], counts[TimedOut], counts[Cancelled]);
 
@@ -117,7 +128,7 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels)
         }
     }
 
-    // Nothing else would free it if it gets no answer, and nobody reads the figures.
+    // OnEnded no longer finds it.
     private void Displace(IRequest request)
     {
         _displaced.Add(request);

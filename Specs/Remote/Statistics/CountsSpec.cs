@@ -84,7 +84,8 @@ public sealed class CountsSpec
     private (IActorRef Caller, TaskCompletionSource<string> Answer) Ask()
     {
         TaskCompletionSource<string> answer = new();
-        var caller = new ObservedCaller<string>(_counts, answer, ActorRefs.Nobody.Path, provider: null!);
+        var path = ActorRefs.Nobody.Path / Random.Shared.GetString("abcdefghijklmnopqrstuvwxyz", 2);
+        var caller = new ObservedCaller<string>(_counts, answer, path, provider: null!);
         _counts.Begin(caller, "question", ActorRefs.Nobody);
         return (caller, answer);
     }
