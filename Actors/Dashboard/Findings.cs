@@ -2,7 +2,7 @@ using ActorUdp.Diagnostics;
 
 namespace ActorUdp.Dashboard;
 
-/// <summary>A sentence for the page's headline. It is bad if requests get no answer, and otherwise a warning.</summary>
+/// <summary>A sentence for the page's headline. It is bad if 1 % of a recipient's requests get no answer.</summary>
 internal sealed record Finding(string Text, bool IsBad = false);
 
 /// <summary>Says what stands out in the statistics of a node.</summary>
@@ -41,7 +41,8 @@ internal static class Findings
             return null;
         var nodes = rows.Where(row => row.Overdue > 0 || row.Recent.All > row.Recent.Answered).Select(row => row.Node).Distinct();
         var where = nodes.ToArray() is [not (MessageReport.Others or MessageReport.ThisNode) and var only] ? $" at {only}" : "";
-        return new($"Requests to {rows.Key}{where}: {string.Join(", ", parts)}", IsBad: true);
+        var isBad = 100 * problems.Sum(one => one.Count) >= rows.Sum(row => row.Recent.All);
+        return new($"Requests to {rows.Key}{where}: {string.Join(", ", parts)}", isBad);
     }
 
     // Only equal requests are compared. Those that stay on this node need no network, so they are no measure for others.
@@ -53,6 +54,9 @@ internal static class Findings
         where others.Length > 0
         let usual = others.Select(other => other.TimesNow.P50).Order().ElementAt(others.Length / 2)
         where row.TimesNow.P50 >= Math.Max(SlowFactor * usual, usual + LeastDelay)
+
+        // After a single pause, some of its answers are as fast as usual.
+        where row.TimesNow.P10 >= SlowFactor / 2 * usual
         let factor = row.TimesNow.P50 / usual
         orderby factor descending
         let node = row.Node == MessageReport.ThisNode ? "This node" : row.Node

@@ -40,7 +40,7 @@ internal static class StatisticsJson
         }
         return ArrayOf(shown, row =>
         {
-            var (times, ended) = (row.TimesNow.Count > 0 ? row.TimesNow : row.RecentTimes, row.Recent);
+            var (times, ended) = (row.Rate + row.Overdue > 0 ? row.TimesNow : row.RecentTimes, row.Recent);
             return
             [
                 row.Recipient, row.Type, row.Node, row.Rate, times.P50, times.P99,

@@ -11,6 +11,7 @@ public sealed class FindingsSpec
         [
             Row(MessageReport.ThisNode, 0.000_05), Row("a:1", 0.005), Row("b:1", 0.009) with { Recent = new(100, 3, 0, 3) },
             Row("b:1", 2) with { Type = "Report" }, Row("c:1", 1) with { Recipient = "mail" },
+            Row("paused:1", 0) with { TimesNow = new(100, 0.005, 0.5, 1) },
         ],
         Entities = [Entity("orders/1/ada", 50_000), Entity(MessageReport.Others, 950_000)],
     }));
@@ -33,7 +34,7 @@ public sealed class FindingsSpec
         }));
 
     private static RequestFigures Row(string node, double seconds) =>
-        new("Order", "orders", node) { Recent = new(100, 0, 0, 0), TimesNow = new(100, seconds, seconds) };
+        new("Order", "orders", node) { Recent = new(100, 0, 0, 0), TimesNow = new(100, seconds, seconds, seconds) };
 
     private static TrafficFigures Entity(string name, double bytes) => new(name, 0, 0, 1, bytes);
 }

@@ -38,7 +38,7 @@ internal sealed class Labels(ShardInternals sharding)
 
     public static string Of(Type type) => Clean(
         type.IsConstructedGenericType ? $"{type.Name.Split('`')[0]}<{string.Join(", ", type.GenericTypeArguments.Select(Of))}>"
-        : type.DeclaringType is { } outer ? $"{outer.Name}.{type.Name}"
+        : type.DeclaringType is { } outer && IsOfApplication(type) ? $"{outer.Name}.{type.Name}"
         : type.Name);
 
     public static string Of(Address? node) => node is null ? MessageReport.ThisNode : Clean($"{node.Host}:{node.Port}");
@@ -53,6 +53,8 @@ internal sealed class Labels(ShardInternals sharding)
         return Clean(path.Split('/', 5) switch
         {
             [_, RemotingInternals.Temporary, ..] => "(callers of Ask)",
+            [_, var daemon, _, _, var deployer] when $"/{daemon}" == RemotingInternals.Daemon && target is not string =>
+                OfRecipient($"/{deployer}"),
             [_, _, _, var region, ..] when sharding.IsBelowGuardian(path) => Uri.UnescapeDataString(region),
             [_, var guardian, var top, _, ..] => $"/{guardian}/{top}/*",
             _ => path,

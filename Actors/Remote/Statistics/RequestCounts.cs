@@ -117,7 +117,7 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels)
 
     private static AnswerTimes TimesOf(long[] counts)
     {
-        return counts[Answered] == 0 ? default : new(counts[Answered], Percentile(0.5), Percentile(0.99));
+        return counts[Answered] == 0 ? default : new(counts[Answered], Percentile(0.1), Percentile(0.5), Percentile(0.99));
 
         double Percentile(double share)
         {

@@ -36,7 +36,7 @@ internal readonly record struct Outcomes(long Answered, long Failed, long TimedO
 }
 
 /// <summary>The times of some answers in seconds; 0 without any.</summary>
-internal readonly record struct AnswerTimes(long Count, double P50, double P99);
+internal readonly record struct AnswerTimes(long Count, double P10, double P50, double P99);
 
 /// <summary>The requests of one type to one recipient at one node. "Now" covers 3 to 6 s, and "recent" 30 to 60 s.</summary>
 internal sealed record RequestFigures(string Type, string Recipient, string Node)

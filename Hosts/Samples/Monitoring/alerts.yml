@@ -19,7 +19,7 @@ groups:
 
       - alert: ActorUdpRequestsUnanswered
         # A deployment only delays requests for a moment. If tokens are your timeouts, add the outcome cancelled.
-        expr: sum by (actorudp_node_address, actorudp_recipient) (actorudp_request_overdue) + sum by (actorudp_node_address, actorudp_recipient) (increase(actorudp_request_ended_total{actorudp_request_outcome=~"timed_out"}[1m])) > 0
+        expr: sum by (actorudp_node_address, actorudp_recipient) (actorudp_request_overdue) + sum by (actorudp_node_address, actorudp_recipient) (increase(actorudp_request_ended_total{actorudp_request_outcome=~"timed_out"}[1m])) > 2 + 0.01 * sum by (actorudp_node_address, actorudp_recipient) (increase(actorudp_request_ended_total[1m]))
         for: 90s
         labels: { severity: critical }
         annotations:

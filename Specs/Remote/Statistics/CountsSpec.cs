@@ -75,9 +75,11 @@ public sealed class CountsSpec
     [InlineData("/system/sharding/a%0Ab%E2%80%AE", "a?b?")]
     [InlineData("/temp/abc", "(callers of Ask)")]
     [InlineData("/user/carts/ada/payment", "/user/carts/*")]
+    [InlineData("/remote/akka.tcp/shop@a:1/user/pool/c1", "/user/pool/*")]
     [InlineData("/", "/")]
     public void A_recipient_is_one_line_without_an_entity(string path, string label) =>
-        Assert.Equal(label, _labels.OfRecipient(path));
+        Assert.Equal(label, _labels.OfRecipient(
+            new EmptyLocalActorRef(null, new RootActorPath(Address.AllSystems) / path.Split('/')[1..], null)));
 
     private RequestFigures Read() => _counts.AddTo(new()).Requests[0];
 
