@@ -1,3 +1,4 @@
+using ActorUdp.Remote.Internals;
 using ActorUdp.TestKit.Time;
 
 namespace ActorUdp.TestKit;
@@ -22,6 +23,21 @@ internal sealed record RemotingConfig(string SystemName, string NodeName, bool I
         return provider.Contains("remote", StringComparison.OrdinalIgnoreCase)
             ? new RemotingConfig(name, name, IsClustered: false)
             : null;
+    }
+
+    /// <summary>Adds a provider that was chosen in code. As in Akka, it overrides that of the configuration.</summary>
+    public static Config WithProvider(Config config, ProviderSelection? provider) => provider is null
+        ? config
+        : ConfigurationFactory.ParseString($"akka.actor.provider = \"{TestKitInternals.ClassOf(provider)}\"")
+            .WithFallback(config);
+
+    /// <summary>Starts a system with the provider of a node's whole configuration, instead of the one chosen in code.</summary>
+    public static BootstrapSetup Bootstrap(Config whole, ProviderSelection? chosen)
+    {
+        var (setup, name) = (BootstrapSetup.Create().WithConfig(whole), whole.GetString("akka.actor.provider", ""));
+        return chosen is null ? setup : setup.WithActorRefProvider(name == TestKitInternals.ClassOf(chosen)
+            ? chosen
+            : new ProviderSelection.Custom(name, name, hasCluster: name.Contains("Cluster", StringComparison.Ordinal)));
     }
 
     /// <param name="config">The application's configuration.</param>

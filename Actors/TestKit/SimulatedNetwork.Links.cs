@@ -41,7 +41,11 @@ public sealed partial class SimulatedNetwork
     /// </summary>
     /// <param name="name">The node's name.</param>
     /// <exception cref="ArgumentException">There is no such node.</exception>
-    public void Isolate(string name) => _fabric.Isolate(Known(name));
+    public void Isolate(string name)
+    {
+        _fabric.Isolate(Known(name));
+        Story.Add($"{name} loses its network");
+    }
 
     /// <summary>
     /// Splits the network. Nodes of different groups can't reach each other until <see cref="HealAll"/>. Nodes without a group
@@ -67,6 +71,7 @@ public sealed partial class SimulatedNetwork
             from b in other
             select (a, b);
         _fabric.Change([.. ways], c => c with { IsCut = true });
+        Story.Add($"a partition separates {string.Join(" from ", groups.Select(group => string.Join(", ", group)))}");
     }
 
     /// <summary>
@@ -81,7 +86,11 @@ public sealed partial class SimulatedNetwork
     /// Ends all black holes, partitions and isolations. Other conditions, such as loss and delay, remain until
     /// <c>Everywhere().Reset()</c>.
     /// </summary>
-    public void HealAll() => _fabric.HealAll();
+    public void HealAll()
+    {
+        _fabric.HealAll();
+        Story.Add("the network heals");
+    }
 
     /// <summary>
     /// Returns counters of the datagrams from one node to another. They include the ICMP messages about closed ports.

@@ -1,5 +1,9 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using ActorUdp.Endpoints;
 using ActorUdp.TestKit.Network;
+using ActorUdp.TestKit.Persistence;
+using ActorUdp.TestKit.Processes;
 using Akka.Actor.Setup;
 using Akka.Serialization;
 
@@ -13,8 +17,9 @@ public sealed partial class SimulatedNetwork
     private readonly Dictionary<string, SimulatedNode> _nodes = new(StringComparer.OrdinalIgnoreCase);
     private readonly Dictionary<string, int> _incarnations = new(StringComparer.OrdinalIgnoreCase);
     private readonly List<Error> _errors = [];
+    private readonly ConcurrentQueue<HostedNode> _hosts = [];
 
-    /// <summary>The errors that all actor systems of the network have logged, including those that have ended.</summary>
+    /// <summary>The errors that all actor systems and hosts have logged, including those that have ended.</summary>
     public IReadOnlyList<Error> Errors
     {
         get
@@ -90,19 +95,50 @@ public sealed partial class SimulatedNetwork
     /// <param name="config">Overrides <see cref="ConfigFor"/>.</param>
     public SimulatedNode CreateNode(string name, Config config)
     {
-        ThrowIfDisposed();
         ArgumentNullException.ThrowIfNull(config);
+        return CreateNode(name, ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config)));
+    }
+
+    /// <inheritdoc cref="CreateNode(string, string)"/>
+    /// <param name="name">The name of node and system.</param>
+    /// <param name="setup">
+    /// The application's setup, for example with serializers or dependency injection. The configuration in its
+    /// <see cref="BootstrapSetup"/> overrides <see cref="ConfigFor"/>.
+    /// </param>
+    [OverloadResolutionPriority(-1)]
+    public SimulatedNode CreateNode(string name, ActorSystemSetup setup)
+    {
+        ThrowIfDisposed();
+        ArgumentNullException.ThrowIfNull(setup);
         ThrowIfBadName(name);
         ThrowIfRunning(name);
         SimulatedNode? node = null;
-        _time.Alone(() => node = Start(name, config));
+        _time.Alone(() => node = Start(name, setup));
         return node!;
     }
 
-    private SimulatedNode Start(string name, Config config)
+    internal SimulatedNode StartHost(string name, Func<HostedNode, IApplication> build)
     {
+        ThrowIfBadName(name);
+        ThrowIfRunning(name);
+        var host = new HostedNode(this, Virtual("CreateHost"), name);
+        _hosts.Enqueue(host);
+        return host.Start(build);
+    }
+
+    /// <summary>Adds the network's settings to those of an application.</summary>
+    internal Config Complete(Config config, string name, RemotingConfig? remoting)
+    {
+        config = Database is null ? config : DatabaseConfig.Apply(config);
+        return remoting?.Apply(config, _time) ?? config.WithFallback(ConfigFor(name));
+    }
+
+    private SimulatedNode Start(string name, ActorSystemSetup setup)
+    {
+        var bootstrap = setup.Get<BootstrapSetup>().GetOrElse(BootstrapSetup.Create());
+        var provider = bootstrap.ActorRefProvider.GetOrElse(null!);
+        var config = RemotingConfig.WithProvider(bootstrap.Config.GetOrElse(Config.Empty), provider);
         var remoting = RemotingConfig.Of(config, name);
-        var whole = remoting?.Apply(config, _time) ?? config.WithFallback(ConfigFor(name));
 
         // Remoting starts the transport while the system is created. Only this setup gets the system before.
         HostNetwork? network = null;
@@ -110,19 +146,17 @@ public sealed partial class SimulatedNetwork
         {
             // Akka calls it again when its settings change.
             network ??= Connect(created, name);
-            return [];
+            return setup.Get<SerializationSetup>() is { HasValue: true } own ? own.Value.CreateSerializers(created) : [];
         });
-        var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(whole), early);
-        var system = ActorSystem.Create(remoting?.SystemName ?? name, setup);
+        var whole = RemotingConfig.Bootstrap(Complete(config, name, remoting), provider);
+        var system = ActorSystem.Create(remoting?.SystemName ?? name, setup.And(whole).And(early).And(new DatabaseSetup(this)));
         try
         {
-            var node = Add(system, name, network!, config);
-            _ = node.Address;
-
-            // Akka.Remote also starts if its port is taken.
-            return node.Udp.Core.Listener.IsOpen
-                ? node
-                : throw new BindException($"Port {DefaultPort} of {name} is taken.");
+            var node = Add(new(name, system, network!, () => CreateNode(name, setup)));
+            node.Open();
+            if (remoting is null && config.GetStringList("akka.cluster.seed-nodes", []).Count > 0)
+                system.Log.Warning("This node has seed nodes, but no cluster. Set akka.actor.provider, or use CreateHost.");
+            return node;
         }
         catch
         {
@@ -156,12 +190,13 @@ public sealed partial class SimulatedNetwork
                 $"{system.Name} has ended, or its transport is already running. Attach a system right after its creation, before anything calls "
                 + "UdpTransport.Get. If it has Akka.Remote, create it with CreateNode.");
         }
-        return Add(system, name, Connect(system, name), config: null);
+        return Add(new(name, system, Connect(system, name), recreate: null));
     }
 
     /// <summary>
     /// Ends a node as if its process had been killed. It sends nothing more, and its ports are closed. Peers that send to it
-    /// receive an error (port unreachable). Its actors are stopped. No virtual time passes.
+    /// receive an error (port unreachable). No virtual time passes. A host runs no more code until the network is disposed,
+    /// so its actor system doesn't terminate. The actors of other nodes are stopped.
     /// </summary>
     /// <param name="name">The node's name.</param>
     /// <remarks>To simulate a machine that fails, call <see cref="Isolate"/> first. Peers then receive no error.</remarks>
@@ -177,6 +212,12 @@ public sealed partial class SimulatedNetwork
             // Wait until all actors have handled their messages.
             await Advance(TimeSpan.Zero).ConfigureAwait(false);
         }
+        Story.Add($"{name} crashes");
+        if (node.Host is { } host)
+        {
+            _time.Alone(host.Kill);
+            return;
+        }
 
         // A shutdown that has begun may wait for virtual time. The rest of it can't be seen, because the node is cut off.
         var isEnding = Time == SimulatedTime.Virtual && CoordinatedShutdown.Get(node.System).ShutdownReason is not null;
@@ -184,8 +225,8 @@ public sealed partial class SimulatedNetwork
         {
             node.HasCrashed = true;
             node.Network.Sever();
-            Abandon(node);
-            ((ExtendedActorSystem)node.System).Abort();
+            Abort(node.System);
+            Continue(node);
             crashed();
         });
         await (isEnding ? Advance(TimeSpan.Zero) : node.System.WhenTerminated.WaitAsync(_patience)).ConfigureAwait(false);
@@ -193,7 +234,7 @@ public sealed partial class SimulatedNetwork
 
     /// <summary>
     /// Creates another incarnation of a node, with the same name, address and configuration. If the node is running, it crashes
-    /// first.
+    /// first. A host is built again, with new services.
     /// </summary>
     /// <param name="name">The node's name.</param>
     /// <exception cref="InvalidOperationException">
@@ -202,15 +243,16 @@ public sealed partial class SimulatedNetwork
     public async Task<SimulatedNode> Restart(string name)
     {
         var old = this[name];
-        if (old.Config is not { } config)
+        if (old.Recreate is not { } recreate)
             throw new InvalidOperationException($"The system of '{name}' was attached, so the network can't create it again. Crash the node, create another system, and attach it.");
         if (old.IsRunning)
             await Crash(name).ConfigureAwait(false);
-        return CreateNode(old.Name, config);
+        return recreate();
     }
 
     /// <summary>
-    /// Shuts a node down in order: it sends its last messages and closes its connections. This takes some virtual time.
+    /// Shuts a node down in order: it sends its last messages and closes its connections. This takes some virtual time. A
+    /// host acts as at SIGTERM. A paused node continues first.
     /// </summary>
     /// <param name="name">The node's name.</param>
     /// <exception cref="InvalidOperationException">It is not running.</exception>
@@ -233,7 +275,7 @@ public sealed partial class SimulatedNetwork
         }
     }
 
-    /// <summary>Shuts all nodes down in order, at the same time, and releases the network's resources.</summary>
+    /// <summary>Shuts all nodes without a host down in order, kills the hosts, and releases the network's resources.</summary>
     /// <exception cref="TimeoutException">A system does not end.</exception>
     public async ValueTask DisposeAsync()
     {
@@ -246,7 +288,8 @@ public sealed partial class SimulatedNetwork
         {
             // If a spec has failed, its last call may still be advancing the time.
             await Task.WhenAny(_time.Moving, Task.Delay(_patience)).ConfigureAwait(false);
-            await End(Nodes).ConfigureAwait(false);
+            await End(Nodes.Where(node => node.Host is null)).ConfigureAwait(false);
+            await ReleaseHosts().ConfigureAwait(false);
         }
         finally
         {
@@ -259,7 +302,7 @@ public sealed partial class SimulatedNetwork
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
     /// <summary>Connects an actor system to the network, before its transport starts.</summary>
-    private HostNetwork Connect(ActorSystem system, string name)
+    internal HostNetwork Connect(ActorSystem system, string name)
     {
         var network = new HostNetwork(_fabric, _fabric.HostOf(name));
         lock (_lock)
@@ -275,13 +318,19 @@ public sealed partial class SimulatedNetwork
         return network;
     }
 
-    private SimulatedNode Add(ActorSystem system, string name, HostNetwork network, Config? config)
+    internal SimulatedNode Add(SimulatedNode node)
     {
-        ThrowIfNotOurTime(system);
-        var node = new SimulatedNode(name, system, network, config);
+        ThrowIfNotOurTime(node.System);
         lock (_lock)
-            _nodes[name] = node;
-        ErrorLog.Watch(system, Logged);
+            _nodes[node.Name] = node;
+        ErrorLog.Watch(node.System, error =>
+        {
+            if (node.Host is null || node.IsRunning)
+                Logged(node.Name, error);
+        });
+        if (Time == SimulatedTime.Virtual && node.HasCluster)
+            Lives.Watch(node);
+        Story.Add($"{node.Name} starts");
         return node;
     }
 
@@ -293,18 +342,20 @@ public sealed partial class SimulatedNetwork
             Remote.Internals.TestKitInternals.Feature(system).Require("Use real time, or upgrade ActorUdp.");
     }
 
-    // The sockets of the node are closed, so its connections could only wait for timeouts.
-    private static void Abandon(SimulatedNode node)
+    /// <summary>Stops the actors of a system whose sockets are closed. Its connections could only wait for timeouts.</summary>
+    internal static void Abort(ActorSystem system)
     {
-        if (!node.System.HasExtension<UdpTransport>())
-            return;
-        var core = node.Udp.Core;
-        core.IsShuttingDown = true;
-        foreach (var actor in core.Peers.Select(p => p.Actor).Concat(core.Inbound.Select(i => i.Actor)))
+        if (system.HasExtension<UdpTransport>())
         {
-            if (actor is not null)
-                node.System.Stop(actor);
+            var core = UdpTransport.Get(system).Core;
+            core.IsShuttingDown = true;
+            foreach (var actor in core.Peers.Select(p => p.Actor).Concat(core.Inbound.Select(i => i.Actor)))
+            {
+                if (actor is not null)
+                    system.Stop(actor);
+            }
         }
+        ((ExtendedActorSystem)system).Abort();
     }
 
     /// <summary>Stops the actors of a system without a coordinated shutdown, which could take virtual time.</summary>
@@ -314,11 +365,29 @@ public sealed partial class SimulatedNetwork
         return system.WhenTerminated.WaitAsync(_patience);
     }
 
-    private async Task End(IEnumerable<SimulatedNode> nodes)
+    private Task End(IEnumerable<SimulatedNode> nodes) => AwaitEnds(nodes.Select(node =>
+    {
+        Continue(node);
+        if (node.IsRunning)
+            Story.Add($"{node.Name} begins to shut down");
+        return node.Host?.Stop() ?? (node.System.WhenTerminated.IsCompleted ? Task.CompletedTask : node.System.Terminate());
+    }));
+
+    private async Task ReleaseHosts()
+    {
+        HostedNode[] hosts = [.. _hosts];
+        if (hosts is [])
+            return;
+        _time.Alone(() => Array.ForEach(hosts, host => host.Kill()));
+        await AwaitEnds(hosts.Select(host => host.ReleaseActors())).ConfigureAwait(false);
+        Array.ForEach(hosts, host => host.ReleaseThreads());
+    }
+
+    /// <param name="ends">Its enumeration begins the shutdowns.</param>
+    private async Task AwaitEnds(IEnumerable<Task> ends)
     {
         var ended = Task.CompletedTask;
-        _time.Alone(() =>
-            ended = Task.WhenAll(nodes.Where(n => !n.System.WhenTerminated.IsCompleted).Select(n => n.System.Terminate())));
+        _time.Alone(() => ended = Task.WhenAll(ends));
         await _time.Until(ended, Time == SimulatedTime.Virtual ? _longestShutdown : _patience).ConfigureAwait(false);
     }
 
@@ -347,8 +416,9 @@ public sealed partial class SimulatedNetwork
         }
     }
 
-    private void Logged(Error error)
+    internal void Logged(string name, Error error)
     {
+        Story.Add(() => $"{name} logs an error: {error.Cause?.Message} {error.Message}", "errors");
         lock (_lock)
             _errors.Add(error);
     }

@@ -79,14 +79,53 @@ public sealed partial class SimulatedNetwork
         return _time.AtOnce(action);
     }
 
+    /// <summary>
+    /// Stops a node until <see cref="Resume"/>, like SIGSTOP or a long garbage collection. Its actors and its transport stand
+    /// still, and so do the tasks and timers of its host.
+    /// </summary>
+    /// <param name="name">The node's name.</param>
+    /// <exception cref="InvalidOperationException">The network uses real time, or the node is not running.</exception>
+    public void Pause(string name) => Hold(Virtual(nameof(Pause)), Running(name), except: null, $"{name} is paused");
+
+    /// <summary>Like <see cref="Pause"/>, but the transport continues, as if the thread pool were blocked.</summary>
+    /// <inheritdoc cref="Pause"/>
+    public void Block(string name) =>
+        Hold(Virtual(nameof(Block)), Running(name), UdpTransport.Dispatcher, $"the thread pool of {name} is blocked");
+
+    /// <summary>Ends <see cref="Pause"/> and <see cref="Block"/>. For other nodes, it does nothing.</summary>
+    /// <param name="name">The node's name.</param>
+    /// <exception cref="InvalidOperationException">The network uses real time.</exception>
+    public void Resume(string name) => Virtual(nameof(Resume)).Alone(() => Continue(this[name]));
+
     /// <summary>Like <see cref="AtOnce"/>, but blocks until the actors have handled their messages.</summary>
     internal void Alone(Action action) => _time.Alone(action);
 
-    /// <summary>Stops all actors of a node until <see cref="Resume"/>, like SIGSTOP. Needs virtual time.</summary>
-    internal void Pause(string name) => ((VirtualTime)_time).Turns.Pause(this[name].System);
+    internal VirtualTime Virtual(string caller)
+    {
+        ThrowIfDisposed();
+        return _time as VirtualTime ?? throw RealTime.NotVirtual(caller);
+    }
 
-    /// <summary>Like <see cref="Pause"/>, but the transport continues, as if the thread pool were blocked.</summary>
-    internal void Block(string name) => ((VirtualTime)_time).Turns.Pause(this[name].System, except: UdpTransport.Dispatcher);
+    private void Hold(VirtualTime time, SimulatedNode node, string? except, string story) => time.Alone(() =>
+    {
+        time.Turns.Pause(node.System, except);
+        node.IsPaused = true;
+        Story.Add(story);
+        Lives.OnPauseChanged();
+    });
 
-    internal void Resume(string name) => Alone(() => ((VirtualTime)_time).Turns.Resume(this[name].System));
+    private void Continue(SimulatedNode node)
+    {
+        // A host that has crashed stands still for good.
+        if (!node.IsPaused || node is { Host: not null, IsRunning: false })
+            return;
+        node.IsPaused = false;
+        if (node.IsRunning)
+        {
+            node.HasOverslept |= node.HasCluster && Membership.IsGivenUp(this, node);
+            Story.Add($"{node.Name} continues");
+        }
+        Lives.OnPauseChanged();
+        ((VirtualTime)_time).Turns.Resume(node.System);
+    }
 }

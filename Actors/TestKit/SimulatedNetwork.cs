@@ -2,6 +2,8 @@ using System.Net.Sockets;
 using ActorUdp.Protocol;
 using ActorUdp.Sockets;
 using ActorUdp.TestKit.Network;
+using ActorUdp.TestKit.Processes;
+using ActorUdp.TestKit.Search;
 using ActorUdp.TestKit.Time;
 
 namespace ActorUdp.TestKit;
@@ -40,6 +42,8 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
         _beginning = _time.Now;
         _fabric = new Fabric(seed, () => _time.Now, _time.Arriving);
         _time.Fabric = _fabric;
+        Clock = time == SimulatedTime.Virtual ? new ApplicationClock(_time.Provider) : _time.Provider;
+        (Story, Lives) = (new(this), new(this));
     }
 
     /// <summary>Determines all random events, such as losses.</summary>
@@ -52,7 +56,48 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
     /// The clock of all nodes. Virtual time begins on 2000-01-01. Also pass it to code under test that accepts a
     /// <see cref="TimeProvider"/>.
     /// </summary>
-    public TimeProvider Clock => _time.Provider;
+    public TimeProvider Clock { get; }
+
+    internal TimeSpan Patience => _patience;
+
+    internal Story Story { get; }
+
+    internal Lives Lives { get; }
+
+    internal SimulatedDatabase? Database { get; private set; }
+
+    /// <summary>
+    /// Gives all nodes one database for Akka.Persistence. It replaces their default journal and snapshot store, and their other
+    /// plugins that need a database. Serializers and event adapters stay.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The network uses real time, or has nodes or a database already.</exception>
+    public SimulatedDatabase CreateDatabase()
+    {
+        _ = Virtual(nameof(CreateDatabase));
+        lock (_lock)
+        {
+            return Database is null && _nodes.Count == 0
+                ? Database = new(this)
+                : throw new InvalidOperationException("Call CreateDatabase once, before you create the first node.");
+        }
+    }
+
+    /// <summary>
+    /// Advances virtual time, and causes faults that the seed determines. After each fault, it heals the network, restarts the
+    /// hosts that have ended, and waits until all are members of their cluster. <see cref="FaultSearch"/> tries many seeds.
+    /// </summary>
+    /// <param name="nodes">The nodes that faults may hit. They must come from <c>CreateHost</c>. Null: all that run.</param>
+    /// <param name="kinds">The faults to choose from.</param>
+    /// <param name="count">The number of faults.</param>
+    /// <exception cref="ArgumentException">A node is no running host, no fault is possible, or the count is negative.</exception>
+    /// <exception cref="InvalidOperationException">The network uses real time.</exception>
+    /// <exception cref="TimeoutException">The cluster doesn't recover within 10 virtual minutes (from the task).</exception>
+    public Task CauseRandomFaults(IEnumerable<string>? nodes = null, FaultKinds kinds = FaultKinds.All, int count = 3)
+    {
+        _ = Virtual(nameof(CauseRandomFaults));
+        ArgumentOutOfRangeException.ThrowIfNegative(count);
+        return new RandomFaults(this, nodes, kinds).Run(count);
+    }
 
     /// <summary>
     /// Occupies a UDP port on a node's machine, like another process. A node that starts there gets a

@@ -1,5 +1,6 @@
 using System.Net;
 using ActorUdp.TestKit.Network;
+using ActorUdp.TestKit.Processes;
 
 namespace ActorUdp.TestKit;
 
@@ -9,12 +10,12 @@ namespace ActorUdp.TestKit;
 /// </summary>
 public sealed class SimulatedNode
 {
-    internal SimulatedNode(string name, ActorSystem system, HostNetwork network, Config? config)
+    internal SimulatedNode(string name, ActorSystem system, HostNetwork network, Func<SimulatedNode>? recreate)
     {
         Name = name;
         System = system;
         Network = network;
-        Config = config;
+        Recreate = recreate;
     }
 
     /// <summary>The host name in its address, <c>udp://name:9000</c>.</summary>
@@ -33,16 +34,61 @@ public sealed class SimulatedNode
     /// <summary>The IP address of the node. It stays the same after a restart.</summary>
     public IPAddress HostAddress => Network.Host.Address;
 
-    /// <summary>Whether the node runs: it has not crashed, and its system has not ended.</summary>
-    public bool IsRunning => !HasCrashed && !System.WhenTerminated.IsCompleted;
+    /// <summary>Whether the node runs: it has not crashed, and its host or system has not ended.</summary>
+    public bool IsRunning => !HasCrashed && !(Host?.Process.Ended ?? System.WhenTerminated).IsCompleted;
+
+    /// <summary>The services of the node's host, such as its <c>ActorRegistry</c>.</summary>
+    /// <exception cref="InvalidOperationException">The node doesn't come from <c>CreateHost</c>.</exception>
+    public IServiceProvider Services => RequiredHost.Services;
+
+    /// <summary>
+    /// Completes when all hosted services have started. It fails if one of them does, and is cancelled if the node ends first.
+    /// For a node without a host, it is always complete.
+    /// </summary>
+    public Task Started => Host?.Started ?? Task.CompletedTask;
 
     internal HostNetwork Network { get; }
 
-    /// <summary>The configuration that the node was created with. Null for an attached system.</summary>
-    internal Config? Config { get; }
+    /// <summary>Creates the next incarnation. Null for an attached system.</summary>
+    internal Func<SimulatedNode>? Recreate { get; }
+
+    internal HostedNode? Host { get; init; }
+
+    internal bool HasCluster => System.Settings.ProviderClass.Contains("UdpClusterActorRefProvider", StringComparison.Ordinal);
 
     internal volatile bool HasCrashed;
 
+    internal volatile bool IsPaused;
+
+    /// <summary>Whether its cluster has given it up during a pause.</summary>
+    internal volatile bool HasOverslept;
+
+    private HostedNode RequiredHost => Host ?? throw new InvalidOperationException(
+        $"'{Name}' has no host. Create it with CreateHost, from the package ActorUdp.TestKit.Hosting.");
+
+    /// <summary>
+    /// Starts code as a part of the node's host, like a web request. It runs in turn with the actors, so a seed repeats it. It
+    /// pauses and ends with the node.
+    /// </summary>
+    /// <param name="code">The code. It must not advance the time or cause faults.</param>
+    /// <returns>
+    /// The code's task, for <c>Until</c>. It fails with an <see cref="InvalidOperationException"/> if the node ends first.
+    /// </returns>
+    /// <exception cref="InvalidOperationException">The node isn't running, or doesn't come from <c>CreateHost</c>.</exception>
+    public Task Run(Func<Task> code)
+    {
+        ArgumentNullException.ThrowIfNull(code);
+        return IsRunning ? RequiredHost.Run(code) : throw new InvalidOperationException($"'{Name}' is not running.");
+    }
+
     /// <summary>Name and address.</summary>
     public override string ToString() => $"{Name} ({HostAddress})";
+
+    /// <summary>Starts the transport. Akka.Remote alone would also start if its port is taken.</summary>
+    internal void Open()
+    {
+        _ = Address;
+        if (!Udp.Core.Listener.IsOpen)
+            throw new BindException($"Port {SimulatedNetwork.DefaultPort} of {Name} is taken.");
+    }
 }

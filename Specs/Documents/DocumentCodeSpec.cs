@@ -33,8 +33,6 @@ public sealed class DocumentCodeSpec
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
     public void A_test_of_the_TestKit_compiles(int block) => Compile(Block("reference/testkit.md", block), isProgram: false);
 
     [Fact]
@@ -95,7 +93,7 @@ public sealed class DocumentCodeSpec
                 "Hosts/Samples/RollingUpgrade/README.md: 1", "Hosts/Samples/Shop/README.md: 1", "README.md: 1",
                 "docs/guide/kubernetes.md: 1", "docs/guide/monitoring.md: 2", "docs/guide/switch.md: 1",
                 "docs/internals/simulation.md: 1", "docs/reference/channels.md: 6", "docs/reference/consensus.md: 3",
-                "docs/reference/kubernetes-variants.md: 1", "docs/reference/serializers.md: 1", "docs/reference/testkit.md: 4",
+                "docs/reference/kubernetes-variants.md: 1", "docs/reference/serializers.md: 1", "docs/reference/testkit.md: 2",
                 "docs/reference/tls.md: 3", "docs/troubleshooting.md: 1",
             ],
             documents.Select(document => (document, Blocks(document).Length)).Where(entry => entry.Length > 0)

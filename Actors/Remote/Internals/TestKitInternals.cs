@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Reflection;
 
 namespace ActorUdp.Remote.Internals;
@@ -8,6 +9,20 @@ namespace ActorUdp.Remote.Internals;
 /// </summary>
 internal static class TestKitInternals
 {
+    private const string Shard = $"{AkkaEntry.Sharding}.Shard";
+    private const string SingletonManager = $"{AkkaEntry.Tools}.Singleton.ClusterSingletonManager";
+    private const string Callers = "_children", Answer = "_result", AskTimer = "timeoutCancellation", AskTimeout = "timeout";
+
+    /// <summary>What the nodes of <c>CreateHost</c> need in addition to <see cref="Feature"/>.</summary>
+    public static AkkaFeature Hosts => new(
+        "CreateHost",
+        AkkaEntry.Member("Akka.Actor.VirtualPathContainer", Callers),
+        AkkaEntry.Field(typeof(FutureActorRef<object>), Answer, typeof(TaskCompletionSource<object>)),
+        AkkaEntry.That($"the variables {AskTimer} and {AskTimeout} of Ask", () => typeof(Futures).GetNestedTypes(AkkaEntry.Any)
+            .Any(closure => closure.GetField(AskTimer) is not null && closure.GetField(AskTimeout) is not null)),
+        AkkaEntry.Type(Shard, AkkaEntry.Sharding),
+        AkkaEntry.Type(SingletonManager, AkkaEntry.Tools));
+
     /// <summary>Akka's random number generator of each thread. Null: this Akka has none.</summary>
     public static ThreadLocal<Random>? Randoms { get; } = typeof(Akka.Util.ThreadLocalRandom)
         .GetField("_rng", BindingFlags.Static | BindingFlags.NonPublic)?.GetValue(null) as ThreadLocal<Random>;
@@ -15,6 +30,48 @@ internal static class TestKitInternals
     /// <summary>Whether the continuations of an assembly's tasks can run in turn with the actors.</summary>
     public static bool HasShortTasks(string? assembly) => assembly is AkkaEntry.Core or AkkaEntry.Remote or AkkaEntry.Cluster
         or AkkaEntry.Sharding or AkkaEntry.Tools or AkkaEntry.Persistence or "Akka.DistributedData";
+
+    /// <summary>The temporary actors of a system, by name. They include those that wait for the answer to an Ask.</summary>
+    public static ConcurrentDictionary<string, IInternalActorRef> CallersOf(ActorSystem system) =>
+        (ConcurrentDictionary<string, IInternalActorRef>)Read(((ExtendedActorSystem)system).Provider.TempContainer, Callers)!;
+
+    /// <summary>The task of an Ask. Null for other temporary actors.</summary>
+    public static Task? AnswerOf(IActorRef caller) =>
+        Read(caller, Answer) is { } source ? source.GetType().GetProperty(nameof(Task))?.GetValue(source) as Task : null;
+
+    /// <summary>The timer of an Ask, from the first continuation of its task. Null: it has none.</summary>
+    public static (CancellationTokenSource? Timer, TimeSpan? Timeout) TimeoutOf(Delegate? continuation) =>
+        (Read(continuation?.Target, AskTimer) as CancellationTokenSource, Read(continuation?.Target, AskTimeout) as TimeSpan?);
+
+    /// <summary>The class of a provider.</summary>
+    public static string ClassOf(ProviderSelection provider) =>
+        typeof(ProviderSelection).GetProperty("Fqn", AkkaEntry.Any)?.GetValue(provider) as string
+        ?? throw new NotSupportedException("The TestKit can't read a ProviderSelection of this Akka. Upgrade ActorUdp.");
+
+    /// <summary>The system name and the extensions of an <c>AkkaConfigurationBuilder</c>.</summary>
+    public static (string System, List<Type> Extensions) OfBuilder(object builder) =>
+        (Read(builder, "ActorSystemName"), Read(builder, "Extensions")) is (string system, List<Type> extensions)
+            ? (system, extensions)
+            : throw new NotSupportedException("CreateHost doesn't work with this version of Akka.Hosting. Upgrade ActorUdp.");
+
+    /// <summary>Whether an actor may exist only once in its cluster. Its parent also has helpers.</summary>
+    public static bool IsEntityOrSingleton(ActorCell actor) =>
+        (actor.Parent as ActorRefWithCell)?.Underlying.Props.Type.FullName is Shard or SingletonManager
+        && actor.Self.Path.Name is not ("HandOffStopper" or "RememberEntitiesStore" or ['$', ..]);
+
+    /// <summary>Whether a class belongs to Akka.Management or to a method of discovery.</summary>
+    public static bool IsOfDiscovery(string type) => IsIn(type, "Akka.Management") || IsIn(type, "Akka.Discovery");
+
+    /// <summary>Whether a class is one of Akka's leases, which all need a server.</summary>
+    public static bool IsExternalLease(string type) => IsIn(type, "Akka.Coordination");
+
+    /// <summary>Whether a class is one of Akka's persistence plugins that need no database.</summary>
+    public static bool IsLocalPersistence(string type) => type.Split(',', StringSplitOptions.TrimEntries)
+        is [_, AkkaEntry.Persistence or "Akka.Persistence.TestKit", ..];
+
+    /// <summary>Whether a class is one of Akka's persistence plugins for a database.</summary>
+    public static bool IsExternalPersistence(string type) =>
+        IsIn(type, AkkaEntry.Persistence) && !IsLocalPersistence(type) && !IsIn(type, "Akka.Persistence.Query");
 
     /// <summary>The sections in which the TestKit replaces an executor or a class that would use real time.</summary>
     public static AkkaFeature Feature(ActorSystem system)
@@ -40,4 +97,11 @@ internal static class TestKitInternals
         AkkaEntry Section(string path, string key, bool isUsed = true) =>
             AkkaEntry.That($"the section {path}", () => !isUsed || system.Settings.Config.HasPath($"{path}.{key}"));
     }
+
+    private static bool IsIn(string type, string space) => type.TrimStart().StartsWith($"{space}.", StringComparison.Ordinal);
+
+    private static object? Read(object? owner, string field) => FieldOf(owner?.GetType(), field)?.GetValue(owner);
+
+    private static FieldInfo? FieldOf(Type? type, string name) =>
+        type is null ? null : type.GetField(name, AkkaEntry.Any) ?? FieldOf(type.BaseType, name);
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using ActorUdp.Remote.Internals;
@@ -28,6 +29,8 @@ internal sealed class LocalWork : IDisposable
     private static readonly bool _isSupported =
         !new object?[] { _create, _locals, _steal, _hide, _execute, _action }.Contains(null)
         && _steal!.ReturnType == typeof(object);
+
+    private static readonly ConcurrentDictionary<Assembly, string?> _names = [];
 
     [ThreadStatic]
     private static (object Locals, Steal Take)? _ofThread;
@@ -65,7 +68,7 @@ internal sealed class LocalWork : IDisposable
         var code = type!.GenericTypeArguments is [_, var method] && method.IsAssignableTo(typeof(IAsyncStateMachine))
             ? method
             : (_action!.GetValue(work) as Delegate)?.Method.DeclaringType;
-        var assembly = code?.Assembly.GetName().Name;
+        var assembly = code is null ? null : _names.GetOrAdd(code.Assembly, static owner => owner.GetName().Name);
         return assembly is "ActorUdp" or "ActorUdp.Remote" || TestKitInternals.HasShortTasks(assembly);
     }
 

@@ -50,6 +50,6 @@ internal sealed class RealTime : NetworkTime, IDeadlineTarget
         _deadline.Set(Fabric.NextArrival);
     }
 
-    private static InvalidOperationException NotVirtual(string what) =>
+    public static InvalidOperationException NotVirtual(string what) =>
         new($"{what} needs virtual time, but this network uses real time. Create it with new SimulatedNetwork(time: SimulatedTime.Virtual).");
 }

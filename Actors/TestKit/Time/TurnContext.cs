@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using ActorUdp.TestKit.Processes;
 
 namespace ActorUdp.TestKit.Time;
 
@@ -10,12 +11,14 @@ internal sealed class TurnContext : SynchronizationContext, IDisposable
 {
     private readonly SynchronizationContext? _previous = Current;
     private readonly Turns _turns;
+    private readonly NodeProcess? _process;
 
     /// <param name="turns">Runs the continuations.</param>
     /// <param name="yields">Whether actors run while the thread waits for a task.</param>
-    public TurnContext(Turns turns, bool yields)
+    /// <param name="process">The process whose code runs, if any. It gets all continuations.</param>
+    public TurnContext(Turns turns, bool yields, NodeProcess? process = null)
     {
-        _turns = turns;
+        (_turns, _process) = (turns, process);
         if (yields)
             SetWaitNotificationRequired();
         SetSynchronizationContext(this);
@@ -23,7 +26,10 @@ internal sealed class TurnContext : SynchronizationContext, IDisposable
 
     public override void Post(SendOrPostCallback d, object? state)
     {
-        if (LocalWork.IsOfLibrary((state as Delegate)?.Target ?? state))
+        var isOfLibrary = LocalWork.IsOfLibrary((state as Delegate)?.Target ?? state);
+        if (_process is not null)
+            _process.Post(() => d(state), isOfLibrary);
+        else if (isOfLibrary)
             _turns.Continue(() => d(state));
         else if (_previous is not null)
             _previous.Post(d, state);

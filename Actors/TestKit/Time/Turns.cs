@@ -1,3 +1,5 @@
+using ActorUdp.TestKit.Processes;
+
 namespace ActorUdp.TestKit.Time;
 
 /// <summary>
@@ -107,6 +109,18 @@ internal sealed class Turns : IDisposable
         }
     }
 
+    /// <summary>Keeps work until <see cref="Resume"/>, if its dispatcher is paused.</summary>
+    public bool TryHold(Action work, ActorSystem system, string dispatcher)
+    {
+        lock (_lock)
+        {
+            if (!_paused.TryGetValue(system, out var pause) || pause.Except == dispatcher)
+                return false;
+            pause.Held.Add((new Turn(new ActionRunnable(work), _random), dispatcher));
+            return true;
+        }
+    }
+
     /// <summary>Runs the continuation of a task as a turn.</summary>
     public void Continue(Action continuation)
     {
@@ -176,9 +190,14 @@ internal sealed class Turns : IDisposable
         }
     }
 
-    /// <summary>Lets actors run within <see cref="Alone"/>, up to the turn that makes a condition true.</summary>
+    /// <summary>Lets actors run within <see cref="Alone"/> or a turn, up to the turn that makes a condition true.</summary>
     public void Yield(Func<bool> until)
     {
+        if (_caller != Thread.CurrentThread)
+        {
+            YieldTurn(until);
+            return;
+        }
         lock (_lock)
         {
             _awaited = until;
@@ -196,6 +215,49 @@ internal sealed class Turns : IDisposable
     public void Dispose() => _watch.Dispose();
 
     private static bool IsBlocked(Thread? thread) => thread?.ThreadState.HasFlag(ThreadState.WaitSleepJoin) == true;
+
+    // Another thread runs the turns, because this one may hold locks.
+    private void YieldTurn(Func<bool> until)
+    {
+        var (isOver, hasReturned) = (false, false);
+        lock (_lock)
+        {
+            _running++;
+            new Thread(() => Enter(RunOthers, end: Return)) { IsBackground = true }.UnsafeStart();
+            while (!hasReturned && !(_blockedFor >= _blocked && IsOver()))
+                Monitor.Wait(_lock, _watchInterval);
+        }
+
+        bool IsOver() => isOver = isOver || until();
+
+        void RunOthers()
+        {
+            while (Next() is { } turn)
+            {
+                turn.Run();
+                EndTurn(isLast: false);
+            }
+        }
+
+        Turn? Next()
+        {
+            lock (_lock)
+            {
+                for (; !IsOver(); Monitor.Wait(_lock, _watchInterval))
+                {
+                    if (BeginTurn() is { } turn)
+                        return turn;
+                }
+                return null;
+            }
+        }
+
+        void Return()
+        {
+            (_running, hasReturned) = (_running - 1, true);
+            Monitor.PulseAll(_lock);
+        }
+    }
 
     /// <summary>Runs an action with seeded random numbers, and collects the tasks that it continues.</summary>
     private void Enter(Action action, Action end)
@@ -296,7 +358,10 @@ internal sealed class Turns : IDisposable
 
         void Route(object work)
         {
-            if (LocalWork.IsOfLibrary(work))
+            var isOfLibrary = LocalWork.IsOfLibrary(work);
+            if (NodeProcess.Of(TaskInternals.ContextOf(work)) is { } process)
+                _continuations.Enqueue(() => process.Dispatch(() => LocalWork.Run(work), isOfLibrary));
+            else if (isOfLibrary)
                 _continuations.Enqueue(() => LocalWork.Run(work));
             else
                 ThreadPool.UnsafeQueueUserWorkItem(LocalWork.Run, work, preferLocal: false);
@@ -370,11 +435,16 @@ internal sealed class Turns : IDisposable
 }
 
 /// <summary>Work of an actor system, with the random numbers of that system.</summary>
-internal readonly record struct Turn(IRunnable Work, AkkaRandom Random)
+internal readonly record struct Turn(IRunnable Work, AkkaRandom Random, NodeProcess? Process = null)
 {
     public void Run()
     {
         using (Random.Use())
-            Work.Run();
+        {
+            if (Process is null)
+                Work.Run();
+            else
+                Process.Run(Work);
+        }
     }
 }

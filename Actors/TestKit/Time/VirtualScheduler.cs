@@ -1,3 +1,5 @@
+using ActorUdp.TestKit.Processes;
+
 namespace ActorUdp.TestKit.Time;
 
 /// <summary>
@@ -23,7 +25,10 @@ internal sealed class VirtualScheduler : IScheduler, IAdvancedScheduler, IDispos
     {
         _clock = VirtualTime.Of(config).Clock;
         _log = log;
-        _alarm = _clock.CreateTimer(_ => FireFirst(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        TimerCallback fire = NodeProcess.Current is { } process
+            ? _ => process.Dispatch(FireFirst, isOfLibrary: true)
+            : _ => FireFirst();
+        _alarm = _clock.CreateTimer(fire, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <inheritdoc/>

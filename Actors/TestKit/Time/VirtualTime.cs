@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using ActorUdp.Protocol;
 using ActorUdp.TestKit.Network;
+using ActorUdp.TestKit.Processes;
 using Akka.Remote;
 
 namespace ActorUdp.TestKit.Time;
@@ -46,6 +47,9 @@ internal sealed class VirtualTime : NetworkTime
     public SimulatedClock Clock { get; } = new();
 
     public Turns Turns { get; }
+
+    /// <summary>The processes of all hosts, also those that have ended.</summary>
+    public ConcurrentDictionary<ActorSystem, NodeProcess> Processes { get; } = [];
 
     public override TimeProvider Provider => Clock;
 
@@ -175,7 +179,10 @@ internal sealed class VirtualTime : NetworkTime
             }
         });
         if (await Task.WhenAny(work, Turns.WhenStuck()).ConfigureAwait(false) != work)
-            throw new TimeoutException($"An actor has handled one message for {_patience}. Check whether it blocks, or waits for the time to advance.");
+        {
+            throw new TimeoutException($"An actor has handled one message for {_patience}, or a task of a host has run that long. "
+                + "Check whether it blocks, or waits for the time to advance.");
+        }
         await work.ConfigureAwait(false);
     }
 
@@ -186,6 +193,9 @@ internal sealed class VirtualTime : NetworkTime
     /// <returns>Whether the condition holds.</returns>
     private bool Run(long limit, Func<bool> condition)
     {
+        // The test itself may have called Ask.
+        foreach (var process in Processes.Values)
+            process.Asks?.Adopt();
         while (true)
         {
             Turns.RunAll();
@@ -215,11 +225,13 @@ internal sealed class VirtualTime : NetworkTime
 /// The executor of actor systems in virtual time. It runs the actors of all systems of a network one at a time
 /// (<see cref="Turns"/>). Akka creates it, because the configuration names it.
 /// </summary>
-/// <param name="config">The configuration of the dispatcher.</param>
-/// <param name="prerequisites">Contains the settings of the actor system.</param>
-internal sealed class TurnsExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
-    : ExecutorServiceConfigurator(config, prerequisites)
+internal sealed class TurnsExecutorConfigurator : ExecutorServiceConfigurator
 {
+    /// <param name="config">The configuration of the dispatcher.</param>
+    /// <param name="prerequisites">Contains the settings of the actor system.</param>
+    public TurnsExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
+        : base(config, prerequisites) => NodeProcess.Current?.OnDispatcher(prerequisites.Settings.System);
+
     /// <inheritdoc/>
     public override ExecutorService Produce(string id) =>
         new TurnsExecutor(id, VirtualTime.Of(Prerequisites.Settings.Config), Prerequisites.Settings.System);
@@ -228,10 +240,11 @@ internal sealed class TurnsExecutorConfigurator(Config config, IDispatcherPrereq
 /// <summary>Passes the work of actors to <see cref="Turns"/>.</summary>
 internal sealed class TurnsExecutor(string id, VirtualTime time, ActorSystem system) : ExecutorService(id)
 {
+    private readonly NodeProcess? _process = time.Processes.GetValueOrDefault(system);
     private readonly AkkaRandom _random =
         time.CreateRandom($"{system.Settings.Config.GetString("akka.remote.actor-udp.hostname", "")}/{system.Name}/{id}");
 
-    public override void Execute(IRunnable run) => time.Turns.Execute(new Turn(run, _random), system, Id);
+    public override void Execute(IRunnable run) => time.Turns.Execute(new Turn(run, _random, _process), system, Id);
 
     public override void Shutdown()
     {

@@ -1,7 +1,6 @@
-// The second example of docs/reference/testkit.md: the system of the TestKit itself as a node. DocumentSpec compares the two.
+// docs/reference/testkit.md links to this example: the system of the TestKit itself as a node.
 namespace Shop.Specs;
 
-// <example>
 public sealed class CustomerSpec : TestKit
 {
     private readonly SimulatedNetwork _network;
@@ -45,4 +44,3 @@ public sealed class CustomerSpec : TestKit
     }
 }
 
-// </example>

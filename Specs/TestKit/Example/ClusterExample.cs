@@ -1,10 +1,10 @@
-// The third example of docs/reference/testkit.md: a cluster. DocumentSpec compares the two.
+// The second example of docs/reference/testkit.md: a cluster. DocumentSpec compares the two.
 using Akka.Cluster;
 
 namespace Shop.Specs;
 
 // <example>
-public sealed class ShopClusterSpec : TestKit
+public sealed class ShopClusterSpec : IDisposable
 {
     // Everything else is as in production: heartbeats, split-brain resolver, serializers.
     private const string Settings = """
@@ -33,11 +33,7 @@ public sealed class ShopClusterSpec : TestKit
         await _network.Shutdown();
     }
 
-    protected override void AfterAll()
-    {
-        _network.Dispose();
-        base.AfterAll();
-    }
+    public void Dispose() => _network.Dispose();
 
     private void Start(params string[] nodes)
     {

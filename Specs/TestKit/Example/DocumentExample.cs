@@ -1,7 +1,6 @@
-// The example of docs/reference/testkit.md, in a namespace of its user. DocumentSpec compares the two.
+// docs/reference/testkit.md links to this example: channels.
 namespace Shop.Specs;
 
-// <example>
 public sealed class WarehouseSpec : TestKit
 {
     // Time passes only in Advance and Until.
@@ -48,4 +47,3 @@ public sealed class WarehouseSpec : TestKit
     }
 }
 
-// </example>

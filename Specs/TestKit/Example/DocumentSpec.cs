@@ -4,13 +4,11 @@ namespace ActorUdp.Specs.TestKit.Example;
 public sealed class DocumentSpec
 {
     [Theory]
-    [InlineData("DocumentExample.cs")]
-    [InlineData("AttachedExample.cs")]
-    [InlineData("ClusterExample.cs")]
-    [InlineData("ShardingExample.cs")]
+    [InlineData("TestKit/Example/ClusterExample.cs")]
+    [InlineData("Applications/Shop/ShopExample.cs")]
     public void The_example_is_the_compiled_one(string file)
     {
-        var code = Specs.DocumentExample.Read($"TestKit/Example/{file}", "example");
+        var code = Specs.DocumentExample.Read(file, "example");
 
         Assert.Contains("[Fact]", code, StringComparison.Ordinal);
 

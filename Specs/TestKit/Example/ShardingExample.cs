@@ -1,9 +1,8 @@
-// The example of docs/reference/testkit.md with sharding. DocumentSpec compares the two.
+// docs/reference/testkit.md links to this example: sharding.
 using Akka.Cluster.Sharding;
 
 namespace Shop.Specs;
 
-// <example>
 public sealed class OrderShardingSpec : TestKit
 {
     private const string Settings = """
@@ -69,4 +68,3 @@ public sealed class OrderShardingSpec : TestKit
     }
 }
 
-// </example>

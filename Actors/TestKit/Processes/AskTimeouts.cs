@@ -1,0 +1,63 @@
+using System.Collections.Concurrent;
+using ActorUdp.Remote.Internals;
+using ActorUdp.TestKit.Time;
+
+namespace ActorUdp.TestKit.Processes;
+
+/// <summary>
+/// Moves the timeouts of a host's calls of <c>Ask</c> to the virtual clock. Akka starts a real timer for each. Thread-safe.
+/// </summary>
+internal sealed class AskTimeouts(NodeProcess process, TimeProvider clock, TimeSpan patience)
+{
+    private readonly ConcurrentDictionary<string, IInternalActorRef> _callers = TestKitInternals.CallersOf(process.System!);
+    private readonly ConcurrentDictionary<string, CancellationTokenSource?> _known = [];
+
+    /// <summary>Finds new calls. Call it before the clock moves.</summary>
+    public void Adopt()
+    {
+        foreach (var (name, caller) in _callers)
+        {
+            if (!_known.ContainsKey(name) && _known.TryAdd(name, null) && TestKitInternals.AnswerOf(caller) is { } answer)
+                Adopt(name, answer);
+        }
+    }
+
+    /// <summary>No open call times out any more.</summary>
+    public void Abandon()
+    {
+        foreach (var source in _known.Values)
+            UnlessAnswered(() => source?.CancelAfter(Timeout.InfiniteTimeSpan));
+    }
+
+    private static void UnlessAnswered(Action change)
+    {
+        try
+        {
+            change();
+        }
+        catch (ObjectDisposedException)
+        {
+            // Akka disposes the source when the answer arrives.
+        }
+    }
+
+    private void Adopt(string name, Task answer)
+    {
+        ITimer? timer = null;
+        if (TestKitInternals.TimeoutOf(TaskInternals.FirstContinuationOf(answer)) is ({ } source, { } timeout))
+        {
+            // The real timer remains, so that a test fails if it awaits the answer without advancing the time.
+            _known[name] = source;
+            UnlessAnswered(() => source.CancelAfter(timeout > patience ? timeout : patience));
+            timer = clock.CreateTimer(
+                _ => process.Post(() => UnlessAnswered(source.Cancel)), null, timeout, Timeout.InfiniteTimeSpan);
+        }
+        process.Post(() => answer.ContinueWith(Forget, TaskScheduler.Default), isOfLibrary: true);
+
+        void Forget(Task answered)
+        {
+            timer?.Dispose();
+            _known.TryRemove(name, out _);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+using ActorUdp.TestKit.Time;
+
+namespace ActorUdp.TestKit.Processes;
+
+/// <summary>
+/// The simulated process of a host. Code belongs to it by its execution context, which .NET passes on to tasks. Such code runs in
+/// turn with the actors, waits while the node is paused, and doesn't continue after the process has ended. Thread-safe.
+/// </summary>
+internal sealed class NodeProcess
+{
+    private static readonly AsyncLocal<NodeProcess?> _current = new();
+
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly VirtualTime _time;
+    private readonly ExecutionContext _context;
+    private readonly Action<ActorSystem> _connect;
+    private readonly Action<Exception> _failed;
+
+    /// <param name="time">The network's time.</param>
+    /// <param name="connect">Gets the actor system before its transport starts.</param>
+    /// <param name="failed">Gets an unhandled exception.</param>
+    public NodeProcess(VirtualTime time, Action<ActorSystem> connect, Action<Exception> failed)
+    {
+        (_time, _connect, _failed) = (time, connect, failed);
+        (var outer, _current.Value) = (_current.Value, this);
+        _context = ExecutionContext.Capture()!;
+        _current.Value = outer;
+    }
+
+    /// <summary>The process of the calling code. Null: the test, or a node without a host.</summary>
+    public static NodeProcess? Current => _current.Value;
+
+    /// <summary>Null until Akka creates it.</summary>
+    public ActorSystem? System { get; private set; }
+
+    /// <summary>Null until the actor system has started.</summary>
+    public AskTimeouts? Asks { get; set; }
+
+    public Task Ended => _ended.Task;
+
+    public static NodeProcess? Of(ExecutionContext? context)
+    {
+        NodeProcess? process = null;
+        if (context is not null)
+            ExecutionContext.Run(context, _ => process = Current, null);
+        return process;
+    }
+
+    /// <summary>Call when Akka creates a dispatcher. It creates the first one before it starts the transport.</summary>
+    public void OnDispatcher(ActorSystem system)
+    {
+        if (System is not null)
+            return;
+        System = system;
+        _time.Processes[system] = this;
+        _connect(system);
+    }
+
+    /// <summary>Runs an actor's turn on this thread.</summary>
+    public void Run(IRunnable work)
+    {
+        ExecutionContext.Run(_context, static work => ((IRunnable)work!).Run(), work);
+        Asks?.Adopt();
+    }
+
+    /// <summary>Runs other code on this thread, which must have the turn.</summary>
+    public void Run(Action action) => Run(new ActionRunnable(() =>
+    {
+        using (new TurnContext(_time.Turns, yields: true, this))
+            action();
+    }));
+
+    /// <summary>Runs code in a later turn.</summary>
+    public void Post(Action action, bool isOfLibrary = false) => _time.Turns.Continue(() => Dispatch(action, isOfLibrary));
+
+    /// <summary>Runs code in this turn, or after the node's pause.</summary>
+    /// <param name="action">The code.</param>
+    /// <param name="isOfLibrary">Such code runs whenever the transport does, which needs it.</param>
+    public void Dispatch(Action action, bool isOfLibrary)
+    {
+        if (Ended.IsCompleted && !isOfLibrary)
+            return;
+        var dispatcher = isOfLibrary ? UdpTransport.Dispatcher : Dispatchers.DefaultDispatcherId;
+        if (System is not null && _time.Turns.TryHold(() => Dispatch(action, isOfLibrary), System, dispatcher))
+            return;
+        try
+        {
+            Run(action);
+        }
+        catch (Exception e)
+        {
+            _failed(e);
+        }
+    }
+
+    /// <summary>Stops all code of the process where it is.</summary>
+    public void End()
+    {
+        if (System is not null)
+            _time.Turns.Pause(System);
+        Asks?.Abandon();
+        _ended.TrySetResult();
+    }
+}

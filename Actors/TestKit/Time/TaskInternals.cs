@@ -1,0 +1,33 @@
+using System.Reflection;
+
+namespace ActorUdp.TestKit.Time;
+
+/// <summary>Reads what .NET's tasks don't make public.</summary>
+internal static class TaskInternals
+{
+    private const BindingFlags Any = BindingFlags.Instance | BindingFlags.NonPublic;
+
+    private static readonly FieldInfo? _state = typeof(Task).GetField("m_stateObject", Any);
+    private static readonly FieldInfo? _action = typeof(Task).GetField("m_action", Any);
+    private static readonly FieldInfo? _continuations = typeof(Task).GetField("m_continuationObject", Any);
+    private static readonly PropertyInfo? _context = typeof(Task).GetProperty("CapturedContext", Any);
+    private static readonly FieldInfo? _next =
+        Type.GetType("System.Threading.Tasks.ContinueWithTaskContinuation")?.GetField("m_task", Any);
+
+    public static bool IsSupported { get; } = !new object?[] { _state, _action, _continuations, _context, _next }.Contains(null);
+
+    /// <summary>The context in which work of the thread pool will run. An async method keeps it as its task's state.</summary>
+    public static ExecutionContext? ContextOf(object work) => work is Task && IsSupported
+        ? _state!.GetValue(work) as ExecutionContext ?? _context!.GetValue(work) as ExecutionContext
+        : null;
+
+    /// <summary>The delegate of the first <c>ContinueWith</c> of a task. Null: there is none, or the task is complete.</summary>
+    public static Delegate? FirstContinuationOf(Task task)
+    {
+        var all = _continuations!.GetValue(task);
+        var first = all is List<object?> list ? list.FirstOrDefault() : all;
+        return _next!.DeclaringType!.IsInstanceOfType(first) && _next.GetValue(first) is Task next
+            ? _action!.GetValue(next) as Delegate
+            : null;
+    }
+}
