@@ -12,7 +12,7 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels)
 {
     public const int MaximumRows = 100;
 
-    private const int Slots = 2_048;
+    private const int Slots = 4_096;
 
     // The columns of a row. The buckets of times follow: four for each doubling, from 10 µs to about three minutes.
     private const int Answered = 0, Failed = 1, TimedOut = 2, Cancelled = 3, FirstBucket = 4;

@@ -3,10 +3,13 @@ using ActorUdp.Protocol;
 
 namespace ActorUdp.Remote.Statistics;
 
-/// <summary>Chooses about 1,000 events in a second, at random. Only <see cref="Draw"/> is thread-safe.</summary>
+/// <summary>Chooses about 400 events in a second, at random. Only <see cref="Draw"/> is thread-safe.</summary>
 internal sealed class Sampler
 {
-    private const int PerSecond = 1_000, Rarest = 512;
+    private const int PerSecond = 400, Rarest = 2_048;
+
+    [ThreadStatic]
+    private static ulong _random;
 
     private long _since;
     private int _samples;
@@ -15,7 +18,13 @@ internal sealed class Sampler
     public int OneIn { get; private set; } = 1;
 
     /// <summary>For how many events this one counts; 0: it isn't examined.</summary>
-    public int Draw() => OneIn is var weight && (weight == 1 || (Random.Shared.Next() & (weight - 1)) == 0) ? weight : 0;
+    public int Draw()
+    {
+        // Knuth's linear congruential generator. Random.Shared showed in the profile of Ask.
+        var (weight, last) = (OneIn, _random);
+        var next = _random = last == 0 ? (ulong)Random.Shared.NextInt64() : (last * 6364136223846793005) + 1442695040888963407;
+        return ((int)(next >> 48) & (weight - 1)) == 0 ? weight : 0;
+    }
 
     public void OnSample(long now)
     {
