@@ -1,4 +1,7 @@
 using ActorUdp.Specs.Applications.Support;
+using ActorUdp.TestKit;
+using Akka.Actor;
+using Akka.Hosting;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 

@@ -1,5 +1,9 @@
 using System.Collections.Concurrent;
 using ActorUdp.Specs.Applications.Support;
+using ActorUdp.TestKit;
+using Akka.Actor;
+using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace ActorUdp.Specs.Applications;

@@ -1,14 +1,18 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using ActorUdp.Specs.Applications.Support;
+using ActorUdp.TestKit;
+using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Hosting;
 using Akka.DependencyInjection;
+using Akka.Hosting;
 using Akka.Management.Cluster.Bootstrap;
 using Akka.Management.Dsl;
 using Akka.Remote.Hosting;
 using Akka.Serialization;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace ActorUdp.Specs.Applications;

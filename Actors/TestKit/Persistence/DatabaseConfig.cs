@@ -48,7 +48,7 @@ internal static class DatabaseConfig
                 class = {NameOf<T>()}
                 plugin-dispatcher = {Dispatchers.DefaultDispatcherId}
                 {CallTimeout} = "{timeout}"
-                {Key} = 1 d
+                {Key} = infinite
                 """;
         }
     }

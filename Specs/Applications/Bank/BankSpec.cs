@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
+using ActorUdp.TestKit;
+using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 
 namespace ActorUdp.Specs.Applications.Bank;

@@ -1,5 +1,9 @@
 // The first example of docs/reference/testkit.md. DocumentSpec in Specs/TestKit compares the two.
 using ActorUdp.Samples.Shop;
+using ActorUdp.TestKit;
+using Akka.Actor;
+using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace ActorUdp.Specs.Applications.Shop;
 

@@ -1,5 +1,9 @@
 using ActorUdp.Samples.Shop;
 using ActorUdp.Specs.Applications.Support;
+using ActorUdp.TestKit;
+using Akka.Actor;
+using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace ActorUdp.Specs.Applications.Shop;
 

@@ -1,4 +1,6 @@
+using ActorUdp.TestKit;
 using Akka.Cluster;
+using Akka.Hosting;
 
 namespace ActorUdp.Specs.Applications.Support;
 
