@@ -26,10 +26,6 @@ public sealed class SetUpSpec : NetworkSpec
     [InlineData(false)]
     public async Task Hosts_form_a_cluster_with_their_services_and_serializers(bool withActorUdp)
     {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var numbers = key.ExportParameters(includePrivateParameters: true);
-        var secret = "actorudp-secret-" + Base64Url.EncodeToString([.. numbers.D!, .. numbers.Q.X!, .. numbers.Q.Y!]);
-        var settings = new ConfigurationManager { ["ActorUdp:Tls:Secret"] = secret };
         foreach (var name in new[] { "a", "b" })
         {
             Network.CreateHost(name, services => services.AddSingleton(TimeProvider.System).AddAkka("app", akka =>
@@ -39,7 +35,7 @@ public sealed class SetUpSpec : NetworkSpec
                     .WithAkkaClusterReadinessCheck()
                     .WithCustomSerializer("orders", [typeof(Order)], system => new OrderSerializer(system));
                 if (withActorUdp)
-                    akka.WithActorUdp(options => options.Configuration = settings.GetSection("ActorUdp"));
+                    akka.WithActorUdp();
             }).AddHealthChecks());
         }
         await MembersUp(2);
@@ -104,6 +100,18 @@ public sealed class SetUpSpec : NetworkSpec
     [InlineData("akka.cluster.distributed-data.durable.keys = [a]", "no disk")]
     public void Settings_that_need_the_outside_are_refused(string hocon, string advice) =>
         AssertRefuses(advice, () => Start("a", akka => akka.AddHocon(hocon, HoconAddMode.Prepend)));
+
+    [Fact]
+    public void TLS_is_refused()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var numbers = key.ExportParameters(includePrivateParameters: true);
+        var secret = "actorudp-secret-" + Base64Url.EncodeToString([.. numbers.D!, .. numbers.Q.X!, .. numbers.Q.Y!]);
+        var settings = new ConfigurationManager { ["ActorUdp:Tls:Secret"] = secret };
+
+        AssertRefuses("Turn TLS off", () => Start("a", akka =>
+            akka.WithRemoting("127.0.0.1", 0).WithActorUdp(options => options.Configuration = settings.GetSection("ActorUdp"))));
+    }
 
     [Fact]
     public void Other_misuse_is_refused()
