@@ -1,5 +1,7 @@
 using System.Buffers.Text;
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
+using ActorUdp.Security;
 using ActorUdp.Specs.Applications.Support;
 using ActorUdp.TestKit;
 using Akka.Actor;
@@ -26,6 +28,10 @@ public sealed class SetUpSpec : NetworkSpec
     [InlineData(false)]
     public async Task Hosts_form_a_cluster_with_their_services_and_serializers(bool withActorUdp)
     {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var numbers = key.ExportParameters(includePrivateParameters: true);
+        var secret = "actorudp-secret-" + Base64Url.EncodeToString([.. numbers.D!, .. numbers.Q.X!, .. numbers.Q.Y!]);
+        var settings = new ConfigurationManager { ["ActorUdp:Tls:Secret"] = secret };
         foreach (var name in new[] { "a", "b" })
         {
             Network.CreateHost(name, services => services.AddSingleton(TimeProvider.System).AddAkka("app", akka =>
@@ -35,7 +41,7 @@ public sealed class SetUpSpec : NetworkSpec
                     .WithAkkaClusterReadinessCheck()
                     .WithCustomSerializer("orders", [typeof(Order)], system => new OrderSerializer(system));
                 if (withActorUdp)
-                    akka.WithActorUdp();
+                    akka.WithActorUdp(options => options.Configuration = settings.GetSection("ActorUdp"));
             }).AddHealthChecks());
         }
         await MembersUp(2);
@@ -102,15 +108,29 @@ public sealed class SetUpSpec : NetworkSpec
         AssertRefuses(advice, () => Start("a", akka => akka.AddHocon(hocon, HoconAddMode.Prepend)));
 
     [Fact]
-    public void TLS_is_refused()
+    public async Task Virtual_time_waits_for_a_TLS_handshake()
     {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var numbers = key.ExportParameters(includePrivateParameters: true);
-        var secret = "actorudp-secret-" + Base64Url.EncodeToString([.. numbers.D!, .. numbers.Q.X!, .. numbers.Q.Y!]);
-        var settings = new ConfigurationManager { ["ActorUdp:Tls:Secret"] = secret };
+        using var authority = new CertificateAuthority("root", DateTimeOffset.UnixEpoch);
+        using var certificate = authority.Issue("node", notBefore: DateTimeOffset.UnixEpoch);
+        ConcurrentBag<TimeSpan> passed = [];
+        var tls = new TlsOptions
+        {
+            Certificate = () => certificate,
+            TrustedAuthorities = [authority.Certificate],
+            Validator = (_, _, _, _) =>
+            {
+                var start = Network.Clock.GetTimestamp();
+                Rfc2898DeriveBytes.Pbkdf2("slow work"u8, [], iterations: 100_000, HashAlgorithmName.SHA256, outputLength: 32);
+                passed.Add(Network.Clock.GetElapsedTime(start));
+                return true;
+            },
+        };
+        foreach (var name in new[] { "a", "b" })
+            Start(name, akka => akka.WithRemoting("127.0.0.1", 0).WithClustering().WithActorUdp(options => options.Tls = tls));
 
-        AssertRefuses("Turn TLS off", () => Start("a", akka =>
-            akka.WithRemoting("127.0.0.1", 0).WithActorUdp(options => options.Configuration = settings.GetSection("ActorUdp"))));
+        await MembersUp(2);
+
+        Assert.Equal([TimeSpan.Zero], passed.Distinct());
     }
 
     [Fact]

@@ -48,8 +48,7 @@ internal sealed class HostedNode
                 NoSockets.Install(system);
                 node = _network.Add(new(Name, system, _sockets!, () => _network.StartHost(Name, build)) { Host = this });
                 node.Open();
-                if (node.Udp.Core.Tls is not null)
-                    throw new NotSupportedException("TLS handshakes don't follow virtual time. Turn TLS off in this test.");
+                node.Udp.Core.Tls?.Simulated = new HandshakeTurns(Process);
                 Process.Asks = new(Process, _time.Clock, _network.Patience);
                 Process.Post(() => _ = RunAsync(_application));
             }));

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.IO.Pipelines;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
@@ -98,6 +99,9 @@ internal sealed class TlsContext : IDisposable
     internal PeerRules Rules { get; }
 
     internal HandshakeScheduler Scheduler { get; }
+
+    /// <summary>Runs all handshakes of a simulated process, so that virtual time waits for them. Usually null.</summary>
+    internal PipeScheduler? Simulated { get; set; }
 
     private NodeCertificate Current => Keys?.Certificate ?? _certificate.Value.Current;
 

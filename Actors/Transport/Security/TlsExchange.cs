@@ -54,7 +54,8 @@ internal sealed class TlsExchange : ISecureExchange
         _scheduler = new HandshakeScheduler.Handshake(context.Scheduler, isDial: dialed is not null);
 
         // The application may wait while it checks a peer. Other dials don't wait for it.
-        var scheduler = dialed is not null && context.Rules.CallsApplication ? PipeScheduler.ThreadPool : _scheduler;
+        var scheduler = context.Simulated
+            ?? (dialed is not null && context.Rules.CallsApplication ? PipeScheduler.ThreadPool : _scheduler);
         _bytes = new TlsPipe(Wake, scheduler);
         var turn = new TaskCompletionSource();
         Completion = RunAsync(turn.Task);
