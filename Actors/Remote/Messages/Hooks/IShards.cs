@@ -37,7 +37,7 @@ internal abstract class ForwardedMessages
     /// <returns>False if no message waits for that region.</returns>
     public abstract bool TryFollow(in Outgoing message, string region);
 
-    /// <summary>Refuses further messages if none waits, and if the peer's backlog can be closed, too.</summary>
+    /// <summary>Refuses further messages if none waits, and if the peer's overflow queue can be closed, too.</summary>
     public abstract bool TryClose();
 
     /// <summary>Makes dead letters of the messages that no thread has begun to serialize.</summary>

@@ -162,16 +162,16 @@ internal sealed class AkkaLink(DirectRemoting remoting, PeerLink link) : IAkkaLi
         Router.OnTurn(work, now);
         foreach (var peer in _peers)
         {
-            var backlog = peer.OverflowQueue;
+            var queue = peer.OverflowQueue;
             if (peer.Client is null)
                 Router.Route(peer, now);
             Publish(peer);
             peer.Report.CheckThrottle();
-            if (backlog.Move(link.Route.State))
+            if (queue.Move(link.Route.State))
             {
                 more = true;
             }
-            else if (backlog.SystemMessages > remoting.Local.Limits.SystemMessages && Uid.IsKnown)
+            else if (queue.SystemMessages > remoting.Local.Limits.SystemMessages && Uid.IsKnown)
             {
                 remoting.Quarantines.Begin(_peers, Uid, $"more than {remoting.Local.Limits.SystemMessages} system messages wait for it");
                 GiveUp(peer, new(UnsentReason.Quarantined, ReasonText.NodeQuarantined), includesSystem: true);
@@ -179,16 +179,16 @@ internal sealed class AkkaLink(DirectRemoting remoting, PeerLink link) : IAkkaLi
             else if (work.HasFlag(RouteWork.GiveUp) && peer.IsHolding)
             {
                 // The route doesn't know how long a system message has waited, because its time begins again with later messages.
-                var isOverdue = backlog.HoldsSystemMessageSince(now.Value - remoting.Local.Patience.System);
+                var isOverdue = queue.HoldsSystemMessageSince(now.Value - remoting.Local.Patience.System);
                 GiveUp(peer, peer.Report.WhyGivenUp(this), isOverdue || work.HasFlag(RouteWork.GiveUpSystem));
             }
-            var refuses = backlog.SystemMessages >= remoting.Local.Limits.SystemMessages && !Uid.IsKnown && link.Route.IsUndecided;
+            var refuses = queue.SystemMessages >= remoting.Local.Limits.SystemMessages && !Uid.IsKnown && link.Route.IsUndecided;
             if (refuses != peer.Snapshot.RefusesSystemMessages)
                 peer.Snapshot = peer.Snapshot with { RefusesSystemMessages = refuses };
-            backlog.RenewOutdated();
-            backlog.HasSentSystemMessage = backlog.HasSentSystemMessage && !link.Connection.IsDrained;
+            queue.RenewOutdated();
+            queue.HasSentSystemMessage = queue.HasSentSystemMessage && !link.Connection.IsDrained;
             if (!peer.IsHolding)
-                backlog.Claims.Remove(static _ => true);
+                queue.Claims.Remove(static _ => true);
             peer.Client?.OnTurn(link, now);
         }
         return more;

@@ -6,7 +6,7 @@ namespace ActorUdp.Remote.Messages;
 
 /// <summary>
 /// The records that wait for a peer: for its path, for room in a send queue, or for their format. System messages, markers and
-/// gates always pass through here, so that only the sender's turn follows them. Owned by that turn, except for
+/// latches always pass through here, so that only the sender's turn follows them. Owned by that turn, except for
 /// <see cref="TryHold"/>.
 /// </summary>
 internal sealed class OverflowQueue(DirectRemoting remoting, RemotePeer peer) : Outbox<OutboundWireRecord>(remoting.Core.Protocol.LaneCount)
@@ -100,7 +100,7 @@ internal sealed class OverflowQueue(DirectRemoting remoting, RemotePeer peer) : 
             OnLeft(held.Message, isSent: held.Message.Kind != WireRecordKind.Barrier);
             _limits.Release(held.Message);
 
-            // Gates open in the order of their numbers, so the other peer gives it a new one.
+            // Latches open in the order of their numbers, so the other peer gives it a new one.
             if (held.Message is { Kind: not WireRecordKind.Barrier, Checkpoint: { IsQueued: false } checkpoint })
                 checkpoint.Number = 0;
         }
@@ -157,7 +157,7 @@ internal sealed class OverflowQueue(DirectRemoting remoting, RemotePeer peer) : 
         else
             Claims.Add(message.Claimant, held.Lane, held.Since);
 
-        // In the order of arrival, because gates open in the order of their numbers.
+        // In the order of arrival, because latches open in the order of their numbers.
         if (message is { Kind: not WireRecordKind.Barrier, Checkpoint: { Number: 0 } checkpoint })
             checkpoint.Number = remoting.Peers.NextCheckpoint();
         SystemMessages += message.IsSystemMessage ? 1 : 0;

@@ -35,7 +35,7 @@ internal sealed class UnreadMessages(DirectRemoting remoting, PeerLink link, Rem
     {
         var record = InboundWireRecord.Read(bytes);
 
-        // Markers, gates and barriers are only useful together with messages that the last process has received.
+        // Markers, latches and barriers are only useful together with messages that the last process has received.
         if (record.IsValid && record.Kind < WireRecordKind.Marker)
             messages.Add(bytes);
         return record.IsValid;

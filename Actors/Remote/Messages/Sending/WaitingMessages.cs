@@ -70,7 +70,7 @@ internal sealed class WaitingMessages(DirectRemoting remoting, RemotePeer peer)
         });
     }
 
-    // Each message has at most one marker or gate for each lane.
+    // Each message has at most one marker or latch for each lane.
     private static bool Counts(in OutboundWireRecord record) => record is { HasMessage: true, IsSystem: false, Payload: not null };
 
     private void Publish(in OutboundWireRecord record, Rejection why)
