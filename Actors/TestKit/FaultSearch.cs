@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using ActorUdp.TestKit.Processes;
 
 namespace ActorUdp.TestKit;
 
@@ -9,7 +10,7 @@ public static class FaultSearch
     private static readonly TimeSpan _patience = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// Runs a test once for each seed, on a new network with virtual time. A seed fails if the test throws, or if a sharded
+    /// Runs a test once for each seed, on a new network with virtual time. A seed fails if the test or a host throws, or if an
     /// entity or a singleton runs on two nodes at once. Logged errors don't fail it, because faults cause them. Neither do the
     /// actors of a node that was paused until its cluster gave it up.
     /// </summary>
@@ -45,6 +46,7 @@ public static class FaultSearch
                 try
                 {
                     await step().ConfigureAwait(false);
+                    HostedNode.ThrowIfAnyFailed(network);
                 }
                 catch (Exception e)
                 {

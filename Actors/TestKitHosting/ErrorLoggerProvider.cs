@@ -30,6 +30,9 @@ internal sealed class ErrorLoggerProvider(HostedNode node) : ILoggerProvider
         public void Log<TState>(
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
+            // .NET catches the exception of a background service, and only tells the log that it stops the host.
+            if (eventId.Name == "BackgroundServiceStoppingHost" && !node.Process.Ended.IsCompleted)
+                node.Failure ??= exception;
             if (IsEnabled(logLevel))
                 node.LogError(category, formatter(state, exception), exception);
         }

@@ -24,6 +24,22 @@ public sealed class ProcessSpec : NetworkSpec
         Assert.False(node.IsRunning);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_background_service_that_ends_its_host_fails_the_seed(bool hasFaults)
+    {
+        var found = await Assert.ThrowsAsync<FaultSearchException>(() => FaultSearch.Run(
+            network =>
+            {
+                network.CreateHost("a", services => services.AddAkka("app", _ => { }).AddHostedService<Broken>());
+                return hasFaults ? network.CauseRandomFaults(["a"]) : network.Advance(S(5));
+            },
+            seeds: 1));
+
+        Assert.StartsWith("Seed 1 fails: An unhandled IOException has ended a: broken", found.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_crash_runs_no_more_code_and_a_restart_builds_new_services()
     {
@@ -148,6 +164,15 @@ public sealed class ProcessSpec : NetworkSpec
         }
 
         protected override void PostStop() => log.Enqueue(nameof(PostStop));
+    }
+
+    private sealed class Broken(TimeProvider clock) : BackgroundService
+    {
+        protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+        {
+            await Task.Delay(S(0.1), clock, stoppingToken);
+            throw new IOException("broken");
+        }
     }
 
     private sealed class Worker(ConcurrentQueue<string> log, TimeProvider clock) : BackgroundService

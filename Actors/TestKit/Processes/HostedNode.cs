@@ -33,6 +33,9 @@ internal sealed class HostedNode
 
     public Task Started => _started.Task;
 
+    /// <summary>The unhandled exception that has ended the host, or is ending it.</summary>
+    public Exception? Failure { get; set; }
+
     /// <summary>Builds the application, and lets it start as far as it gets while the clock stands still.</summary>
     public SimulatedNode Start(Func<HostedNode, IApplication> build)
     {
@@ -97,6 +100,13 @@ internal sealed class HostedNode
         Ending?.Invoke();
     }
 
+    /// <summary>Throws if an exception has ended any host. A search must not hide that by a restart.</summary>
+    public static void ThrowIfAnyFailed(SimulatedNetwork network)
+    {
+        if (network.Nodes.FirstOrDefault(node => node.Host?.Failure is not null) is { Host.Failure: { } cause, Name: var name })
+            throw new InvalidOperationException($"An unhandled {cause.GetType().Name} has ended {name}: {cause.Message}", cause);
+    }
+
     public void LogError(string source, string message, Exception? cause)
     {
         if (!Process.Ended.IsCompleted)
@@ -150,6 +160,7 @@ internal sealed class HostedNode
         if (Process.Ended.IsCompleted)
             return;
         LogError("host", "An unhandled exception has ended the process.", cause);
+        Failure ??= cause;
         _started.TrySetException(cause);
         Kill();
     }
