@@ -155,7 +155,7 @@ public sealed partial class SimulatedNetwork
             var node = Add(new(name, system, network!, () => CreateNode(name, setup)));
             node.Open();
             if (remoting is null && config.GetStringList("akka.cluster.seed-nodes", []).Count > 0)
-                system.Log.Warning("This node has seed nodes, but no cluster. Set akka.actor.provider, or use CreateHost.");
+                TransportLog.Of(system).Warning("This node has seed nodes, but no cluster. Set akka.actor.provider, or use CreateHost.");
             return node;
         }
         catch

@@ -10,11 +10,11 @@ namespace ActorUdp.Remote.Messages;
 /// </summary>
 internal sealed class DirectRemoting : RemoteTransport
 {
-    public DirectRemoting(LocalNode local)
+    public DirectRemoting(LocalNode local, IMessageFormats? formats)
         : base(local.System, local.Provider)
     {
         (Local, Log) = (local, local.Log);
-        Encoder = new MessageEncoder(this);
+        Encoder = new MessageEncoder(this, formats);
         Events = new LifecycleEvents(local);
         (Binding, Peers, Quarantines, DeadLetters) = (new(this), new(this), new(this), new(this));
         (Departed, Farewells, OtherProtocols) = (new(local), new(local), new(local));

@@ -10,11 +10,11 @@ using Akka.Serialization;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>Serializes messages and the paths of their senders. Thread-safe.</summary>
-internal sealed class MessageEncoder(DirectRemoting remoting)
+internal sealed class MessageEncoder(DirectRemoting remoting, IMessageFormats? formats)
 {
     private const string FastMessagesPackage = "ActorUdp.FastMessages";
 
-    private readonly IMessageFormats? _formats = FormatsOf(remoting.System);
+    private readonly IMessageFormats? _formats = formats;
     private readonly ConditionalWeakTable<IActorRef, EnvelopePart> _senders = [];
     private readonly ConditionalWeakTable<ActorPath, EnvelopePart> _parents = [];
 
@@ -114,7 +114,8 @@ internal sealed class MessageEncoder(DirectRemoting remoting)
     /// <summary>The path of an actor for other nodes, as UTF-8.</summary>
     public ReadOnlySpan<byte> PathOf(IActorRef actor) => EncodedPathOf(actor).Bytes;
 
-    private static IMessageFormats? FormatsOf(ExtendedActorSystem system)
+    /// <summary>The formats that the configuration selects; null if there are none.</summary>
+    public static IMessageFormats? FormatsOf(ExtendedActorSystem system)
     {
         if (system.Settings.Config.GetStringList(MessageSelection.Key, []) is [])
             return null;
