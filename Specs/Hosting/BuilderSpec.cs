@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Akka.Configuration;
 using Akka.Discovery.Config.Hosting;
 using Akka.Http.Dsl;
@@ -129,7 +128,7 @@ public sealed class BuilderSpec
     [Trait("Category", "Slow")]
     public async Task Nodes_find_each_other_with_Akka_Discovery_and_Akka_Management()
     {
-        var ports = FreePorts(2);
+        var ports = FreePorts.Find(2);
 
         await using HostedNode first = await Discover(ports[0], ports), second = await Discover(ports[1], ports);
 
@@ -142,7 +141,7 @@ public sealed class BuilderSpec
     public async Task A_node_that_the_discovered_cluster_refuses_starts_no_other_one_and_says_why()
     {
         // The lowest address may start a cluster.
-        int[] ports = [.. FreePorts(2).Order()];
+        int[] ports = [.. FreePorts.Find(2).Order()];
 
         // It only answers probes. If its own search found it as the only member, Akka would crash on an empty list of seed nodes.
         await using var running = await Discover(ports[1], ports, searches: false);
@@ -208,14 +207,5 @@ public sealed class BuilderSpec
         var server = new ServerConfig { Router = new AkkaRouter(system, bootstrap.Routes(settings)) };
         _ = HttpServer.ListenAsync(address, usessl: false, server, stopped.Token);
         return searches ? bootstrap.Start() : Task.CompletedTask;
-    }
-
-    private static int[] FreePorts(int count)
-    {
-        TcpListener[] listeners = [.. Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0))];
-        Array.ForEach(listeners, listener => listener.Start());
-        int[] ports = [.. listeners.Select(listener => ((IPEndPoint)listener.LocalEndpoint).Port)];
-        Array.ForEach(listeners, listener => listener.Dispose());
-        return ports;
     }
 }

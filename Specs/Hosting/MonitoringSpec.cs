@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using ActorUdp.TestKit;
@@ -74,17 +73,10 @@ public sealed partial class MonitoringSpec
         };
     }
 
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
-
     private static async Task<List<Series>> Scrape()
     {
         await using HostedNode a = await HostedNode.StartRemoting(), b = await HostedNode.StartRemoting();
-        var port = FreePort();
+        var port = FreePorts.Find(1)[0];
         string[] args = [$"--PrivatePort={port}"];
         var builder = WebApplication.CreateBuilder(args);
         builder.Logging.ClearProviders();

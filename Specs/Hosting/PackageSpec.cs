@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using System.IO.Compression;
-using System.Net;
-using System.Net.Sockets;
 using System.Reflection.PortableExecutable;
 using System.Xml.Linq;
 
@@ -67,7 +65,7 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
 
         await Run("dotnet", "new", "console", "--name", "Shop", "--output", ".", "--no-restore");
         await Run("dotnet", "add", "package", "ActorUdp.Hosting", "--version", feed.Version);
-        var port = FreePort();
+        var port = FreePorts.Find(1)[0];
         File.WriteAllText(_folder["Program.cs"], Readme.Block("csharp").Replace("9000", $"{port}", StringComparison.Ordinal));
         File.WriteAllText(_folder["Observer.cs"], Observer);
         await Run("dotnet", "build", "--output", "program");
@@ -234,13 +232,6 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
         start.Environment["UseSharedCompilation"] = $"{arguments is ["pack", ..] && !OperatingSystem.IsWindows()}";
         start.Environment["DOTNET_NOLOGO"] = "1";
         return Process.Start(start)!;
-    }
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 
     /// <summary>A folder with the packages of this build.</summary>
