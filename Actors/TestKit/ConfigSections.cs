@@ -9,8 +9,8 @@ internal static class ConfigSections
     public static IEnumerable<(string Path, string Value)> With(Config config, string key) =>
         config.IsEmpty ? [] : Search(config.Root.GetObject(), "", key);
 
-    /// <summary>The name of a class, in quotes.</summary>
-    public static string NameOf<T>() => $"\"{typeof(T).FullName}, {typeof(T).Assembly.GetName().Name}\"";
+    /// <summary>The name of a class in a configuration.</summary>
+    public static string NameOf<T>() => $"{typeof(T).FullName}, {typeof(T).Assembly.GetName().Name}";
 
     private static IEnumerable<(string, string)> Search(HoconObject section, string path, string key)
     {

@@ -98,16 +98,22 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels)
         return report with
         {
             SampledOneIn = Math.Max(report.SampledOneIn, _sampler.OneIn),
-            Requests = [.. _table.Read(now).Select(row => new RequestFigures(row.Key.Type, row.Key.Recipient, row.Key.Node)
-            {
-                Total = OutcomesOf(row.Value.Totals),
-                Recent = OutcomesOf(row.Value.Recent),
-                Overdue = overdue[row.Value].Sum(),
-                Rate = OutcomesOf(row.Value.Current).All / row.Value.CurrentSeconds(now),
-                TimesNow = TimesOf(row.Value.Current),
-                RecentTimes = TimesOf(row.Value.Recent),
-            })],
+            Requests = [.. _table.Read(now).Select(row => FiguresOf(row.Key, row.Value))],
         };
+
+        RequestFigures FiguresOf((string Type, string Recipient, string Node) key, CountedRow row)
+        {
+            var (current, recent) = (row.Current, row.Recent);
+            return new(key.Type, key.Recipient, key.Node)
+            {
+                Total = OutcomesOf(row.Totals),
+                Recent = OutcomesOf(recent),
+                Overdue = overdue[row].Sum(),
+                Rate = OutcomesOf(current).All / row.CurrentSeconds(now),
+                TimesNow = TimesOf(current),
+                RecentTimes = TimesOf(recent),
+            };
+        }
     }
 
     private static int SlotOf(ActorPath caller) => Callers.LowBitsOf(caller.Name) & (Slots - 1);

@@ -22,7 +22,7 @@ internal static class DatabaseConfig
         foreach (var (path, type) in With(config, "class").Where(plugin => !TestKitInternals.IsLocalPersistence(plugin.Value)))
         {
             if (Is("akka.persistence.query", "ReadJournal"))
-                plugins[path] = $"class = {NameOf<NoQueries>()}";
+                plugins[path] = $"class = \"{NameOf<NoQueries>()}\"";
             else if (Is(Snapshots, "SnapshotStore,"))
                 Replace<SimulatedSnapshotStore>(path, Snapshots);
             else if (Is(Journals, "Journal,"))
@@ -45,7 +45,7 @@ internal static class DatabaseConfig
             var timeout = config.GetString($"{path}.{Key}") ?? config.GetString($"{kind}-plugin-fallback.{Key}")
                 ?? Akka.Persistence.Persistence.DefaultConfig().GetString($"{kind}-plugin-fallback.{Key}");
             plugins[path] = $"""
-                class = {NameOf<T>()}
+                class = "{NameOf<T>()}"
                 plugin-dispatcher = {Dispatchers.DefaultDispatcherId}
                 {CallTimeout} = "{timeout}"
                 {Key} = infinite

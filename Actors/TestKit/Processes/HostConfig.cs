@@ -31,7 +31,7 @@ internal static class HostConfig
             .Concat(With(config, "executor"))
             .Select(section => section.Path)
             .Concat(["akka.persistence.dispatchers.default-plugin-dispatcher"])
-            .Select(path => $"{path} {{ type = Dispatcher, executor = {NameOf<TurnsExecutorConfigurator>()} }}");
+            .Select(path => $"{path} {{ type = Dispatcher, executor = \"{NameOf<TurnsExecutorConfigurator>()}\" }}");
         var port = SimulatedNetwork.DefaultPort;
         var own = ConfigurationFactory.ParseString($$"""
             {{(remoting is null ? "actor-udp" : "akka.remote.actor-udp")}} {
@@ -43,7 +43,7 @@ internal static class HostConfig
               cluster.seed-nodes = {{List(seeds.Select(seed => $"akka.tcp://{system}@{seed}:{port}"))}}
               cluster.sharding.distributed-data.durable.keys = []
               discovery.method = config
-              management.http.routes.simulated-network = {{NameOf<NoManagement>()}}
+              management.http.routes.simulated-network = "{{NameOf<NoManagement>()}}"
             }
             {{string.Join('\n', dispatchers)}}
             """);

@@ -5,6 +5,7 @@ using ActorUdp.Protocol;
 using ActorUdp.TestKit.Network;
 using ActorUdp.TestKit.Processes;
 using Akka.Remote;
+using static ActorUdp.TestKit.ConfigSections;
 
 namespace ActorUdp.TestKit.Time;
 
@@ -159,8 +160,6 @@ internal sealed class VirtualTime : NetworkTime
         _known.TryRemove(_id, out _);
         Turns.Dispose();
     }
-
-    private static string NameOf<T>() => $"{typeof(T).FullName}, {typeof(T).Assembly.GetName().Name}";
 
     // Runs on the thread pool, because actors must not use the caller's synchronization context.
     private async Task Exclusively(Action action)

@@ -36,20 +36,20 @@ public sealed class DotNettyNodeSpec : NodesSpec
     [Fact]
     public async Task Messages_to_all_actors_keep_their_order_while_the_path_is_found()
     {
-        const int OverflowQueue = 5_000, Later = 100;
+        const int Backlog = 5_000, Later = 100;
         RemoteNode a = Start("a", Remoting.Udp, Settings), old = Start("old", Remoting.DotNetty, Settings);
 
         // Messages to missing actors become dead letters at once, without another mailbox that could change the order.
         var arrivals = old.Subscribe(typeof(DeadLetter));
         IActorRef[] targets = [.. Enumerable.Range(0, 40).Select(i => a.Provider.ResolveActorRef($"{old.Address}/user/no-{i}"))];
 
-        for (var i = 0; i < OverflowQueue; i++)
+        for (var i = 0; i < Backlog; i++)
             targets[i % targets.Length].Tell(i);
         Assert.True(SpinWait.SpinUntil(() => ((UdpActorRef)targets[0]).Peer.Snapshot.IsPlain, _timeout));
-        for (var i = OverflowQueue; i < OverflowQueue + Later; i++)
+        for (var i = Backlog; i < Backlog + Later; i++)
             targets[i % targets.Length].Tell(i);
 
-        for (var i = 0; i < OverflowQueue + Later; i++)
+        for (var i = 0; i < Backlog + Later; i++)
             Assert.Equal(i, (await arrivals.FishForMessageAsync<DeadLetter>(letter => letter.Message is int, _timeout)).Message);
     }
 

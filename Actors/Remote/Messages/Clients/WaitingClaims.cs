@@ -3,7 +3,7 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// For whom records have begun to wait in a <see cref="OverflowQueue"/>, since it was last empty. Owned by the sender's turn.
+/// For whom records have begun to wait in an <see cref="OverflowQueue"/>, since it was last empty. Owned by the sender's turn.
 /// </summary>
 internal sealed class WaitingClaims
 {

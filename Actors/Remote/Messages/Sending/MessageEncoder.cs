@@ -14,7 +14,6 @@ internal sealed class MessageEncoder(DirectRemoting remoting, IMessageFormats? f
 {
     private const string FastMessagesPackage = "ActorUdp.FastMessages";
 
-    private readonly IMessageFormats? _formats = formats;
     private readonly ConditionalWeakTable<IActorRef, EnvelopePart> _senders = [];
     private readonly ConditionalWeakTable<ActorPath, EnvelopePart> _parents = [];
 
@@ -31,7 +30,7 @@ internal sealed class MessageEncoder(DirectRemoting remoting, IMessageFormats? f
     public DirectProtobuf Protobuf => field ??= new DirectProtobuf(remoting.System);
 
     /// <summary>Whether this node accepts messages in other formats than the default.</summary>
-    public bool AcceptsFormats => _formats is not null;
+    public bool AcceptsFormats => formats is not null;
 
     /// <summary>How long messages wait until a node that responds has said which formats it accepts.</summary>
     public TimeSpan FormatPatience =>
@@ -39,7 +38,7 @@ internal sealed class MessageEncoder(DirectRemoting remoting, IMessageFormats? f
             Math.Min(remoting.Local.Patience.Answer / TimeSpan.NanosecondsPerTick, remoting.Core.Settings.GiveUpTimeout.Ticks));
 
     /// <summary>Called once, before other nodes can connect.</summary>
-    public void Start() => _formats?.Start(remoting);
+    public void Start() => formats?.Start(remoting);
 
     public OutboundWireRecord Encode(object message, IActorRef? sender, UdpActorRef recipient) =>
         Encode(message, sender, recipient, direct: null, out _);
@@ -59,7 +58,7 @@ internal sealed class MessageEncoder(DirectRemoting remoting, IMessageFormats? f
         size = 0;
         try
         {
-            if (_formats is null || !_formats.TrySerialize(message, recipient.Peer, out var serialized))
+            if (formats is null || !formats.TrySerialize(message, recipient.Peer, out var serialized))
             {
                 var serializer = remoting.System.Serialization.FindSerializerFor(message);
                 if (direct is { } lane && serializer is AkkaJsonSerializer { IncludeManifest: false } json)
