@@ -111,6 +111,7 @@ public sealed partial class SimulatedNetwork
         time.Turns.Pause(node.System, except);
         node.IsPaused = true;
         Story.Add(story);
+        Lives.OnPauseChanged();
     });
 
     private void Continue(SimulatedNode node)
@@ -124,6 +125,7 @@ public sealed partial class SimulatedNetwork
             node.HasOverslept |= node.HasCluster && Membership.IsGivenUp(this, node);
             Story.Add($"{node.Name} continues");
         }
+        Lives.OnPauseChanged();
         ((VirtualTime)_time).Turns.Resume(node.System);
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Data.Common;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 
@@ -50,7 +51,7 @@ internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
         return _database.Call<IImmutableList<Exception?>>(id, table =>
         {
             if (events is [var first, ..] && first.SequenceNr <= table.HighestSequenceNr)
-                throw new InvalidOperationException($"Another actor has stored event {first.SequenceNr} of '{id}' already.");
+                throw new UniqueViolationException($"Another actor has stored event {first.SequenceNr} of '{id}' already.");
             table.Events.AddRange(events);
             table.HighestSequenceNr = events.LastOrDefault()?.SequenceNr ?? table.HighestSequenceNr;
             return rejections.ToImmutable();
@@ -66,4 +67,10 @@ internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
         written.Manifest,
         written.WriterGuid,
         _database.System.Scheduler.Now.UtcTicks);
+
+    /// <summary>What an SQL database throws, so that an application's <c>OnPersistFailure</c> can recognize it.</summary>
+    private sealed class UniqueViolationException(string message) : DbException(message)
+    {
+        public override string SqlState => "23505";
+    }
 }

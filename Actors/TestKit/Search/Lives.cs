@@ -9,6 +9,9 @@ internal sealed class Lives(SimulatedNetwork network)
     private readonly Dictionary<ActorPath, List<(ActorCell Actor, SimulatedNode Node)>> _living = [];
     private readonly List<Duplicate> _duplicates = [];
 
+    /// <summary>An actor has started or stopped, or a node's pause has begun or ended.</summary>
+    public event Action? Changed;
+
     /// <summary>Each start of an actor that still existed in another process, however briefly.</summary>
     public Duplicate[] Duplicates
     {
@@ -19,9 +22,21 @@ internal sealed class Lives(SimulatedNetwork network)
         }
     }
 
+    /// <summary>The actors that haven't stopped, also those of crashed hosts.</summary>
+    public (ActorPath Path, SimulatedNode Node)[] Living
+    {
+        get
+        {
+            lock (_lock)
+                return [.. _living.SelectMany(actors => actors.Value, (actors, life) => (actors.Key, life.Node))];
+        }
+    }
+
     /// <summary>Call while no actor of the node runs.</summary>
     public void Watch(SimulatedNode node) =>
         ((ExtendedActorSystem)node.System).ActorPipelineResolver.Register(new Observer(this, node));
+
+    public void OnPauseChanged() => Changed?.Invoke();
 
     private void OnLife(ActorCell actor, SimulatedNode node, bool starts)
     {
@@ -47,6 +62,7 @@ internal sealed class Lives(SimulatedNetwork network)
             if (lives is [])
                 _living.Remove(path);
         }
+        Changed?.Invoke();
     }
 
     private void Report(Duplicate twice)

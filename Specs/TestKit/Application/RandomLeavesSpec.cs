@@ -54,13 +54,16 @@ public sealed class RandomLeavesSpec(ITestOutputHelper output)
 
     /// <param name="seed">The seed.</param>
     /// <param name="finish">Continues when the nodes have begun to leave. Returns from when on requests must arrive.</param>
-    private async Task Run(int seed, Func<SimulatedService, Random, string[], Task<long>> finish)
+    private Task Run(int seed, Func<SimulatedService, Random, string[], Task<long>> finish) =>
+        FaultSearch.Run(network => Run(network, finish), seeds: 1, seed);
+
+    private async Task Run(SimulatedNetwork network, Func<SimulatedService, Random, string[], Task<long>> finish)
     {
-        var random = new Random(Akka.Util.MurmurHash.StringHash($"{seed}"));
+        var random = new Random(Akka.Util.MurmurHash.StringHash($"{network.Seed}"));
         var settings = Maybe("akka.cluster.sharding.state-store-mode = persistence") + Maybe("actor-udp.traces = on")
             + Maybe("akka.cluster.sharding.remember-entities = on") + Maybe("actor-udp.fast-failover = on")
             + Maybe("akka.cluster.sharding.rebalance-interval = 1 s");
-        await using var service = new SimulatedService(seed, settings);
+        var service = new SimulatedService(network, settings);
         try
         {
             var since = await finish(service, random, await BeginLeaves(service, random));

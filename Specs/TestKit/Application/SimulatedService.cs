@@ -8,7 +8,7 @@ using Akka.Cluster;
 namespace ActorUdp.Specs.TestKit.Application;
 
 /// <summary>A cluster in virtual time that runs the <see cref="OrderService"/> with all kinds of traffic.</summary>
-internal sealed class SimulatedService(int seed, string settings = "") : IAsyncDisposable
+internal sealed class SimulatedService(SimulatedNetwork network, string settings) : IAsyncDisposable
 {
     private const int Rate = 50;
 
@@ -16,11 +16,17 @@ internal sealed class SimulatedService(int seed, string settings = "") : IAsyncD
     private static readonly TimeSpan _limit = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan _step = TimeSpan.FromMilliseconds(20);
 
-    private readonly Database _database = new();
     private readonly ConcurrentQueue<Entry> _entries = [];
     private readonly List<OrderService> _staying = [];
 
-    public SimulatedNetwork Network { get; } = new(seed, SimulatedTime.Virtual, _limit);
+    public SimulatedService(int seed, string settings)
+        : this(new SimulatedNetwork(seed, SimulatedTime.Virtual, _limit), settings)
+    {
+    }
+
+    public SimulatedNetwork Network { get; } = network;
+
+    public SimulatedDatabase Database { get; } = network.CreateDatabase();
 
     /// <summary>The warnings and errors of all nodes, and their steps.</summary>
     public ConcurrentQueue<string> Log { get; } = [];
@@ -44,11 +50,10 @@ internal sealed class SimulatedService(int seed, string settings = "") : IAsyncD
             akka { actor.provider = cluster, loggers = [], log-dead-letters = off, cluster.roles = [worker] }
             akka.cluster.sharding { role = worker, state-store-mode = ddata, distributed-data.durable.keys = [] }
             {{AkkasTimes.Settings}}
-            {{Database.Settings}}
+            {{Journal.Settings}}
             {{settings}}
             {{own}}
             """).System;
-        _database.Attach(system);
         Note(name, "starts");
         var listener = ((ExtendedActorSystem)system).SystemActorOf(Props.Create(() => new Listener(this, name)), "listener");
         system.EventStream.Subscribe(listener, typeof(Warning));

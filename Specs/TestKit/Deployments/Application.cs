@@ -40,7 +40,6 @@ internal sealed record Stage(string Role)
     /// <summary>Starts the children of an entity, and returns what it does with an order that it has accepted.</summary>
     private Action<Order> Start(IUntypedActorContext entity, StageContext context)
     {
-        context.OnLife(true);
         if (Loop > 0)
             entity.ActorOf(Props.Create(() => new Looping(Loop, context.Time)), "loop");
         var child = Child > 0 ? entity.ActorOf(Props.Create(() => new Worker(Child, context)), "worker") : null;
@@ -71,8 +70,6 @@ internal sealed record Stage(string Role)
             return base.AroundReceive(receive, message);
         }
 
-        protected override void PostStop() => context.OnLife(false);
-
         protected override void OnRecover(object message)
         {
         }
@@ -87,8 +84,6 @@ internal sealed record Stage(string Role)
     private sealed class Awaiting(Stage stage, StageContext context) : UntypedActor
     {
         private readonly Action<Order> _accept = stage.Start(Context, context);
-
-        protected override void PostStop() => context.OnLife(false);
 
         protected override void OnReceive(object message) => RunTask(async () =>
         {
@@ -123,8 +118,8 @@ internal sealed record Stage(string Role)
 /// <summary>What happens to an order in a stage.</summary>
 internal enum OrderStep { Received, InHandler, Accepted, Passed }
 
-/// <summary>What the actors of a stage tell the spec. <c>OnLife</c> gets true at the start, and false at the end.</summary>
-internal sealed record StageContext(Action<Order, OrderStep> OnStep, Action<bool> OnLife, TimeProvider Time);
+/// <summary>What the actors of a stage tell the spec.</summary>
+internal sealed record StageContext(Action<Order, OrderStep> OnStep, TimeProvider Time);
 
 /// <summary>An application, and a deployment in which some of its nodes leave after a burst of orders.</summary>
 /// <param name="Nodes">The roles of each node, one letter each. A node without any is a seed node without sharding.</param>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using ActorUdp.Specs.TestKit.Failover;
+using ActorUdp.TestKit.Search;
 using Akka;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
@@ -22,20 +23,18 @@ internal sealed class ApplicationRun
 
     private readonly Application _application;
     private readonly SimulatedNetwork _network;
-    private readonly Database _database = new();
-    private readonly Lives _lives;
     private readonly ConcurrentQueue<(Order Order, int Stage, OrderStep Step)> _steps = [];
     private readonly ConcurrentDictionary<(int Node, int Stage), IActorRef> _entrances = [];
     private readonly ConcurrentDictionary<(int Node, string Phase), TimeSpan> _begun = [];
     private readonly ConcurrentQueue<string> _warnings = [];
 
     private ApplicationRun(Application application, SimulatedNetwork network) =>
-        (_application, _network, _lives) = (application, network, new(network));
+        (_application, _network) = (application, network);
 
     /// <summary>The warnings about losses.</summary>
     public string[] Warnings { get; private set; } = [];
 
-    public Duplicate[] Duplicates => _lives.Duplicates;
+    public Duplicate[] Duplicates => _network.Lives.Duplicates;
 
     /// <summary>The seconds until the last leaving node has ended.</summary>
     public double Duration { get; private set; }
@@ -75,7 +74,7 @@ internal sealed class ApplicationRun
     private async Task Deploy(string settings)
     {
         var application = _application;
-        _database.Delay = TimeSpan.FromMilliseconds(application.Write);
+        _network.CreateDatabase().Delay = TimeSpan.FromMilliseconds(application.Write);
         List<SimulatedNode> nodes = [];
         for (var index = 0; index < application.Nodes.Length; index++)
         {
@@ -143,10 +142,9 @@ internal sealed class ApplicationRun
             akka.cluster.sharding { state-store-mode = ddata, passivate-idle-entity-after = off, rebalance-interval = 1 h }
             akka.cluster.sharding.distributed-data.durable.keys = []
             {{AkkasTimes.Settings}}
-            {{Database.Settings}}
+            {{Journal.Settings}}
             actor-udp { {{settings}} }
             """);
-        _database.Attach(node.System);
         node.System.EventStream.Subscribe(new Listener(_warnings, node), typeof(Warning));
         for (var stage = 0; stage < _application.Stages.Length && roles != ""; stage++)
             _entrances[(index, stage)] = StartStage(index, node, stage);
@@ -164,20 +162,17 @@ internal sealed class ApplicationRun
             var options = ClusterShardingSettings.Create(system).WithRole(stage.Role);
             var placement = _application.IsOnOldest ? new Placement("a") : sharding.DefaultShardAllocationStrategy(options);
             return hosts
-                ? sharding.Start(name, PropsOf, options, extractor, placement, PoisonPill.Instance)
+                ? sharding.Start(name, _ => PropsOf(), options, extractor, placement, PoisonPill.Instance)
                 : sharding.StartProxy(name, stage.Role, extractor);
         }
         var settings = ClusterSingletonManagerSettings.Create(system).WithRole(stage.Role);
         if (hosts)
-            system.ActorOf(ClusterSingletonManager.Props(PropsOf("singleton"), settings), name);
+            system.ActorOf(ClusterSingletonManager.Props(PropsOf(), settings), name);
         return system.ActorOf(
             ClusterSingletonProxy.Props($"/user/{name}", ClusterSingletonProxySettings.Create(system).WithRole(stage.Role)),
             $"proxy{number}");
 
-        Props PropsOf(string id) => stage.PropsOf(new(OnStep, starts => OnLife($"{name}/{id}", starts), _network.Clock));
-
-        void OnLife(string id, bool starts) =>
-            (starts ? (Action<string, SimulatedNode>)_lives.OnStarted : _lives.OnStopped)(id, node);
+        Props PropsOf() => stage.PropsOf(new(OnStep, _network.Clock));
 
         void OnStep(Order order, OrderStep step)
         {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using ActorUdp.Specs.TestKit.Failover;
+using ActorUdp.Specs.TestKit.Support;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
 
@@ -10,7 +11,7 @@ namespace ActorUdp.Specs.TestKit.Deployments;
 /// A cluster in virtual time whose nodes send numbered commands to sharded entities. It finds those that are lost, repeated or
 /// overtaken, and entities that exist twice. Nodes whose names begin with p only have a proxy.
 /// </summary>
-internal sealed class DeployedCluster(int seed, string settings) : IAsyncDisposable
+internal sealed class DeployedCluster(SimulatedNetwork network, string settings) : IAsyncDisposable
 {
     public const string Type = "orders";
 
@@ -26,14 +27,19 @@ internal sealed class DeployedCluster(int seed, string settings) : IAsyncDisposa
     private readonly HashSet<string> _leaving = [];
     private int _sent;
 
-    public SimulatedNetwork Network { get; } = new(seed, SimulatedTime.Virtual, _limit);
+    public DeployedCluster(int seed, string settings)
+        : this(new SimulatedNetwork(seed, SimulatedTime.Virtual, _limit), settings)
+    {
+    }
 
-    public Database Database { get; } = new();
+    public SimulatedNetwork Network { get; } = network;
+
+    public SimulatedDatabase Database { get; } = network.CreateDatabase();
 
     /// <summary>Null: Akka places and moves the shards.</summary>
     public Placement? Placement { get; init; }
 
-    public Lives Lives => field ??= new(Network);
+    public Surroundings Surroundings => new(OnProcessed, () => Database.Delay);
 
     public ConcurrentQueue<string> Warnings { get; } = [];
 
@@ -67,13 +73,12 @@ internal sealed class DeployedCluster(int seed, string settings) : IAsyncDisposa
             akka.cluster.sharding { role = worker, state-store-mode = ddata, passivate-idle-entity-after = off,
                 distributed-data.durable.keys = [], rebalance-interval = 1 s }
             {{AkkasTimes.Settings}}
-            {{Database.Settings}}
+            {{Journal.Settings}}
             {{LongJob.Settings}}
             {{settings}}
             {{own}}
             """);
         var system = node.System;
-        Database.Attach(system);
         LongJob.Of(node);
         var listener = system.ActorOf(Props.Create(() => new Listener(this, name)));
         system.EventStream.Subscribe(listener, typeof(Warning));
@@ -82,7 +87,7 @@ internal sealed class DeployedCluster(int seed, string settings) : IAsyncDisposa
         var options = ClusterShardingSettings.Create(system);
         _regions[name] = name[0] == 'p' ? sharding.StartProxy(Type, "worker", new Entities.Extractor()) : sharding.Start(
             Type,
-            id => Entities.PropsOf(id, SurroundingsOf(id, node)).WithDispatcher(LongJob.Dispatcher),
+            id => Entities.PropsOf(id, Surroundings).WithDispatcher(LongJob.Dispatcher),
             options,
             new Entities.Extractor(),
             Placement ?? sharding.DefaultShardAllocationStrategy(options),
@@ -121,8 +126,7 @@ internal sealed class DeployedCluster(int seed, string settings) : IAsyncDisposa
         }
     }
 
-    public Surroundings SurroundingsOf(string id, SimulatedNode node) =>
-        new(OnProcessed, () => Lives.OnStarted(id, node), () => Lives.OnStopped(id, node), () => Database.Delay);
+    public string[] ActorsOn(string name) => Network.ActorsOn(name);
 
     /// <summary>Advances the time in small steps.</summary>
     /// <returns>Whether the condition has become true.</returns>

@@ -28,7 +28,7 @@ internal sealed record Command(int Shard, EntityKind Kind, string Sender, int Nu
 }
 
 /// <summary>What an entity tells the spec, and how long it waits for others.</summary>
-internal sealed record Surroundings(Action<Command> OnProcessed, Action OnStarted, Action OnStopped, Func<TimeSpan> Delay);
+internal sealed record Surroundings(Action<Command> OnProcessed, Func<TimeSpan> Delay);
 
 internal static class Entities
 {
@@ -56,10 +56,6 @@ internal static class Entities
         // Without its events, which the spec doesn't need.
         public override Recovery Recovery => Recovery.None;
 
-        protected override void PreStart() => around.OnStarted();
-
-        protected override void PostStop() => around.OnStopped();
-
         protected override void OnRecover(object message)
         {
         }
@@ -83,10 +79,6 @@ internal static class Entities
 
         public ITimerScheduler Timers { get; set; } = null!;
 
-        protected override void PreStart() => around.OnStarted();
-
-        protected override void PostStop() => around.OnStopped();
-
         protected override void OnReceive(object message)
         {
             switch (message)
@@ -95,8 +87,7 @@ internal static class Entities
                     Stash.Stash();
                     break;
                 case Command when kind == EntityKind.Parent:
-                    var silent = around with { OnStarted = () => { }, OnStopped = () => { } };
-                    (_child ??= Context.ActorOf(Props.Create(() => new Stored(id, silent)))).Forward(message);
+                    (_child ??= Context.ActorOf(Props.Create(() => new Stored(id, around)))).Forward(message);
                     break;
                 case Command command:
                     around.OnProcessed(command);

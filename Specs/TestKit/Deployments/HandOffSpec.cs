@@ -198,13 +198,13 @@ public sealed class HandOffSpec
             actor.Stop();
         await cluster.Pass(TimeSpan.FromSeconds(killsCoordinator ? 15 : 5));
 
-        Assert.Empty(cluster.Lives.Duplicates);
-        _placement.MoveTo(cluster.Lives.On(cluster.Network["c"]) is [] ? "b" : "c");
+        Assert.Empty(cluster.Network.Lives.Duplicates);
+        _placement.MoveTo(cluster.ActorsOn("c") is [] ? "b" : "c");
         await cluster.Settle();
         cluster.Forgive();
         cluster.Staying.ForEach(node => cluster.Send(node, 0, EntityKind.Plain));
         Assert.Empty(await cluster.Settle());
-        Assert.Empty(cluster.Lives.Duplicates);
+        Assert.Empty(cluster.Network.Lives.Duplicates);
     }
 
     [Fact]
@@ -257,7 +257,7 @@ public sealed class HandOffSpec
 
         Assert.Empty(await cluster.Settle());
         Assert.InRange(cluster.LongestWait.TotalSeconds, 0, 0.5);
-        Assert.Empty(cluster.Lives.Duplicates);
+        Assert.Empty(cluster.Network.Lives.Duplicates);
     }
 
     [Fact]
@@ -304,8 +304,8 @@ public sealed class HandOffSpec
         {
             cluster.Staying.ForEach(sender => cluster.Send(sender, 0, EntityKind.Plain));
             Assert.Empty(await cluster.Settle());
-            Assert.Empty(cluster.Lives.Duplicates);
-            Assert.Empty(cluster.Lives.On(cluster.Network[node]));
+            Assert.Empty(cluster.Network.Lives.Duplicates);
+            Assert.Empty(cluster.ActorsOn(node));
         }
     }
 
@@ -345,7 +345,7 @@ public sealed class HandOffSpec
         await cluster.Pass(TimeSpan.FromSeconds(3));
         cluster.Staying.ForEach(node => cluster.Send(node, 0, EntityKind.Plain));
         Assert.Empty(await cluster.Settle());
-        Assert.NotEmpty(cluster.Lives.On(cluster.Network[_owner]));
+        Assert.NotEmpty(cluster.ActorsOn(_owner));
     }
 
     private async Task<DeployedCluster> Start(string settings)
@@ -366,14 +366,14 @@ public sealed class HandOffSpec
         Assert.True(
             isOn == faults is [], isOn ? string.Join('\n', faults.Take(5).Concat(cluster.Warnings)) : "Akka loses nothing.");
         if (isOn)
-            Assert.Empty(cluster.Lives.Duplicates);
+            Assert.Empty(cluster.Network.Lives.Duplicates);
     }
 
     private async Task Move(DeployedCluster cluster)
     {
         _placement.MoveTo("c");
         Assert.True(
-            await cluster.Pass(TimeSpan.FromSeconds(10), () => cluster.Lives.On(cluster.Network[_owner]) is []),
+            await cluster.Pass(TimeSpan.FromSeconds(10), () => cluster.ActorsOn(_owner) is []),
             "It doesn't move.");
         await cluster.Pass(TimeSpan.FromSeconds(1));
     }

@@ -125,7 +125,7 @@ public sealed class LeavingNodeSpec
         var (inner, outer) = (new Dictionary<string, IActorRef>(), new Dictionary<string, IActorRef>());
         foreach (var node in cluster.Staying.Select(name => cluster.Network[name]))
         {
-            var around = cluster.SurroundingsOf("outer", node);
+            var around = cluster.Surroundings;
             var proxy = () => inner[throughOtherNode ? "p" : node.Name];
             inner[node.Name] = StartSingleton(node, "inner", Props.Create<Akka.TestKit.TestActors.SimpleEchoActor>());
             outer[node.Name] =
@@ -229,12 +229,12 @@ public sealed class LeavingNodeSpec
         await cluster.Pass(TimeSpan.FromSeconds(seconds));
 
         cluster.Network.Isolate("a");
-        var both = () => cluster.Lives.On(cluster.Network["b"]).Concat(cluster.Lives.On(cluster.Network["c"]));
+        var both = () => cluster.ActorsOn("b").Concat(cluster.ActorsOn("c"));
         Assert.True(await cluster.Pass(
             TimeSpan.FromSeconds(90),
             () => both().Intersect(["singleton", "0-Persistent"]).Count() == 2 && !cluster.Network["a"].IsRunning));
 
-        Assert.Empty(cluster.Lives.Duplicates);
+        Assert.Empty(cluster.Network.Lives.Duplicates);
     }
 
     private static IActorRef StartSingleton(SimulatedNode node, string name, Props props)
@@ -254,7 +254,7 @@ public sealed class LeavingNodeSpec
     {
         var faults = await _cluster.Settle();
         Assert.True(faults is [], string.Join('\n', faults.Take(3).Concat(_cluster.Warnings.TakeLast(5))));
-        Assert.Empty(_cluster.Lives.Duplicates);
+        Assert.Empty(_cluster.Network.Lives.Duplicates);
         Assert.DoesNotContain(_cluster.Warnings, line => line.Contains("may be lost", StringComparison.Ordinal));
     }
 
@@ -274,7 +274,7 @@ public sealed class LeavingNodeSpec
     private void StartActors(SimulatedNode node)
     {
         var system = node.System;
-        var singleton = Entities.PropsOf("one-Persistent", _cluster.SurroundingsOf("singleton", node));
+        var singleton = Entities.PropsOf("one-Persistent", _cluster.Surroundings);
         _proxies[node.Name] = StartSingleton(node, "one", singleton);
         if (node.Name == "p")
             return;

@@ -21,15 +21,17 @@ public sealed class RandomDeploymentsSpec(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public async Task Each_command_is_processed_once_and_in_order(int seed)
+    public Task Each_command_is_processed_once_and_in_order(int seed) => FaultSearch.Run(Deploy, seeds: 1, seed);
+
+    private async Task Deploy(SimulatedNetwork network)
     {
-        var random = new Random(seed);
+        var random = new Random(network.Seed);
         var settings = Maybe(
             "akka.cluster.sharding.state-store-mode = persistence\nakka.cluster.sharding.remember-entities-store = eventsourced")
             + Maybe("akka.cluster.sharding.remember-entities = on") + Maybe("actor-udp.traces = on")
                 + Maybe("actor-udp.fast-failover = on");
         output.WriteLine(settings);
-        await using var cluster = new DeployedCluster(seed, settings);
+        var cluster = new DeployedCluster(network, settings);
         await cluster.Start("a", "b", "c", "p");
         cluster.Database.Delay = TimeSpan.FromMilliseconds(random.Next(1, 120));
         var (load, kinds) = (new Random(random.Next()), Enum.GetValues<EntityKind>());
@@ -57,7 +59,7 @@ public sealed class RandomDeploymentsSpec(ITestOutputHelper output)
         var faults = await cluster.Settle();
         output.WriteLine($"longest wait: {cluster.LongestWait.TotalSeconds:0.00} s\n{string.Join('\n', cluster.Warnings)}");
         Assert.True(faults is [], string.Join('\n', faults.Take(10)));
-        Assert.Empty(cluster.Lives.Duplicates);
+        Assert.Empty(cluster.Network.Lives.Duplicates);
 
         string Maybe(string setting) => random.Next(3) == 0 ? $"{setting}\n" : "";
 

@@ -37,12 +37,12 @@ public sealed class BusyNodeSpec : NetworkSpec
         using var metrics = new CollectedMetrics();
         await using var shop = await ShopCluster.Start(3, AkkasTimes.Settings);
 
-        shop.Block("c");
+        shop.Network.Block("c");
         await shop.Pass(S(8));
         Assert.NotEmpty(shop["a"].State.Unreachable);
         Assert.Equal(RemotePeerState.Busy, StateOf(shop, "c"));
         Assert.Contains(shop.Network["a"].Udp.Core.Remoting!.Members, member => member is { State: "Busy", IsUnreachable: true });
-        shop.Resume("c");
+        shop.Network.Resume("c");
         await shop.Pass(S(5));
 
         Assert.Contains(
@@ -66,7 +66,7 @@ public sealed class BusyNodeSpec : NetworkSpec
         await shop.Pass(S(8));
         Assert.Equal(RemotePeerState.Silent, StateOf(shop, "c"));
         shop.Network.HealAll();
-        shop.Resume("c");
+        shop.Network.Resume("c");
         await shop.Pass(S(5));
 
         Assert.Single(shop.Warnings("a", "c:9000 is silent"));
@@ -94,12 +94,12 @@ public sealed class BusyNodeSpec : NetworkSpec
     {
         await using var shop = await ShopCluster.Start(3, _patient);
 
-        shop.Block("c");
+        shop.Network.Block("c");
         await shop.Pass(S(59));
         Assert.Empty(shop["a"].State.Unreachable);
         Assert.True(await shop.Pass(S(30), () => shop.StatusOf("c", "a") is null));
         await shop.AllAnswer();
-        shop.Resume("c");
+        shop.Network.Resume("c");
 
         Assert.True(await shop.Pass(S(3), () => shop.ActorsOn("c") is []));
         Assert.Single(shop.Warnings("a", "in spite of actor-udp.busy-node-patience: its heartbeats have been missing for 60."));
@@ -130,11 +130,11 @@ public sealed class BusyNodeSpec : NetworkSpec
     public async Task Patience_ends_soon_when_a_blocked_node_is_cut_off()
     {
         await using var shop = await ShopCluster.Start(3, _patient);
-        shop.Block("c");
+        shop.Network.Block("c");
         await shop.Pass(S(10));
 
         shop.Network.Isolate("c");
-        shop.Resume("c");
+        shop.Network.Resume("c");
         await shop.Pass(S(4.1));
 
         Assert.Equal((1, 2), (shop["a"].State.Unreachable.Count, shop["c"].State.Unreachable.Count));
@@ -145,7 +145,7 @@ public sealed class BusyNodeSpec : NetworkSpec
     public async Task Two_nodes_that_cannot_reach_each_other_do_not_both_count_on_a_blocked_one()
     {
         await using var shop = await ShopCluster.Start(3, _patient);
-        shop.Block("c");
+        shop.Network.Block("c");
         await shop.Pass(S(10));
 
         shop.Network.Between("a", "b").Blackhole();
@@ -164,7 +164,7 @@ public sealed class BusyNodeSpec : NetworkSpec
         await using var shop = new ShopCluster(seed: 1, AkkasTimes.Settings);
         await shop.Start(3, name => name == without ? "" : ShopCluster.Patient);
 
-        shop.Block("c");
+        shop.Network.Block("c");
         await shop.Pass(S(7));
 
         Assert.False(shop["a"].FailureDetector.IsAvailable(shop["c"].SelfAddress));
@@ -175,13 +175,13 @@ public sealed class BusyNodeSpec : NetworkSpec
     public async Task A_node_that_joins_meanwhile_waits()
     {
         await using var shop = await ShopCluster.Start(3, _patient);
-        shop.Block("c");
+        shop.Network.Block("c");
         await shop.Pass(S(5));
 
         shop.Join("j");
         await shop.Pass(S(40));
         Assert.Single(shop.Warnings("j", "another member says that its thread pool is blocked"));
-        shop.Resume("c");
+        shop.Network.Resume("c");
 
         Assert.True(await shop.Pass(S(10), () => shop.IsUp("j")));
         await shop.Pass(S(10));
@@ -200,13 +200,13 @@ public sealed class BusyNodeSpec : NetworkSpec
     {
         await using var shop = await ShopCluster.Start(5, _patient + ShopCluster.On);
         Assert.All(shop.Network["d"].Udp.Core.Remoting!.Members, member => Assert.Equal("ready", member.Failover));
-        shop.Block(blocked);
+        shop.Network.Block(blocked);
         await shop.Pass(S(5));
         Assert.Contains(shop.Network["d"].Udp.Core.Remoting!.Members, member => member.Failover == $"waits for {blocked}:9000");
 
         await shop.Crash(victim);
         await shop.Pass(S(seconds));
-        shop.Resume(blocked);
+        shop.Network.Resume(blocked);
 
         Assert.InRange(await shop.AllAnswer(), S(0), S(3));
         Assert.Equal(4, shop.Running.Count());
@@ -244,7 +244,7 @@ public sealed class BusyNodeSpec : NetworkSpec
         await using var shop = await ShopCluster.Start(3, _patient + own);
 
         Assert.IsType<OwnDetector>(DetectorOf(shop, "c"));
-        shop.Block("c");
+        shop.Network.Block("c");
         await shop.Pass(S(4));
 
         Assert.Single(shop.Warnings("a", "c:9000 is busy"));
@@ -253,16 +253,16 @@ public sealed class BusyNodeSpec : NetworkSpec
     private static async Task Block(ShopCluster shop, string names, int seconds)
     {
         foreach (var name in names)
-            shop.Block($"{name}");
+            shop.Network.Block($"{name}");
         await shop.Pass(S(seconds));
         foreach (var name in names)
-            shop.Resume($"{name}");
+            shop.Network.Resume($"{name}");
     }
 
     private static void Cause(ShopCluster shop, string fault)
     {
         if (fault == "pause")
-            shop.Pause("c");
+            shop.Network.Pause("c");
         else if (fault == "cable")
             shop.Network.Isolate("c");
         else

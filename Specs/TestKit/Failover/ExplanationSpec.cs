@@ -22,7 +22,7 @@ public sealed class ExplanationSpec : NetworkSpec
         var victim = shop.Running.Last().Name;
 
         if (fault == "hang")
-            shop.Pause(victim);
+            shop.Network.Pause(victim);
         else
             await shop.Crash(victim);
         await shop.AllAnswer();
@@ -78,7 +78,7 @@ public sealed class ExplanationSpec : NetworkSpec
     public async Task Another_member_is_unreachable()
     {
         await using var shop = await ShopCluster.Start(5, ShopCluster.On);
-        shop.Pause("e");
+        shop.Network.Pause("e");
         await shop.Network.Advance(S(8));
 
         await shop.Crash("d");
@@ -87,7 +87,7 @@ public sealed class ExplanationSpec : NetworkSpec
         Assert.StartsWith(
             $"{Line} remove {shop["d"].SelfAddress}: {shop["e"].SelfAddress} is unreachable",
             Assert.Single(shop.Warnings("a", $"{Line} remove {shop["d"].SelfAddress}")), StringComparison.Ordinal);
-        shop.Resume("e");
+        shop.Network.Resume("e");
         Assert.InRange(await shop.AllAnswer(), S(0), S(8));
     }
 

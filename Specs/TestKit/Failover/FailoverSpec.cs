@@ -145,7 +145,7 @@ public sealed class FailoverSpec : NetworkSpec
         if (fault == "lost machine")
             shop.Network.Isolate(victim);
         if (fault == "hang")
-            shop.Pause(victim);
+            shop.Network.Pause(victim);
         else
             await shop.Crash(victim);
 
@@ -211,11 +211,11 @@ public sealed class FailoverSpec : NetworkSpec
     public async Task A_node_that_was_removed_while_it_was_paused_ends_its_actors_at_once(string victim)
     {
         await using var shop = await ShopCluster.Start(3, "");
-        shop.Pause(victim);
+        shop.Network.Pause(victim);
         await shop.Network.Advance(S(60));
         Assert.NotEmpty(shop.ActorsOn(victim));
 
-        shop.Resume(victim);
+        shop.Network.Resume(victim);
 
         await shop.Network.Until(() => shop.ActorsOn(victim).Length == 0, S(1));
     }

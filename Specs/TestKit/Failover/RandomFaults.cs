@@ -1,4 +1,5 @@
 using ActorUdp.Remote;
+using ActorUdp.TestKit.Search;
 using Akka.Cluster;
 
 namespace ActorUdp.Specs.TestKit.Failover;
@@ -136,7 +137,7 @@ internal sealed class RandomFaults
         var (node, other, third) = (Victim(), Pick([.. _names]), Pick([.. _names]));
         string[] blocked = [.. Pick<IEnumerable<string>>([node], [node], [node], [node, other], _names).Distinct()];
         _log($"{Network.Elapsed.TotalSeconds:0.0} s: Block {string.Concat(blocked)}");
-        Array.ForEach(blocked, _shop.Block);
+        Array.ForEach(blocked, Network.Block);
         await _shop.Pass(Seconds([8, 25, 70]));
         if (_random.Next(3) == 0 && other != third)
         {
@@ -151,7 +152,7 @@ internal sealed class RandomFaults
         }
         await _shop.Pass(Seconds([0, 8, 25, 50, 110]));
         _log($"{Network.Elapsed.TotalSeconds:0.0} s: the pools continue");
-        Array.ForEach(blocked, _shop.Resume);
+        Array.ForEach(blocked, Network.Resume);
     }
 
     private async Task Cause(Fault fault, string victim)
@@ -173,7 +174,7 @@ internal sealed class RandomFaults
                 await _shop.Restart(victim);
                 break;
             case Fault.Pause when runs:
-                _shop.Pause(victim);
+                Network.Pause(victim);
                 break;
             case Fault.Partition:
                 Network.Partition([victim, .. others[count..]], others[..count]);
@@ -216,13 +217,13 @@ internal sealed class RandomFaults
     {
         var history = _shop.History.ToArray();
         var proofs = history.Where(happened => happened.Event is MemberEnded).ToArray();
-        var duplicates = _shop.Lives.Duplicates;
+        var duplicates = _shop.Overlaps.Duplicates;
         Duplicate[] early = [.. duplicates.Where(twice => !HasHadMargin(twice))];
         var outcome = new Outcome(
-            duplicates.FirstOrDefault(twice => !twice.WasHeld && !WasCut(twice)),
+            duplicates.FirstOrDefault(twice => !_shop.Overlaps.WasHeld(twice) && !WasCut(twice)),
             early.FirstOrDefault(),
             duplicates.FirstOrDefault(twice => proofs.All(proof => proof.At > twice.At)),
-            _shop.Lives.Overlap,
+            _shop.Overlaps.Total,
             _shop.Running.Any(node => _shop[node.Name].SelfMember.Status == MemberStatus.Up),
             answers);
         _log($"killed {_killed.Count}, proven {_shop.Events<MemberEnded>().DistinctBy(ended => ended.Member).Count()}, "
@@ -248,7 +249,7 @@ internal sealed class RandomFaults
         _heals.Add(Network.Elapsed);
         Network.HealAll();
         foreach (var node in _shop.Running)
-            _shop.Resume(node.Name);
+            Network.Resume(node.Name);
     }
 
     // The oldest nodes have the singletons.
@@ -263,7 +264,7 @@ internal sealed class RandomFaults
 /// <param name="Unexplained">A duplicate although no pause, long job or cut link kept the earlier actor from stopping.</param>
 /// <param name="Early">A duplicate whose earlier host hadn't had its margin.</param>
 /// <param name="BeforeProof">A duplicate that began before any crash was proven.</param>
-/// <param name="Overlap">See <see cref="Lives.Overlap"/>.</param>
+/// <param name="Overlap">See <see cref="Overlaps.Total"/>.</param>
 /// <param name="Survives">Whether a cluster was left at the end.</param>
 /// <param name="Answers">Whether a cluster was left at the end, and all its actors answered.</param>
 internal sealed record Outcome(

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using ActorUdp.Remote;
+using ActorUdp.Specs.TestKit.Support;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.Singleton;
@@ -32,15 +33,17 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
     /// <summary>The singleton's own margin; zero: that of the cluster.</summary>
     public TimeSpan SingletonMargin { get; init; }
 
-    public Lives Lives => field ??= new(Network);
+    public Overlaps Overlaps => field ??= new(Network);
 
     /// <summary>When and where an actor has first existed in two processes, however briefly; null: never.</summary>
-    public string? FirstTwice => Lives.Duplicates.FirstOrDefault()?.ToString();
+    public string? FirstTwice => Overlaps.Duplicates.FirstOrDefault()?.ToString();
 
     /// <summary>The events about failovers and removals, and the warnings, of all nodes.</summary>
     public IEnumerable<(string Node, TimeSpan At, object Event)> History => _events;
 
     private static IEnumerable<string> Ids => Enumerable.Range(0, Entities).Select(number => $"{number}").Append(Singleton);
+
+    private static Props EntityProps => Props.Create<Entity>().WithDispatcher(LongJob.Dispatcher);
 
     public Cluster this[string name] => Cluster.Get(Network[name].System);
 
@@ -109,37 +112,18 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
 
     public async Task Crash(string name)
     {
-        Resume(name);
+        Network.Resume(name);
 
         // The process only ends when its actors have stopped.
         if (Network[name].IsRunning)
             await Network.Crash(name, LongJob.Of(Network[name]).End);
     }
 
-    public void Pause(string name)
-    {
-        Network.Pause(name);
-        Lives.OnPaused(Network[name], isPaused: true);
-    }
-
-    /// <summary>Like <see cref="Pause"/>, but its transport continues.</summary>
-    public void Block(string name)
-    {
-        Network.Block(name);
-        Lives.OnPaused(Network[name], isPaused: true);
-    }
-
-    public void Resume(string name)
-    {
-        Lives.OnPaused(Network[name], isPaused: false);
-        Network.Resume(name);
-    }
-
     public bool IsUp(string name) => Running.All(node => this[node.Name].State.Members.Any(
         member => member.UniqueAddress.Equals(this[name].SelfUniqueAddress) && member.Status == MemberStatus.Up));
 
     /// <summary>The entities on a node, and the singleton if it is there.</summary>
-    public string[] ActorsOn(string name) => Lives.On(Network[name]);
+    public string[] ActorsOn(string name) => Network.ActorsOn(name);
 
     public T[] Events<T>(string? node = null) =>
         [.. _events.Where(happened => node is null || happened.Node == node).Select(happened => happened.Event).OfType<T>()];
@@ -163,7 +147,7 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
     /// </summary>
     public bool HaveAnswered(TimeSpan since)
     {
-        var nodes = Running.Where(node => !Lives.IsPaused(node) && this[node.Name].SelfMember.Status == MemberStatus.Up
+        var nodes = Running.Where(node => !node.IsPaused && this[node.Name].SelfMember.Status == MemberStatus.Up
             && CoordinatedShutdown.Get(node.System).ShutdownReason is null);
         lock (_lock)
             return nodes.Any() && nodes.All(node => Ids.All(id => _answered.GetValueOrDefault((node.Name, id)) > since));
@@ -197,7 +181,7 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
     private void Populate(SimulatedNode node, params Address[] seeds)
     {
         var system = node.System;
-        _ = (LongJob.Of(node), Lives);
+        _ = (LongJob.Of(node), Overlaps);
         var listener = system.ActorOf(Props.Create<Handler>((Action<object>)(happened =>
         {
             // A node that ends publishes the removal of all members.
@@ -210,12 +194,12 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
         Cluster.Get(system).Subscribe(listener, typeof(ClusterEvent.UnreachableMember));
         Cluster.Get(system).JoinSeedNodes(seeds);
         ClusterSharding.Get(system).Start(
-            "orders", id => PropsOf(id, node), ClusterShardingSettings.Create(system), new OwnShards());
+            "orders", _ => EntityProps, ClusterShardingSettings.Create(system), new OwnShards());
         var singleton = ClusterSingletonManagerSettings.Create(system);
         if (singleton.Role is null || Cluster.Get(system).SelfRoles.Contains(singleton.Role))
         {
             system.ActorOf(
-                ClusterSingletonManager.Props(PropsOf(Singleton, node), singleton.WithRemovalMargin(SingletonMargin)), "manager");
+                ClusterSingletonManager.Props(EntityProps, singleton.WithRemovalMargin(SingletonMargin)), "manager");
         }
     }
 
@@ -242,9 +226,6 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
             _answered[(node, answer.Id)] = answer.Sent;
     }
 
-    private Props PropsOf(string id, SimulatedNode node) =>
-        Props.Create(() => new Entity(Lives, id, node)).WithDispatcher(LongJob.Dispatcher);
-
     private sealed record Request(string Id, TimeSpan Sent);
 
     // So that each node has entities.
@@ -264,12 +245,8 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
         protected override void OnReceive(object message) => handle(message);
     }
 
-    private sealed class Entity(Lives lives, string id, SimulatedNode node) : UntypedActor
+    private sealed class Entity : UntypedActor
     {
-        protected override void PreStart() => lives.OnStarted(id, node);
-
-        protected override void PostStop() => lives.OnStopped(id, node);
-
         protected override void OnReceive(object message) => Sender.Tell(message);
     }
 }
