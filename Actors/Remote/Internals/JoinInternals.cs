@@ -1,10 +1,14 @@
 using System.Collections.Immutable;
+using ActorUdp.Protocol;
 
 namespace ActorUdp.Remote.Internals;
 
 /// <summary>What the check of seed nodes uses of Akka's internals. It changes none of Akka's settings and fields.</summary>
 internal static class JoinInternals
 {
+    /// <summary>The time between two ticks, in nanoseconds.</summary>
+    public const long TickInterval = MonotonicNanos.PerSecond;
+
     private const string First = "Akka.Cluster.FirstSeedNodeProcess";
     private const string Other = "Akka.Cluster.JoinSeedNodeProcess";
     private const string Tick = "Akka.Cluster.InternalClusterAction+JoinSeenNode";

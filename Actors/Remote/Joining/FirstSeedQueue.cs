@@ -29,7 +29,7 @@ internal sealed class FirstSeedQueue(LocalNode local, SeedCheck check, WatchedSe
     public void CleanUp(IActorRef owner, IMessageQueue deadletters)
     {
         _queue.CleanUp(owner, deadletters);
-        if (!check.TryEnd(seeds) || !_hasPassedTick || Now + MonotonicNanos.PerSecond < _deadline)
+        if (!check.TryEnd(seeds) || !_hasPassedTick || Now + JoinInternals.TickInterval < _deadline)
             return;
         foreach (var seed in seeds.Where(seed => seed.IsOnlyOpen))
         {
@@ -56,8 +56,9 @@ internal sealed class FirstSeedQueue(LocalNode local, SeedCheck check, WatchedSe
 
     private bool TakesTick()
     {
-        _deadline ??= Now + MonotonicNanos.ToNanos(Cluster.Get(local.System).Settings.SeedNodeTimeout);
-        if (!Array.Exists(seeds, seed => seed.Holds()))
+        var timeout = MonotonicNanos.ToNanos(Cluster.Get(local.System).Settings.SeedNodeTimeout);
+        _deadline ??= Now + timeout;
+        if (seeds.Where(seed => seed.Holds(timeout)).ToArray() is [])
             return false;
         foreach (var seed in check.Others)
             local.System.ActorSelection(actor.Path.Parent.ToStringWithAddress(seed)).Tell(JoinInternals.InitJoin(), actor);

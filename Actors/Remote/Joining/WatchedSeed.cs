@@ -39,8 +39,9 @@ internal sealed class WatchedSeed(
 
     private long Now => local.Core.Clock.Now.Value;
 
-    /// <inheritdoc cref="SeedRule.Holds"/>
-    public bool Holds()
+    /// <summary>Whether the first seed node must not start a cluster. Call it once in each round.</summary>
+    /// <param name="timeout">Akka's <c>seed-node-timeout</c>.</param>
+    public bool Holds(long timeout)
     {
         using var locked = _lock.EnterScope();
 
@@ -53,7 +54,7 @@ internal sealed class WatchedSeed(
             if (dialer.Connection.HeardAt.Value > recently && IsHost(dialer.Path.Host))
                 OnLife(dialer.Connection.Peer.Uid, "is connected to this node");
         }
-        return _rule.Holds;
+        return _rule.OwesRound(timeout, JoinInternals.TickInterval) || _rule.Holds;
     }
 
     /// <inheritdoc cref="SeedRule.OnAnswered"/>
@@ -102,6 +103,12 @@ internal sealed class WatchedSeed(
         using var locked = _lock.EnterScope();
         if (_link.Link == link)
             _rule.OnDialFailed(_link.Began);
+    }
+
+    void IPeerObserver.OnPortTried()
+    {
+        lock (_lock)
+            _rule.OnTried();
     }
 
     void IPeerObserver.OnPortOpen()

@@ -4,7 +4,7 @@ namespace ActorUdp.Specs.Core.Joining;
 
 public sealed class SeedRuleSpec
 {
-    private const long Patience = 20;
+    private const long Patience = 20, Timeout = 5;
     private const ulong Seed = 7, Other = 8;
 
     [Fact]
@@ -44,6 +44,33 @@ public sealed class SeedRuleSpec
         rule.OnPortClosed(6 + Patience);
         rule.OnPortOpen(7 + Patience);
         Assert.Equal((false, true), (rule.Holds, rule.IsOnlyOpen));
+    }
+
+    [Fact]
+    public void However_late_the_attempt_begins_the_seed_node_gets_all_its_rounds()
+    {
+        Action<SeedRule>[] attempts = [rule => rule.OnTried(), rule => rule.OnLife(Seed, 1), rule => rule.OnOther(Other)];
+        foreach (var (late, attempt) in Enumerable.Range(0, (int)Patience).SelectMany(_ => attempts, (late, one) => (late, one)))
+        {
+            var rule = new SeedRule(hasTcp: true, usesTls: false, Patience);
+            Assert.Equal(late, RoundsOf(rule, most: late));
+
+            attempt(rule);
+            Assert.Equal(2, RoundsOf(rule, most: 2));
+            attempt(rule);
+            Assert.Equal(Timeout - 3, RoundsOf(rule));
+        }
+    }
+
+    [Fact]
+    public void The_rounds_end_without_an_attempt_over_TCP_and_with_an_answer()
+    {
+        Assert.Equal(Patience - 1, RoundsOf(new(hasTcp: true, usesTls: false, Patience)));
+        Assert.Equal(Timeout - 1, RoundsOf(new(hasTcp: false, usesTls: false, Patience)));
+
+        var rule = new SeedRule(hasTcp: true, usesTls: false, Patience);
+        rule.OnAnswered();
+        Assert.Equal(0, RoundsOf(rule));
     }
 
     [Fact]
@@ -110,4 +137,7 @@ public sealed class SeedRuleSpec
             Assert.False(rule.Holds, $"seed {SpecSeed.Value}, run {run}");
         }
     }
+
+    private static int RoundsOf(SeedRule rule, int most = 100) =>
+        Enumerable.Range(0, most).TakeWhile(_ => rule.OwesRound(Timeout, interval: 1)).Count();
 }

@@ -12,6 +12,9 @@ internal interface IPeerObserver
     /// <summary>The link has ended. Called by its owner.</summary>
     void OnRemoved(PeerLink link);
 
+    /// <summary>An attempt over TCP begins. Any thread.</summary>
+    void OnPortTried();
+
     /// <summary>The TCP port has accepted a connection. Any thread.</summary>
     void OnPortOpen();
 

@@ -183,6 +183,7 @@ internal sealed class AkkaSecondPath(
     /// <summary>Tells the observer itself, because the link may end before the result.</summary>
     private async Task<PortCheck> CheckAsync(bool asksUdp, Action<string>? mismatch, MonotonicNanos began)
     {
+        Observer?.OnPortTried();
         if (asksUdp && await RespondsOverUdpAsync(addresses: 1).ConfigureAwait(false))
             return default;
         var isOpen = false;

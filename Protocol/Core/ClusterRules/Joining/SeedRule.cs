@@ -18,6 +18,8 @@ internal sealed class SeedRule(bool hasTcp, bool usesTls, long patience)
     private bool _hasDialFailed;
     private bool _hasPortFailed;
     private bool _hasAnswered;
+    private bool _isTried = !hasTcp;
+    private long _rounds;
 
     /// <summary>Whether the seed node has shown life, which no later attempt has disproved, and hasn't answered.</summary>
     public bool ShowsLife => !_hasAnswered && _life.At != Never && !(_hasDialFailed && (_hasPortFailed || !hasTcp));
@@ -28,11 +30,23 @@ internal sealed class SeedRule(bool hasTcp, bool usesTls, long patience)
     /// <summary>Whether its port has accepted connections, but nothing has shown who is there. It may be a proxy.</summary>
     public bool IsOnlyOpen => !_hasAnswered && _life.At == Never && _other is null && _openSince is not null;
 
+    /// <summary>
+    /// Counts a round of Akka's questions, and returns whether the seed node is still owed one. Its time to show life is counted
+    /// in rounds, from when all paths are tried. So it loses none while this node is stalled, or late with its attempt.
+    /// </summary>
+    /// <param name="timeout">Akka's <c>seed-node-timeout</c>.</param>
+    /// <param name="interval">The time between two rounds on a node that isn't busy.</param>
+    public bool OwesRound(long timeout, long interval) => !_hasAnswered && ++_rounds * interval < (_isTried ? timeout : patience);
+
+    /// <summary>The check of the TCP port begins, or an answer has made it unnecessary.</summary>
+    public void OnTried() => (_rounds, _isTried) = (_isTried ? _rounds : 0, true);
+
     /// <summary>A process at the seed node's address has sent something, whether it was accepted or not.</summary>
     /// <param name="uid">The process; 0 if it isn't known.</param>
     /// <param name="now">The current time.</param>
     public void OnLife(ulong uid, long now)
     {
+        OnTried();
         if (uid != 0 && uid == _other)
             OnOther(uid);
         else
@@ -43,6 +57,7 @@ internal sealed class SeedRule(bool hasTcp, bool usesTls, long patience)
     /// <param name="uid">The process; 0 if it isn't known.</param>
     public void OnOther(ulong uid)
     {
+        OnTried();
         (_other, _hasDialFailed, _hasPortFailed) = (uid == 0 ? _other ?? 0 : uid, true, true);
         if (_life.Uid == uid)
             _life = (0, Never);
