@@ -47,6 +47,8 @@ internal sealed class HostNetwork(Fabric fabric, SimulatedHost host) : IDatagram
             : Task.FromException<IPAddress[]>(new SocketException((int)SocketError.HostNotFound));
     }
 
+    public bool IsOfThisMachine(IPAddress address) => IPAddress.IsLoopback(address) || address.Equals(host.Address);
+
     /// <summary>Closes all sockets. From now on, this incarnation neither sends nor receives.</summary>
     public void Sever()
     {

@@ -14,8 +14,6 @@ internal sealed record Resolved(IPEndPoint EndPoint, Hint? Hint = null);
 /// <summary>Resolves host names.</summary>
 internal static class HostNames
 {
-    private const int DiscardPort = 9;
-
     /// <summary>Resolves a peer's host name again. Its address may have changed. An IP address is its own result.</summary>
     /// <param name="network">The network that resolves names.</param>
     /// <param name="family">The preferred kind of addresses.</param>
@@ -29,7 +27,9 @@ internal static class HostNames
     {
         if (IPAddress.TryParse(peer.Host, out var literal))
             return new(new(literal, peer.Port));
-        if (hint is not null && (current is null || !avoidsCurrent) && !IsOfThisMachine(hint.Address))
+
+        // Nodes on the same machine seem to connect from the address of this node, whatever their own is.
+        if (hint is not null && (current is null || !avoidsCurrent) && !network.IsOfThisMachine(hint.Address))
             return new(new(hint.Address, peer.Port), hint);
         IPAddress[] named = [];
         try
@@ -56,22 +56,6 @@ internal static class HostNames
         return addresses.FirstOrDefault(a => a.AddressFamily == family)
             ?? addresses.FirstOrDefault()
             ?? throw new SocketException((int)SocketError.HostNotFound);
-    }
-
-    // Nodes on the same machine seem to connect from the address of this node, whatever their own is.
-    private static bool IsOfThisMachine(IPAddress address)
-    {
-        try
-        {
-            // This sends nothing. Binding would also succeed for other addresses, with Linux's ip_nonlocal_bind and under Wine.
-            using var socket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
-            socket.Connect(address, DiscardPort);
-            return IPAddress.IsLoopback(address) || address.Equals(((IPEndPoint)socket.LocalEndPoint!).Address);
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
     }
 
     // A network adapter without a DHCP server has a link-local address. Other hosts can't reach it, although their name servers may know it.

@@ -23,4 +23,7 @@ internal interface IDatagramNetwork
     /// <summary>Returns the current addresses of a host name.</summary>
     /// <exception cref="System.Net.Sockets.SocketException">The name does not resolve.</exception>
     Task<IPAddress[]> Resolve(string host);
+
+    /// <summary>Whether an address belongs to this host.</summary>
+    bool IsOfThisMachine(IPAddress address) => SystemNetwork.Instance.IsOfThisMachine(address);
 }
