@@ -17,6 +17,7 @@ public sealed partial class SimulatedNetwork
     private readonly Dictionary<string, SimulatedNode> _nodes = new(StringComparer.OrdinalIgnoreCase);
     private readonly Dictionary<string, int> _incarnations = new(StringComparer.OrdinalIgnoreCase);
     private readonly List<Error> _errors = [];
+    private InvalidOperationException? _refusal;
     private readonly ConcurrentQueue<HostedNode> _hosts = [];
 
     /// <summary>The errors that all actor systems and hosts have logged, including those that have ended.</summary>
@@ -420,6 +421,23 @@ public sealed partial class SimulatedNetwork
     {
         Story.Add(() => $"{name} logs an error: {error.Cause?.Message} {error.Message}", "errors");
         lock (_lock)
+        {
             _errors.Add(error);
+            if (error.Cause?.GetBaseException() is NotSupportedException cause && cause.Source == GetType().Assembly.GetName().Name)
+                _refusal ??= new($"{name} uses something that can't be simulated: {cause.Message}", cause);
+        }
     }
+
+    /// <summary>A search must not hide a failure by a restart.</summary>
+    internal void ThrowIfFailed()
+    {
+        if (FindFailure() is { } failure)
+            throw failure;
+    }
+
+    /// <summary>An exception that has ended a host, or a refusal of the TestKit that a supervisor has only logged.</summary>
+    private InvalidOperationException? FindFailure() =>
+        Nodes.FirstOrDefault(node => node.Host?.Failure is not null) is { Host.Failure: { } cause, Name: var name }
+            ? new($"An unhandled {cause.GetType().Name} has ended {name}: {cause.Message}", cause)
+            : Volatile.Read(ref _refusal);
 }

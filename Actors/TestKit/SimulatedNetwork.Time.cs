@@ -34,7 +34,7 @@ public sealed partial class SimulatedNetwork
         ThrowIfDisposed();
         ArgumentNullException.ThrowIfNull(condition);
         ArgumentOutOfRangeException.ThrowIfLessThan(atMost, TimeSpan.Zero);
-        return _time.Until(condition, atMost);
+        return Explain(_time.Until(condition, atMost), awaited: null);
     }
 
     /// <summary>
@@ -50,7 +50,7 @@ public sealed partial class SimulatedNetwork
         ThrowIfDisposed();
         ArgumentNullException.ThrowIfNull(task);
         ArgumentOutOfRangeException.ThrowIfLessThan(atMost, TimeSpan.Zero);
-        return _time.Until(task, atMost);
+        return Explain(_time.Until(task, atMost), task);
     }
 
     /// <inheritdoc cref="Until(Task, TimeSpan)"/>
@@ -104,6 +104,19 @@ public sealed partial class SimulatedNetwork
     {
         ThrowIfDisposed();
         return _time as VirtualTime ?? throw RealTime.NotVirtual(caller);
+    }
+
+    /// <summary>Adds a known failure of a node to the timeout of a wait.</summary>
+    private async Task Explain(Task wait, Task? awaited)
+    {
+        try
+        {
+            await wait.ConfigureAwait(false);
+        }
+        catch (TimeoutException e) when (awaited?.IsCompleted != true && FindFailure() is { } failure)
+        {
+            throw new TimeoutException($"{e.Message} {failure.Message}", failure);
+        }
     }
 
     private void Hold(VirtualTime time, SimulatedNode node, string? except, string story) => time.Alone(() =>

@@ -41,6 +41,32 @@ public sealed class ProcessSpec : NetworkSpec
     }
 
     [Fact]
+    public async Task A_refusal_that_only_stops_an_actor_fails_the_seed()
+    {
+        var found = await Assert.ThrowsAsync<FaultSearchException>(() => FaultSearch.Run(
+            network =>
+            {
+                network.CreateHost("a", services => services.AddAkka(
+                    "app", akka => akka.WithActors((system, _) => system.ActorOf<SocketUser>())));
+                return network.Advance(S(1));
+            },
+            seeds: 1));
+
+        Assert.StartsWith(
+            "Seed 1 fails: a uses something that can't be simulated: Akka.IO", found.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_wait_that_times_out_names_the_exception_that_has_ended_a_host()
+    {
+        Network.CreateHost("a", services => services.AddAkka("app", _ => { }).AddHostedService<Broken>());
+
+        var timeout = await Assert.ThrowsAsync<TimeoutException>(() => Network.Until(() => false, S(5)));
+
+        Assert.EndsWith("An unhandled IOException has ended a: broken", timeout.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_crash_runs_no_more_code_and_a_restart_builds_new_services()
     {
         var old = StartWorker();
@@ -164,6 +190,11 @@ public sealed class ProcessSpec : NetworkSpec
         }
 
         protected override void PostStop() => log.Enqueue(nameof(PostStop));
+    }
+
+    private sealed class SocketUser : ReceiveActor
+    {
+        protected override void PreStart() => Akka.IO.Tcp.Manager(Context.System);
     }
 
     private sealed class Broken(TimeProvider clock) : BackgroundService

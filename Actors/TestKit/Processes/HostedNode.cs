@@ -100,13 +100,6 @@ internal sealed class HostedNode
         Ending?.Invoke();
     }
 
-    /// <summary>Throws if an exception has ended any host. A search must not hide that by a restart.</summary>
-    public static void ThrowIfAnyFailed(SimulatedNetwork network)
-    {
-        if (network.Nodes.FirstOrDefault(node => node.Host?.Failure is not null) is { Host.Failure: { } cause, Name: var name })
-            throw new InvalidOperationException($"An unhandled {cause.GetType().Name} has ended {name}: {cause.Message}", cause);
-    }
-
     public void LogError(string source, string message, Exception? cause)
     {
         if (!Process.Ended.IsCompleted)

@@ -1,5 +1,4 @@
 using ActorUdp.TestKit.Network;
-using ActorUdp.TestKit.Processes;
 
 namespace ActorUdp.TestKit.Search;
 
@@ -128,7 +127,7 @@ internal sealed class RandomFaults
         var end = _network.Elapsed + _longestRecovery;
         while (_hosts.Select(name => _network[name]).FirstOrDefault(node => !IsReady(node)) is { } late)
         {
-            HostedNode.ThrowIfAnyFailed(_network);
+            _network.ThrowIfFailed();
             if (_network.Elapsed >= end)
             {
                 var isJoining = late.Started.IsCompletedSuccessfully && late.HasCluster;
