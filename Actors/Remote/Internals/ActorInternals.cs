@@ -65,14 +65,15 @@ internal static class ActorInternals
 
     /// <summary>
     /// Makes dead letters of the mailbox of an actor that has stopped, as Akka would do next. It doesn't count Akka's messages,
-    /// those of timers, or the single one of a loop. Call it on the actor's thread.
+    /// a stop message, those of timers, or the single one of a loop. Call it on the actor's thread.
     /// </summary>
     public static (int Messages, int Writes) DropMessages(ActorCell stopped, ActorBase instance)
     {
         var unread = new UnboundedMessageQueue();
         stopped.Mailbox!.MessageQueue.CleanUp(stopped.Self, unread);
-        var left = QueueOf(unread).Where(envelope => !IsOfAkka(envelope.Message.GetType())
-            || (envelope.Message is IWrappedMessage && !IsTimer(envelope))).ToArray();
+        var left = QueueOf(unread).Where(envelope => IsOfAkka(envelope.Message.GetType())
+            ? envelope.Message is IWrappedMessage && !IsTimer(envelope)
+            : !IsStopMessage(envelope, stopped.Self)).ToArray();
         unread.CleanUp(stopped.Self, stopped.System.Mailboxes.DeadLetterMailbox.MessageQueue);
         return (left is [var one] && IsOwn(one, stopped.Self) ? 0 : left.Length, WritesOf(instance));
     }
@@ -157,6 +158,11 @@ internal static class ActorInternals
 
     private static bool IsTimer(Envelope envelope) =>
         HandOffInternals.KindOf(envelope.Message.GetType()) == ShardingMessage.Timer;
+
+    // Akka's parents and their helpers forward all other messages of the application, with the original sender.
+    private static bool IsStopMessage(Envelope envelope, IActorRef actor) =>
+        envelope.Sender is ActorRefWithCell { Path: var path, Underlying.Props.Type: { } type } && IsOfAkka(type)
+        && (path.Equals(actor.Path.Parent) || actor.Path.Parent.Equals(path.Parent));
 
     private static bool IsOwn(Envelope envelope, IActorRef actor) => actor.Equals(envelope.Sender);
 

@@ -28,6 +28,9 @@ internal sealed record Stage(string Role)
     /// <summary>Whether it passivates with <c>PoisonPill</c> after its third order.</summary>
     public bool Passivates { get; init; }
 
+    /// <summary>What an entity gets at a hand-off.</summary>
+    public object StopMessage { get; init; } = PoisonPill.Instance;
+
     public Props PropsOf(StageContext context)
     {
         var props = IsPersistent

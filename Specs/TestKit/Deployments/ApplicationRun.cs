@@ -162,7 +162,7 @@ internal sealed class ApplicationRun
             var options = ClusterShardingSettings.Create(system).WithRole(stage.Role);
             var placement = _application.IsOnOldest ? new Placement("a") : sharding.DefaultShardAllocationStrategy(options);
             return hosts
-                ? sharding.Start(name, _ => PropsOf(), options, extractor, placement, PoisonPill.Instance)
+                ? sharding.Start(name, _ => PropsOf(), options, extractor, placement, stage.StopMessage)
                 : sharding.StartProxy(name, stage.Role, extractor);
         }
         var settings = ClusterSingletonManagerSettings.Create(system).WithRole(stage.Role);

@@ -83,6 +83,19 @@ public sealed class ApplicationsSpec
 
     [Fact]
     [Trait("Category", "Slow")]
+    public async Task The_stop_message_of_an_application_is_no_unread_message()
+    {
+        var stage = new Stage("x") { Await = 1_000 };
+
+        Assert.Equal(await Warning(stage), await Warning(stage with { StopMessage = "stop" }));
+
+        static async Task<string> Warning(Stage stage) => Assert.Single(
+            (await ApplicationRun.Of(new(["x", "x"], [0], stage) { Orders = 30, GracePeriod = 10 })).Warnings,
+            line => line.Contains("unread messages", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_whose_singleton_moves_quickly_ends_no_sooner_than_with_Akka_alone()
     {
         var application = new Application(["x", "x", "x", "x", "x"], [0], new Stage("x") { IsSingleton = true });
