@@ -136,7 +136,8 @@ internal static class NodeFile
             yield break;
         }
 
-        var remedy = $"Without Akka.Hosting, set {(HasCluster(file) ? cluster : remote)}.";
+        var wantsCluster = HasCluster(file) || file.HasPath(SeedNodes);
+        var remedy = $"Without Akka.Hosting, set {(wantsCluster ? cluster : remote)}.";
         var resolved = TransportSections.Resolve(file);
         var hasSsl = TransportSections.Names(file).All(section => TransportSections.HasSsl(resolved, section));
         var unprotected = hasSsl ? null : Oversights.FindTlsBesideAkka(file);

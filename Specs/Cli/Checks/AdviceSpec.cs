@@ -29,6 +29,7 @@ public sealed class AdviceSpec : IDisposable
         "akka.remote { adapters.zip = \"Shop.Zip, Shop\", dot-netty.tcp.applied-adapters = [zip] }", "no effect on messages over UDP", "fails")]
     [InlineData("akka.remote { enabled-transports = [akka.remote.own], own.port = 1 }", "has no transport-class", "null")]
     [InlineData("akka.actor.provider = remote\nakka.cluster.seed-nodes = [\"akka.tcp://a@b:1\"]", "has no Akka.Cluster", "error")]
+    [InlineData("akka.actor.provider = remote\nakka.cluster.seed-nodes = [\"akka.tcp://a@b:1\"]", "UdpCluster", "UdpRemote")]
     [InlineData("akka.cluster.seed-nodes = [\"akka.udp://a@b:1\"]", "Write akka.tcp://a@b:1", "TLS")]
     [InlineData("akka.actor.serializers.own = \"Shop.Own, Shop\"", "Shop: this serializer must be thread-safe", "error")]
     [InlineData("akka.cluster.sharding.role = shop", "in-memory journal", "error")]
