@@ -21,7 +21,8 @@ internal static class Findings
     public static Finding[] In(MessageReport report)
     {
         var recipients = report.Requests.GroupBy(row => row.Recipient)
-            .OrderByDescending(rows => rows.Sum(row => row.Overdue + row.Recent.TimedOut)).ToArray();
+            .OrderByDescending(rows => rows.Sum(row => row.Overdue + row.Recent.TimedOut))
+            .ThenBy(rows => rows.Key, StringComparer.Ordinal).ToArray();
         Finding?[] all = [.. recipients.Select(Unanswered), .. recipients.Select(SlowNode), HotEntity(report.Entities)];
         return [.. all.OfType<Finding>().Take(Maximum)];
     }

@@ -33,6 +33,15 @@ public sealed class FindingsSpec
             Entities = [Entity("orders/1/ada", 900_000), Entity(MessageReport.Others, 100_000)],
         }));
 
+    [Fact]
+    public void Findings_of_equal_weight_keep_their_order()
+    {
+        RequestFigures[] rows = [Row("a:1", 0.005), Row("b:1", 0.05)];
+        rows = [.. rows, .. rows.Select(row => row with { Recipient = "carts" })];
+
+        Assert.Equal(Findings.In(new() { Requests = rows }), Findings.In(new() { Requests = [.. Enumerable.Reverse(rows)] }));
+    }
+
     private static RequestFigures Row(string node, double seconds) =>
         new("Order", "orders", node) { Recent = new(100, 0, 0, 0), TimesNow = new(100, seconds, seconds, seconds) };
 

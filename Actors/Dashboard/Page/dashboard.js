@@ -109,7 +109,7 @@ function update(message) {
     received: sum('received'),
     packets: sum('packets'),
     lost: sum('lost'),
-    roundTrip: roundTrips[roundTrips.length >> 1] ?? 0,
+    roundTrip: (roundTrips[(roundTrips.length - 1) >> 1] + roundTrips[roundTrips.length >> 1]) / 2 || 0,
     highest: roundTrips.at(-1) ?? 0,
     queued: sum('queued'),
   });
