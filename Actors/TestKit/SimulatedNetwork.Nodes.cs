@@ -423,7 +423,8 @@ public sealed partial class SimulatedNetwork
         lock (_lock)
         {
             _errors.Add(error);
-            if (error.Cause?.GetBaseException() is NotSupportedException cause && cause.Source == GetType().Assembly.GetName().Name)
+            var cause = error.Cause?.GetBaseException();
+            if (cause is NotSupportedException && cause.Source == GetType().Assembly.GetName().Name)
                 _refusal ??= new($"{name} uses something that can't be simulated: {cause.Message}", cause);
         }
     }

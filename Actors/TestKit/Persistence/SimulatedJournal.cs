@@ -51,7 +51,10 @@ internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
         return _database.Call<IImmutableList<Exception?>>(id, table =>
         {
             if (events is [var first, ..] && first.SequenceNr <= table.HighestSequenceNr)
-                throw new UniqueViolationException($"Another actor has stored event {first.SequenceNr} of '{id}' already.");
+            {
+                var problem = $"Another actor has stored event {first.SequenceNr} of '{id}' already.";
+                throw new InvalidOperationException(problem, new UniqueViolationException(problem));
+            }
             table.Events.AddRange(events);
             table.HighestSequenceNr = events.LastOrDefault()?.SequenceNr ?? table.HighestSequenceNr;
             return rejections.ToImmutable();
