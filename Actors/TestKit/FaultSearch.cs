@@ -9,9 +9,10 @@ public static class FaultSearch
     private static readonly TimeSpan _patience = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// Runs a test once for each seed, on a new network with virtual time. A seed fails if the test or a host throws, if a
-    /// node uses what can't be simulated, or if an entity or a singleton runs on two nodes at once. Other logged errors don't
-    /// fail it, because faults cause them. Neither do the actors of a node that was paused until its cluster gave it up.
+    /// Runs a test once for each seed, on a new network with virtual time. A seed fails if the test or a host throws. It also
+    /// fails if an entity or a singleton runs on two nodes at once. So does any use of what can't be simulated. Other logged
+    /// errors don't fail it, because faults cause them. Neither do the actors of a node that was paused until its cluster gave
+    /// it up.
     /// </summary>
     /// <param name="test">
     /// Creates nodes, starts work, awaits <see cref="SimulatedNetwork.CauseRandomFaults"/>, and checks the result. It must keep
