@@ -10,8 +10,8 @@ internal static class Findings
 {
     private const int Maximum = 3;
 
-    // Fewer answers say little about a node, and so does a difference below that of a busy machine.
-    private const int LeastAnswers = 5, SlowFactor = 4;
+    // A difference below that of a busy machine says little about a node.
+    private const int LeastAnswers = AnswerTimes.Enough, SlowFactor = 4;
     private const double LeastDelay = 0.002;
 
     // In a quiet cluster, some entity always has most of the bytes.
@@ -23,7 +23,7 @@ internal static class Findings
         var recipients = report.Requests.GroupBy(row => row.Recipient)
             .OrderByDescending(rows => rows.Sum(row => row.Overdue + row.Recent.TimedOut))
             .ThenBy(rows => rows.Key, StringComparer.Ordinal).ToArray();
-        Finding?[] all = [.. recipients.Select(Unanswered), .. recipients.Select(SlowNode), HotEntity(report.Entities)];
+        Finding?[] all = [.. recipients.Select(Unanswered), .. recipients.Select(SlowNode), HotEntity(report)];
         return [.. all.OfType<Finding>().Take(Maximum)];
     }
 
@@ -64,9 +64,14 @@ internal static class Findings
         select new Finding($"{node} answers requests to {rows.Key} {factor:0} times more slowly than other nodes"))
         .FirstOrDefault();
 
-    private static Finding? HotEntity(TrafficFigures[] entities) =>
-        entities.Where(row => row.Name != MessageReport.Others).MaxBy(row => row.ByteRate) is { ByteRate: >= LeastByteRate } top
-        && top.ByteRate / entities.Sum(row => row.ByteRate) is >= HotShare and < 1 and var share
-            ? new($"The entity {top.Name} has {Math.Floor(100 * share)} % of the bytes that this node sends for entities")
-            : null;
+    private static Finding? HotEntity(MessageReport report) => (
+        from direction in new[] { (Verb: "sends", Rows: report.Entities), (Verb: "receives", Rows: report.ReceivedEntities) }
+        from row in direction.Rows
+        where row.Name != MessageReport.Others && row.ByteRate >= LeastByteRate
+        let share = row.ByteRate / direction.Rows.Sum(other => other.ByteRate)
+        where share is >= HotShare and < 1
+        orderby row.ByteRate descending
+        select new Finding(
+            $"The entity {row.Name} has {Math.Floor(100 * share)} % of the bytes that this node {direction.Verb} for entities"))
+        .FirstOrDefault();
 }

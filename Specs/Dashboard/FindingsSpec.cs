@@ -34,6 +34,15 @@ public sealed class FindingsSpec
         }));
 
     [Fact]
+    public void An_entity_is_named_once_for_the_direction_with_more_bytes() => Assert.Equal(
+        [new("The entity orders/1/ada has 90 % of the bytes that this node receives for entities")],
+        Findings.In(new()
+        {
+            Entities = [Entity("orders/1/ada", 80_000), Entity(MessageReport.Others, 20_000)],
+            ReceivedEntities = [Entity("orders/1/ada", 900_000), Entity(MessageReport.Others, 100_000)],
+        }));
+
+    [Fact]
     public void Findings_of_equal_weight_keep_their_order()
     {
         RequestFigures[] rows = [Row("a:1", 0.005), Row("b:1", 0.05)];

@@ -139,10 +139,7 @@ internal static class RemotingInternals
 
     public static AkkaFeature Asks(ActorSystem system) => new(
         "The optimization of Ask",
-        ActorAt($"/{Temporary}", () => ProviderOf(system).TempContainer),
-
-        // StatisticsSpec and RequestSpec check it.
-        AkkaEntry.Later("an Ask that calls DeliverAsk, and UnregisterTempActor at its end"));
+        ActorAt($"/{Temporary}", () => ProviderOf(system).TempContainer));
 
     public static AkkaFeature ClusterFlag(ActorSystem system) => new(
         "A part of UdpClusterActorRefProvider",

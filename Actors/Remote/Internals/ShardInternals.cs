@@ -55,14 +55,21 @@ internal sealed class ShardInternals(Config config, ILoggingAdapter log)
         && text.StartsWith(_guardian, StringComparison.Ordinal) && text.Contains(Coordinator, StringComparison.Ordinal);
 
     /// <returns>No shard unless the calling thread runs a region or proxy that forwards the message, or moves a shard.</returns>
-    public (string? Shard, string? Entity) ShardOf(object message, ActorPath recipient)
+    public (string? Shard, string? Entity) ShardOf(object message, ActorPath recipient) =>
+        ShardOf(InternalCurrentActorCellKeeper.Current, message, recipient);
+
+    /// <summary>The shard that a local region will give a message to.</summary>
+    public (string? Shard, string? Entity) ShardAt(ActorRefWithCell region, object message) =>
+        ShardOf(region.Underlying as ActorCell, message, region.Path);
+
+    private (string? Shard, string? Entity) ShardOf(ActorCell? cell, object message, ActorPath recipient)
     {
         try
         {
-            if (InternalCurrentActorCellKeeper.Current is not { } cell || ActorInternals.ActorOf(cell) is not { } actor)
+            if (cell is null || ActorInternals.ActorOf(cell) is not { } actor)
                 return default;
             if (!_regions.TryGetValue(actor, out var region))
-                _regions.Add(actor, region = actor.GetType().FullName == Region && _works.Value ? new(actor) : null);
+                _regions.TryAdd(actor, region = actor.GetType().FullName == Region && _works.Value ? new(actor) : null);
             return region is not null ? region.ShardOf(message, recipient)
                 : message.GetType().FullName == HandOff && _works.Value ? (HandOffInternals.ShardOf(message), null)
                 : default;
@@ -74,7 +81,7 @@ internal sealed class ShardInternals(Config config, ILoggingAdapter log)
         }
     }
 
-    /// <summary>Owned by the region's turn.</summary>
+    /// <summary>Thread-safe, because a region shares its extractor with all its shards.</summary>
     private sealed class LocalRegion(ActorBase region)
     {
         private readonly string _name = Uri.EscapeDataString((string)Read(region, NameField));

@@ -4,8 +4,8 @@ using ActorUdp.Diagnostics;
 namespace ActorUdp.Remote.Statistics;
 
 /// <summary>
-/// The names under which messages are counted. Only <see cref="OfEntity"/> returns the ID of an entity. Other nodes choose
-/// some of these names, so each is a short line of text. Thread-safe.
+/// The names under which messages are counted. Only <see cref="OfEntity"/> and <see cref="OfReceived"/> return the ID of an
+/// entity. Other nodes choose some of these names, so each is a short line of text. Thread-safe.
 /// </summary>
 internal sealed class Labels(ShardInternals sharding)
 {
@@ -62,28 +62,37 @@ internal sealed class Labels(ShardInternals sharding)
     }
 
     /// <summary>The entity that a region forwards a message to, or else the local one that sends it; null: none.</summary>
-    public (string Shard, string Entity)? OfEntity(in Outgoing message, string recipient)
-    {
-        if (message.Sequence is { Name: { } to, Entity: { } id })
-            return Join(recipient, to, id);
-        return TracedSender.Remove(message.Sender) is ActorRefWithCell { Path: { Depth: >= 5 } sender }
-            && sender.ToStringWithoutAddress() is var path && sharding.IsBelowGuardian(path)
-            && !sharding.IsOfCoordinator(message.Sender)
-            && Array.ConvertAll(path.Split('/'), Uri.UnescapeDataString) is [_, _, _, var region, var from, var name, ..]
-                ? Join(region, from, name)
-                : null;
+    public (string Shard, string Entity)? OfEntity(in Outgoing message, string recipient) =>
+        message.Sequence is { Name: { } shard, Entity: { } entity } ? Join(recipient, shard, entity)
+        : TracedSender.Remove(message.Sender) is ActorRefWithCell sender ? EntityAt(sender)
+        : null;
 
-        // Some extractors give each entity a shard with the same name. Hashing extractors number their shards.
-        static (string, string) Join(string type, string shard, string entity) =>
-            (Clean($"{type}/{(shard == entity && !ushort.TryParse(shard, out _) ? "*" : shard)}"),
-                Clean($"{type}/{shard}/{entity}"));
-    }
+    /// <summary>The entity that a message from another node is for, or else the one that has sent it; null: none.</summary>
+    public (string Shard, string Entity)? OfReceived(object message, IActorRef sender, IActorRef recipient) => recipient switch
+    {
+        IRequest { State: { Shard: { } shard, Entity: { } entity, Recipient: { } region } } =>
+            Join(OfRecipient(region), shard, entity),
+        ActorRefWithCell region when IsRegion(region) && IsOfApplication(TypeOf(message))
+            && sharding.ShardAt(region, message) is ({ } shard, { } entity) => Join(OfRecipient(region), shard, entity),
+        _ => EntityAt(recipient) ?? EntityAt(sender),
+    };
+
+    // Some extractors give each entity a shard with the same name. Hashing extractors number their shards.
+    private static (string, string) Join(string type, string shard, string entity) =>
+        (Clean($"{type}/{(shard == entity && !ushort.TryParse(shard, out _) ? "*" : shard)}"), Clean($"{type}/{shard}/{entity}"));
 
     private static string Clean(string name) => name.Length <= MaximumLength && !name.AsSpan().ContainsAnyExceptInRange(' ', '~')
         ? name
         : string.Concat(name.EnumerateRunes().Take(MaximumLength).Select(letter => System.Text.Rune.GetUnicodeCategory(letter)
             is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator
                 or UnicodeCategory.ParagraphSeparator ? "?" : $"{letter}"));
+
+    private (string, string)? EntityAt(IActorRef actor) =>
+        actor.Path.Depth >= 5 && actor.Path.ToStringWithoutAddress() is var path && sharding.IsBelowGuardian(path)
+        && !sharding.IsOfCoordinator(actor)
+        && Array.ConvertAll(path.Split('/', 7), Uri.UnescapeDataString) is [_, _, _, var region, var shard, var entity, ..]
+            ? Join(region, shard, entity)
+            : null;
 
     private sealed record Selection(ActorPath Anchor, SelectionPathElement[] Elements)
     {

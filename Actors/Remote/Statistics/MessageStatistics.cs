@@ -7,21 +7,40 @@ internal sealed class MessageStatistics : IStatistics
 {
     private readonly TrafficCounts _traffic;
 
-    public MessageStatistics(LocalNode local)
+    private MessageStatistics(LocalNode local)
     {
-        var labels = new Labels(new(local.System.Settings.Config, local.Log));
-        (Requests, _traffic) = (new(local.Core.Clock, labels), new(local.Core.Clock, labels));
+        var (clock, labels) = (local.Core.Clock, new Labels(new(local.System.Settings.Config, local.Log)));
+        (Requests, _traffic) = (new(clock, labels, StatisticsInternals.CallersOf(local.System)!), new(clock, labels));
     }
 
     public RequestCounts Requests { get; }
 
+    /// <returns>Null if they are off, or can't work.</returns>
+    public static MessageStatistics? Create(LocalNode local) => local.Core.Settings.Statistics
+        && StatisticsInternals.Feature(local.System).CheckOrWarn(local.Log, "Requests and messages aren't counted.")
+            ? new(local)
+            : null;
+
     public void OnSending(object message, IActorRef? sender, UdpActorRef recipient)
     {
-        if (sender is MinimalActorRef && TracedSender.Remove(sender) is IRequest request)
+        if (RequestOf(sender) is { } request)
             Requests.Begin(request, message, recipient);
     }
 
-    public void OnSerialized(in Outgoing message, int size) => _traffic.Add(message, size);
+    // The answer won't name its entity.
+    public void OnForwarding(Sequence shard, IActorRef? sender)
+    {
+        if (RequestOf(sender) is { } request)
+            (request.State.Shard, request.State.Entity) = (shard.Name, shard.Entity);
+    }
+
+    public void OnSerialized(in Outgoing message, int size) => _traffic.OnSent(message, size);
+
+    public void OnReceived(object message, IActorRef sender, IActorRef recipient, int size) =>
+        _traffic.OnReceived(message, sender, recipient, size);
 
     public MessageReport Read() => Requests.AddTo(_traffic.Read());
+
+    private static IRequest? RequestOf(IActorRef? sender) =>
+        sender is MinimalActorRef ? TracedSender.Remove(sender) as IRequest : null;
 }

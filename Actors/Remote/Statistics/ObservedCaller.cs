@@ -20,8 +20,11 @@ internal struct RequestState
     /// <summary>Null until it leaves this node.</summary>
     public Address? Node;
 
+    /// <summary>Null until a region forwards it to another node.</summary>
+    public string? Shard, Entity;
+
     public long StartedAt;
-    public int Slot;
+    public bool IsCounted;
 }
 
 /// <summary>Akka's actor for the answer to an <c>Ask</c>, which also reports the beginning and the answer. Thread-safe.</summary>
@@ -45,9 +48,13 @@ internal sealed class ObservedCaller<T>(
 
     protected override void TellInternal(object message, IActorRef sender)
     {
-        var isOpen = _state.Type is not null && !Answer.IsCompleted && counts.TryRemove(this);
+        var isOpen = _state.Type is not null && !Answer.IsCompleted;
+
+        // Afterwards, the task would look like one that has timed out.
+        if (isOpen && message is Status.Failure or not (T or null))
+            counts.OnFailed(this);
         base.TellInternal(message, sender);
-        if (isOpen)
-            counts.OnAnswered(this, isFailure: message is Status.Failure or not (T or null));
+        if (isOpen && Answer.IsCompletedSuccessfully)
+            counts.OnAnswered(this);
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using ActorUdp.Diagnostics;
 using ActorUdp.Protocol;
 using ActorUdp.Timing;
@@ -5,27 +6,23 @@ using ActorUdp.Timing;
 namespace ActorUdp.Remote.Statistics;
 
 /// <summary>
-/// Knows the open requests, and counts how they end. Whoever removes a request counts it. Answers are sampled; all other ends are
-/// exact. The number of a caller selects its slot, so an ordinary request needs no lock and no further object. Thread-safe.
+/// Counts how requests end. Answers are sampled; all other ends are exact. The open requests are among Akka's temporary actors,
+/// so an ordinary request needs no lock, no further object and no entry in a further table. Thread-safe.
 /// </summary>
-internal sealed class RequestCounts(TransportClock clock, Labels labels)
+internal sealed class RequestCounts(TransportClock clock, Labels labels, ConcurrentDictionary<string, IInternalActorRef> callers)
 {
     public const int MaximumRows = 100;
 
-    private const int Slots = 4_096;
+    // The columns of a row. Latest has the buckets of the last samples, one in each byte.
+    private const int Answered = 0, Failed = 1, TimedOut = 2, Cancelled = 3, Samples = 4, Latest = 5, FirstBucket = 6;
 
-    // The columns of a row. The buckets of times follow: four for each doubling, from 10 µs to about three minutes.
-    private const int Answered = 0, Failed = 1, TimedOut = 2, Cancelled = 3, FirstBucket = 4;
+    // The buckets of times follow: four for each doubling, from 10 µs to about three minutes.
     private const int Buckets = 96, PerDoubling = 4;
     private const double Shortest = 10 * MonotonicNanos.PerMicrosecond;
 
     // In the contest for a row, a request without an answer counts like so many answers.
     private const int ProblemScore = 1_000;
 
-    private readonly IRequest?[] _slots = new IRequest?[Slots];
-
-    // Open requests whose slot a later one has taken.
-    private readonly HashSet<IRequest> _displaced = new(ReferenceEqualityComparer.Instance);
     private readonly Lock _lock = new();
     private readonly Sampler _sampler = new();
     private readonly TopTable<(string Type, string Recipient, string Node)> _table =
@@ -36,59 +33,34 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels)
     {
         ref var state = ref request.State;
         state.Node ??= (recipient as UdpActorRef)?.Path.Address;
-        if (state.Type is not null || Interlocked.CompareExchange(ref state.Type, Labels.TypeOf(message), null) is not null)
+        if (state.Type is not null)
             return;
-        state.Recipient = Labels.TargetOf(message, recipient);
-        (state.StartedAt, state.Slot) = (clock.Now.Value, SlotOf(request.Path));
-        ref var slot = ref _slots[state.Slot];
-        if (Interlocked.CompareExchange(ref slot, request, null) is not null)
-        {
-            using var locked = _lock.EnterScope();
-            if (Interlocked.Exchange(ref slot, request) is { } earlier)
-                Displace(earlier);
-        }
+        (state.Recipient, state.StartedAt) = (Labels.TargetOf(message, recipient), clock.Now.Value);
 
-        // It may have timed out in the buffer of a proxy.
+        // It may have ended already, for example in the buffer of a proxy. With this fence, either this call or OnEnded sees that.
+        Interlocked.Exchange(ref state.Type, Labels.TypeOf(message));
         Settle(request);
     }
 
-    /// <summary>Akka removes a caller, with or without an answer.</summary>
+    /// <summary>Akka is about to remove a caller, with or without an answer.</summary>
     public void OnEnded(ActorPath caller)
     {
-        if (Volatile.Read(ref _slots[SlotOf(caller)]) is { } request)
+        if (callers.TryGetValue(caller.Name, out var actor) && actor is IRequest request)
             Settle(request);
     }
 
-    public bool TryRemove(IRequest request)
-    {
-        if (Interlocked.CompareExchange(ref _slots[request.State.Slot], null, request) == request)
-            return true;
-        lock (_lock)
-            return _displaced.Remove(request);
-    }
+    public void OnFailed(IRequest request) => Count(request, Failed, weight: 1);
 
-    /// <summary>A removed request has got its answer. Its timeout may still have come first.</summary>
-    public void OnAnswered(IRequest request, bool isFailure)
+    public void OnAnswered(IRequest request)
     {
-        if (isFailure)
-            Count(request, Failed, weight: 1);
-        else if (!request.Answer.IsCompletedSuccessfully)
-            CountUnanswered(request);
-        else if (_sampler.Draw() is > 0 and var weight)
+        if (_sampler.Draw() is > 0 and var weight)
             Count(request, Answered, weight);
     }
 
     public MessageReport AddTo(MessageReport report)
     {
-        IRequest[] open;
-        lock (_lock)
-            open = [.. _slots.OfType<IRequest>(), .. _displaced];
-        Array.ForEach(open, Settle);
         var now = clock.Now.Value;
-        var late = open.Where(request => !request.Answer.IsCompleted
-                && now - request.State.StartedAt > MessageReport.OverdueSeconds * MonotonicNanos.PerSecond
-                && Labels.IsOfApplication(request.State.Type!))
-            .CountBy(KeyOf).ToArray();
+        var late = Overdue(now).CountBy(KeyOf).ToArray();
 
         using var locked = _lock.EnterScope();
         _sampler.Adjust(now);
@@ -110,20 +82,28 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels)
                 Recent = OutcomesOf(recent),
                 Overdue = overdue[row].Sum(),
                 Rate = OutcomesOf(current).All / row.CurrentSeconds(now),
-                TimesNow = TimesOf(current),
+                TimesNow = TimesOf(current[Samples] is > 0 and < AnswerTimes.Enough ? LatestOf(row) : current),
                 RecentTimes = TimesOf(recent),
             };
         }
     }
 
-    private static int SlotOf(ActorPath caller) => Callers.LowBitsOf(caller.Name) & (Slots - 1);
+    // At a low rate, "now" reaches back until it has enough answers.
+    private static long[] LatestOf(CountedRow row)
+    {
+        var counts = new long[FirstBucket + Buckets];
+        counts[Answered] = counts[Samples] = Math.Min(row.Recent[Samples], AnswerTimes.Enough);
+        for (var age = 0; age < counts[Samples]; age++)
+            counts[FirstBucket + (byte)(row.Totals[Latest] >> (8 * age))]++;
+        return counts;
+    }
 
     private static Outcomes OutcomesOf(long[] counts) =>
         new(counts[Answered], counts[Failed], counts[TimedOut], counts[Cancelled]);
 
     private static AnswerTimes TimesOf(long[] counts)
     {
-        return counts[Answered] == 0 ? default : new(counts[Answered], Percentile(0.1), Percentile(0.5), Percentile(0.99));
+        return counts[Answered] == 0 ? default : new(counts[Samples], Percentile(0.1), Percentile(0.5), Percentile(0.99));
 
         double Percentile(double share)
         {
@@ -134,39 +114,45 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels)
         }
     }
 
-    // OnEnded no longer finds it.
-    private void Displace(IRequest request)
+    private IEnumerable<IRequest> Overdue(long now)
     {
-        _displaced.Add(request);
-        request.Answer.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(() => Settle(request));
-    }
-
-    private void Settle(IRequest request)
-    {
-        if (!request.Answer.IsCompleted)
-            return;
-
-        // A reader finds it either open or counted.
-        using var locked = _lock.EnterScope();
-        if (TryRemove(request) && !request.Answer.IsCompletedSuccessfully)
-            CountUnanswered(request);
+        foreach (var request in callers.Select(caller => caller.Value).OfType<IRequest>())
+        {
+            // A reader finds it either open or counted.
+            if (request.Answer.IsCompleted)
+                Settle(request);
+            else if (Volatile.Read(ref request.State.Type) is { } type
+                && now - request.State.StartedAt > MessageReport.OverdueSeconds * MonotonicNanos.PerSecond
+                && Labels.IsOfApplication(type))
+                yield return request;
+        }
     }
 
     // Reading the task's exception would hide it from TaskScheduler.UnobservedTaskException.
-    private void CountUnanswered(IRequest request) => Count(request, request.Answer.IsCanceled ? Cancelled : TimedOut, weight: 1);
+    private void Settle(IRequest request)
+    {
+        if (request.Answer.Status is TaskStatus.Canceled or TaskStatus.Faulted)
+            Count(request, request.Answer.IsCanceled ? Cancelled : TimedOut, weight: 1);
+    }
 
     private void Count(IRequest request, int outcome, int weight)
     {
-        if (!Labels.IsOfApplication(request.State.Type!))
+        if (Volatile.Read(ref request.State.Type) is not { } type || !Labels.IsOfApplication(type))
             return;
         var (key, now) = (KeyOf(request), clock.Now.Value);
         using var locked = _lock.EnterScope();
+        if (request.State.IsCounted)
+            return;
+        request.State.IsCounted = true;
         var totals = _table.Add(key, outcome == Answered ? weight : ProblemScore, now);
         totals[outcome] += weight;
         if (outcome != Answered)
             return;
         var doublings = Math.Log2(Math.Max(1, (now - request.State.StartedAt) / Shortest));
-        totals[FirstBucket + Math.Min((int)(PerDoubling * doublings), Buckets - 1)] += weight;
+        var bucket = Math.Min((int)(PerDoubling * doublings), Buckets - 1);
+        totals[FirstBucket + bucket] += weight;
+        totals[Samples]++;
+        totals[Latest] = (totals[Latest] << 8) + bucket;
         _sampler.OnSample(now);
     }
 

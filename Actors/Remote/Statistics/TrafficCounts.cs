@@ -4,7 +4,10 @@ using ActorUdp.Timing;
 
 namespace ActorUdp.Remote.Statistics;
 
-/// <summary>Counts the messages to other nodes, and their bytes. Small messages are sampled. Thread-safe.</summary>
+/// <summary>
+/// Counts the messages to other nodes and their bytes, and for entities also those from other nodes. Small messages are sampled.
+/// Thread-safe.
+/// </summary>
 internal sealed class TrafficCounts(TransportClock clock, Labels labels)
 {
     public const int MaximumRows = 50;
@@ -16,32 +19,40 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels)
     private const long LargestLife = 300 * MonotonicNanos.PerSecond;
 
     private readonly Lock _lock = new();
-    private readonly Sampler _sampler = new();
-    private readonly TopTable<string> _types = NewTable(), _recipients = NewTable(), _shards = NewTable(), _entities = NewTable();
+    private readonly Sampler _sent = new(), _received = new();
+    private readonly TopTable<string> _types = NewTable(), _recipients = NewTable(), _shards = NewTable();
+    private readonly TopTable<string> _entities = NewTable(), _receivedEntities = NewTable();
     private LargestMessage? _largest;
     private long _largestAt;
 
-    public void Add(in Outgoing message, int size)
+    public void OnSent(in Outgoing message, int size)
     {
-        // A sample could miss the few messages that have most of the bytes.
-        var weight = size >= SideLanes.LargeMessage || size > _largest?.Bytes ? 1 : _sampler.Draw();
+        var weight = size > _largest?.Bytes ? 1 : WeightOf(size, _sent);
         if (weight > 0 && message.Message is not null)
             Count(message, size, weight);
+    }
+
+    public void OnReceived(object message, IActorRef sender, IActorRef recipient, int size)
+    {
+        if (WeightOf(size, _received) is > 0 and var weight)
+            CountReceived(labels.OfReceived(message, sender, recipient)?.Entity, size, weight);
     }
 
     public MessageReport Read()
     {
         using var locked = _lock.EnterScope();
         var now = clock.Now.Value;
-        _sampler.Adjust(now);
+        _sent.Adjust(now);
+        _received.Adjust(now);
         return new()
         {
             Types = Rows(_types),
             Recipients = Rows(_recipients),
             Shards = Rows(_shards),
             Entities = Rows(_entities),
+            ReceivedEntities = Rows(_receivedEntities),
             Largest = now - _largestAt > LargestLife ? null : _largest,
-            SampledOneIn = _sampler.OneIn,
+            SampledOneIn = Math.Max(_sent.OneIn, _received.OneIn),
         };
 
         TrafficFigures[] Rows(TopTable<string> table) => [.. table.Read(now).Select(row => FiguresOf(row.Key, row.Value, now))];
@@ -60,6 +71,26 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels)
         };
     }
 
+    private static long[] AddTo(TopTable<string> table, string name, int size, int weight, long now)
+    {
+        var totals = table.Add(name, weight * ((long)size + MessageScore), now);
+        totals[Messages] += weight;
+        totals[Bytes] += weight * (long)size;
+        return totals;
+    }
+
+    // A sample could miss the few messages that have most of the bytes.
+    private static int WeightOf(int size, Sampler sampler) => size >= SideLanes.LargeMessage ? 1 : sampler.Draw();
+
+    private void CountReceived(string? entity, int size, int weight)
+    {
+        using var locked = _lock.EnterScope();
+        var now = clock.Now.Value;
+        _received.OnSample(now);
+        if (entity is not null)
+            AddTo(_receivedEntities, entity, size, weight, now);
+    }
+
     private void Count(in Outgoing message, int size, int weight)
     {
         var (content, now) = (Labels.TypeOf(message.Message), clock.Now.Value);
@@ -69,23 +100,15 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels)
         var sharded = labels.OfEntity(message, recipient);
 
         using var locked = _lock.EnterScope();
-        _sampler.OnSample(now);
-        AddTo(_types, type)[Slow] += isSlow ? weight : 0;
-        AddTo(_recipients, recipient);
+        _sent.OnSample(now);
+        AddTo(_types, type, size, weight, now)[Slow] += isSlow ? weight : 0;
+        AddTo(_recipients, recipient, size, weight, now);
         if (sharded is var (shard, entity))
         {
-            AddTo(_entities, entity);
-            AddTo(_shards, shard);
+            AddTo(_entities, entity, size, weight, now);
+            AddTo(_shards, shard, size, weight, now);
         }
         if (_largest is null || size >= _largest.Bytes || now - _largestAt > LargestLife)
             (_largest, _largestAt) = (new(type, recipient, size), now);
-
-        long[] AddTo(TopTable<string> table, string name)
-        {
-            var totals = table.Add(name, weight * ((long)size + MessageScore), now);
-            totals[Messages] += weight;
-            totals[Bytes] += weight * (long)size;
-            return totals;
-        }
     }
 }

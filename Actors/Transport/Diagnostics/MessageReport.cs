@@ -23,6 +23,9 @@ internal sealed record MessageReport
     /// <summary>Not for metrics.</summary>
     public TrafficFigures[] Entities { get; init; } = [];
 
+    /// <summary>Like <see cref="Entities"/>, for the messages from other nodes.</summary>
+    public TrafficFigures[] ReceivedEntities { get; init; } = [];
+
     public LargestMessage? Largest { get; init; }
 
     /// <summary>Only one in so many answers or small messages is examined at the moment.</summary>
@@ -35,8 +38,12 @@ internal readonly record struct Outcomes(long Answered, long Failed, long TimedO
     public long All => Answered + Failed + TimedOut + Cancelled;
 }
 
-/// <summary>The times of some answers in seconds; 0 without any.</summary>
-internal readonly record struct AnswerTimes(long Count, double P10, double P50, double P99);
+/// <summary>The times of so many examined answers, in seconds; 0 without any.</summary>
+internal readonly record struct AnswerTimes(long Count, double P10, double P50, double P99)
+{
+    /// <summary>Fewer answers say little.</summary>
+    public const int Enough = 5;
+}
 
 /// <summary>The requests of one type to one recipient at one node. "Now" covers 3 to 6 s, and "recent" 30 to 60 s.</summary>
 internal sealed record RequestFigures(string Type, string Recipient, string Node)
@@ -55,7 +62,7 @@ internal sealed record RequestFigures(string Type, string Recipient, string Node
     public AnswerTimes RecentTimes { get; init; }
 }
 
-/// <summary>Sent messages and their bytes: in all, and per second in the last 3 to 6 s.</summary>
+/// <summary>Messages and their bytes: in all, and per second in the last 3 to 6 s.</summary>
 internal sealed record TrafficFigures(string Name, long Messages, long Bytes, double MessageRate, double ByteRate)
 {
     /// <summary>Whether most of them have fallen back to Newtonsoft.Json.</summary>

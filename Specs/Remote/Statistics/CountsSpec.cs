@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using ActorUdp.Diagnostics;
 using ActorUdp.Remote.Statistics;
 using Microsoft.Extensions.Time.Testing;
@@ -9,9 +10,11 @@ public sealed class CountsSpec
 {
     private readonly FakeTimeProvider _time = new();
     private readonly Labels _labels = new(new(ConfigurationFactory.Default(), NoLogger.Instance));
+    private readonly ConcurrentDictionary<string, IInternalActorRef> _callers = [];
     private readonly RequestCounts _counts;
+    private int _asked;
 
-    public CountsSpec() => _counts = new(new(_time), _labels);
+    public CountsSpec() => _counts = new(new(_time), _labels, _callers);
 
     [Fact]
     public void Requests_without_an_answer_are_exact_while_answers_are_sampled()
@@ -49,6 +52,54 @@ public sealed class CountsSpec
         Assert.Equal((660, 0), (Read().Total.All, Read().Recent.All));
     }
 
+    [Fact]
+    public void A_request_counts_once_whoever_notices_its_end_first()
+    {
+        var requests = Enumerable.Range(0, 20_000).Select(_ => Ask(begins: false)).ToArray();
+        Parallel.Invoke(
+            () => Array.ForEach(requests, request => _counts.Begin((IRequest)request.Caller, "question", ActorRefs.Nobody)),
+            () => Array.ForEach(requests, request =>
+            {
+                request.Answer.SetCanceled();
+                _counts.OnEnded(request.Caller.Path);
+                _callers.TryRemove(request.Caller.Path.Name, out _);
+            }),
+            () => Array.ForEach(requests[..20], _ => Read()));
+
+        Assert.Equal(new(0, 0, 0, 20_000), Read().Total);
+    }
+
+    [Fact]
+    public void At_a_low_rate_the_times_are_those_of_the_last_five_answers()
+    {
+        for (var i = 1; i <= 40; i++)
+        {
+            var request = Ask();
+            _time.Advance(TimeSpan.FromMilliseconds(i <= 20 ? 10 : 100));
+            request.Caller.Tell("answer");
+            _time.Advance(TimeSpan.FromSeconds(2));
+            Assert.Equal((Math.Min(i, 5), i >= 25), (Read().TimesNow.Count, Read().TimesNow.P10 > 0.05));
+        }
+    }
+
+    [Fact]
+    public void One_sample_is_not_enough_to_judge_a_node()
+    {
+        for (var i = 0; i < 100_000; i++)
+            Ask().Caller.Tell("answer");
+        _time.Advance(TimeSpan.FromMilliseconds(500));
+        while (_counts.AddTo(new()).Requests.All(row => row.Type != nameof(Int32)))
+        {
+            _callers.Clear();
+            var caller = Ask(begins: false).Caller;
+            _counts.Begin((IRequest)caller, 1, ActorRefs.Nobody);
+            caller.Tell("answer");
+        }
+
+        var rare = _counts.AddTo(new()).Requests.Single(row => row.Type == nameof(Int32));
+        Assert.Equal((true, 1), (rare.Total.Answered > AnswerTimes.Enough, rare.TimesNow.Count));
+    }
+
     [Theory]
     [InlineData(1_000)]
     [InlineData(1_000_000)]
@@ -83,12 +134,14 @@ public sealed class CountsSpec
 
     private RequestFigures Read() => _counts.AddTo(new()).Requests[0];
 
-    private (IActorRef Caller, TaskCompletionSource<string> Answer) Ask()
+    private (IActorRef Caller, TaskCompletionSource<string> Answer) Ask(bool begins = true)
     {
         TaskCompletionSource<string> answer = new();
-        var path = ActorRefs.Nobody.Path / Random.Shared.GetString("abcdefghijklmnopqrstuvwxyz", 2);
+        var path = ActorRefs.Nobody.Path / $"{Interlocked.Increment(ref _asked)}";
         var caller = new ObservedCaller<string>(_counts, answer, path, provider: null!);
-        _counts.Begin(caller, "question", ActorRefs.Nobody);
+        _callers[path.Name] = caller;
+        if (begins)
+            _counts.Begin(caller, "question", ActorRefs.Nobody);
         return (caller, answer);
     }
 }

@@ -28,11 +28,12 @@ public sealed class StatisticsSpec : NodesSpec
         await Assert.ThrowsAsync<AskTimeoutException>(() => nobody.Ask(1, TimeSpan.FromMilliseconds(1)));
         _ = nobody.Ask(1, cancel.Token);
         await cancel.CancelAsync();
+        _ = nobody.Ask(1, cancel.Token);
 
-        await HasEnded(a, 4);
+        await HasEnded(a, 5);
         var node = $"127.0.0.1:{b.Address.Port}";
         Assert.Equal(
-            [("Int32", "/user/customers/*", node, new(0, 0, 1, 1)), ("String", "/user/echo", node, new Outcomes(1, 1, 0, 0))],
+            [("Int32", "/user/customers/*", node, new(0, 0, 1, 2)), ("String", "/user/echo", node, new Outcomes(1, 1, 0, 0))],
             Read(a).Requests.SkipLast(1).OrderBy(row => row.Type).Select(row => (row.Type, row.Recipient, row.Node, row.Total)));
     }
 
@@ -62,6 +63,8 @@ public sealed class StatisticsSpec : NodesSpec
                 (report.Requests[0].Type, report.Requests[0].Recipient, report.Requests[0].Node));
             Assert.Equal(("my orders/0", "my orders/0/ada"), (report.Shards[0].Name, report.Entities[0].Name));
             Assert.InRange(report.Shards[0].Bytes, 100_000, 100_100);
+            Assert.Equal("my orders/0/ada", report.ReceivedEntities[0].Name);
+            Assert.InRange(report.ReceivedEntities[0].Bytes, 100_000, 100_100);
             Assert.Equal(("Byte[]", report.Shards[0].Bytes), (report.Largest!.Type, report.Largest.Bytes));
             Assert.DoesNotContain(report.Recipients, row => row.Name.Contains("ada", StringComparison.Ordinal));
         }

@@ -2,14 +2,20 @@ using ActorUdp.Diagnostics;
 
 namespace ActorUdp.Remote.Messages;
 
-/// <summary>Observes the messages that this node sends. No method throws. Thread-safe.</summary>
+/// <summary>Observes the messages that this node sends and receives. No method throws. Thread-safe.</summary>
 internal interface IStatistics
 {
     /// <summary>A message to another node is about to be sent.</summary>
     void OnSending(object message, IActorRef? sender, UdpActorRef recipient);
 
+    /// <summary>A region is about to forward a message to an entity.</summary>
+    void OnForwarding(Sequence shard, IActorRef? sender);
+
     /// <summary>This thread has serialized a message. The size is 0 if Akka's own remoting does that.</summary>
     void OnSerialized(in Outgoing message, int size);
+
+    /// <summary>A message from another node is about to be delivered.</summary>
+    void OnReceived(object message, IActorRef sender, IActorRef recipient, int size);
 
     MessageReport Read();
 }

@@ -31,7 +31,7 @@ internal sealed class Delivery(InboundPeer peer)
             if (kind == WireRecordKind.MessageAfterMarker && payload.Length <= MaximumSetAside)
                 SetAside(checkpoint, recipient.Actor(_remoting, _temporary), recipient.Path, message, from);
             else
-                Deliver(recipient, type, message, from, trace);
+                Deliver(recipient, type, message, from, payload.Length, trace);
         }
         catch (Exception e)
         {
@@ -51,7 +51,8 @@ internal sealed class Delivery(InboundPeer peer)
         {
             if (!type.TryRead(payload, out var message))
                 message = type.IsBytes ? payload.ToArray() : Deserialize(type, payload.ToArray());
-            Deliver(recipient, type, message, sender?.Actor(_remoting, _temporary) ?? _remoting.System.DeadLetters, trace: null);
+            var from = sender?.Actor(_remoting, _temporary) ?? _remoting.System.DeadLetters;
+            Deliver(recipient, type, message, from, payload.Length, trace: null);
         }
         catch (Exception e)
         {
@@ -70,7 +71,7 @@ internal sealed class Delivery(InboundPeer peer)
                 return;
             }
             var from = message.Sender?.Actor(_remoting, _temporary) ?? _remoting.System.DeadLetters;
-            Deliver(message.Recipient, message.Type, message.Message!, from, message.Trace);
+            Deliver(message.Recipient, message.Type, message.Message!, from, message.Payload.Length, message.Trace);
         }
         catch (Exception e)
         {
@@ -102,23 +103,27 @@ internal sealed class Delivery(InboundPeer peer)
             }
         });
 
-    private void Deliver(InboundPart recipient, InboundPart type, object message, IActorRef sender, MessageTrace? trace)
+    private void Deliver(InboundPart recipient, InboundPart type, object message, IActorRef sender, int size, MessageTrace? trace)
     {
         if (!_checksMessages
             && (type.IsBytes || message is not (ActorSelectionMessage or ISystemMessage))
             && (recipient.LocalActor ?? recipient.Temporary(_temporary)) is { } local and (ActorRefWithCell or MinimalActorRef)
             && (trace is null || _remoting.Traces!.AreKeptBy(local)))
         {
+            _remoting.Statistics?.OnReceived(message, sender, local, size);
             local.Tell(message, trace is null ? sender : new TracedSender(sender, trace));
+            return;
         }
-        else if (trace is not null)
+        var actor = recipient.Actor(_remoting, _temporary);
+        _remoting.Statistics?.OnReceived(message, sender, actor, size);
+        if (trace is not null)
         {
             using var scope = new TraceScope(trace);
-            Deliver(recipient.Actor(_remoting, _temporary), recipient.Path, message, sender);
+            Deliver(actor, recipient.Path, message, sender);
         }
         else
         {
-            Deliver(recipient.Actor(_remoting, _temporary), recipient.Path, message, sender);
+            Deliver(actor, recipient.Path, message, sender);
         }
     }
 

@@ -194,6 +194,8 @@ internal sealed class RemotePeer
     public void Send(object message, IActorRef? sender, UdpActorRef recipient)
     {
         var outgoing = new Outgoing(message, sender, recipient, recipient.SequenceFor(message, sender));
+        if (outgoing.Sequence.Entity is not null)
+            _remoting.Statistics?.OnForwarding(outgoing.Sequence, sender);
 
         // Akka's own remoting serializes on another thread anyway.
         if (outgoing.Sequence.IsShard && !(_snapshot.IsPlain && Forwarded.IsEmpty))
