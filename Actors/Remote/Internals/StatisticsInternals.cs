@@ -11,10 +11,11 @@ internal static class StatisticsInternals
         "actor-udp.statistics = on",
         AkkaEntry.That($"the field Akka.Actor.VirtualPathContainer.{Callers}", () => CallersOf(system) is not null),
 
-        // StatisticsSpec checks it.
-        AkkaEntry.Later("an Ask that calls RegisterTempActor, then DeliverAsk, and UnregisterTempActor at its end"));
+        // StatisticsSpec checks them.
+        AkkaEntry.Later("an Ask that calls RegisterTempActor, then DeliverAsk, and UnregisterTempActor at its end"),
+        AkkaEntry.Later($"an UnregisterTempActor that only removes an entry of {Callers}"));
 
-    /// <summary>The temporary actors of a system, by name. Only Akka may change them.</summary>
+    /// <summary>The temporary actors of a system, by name.</summary>
     public static ConcurrentDictionary<string, IInternalActorRef>? CallersOf(ActorSystem system)
     {
         var container = ((ExtendedActorSystem)system).Provider.TempContainer;

@@ -29,8 +29,8 @@ internal sealed class Labels(ShardInternals sharding)
     public static bool IsOfApplication(Type message) =>
         !ActorInternals.IsOfAkka(message) && message.Assembly != typeof(Labels).Assembly;
 
-    public static bool IsRegion(ActorRefWithCell actor) => actor.Underlying?.Props is { Type: not null } props
-        && FailoverInternals.IsRegion(props);
+    // A region keeps changing its cell, which is therefore slow to read. Applications send nothing to the actors beside it.
+    public bool IsRegion(ActorRefWithCell actor) => sharding.IsChildOfGuardian(actor.Path);
 
     /// <summary>What <see cref="OfRecipient"/> needs. It is cheap, and doesn't keep the message alive.</summary>
     public static object TargetOf(object message, IActorRef recipient) =>

@@ -24,7 +24,7 @@ internal sealed class MessageStatistics : IStatistics
     public void OnSending(object message, IActorRef? sender, UdpActorRef recipient)
     {
         if (RequestOf(sender) is { } request)
-            Requests.Begin(request, message, recipient);
+            Requests.OnLeaving(request, message, recipient);
     }
 
     // The answer won't name its entity.

@@ -23,7 +23,11 @@ internal struct RequestState
     /// <summary>Null until a region forwards it to another node.</summary>
     public string? Shard, Entity;
 
+    /// <summary>For a sample, the exact time in nanoseconds. Otherwise, the rough one in milliseconds.</summary>
     public long StartedAt;
+
+    /// <summary>For how many answers its answer counts; 0: it is no sample.</summary>
+    public int Weight;
     public bool IsCounted;
 }
 
@@ -41,9 +45,12 @@ internal sealed class ObservedCaller<T>(
     // Other requests only count once they leave this node, for example through a router or the proxy of a singleton.
     public override void DeliverAsk(object message, ICanTell destination)
     {
-        if (message is not null && destination is ActorRefWithCell { Path.Depth: 3 } actor && Labels.IsRegion(actor))
-            counts.Begin(this, message, actor);
+        var counted = message is not null && counts.TryBegin(this, message, destination);
         base.DeliverAsk(message, destination);
+
+        // Its end may have come first. Queuing the message was the fence that OnLeaving has.
+        if (counted)
+            counts.Settle(this);
     }
 
     protected override void TellInternal(object message, IActorRef sender)
@@ -54,7 +61,7 @@ internal sealed class ObservedCaller<T>(
         if (isOpen && message is Status.Failure or not (T or null))
             counts.OnFailed(this);
         base.TellInternal(message, sender);
-        if (isOpen && Answer.IsCompletedSuccessfully)
+        if (isOpen && _state.Weight > 0 && Answer.IsCompletedSuccessfully)
             counts.OnAnswered(this);
     }
 }

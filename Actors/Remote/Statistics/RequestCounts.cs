@@ -24,38 +24,55 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
     private const int ProblemScore = 1_000;
 
     private readonly Lock _lock = new();
-    private readonly Sampler _sampler = new();
+    private readonly Sampler _sampler = new(perSecond: 400);
     private readonly TopTable<(string Type, string Recipient, string Node)> _table =
         new(MaximumRows, FirstBucket + Buckets, (MessageReport.Others, MessageReport.Others, MessageReport.Others));
 
-    /// <summary>A request goes to a local region, or to another node. The first recipient and the first node count.</summary>
-    public void Begin(IRequest request, object message, IActorRef recipient)
+    /// <summary>Begins to count a request if it goes to a local region, or directly to another node.</summary>
+    public bool TryBegin(IRequest request, object message, ICanTell destination)
+    {
+        if (destination is not UdpActorRef && !(destination is ActorRefWithCell actor && labels.IsRegion(actor)))
+            return false;
+        Begin(ref request.State, message, (IActorRef)destination);
+        return true;
+    }
+
+    /// <summary>A request leaves this node. The first recipient and the first node count.</summary>
+    public void OnLeaving(IRequest request, object message, IActorRef recipient)
     {
         ref var state = ref request.State;
         state.Node ??= (recipient as UdpActorRef)?.Path.Address;
         if (state.Type is not null)
             return;
-        (state.Recipient, state.StartedAt) = (Labels.TargetOf(message, recipient), clock.Now.Value);
+        Begin(ref state, message, recipient);
 
-        // It may have ended already, for example in the buffer of a proxy. With this fence, either this call or OnEnded sees that.
-        Interlocked.Exchange(ref state.Type, Labels.TypeOf(message));
+        // It may have ended already, for example in the buffer of a proxy. With this fence, either this call or TryRemove sees that.
+        Interlocked.MemoryBarrier();
         Settle(request);
     }
 
-    /// <summary>Akka is about to remove a caller, with or without an answer.</summary>
-    public void OnEnded(ActorPath caller)
+    /// <summary>Removes a caller as Akka would, and counts it if it has no answer. That saves a second lookup.</summary>
+    /// <returns>False if there is no such caller.</returns>
+    public bool TryRemove(ActorPath caller)
     {
-        if (callers.TryGetValue(caller.Name, out var actor) && actor is IRequest request)
+        if (!callers.TryRemove(caller.Name, out var actor))
+            return false;
+        if (actor is IRequest request)
             Settle(request);
+        return true;
+    }
+
+    /// <summary>Counts a request that has ended without an answer, unless it is counted already.</summary>
+    public void Settle(IRequest request)
+    {
+        // Reading the task's exception would hide it from TaskScheduler.UnobservedTaskException.
+        if (request.Answer.Status is TaskStatus.Canceled or TaskStatus.Faulted)
+            Count(request, request.Answer.IsCanceled ? Cancelled : TimedOut, weight: 1);
     }
 
     public void OnFailed(IRequest request) => Count(request, Failed, weight: 1);
 
-    public void OnAnswered(IRequest request)
-    {
-        if (_sampler.Draw() is > 0 and var weight)
-            Count(request, Answered, weight);
-    }
+    public void OnAnswered(IRequest request) => Count(request, Answered, request.State.Weight);
 
     public MessageReport AddTo(MessageReport report)
     {
@@ -118,21 +135,24 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
     {
         foreach (var request in callers.Select(caller => caller.Value).OfType<IRequest>())
         {
-            // A reader finds it either open or counted.
             if (request.Answer.IsCompleted)
                 Settle(request);
             else if (Volatile.Read(ref request.State.Type) is { } type
-                && now - request.State.StartedAt > MessageReport.OverdueSeconds * MonotonicNanos.PerSecond
-                && Labels.IsOfApplication(type))
+                && SecondsOf(request.State) > MessageReport.OverdueSeconds && Labels.IsOfApplication(type))
                 yield return request;
         }
+
+        double SecondsOf(in RequestState state) => state.Weight > 0
+            ? (double)(now - state.StartedAt) / MonotonicNanos.PerSecond
+            : (clock.RoughMilliseconds - state.StartedAt) / 1_000.0;
     }
 
-    // Reading the task's exception would hide it from TaskScheduler.UnobservedTaskException.
-    private void Settle(IRequest request)
+    private void Begin(ref RequestState state, object message, IActorRef recipient)
     {
-        if (request.Answer.Status is TaskStatus.Canceled or TaskStatus.Faulted)
-            Count(request, request.Answer.IsCanceled ? Cancelled : TimedOut, weight: 1);
+        var weight = _sampler.Draw();
+        (state.Weight, state.StartedAt) = (weight, weight > 0 ? clock.Now.Value : clock.RoughMilliseconds);
+        state.Recipient = Labels.TargetOf(message, recipient);
+        Volatile.Write(ref state.Type, Labels.TypeOf(message));
     }
 
     private void Count(IRequest request, int outcome, int weight)
@@ -153,7 +173,7 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
         totals[FirstBucket + bucket] += weight;
         totals[Samples]++;
         totals[Latest] = (totals[Latest] << 8) + bucket;
-        _sampler.OnSample(now);
+        _sampler.OnSample(weight, now);
     }
 
     private (string, string, string) KeyOf(IRequest request) =>

@@ -1,3 +1,4 @@
+using System.Numerics;
 using ActorUdp.Diagnostics;
 using ActorUdp.Protocol;
 using ActorUdp.Timing;
@@ -19,7 +20,7 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels)
     private const long LargestLife = 300 * MonotonicNanos.PerSecond;
 
     private readonly Lock _lock = new();
-    private readonly Sampler _sent = new(), _received = new();
+    private readonly Sampler _sent = new(perSecond: 200), _received = new(perSecond: 200);
     private readonly TopTable<string> _types = NewTable(), _recipients = NewTable(), _shards = NewTable();
     private readonly TopTable<string> _entities = NewTable(), _receivedEntities = NewTable();
     private LargestMessage? _largest;
@@ -79,14 +80,15 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels)
         return totals;
     }
 
-    // A sample could miss the few messages that have most of the bytes.
-    private static int WeightOf(int size, Sampler sampler) => size >= SideLanes.LargeMessage ? 1 : sampler.Draw();
+    // A sample could miss the few messages that have most of the bytes. So from 4 KiB on, the chance grows with the size.
+    private static int WeightOf(int size, Sampler sampler) =>
+        size >= SideLanes.LargeMessage ? 1 : sampler.Draw(doublings: BitOperations.Log2((uint)size / (2 << 10)));
 
     private void CountReceived(string? entity, int size, int weight)
     {
         using var locked = _lock.EnterScope();
         var now = clock.Now.Value;
-        _received.OnSample(now);
+        _received.OnSample(weight, now);
         if (entity is not null)
             AddTo(_receivedEntities, entity, size, weight, now);
     }
@@ -100,7 +102,7 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels)
         var sharded = labels.OfEntity(message, recipient);
 
         using var locked = _lock.EnterScope();
-        _sent.OnSample(now);
+        _sent.OnSample(weight, now);
         AddTo(_types, type, size, weight, now)[Slow] += isSlow ? weight : 0;
         AddTo(_recipients, recipient, size, weight, now);
         if (sharded is var (shard, entity))

@@ -57,12 +57,11 @@ public sealed class CountsSpec
     {
         var requests = Enumerable.Range(0, 20_000).Select(_ => Ask(begins: false)).ToArray();
         Parallel.Invoke(
-            () => Array.ForEach(requests, request => _counts.Begin((IRequest)request.Caller, "question", ActorRefs.Nobody)),
+            () => Array.ForEach(requests, request => _counts.OnLeaving((IRequest)request.Caller, "question", ActorRefs.Nobody)),
             () => Array.ForEach(requests, request =>
             {
                 request.Answer.SetCanceled();
-                _counts.OnEnded(request.Caller.Path);
-                _callers.TryRemove(request.Caller.Path.Name, out _);
+                Assert.True(_counts.TryRemove(request.Caller.Path));
             }),
             () => Array.ForEach(requests[..20], _ => Read()));
 
@@ -92,12 +91,31 @@ public sealed class CountsSpec
         {
             _callers.Clear();
             var caller = Ask(begins: false).Caller;
-            _counts.Begin((IRequest)caller, 1, ActorRefs.Nobody);
+            _counts.OnLeaving((IRequest)caller, 1, ActorRefs.Nobody);
             caller.Tell("answer");
         }
 
         var rare = _counts.AddTo(new()).Requests.Single(row => row.Type == nameof(Int32));
         Assert.Equal((true, 1), (rare.Total.Answered > AnswerTimes.Enough, rare.TimesNow.Count));
+    }
+
+    [Theory]
+    [InlineData(150, 1)]
+    [InlineData(3_000, 32)]
+    [InlineData(150_000, 4_096)]
+    public void Samples_get_rarer_as_the_rate_rises_and_still_add_up(int rate, int oneIn)
+    {
+        var (sampler, events, samples, sum) = (new Sampler(perSecond: 200), 100L * rate, 0, 0L);
+        for (var i = 0L; i < events; i++)
+        {
+            if (sampler.Draw(doublings: i % 100 == 0 ? 4 : 0) is not (> 0 and var weight))
+                continue;
+            sampler.OnSample(weight, i * MonotonicNanos.PerSecond / rate);
+            (samples, sum) = (samples + 1, sum + weight);
+        }
+
+        Assert.InRange((double)sum / events, 0.85, 1.15);
+        Assert.InRange((double)samples * oneIn / events, 0.5, 2);
     }
 
     [Theory]
@@ -141,7 +159,7 @@ public sealed class CountsSpec
         var caller = new ObservedCaller<string>(_counts, answer, path, provider: null!);
         _callers[path.Name] = caller;
         if (begins)
-            _counts.Begin(caller, "question", ActorRefs.Nobody);
+            _counts.OnLeaving(caller, "question", ActorRefs.Nobody);
         return (caller, answer);
     }
 }

@@ -88,6 +88,18 @@ public sealed class StatisticsSpec : NodesSpec
     }
 
     [Fact]
+    public async Task A_caller_is_removed_as_without_statistics()
+    {
+        foreach (var settings in (string[])["", "actor-udp.statistics = off"])
+        {
+            var node = Start("a", Remoting.Udp, settings);
+            var caller = await node.Echo("echo").Ask<IActorRef>(self => self, _timeout, CancellationToken.None);
+            var container = ((ExtendedActorSystem)node.System).Provider.TempContainer;
+            await Eventually.Holds(() => container.GetChild([caller.Path.Name]) is Nobody, () => "The caller is still there.");
+        }
+    }
+
+    [Fact]
     public void They_can_be_turned_off() =>
         Assert.Null(DirectRemoting.Of(Start("a", Remoting.Udp, "actor-udp.statistics = off").System)!.Binding.ReadStatistics());
 
