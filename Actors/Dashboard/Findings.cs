@@ -69,7 +69,9 @@ internal static class Findings
         from row in direction.Rows
         where row.Name != MessageReport.Others && row.ByteRate >= LeastByteRate
         let share = row.ByteRate / direction.Rows.Sum(other => other.ByteRate)
-        where share is >= HotShare and < 1
+
+        // An application may have only one entity.
+        where share >= HotShare && direction.Rows.Count(other => other.Messages > 0) > 1
         orderby row.ByteRate descending
         select new Finding(
             $"The entity {row.Name} has {Math.Floor(100 * share)} % of the bytes that this node {direction.Verb} for entities"))

@@ -42,6 +42,13 @@ public sealed class FindingsSpec
             ReceivedEntities = [Entity("orders/1/ada", 900_000), Entity(MessageReport.Others, 100_000)],
         }));
 
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(100, 1)]
+    public void An_entity_with_all_bytes_is_named_unless_there_was_never_another(int others, int findings) => Assert.Equal(
+        findings,
+        Findings.In(new() { Entities = [Entity("orders/1/ada", 900_000), new(MessageReport.Others, others, 0, 0, 0)] }).Length);
+
     [Fact]
     public void Findings_of_equal_weight_keep_their_order()
     {
@@ -54,5 +61,5 @@ public sealed class FindingsSpec
     private static RequestFigures Row(string node, double seconds) =>
         new("Order", "orders", node) { Recent = new(100, 0, 0, 0), TimesNow = new(100, seconds, seconds, seconds) };
 
-    private static TrafficFigures Entity(string name, double bytes) => new(name, 0, 0, 1, bytes);
+    private static TrafficFigures Entity(string name, double bytes) => new(name, 1, 0, 1, bytes);
 }

@@ -430,7 +430,7 @@ function renderStatistics() {
     fill(byId(id), [[title], ['Per second', perSecond], ['Bytes', rate]], rows)
       .forEach((row, index) => row.classList.toggle('blocked', rows[index][3]));
   }
-  const sampled = sampledOneIn > 1 ? `; rates and times from a sample of 1 in ${sampledOneIn}` : '';
+  const sampled = sampledOneIn > 1 ? `; busy rows from a sample of 1 in up to ${sampledOneIn}` : '';
   setText(byId('sampling'), `failures of the last 30 to 60 s${sampled}`);
   setText(byId('largest'), largest ? `largest: ${largest[0]} to ${largest[1]}, ${bytes(largest[2]).join(' ')}` : '');
 }

@@ -28,6 +28,7 @@ internal struct RequestState
 
     /// <summary>For how many answers its answer counts; 0: it is no sample.</summary>
     public int Weight;
+    public byte Group;
     public bool IsCounted;
 }
 

@@ -23,8 +23,11 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
     // In the contest for a row, a request without an answer counts like so many answers.
     private const int ProblemScore = 1_000;
 
+    // Mixes all bits of a number into the highest ones.
+    private const ulong GoldenRatio = 0x9E3779B97F4A7C15;
+
     private readonly Lock _lock = new();
-    private readonly Sampler _sampler = new(perSecond: 400);
+    private readonly Sampler _sampler = new(perSecond: 400, groups: byte.MaxValue + 1);
     private readonly TopTable<(string Type, string Recipient, string Node)> _table =
         new(MaximumRows, FirstBucket + Buckets, (MessageReport.Others, MessageReport.Others, MessageReport.Others));
 
@@ -136,10 +139,14 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
         foreach (var request in callers.Select(caller => caller.Value).OfType<IRequest>())
         {
             if (request.Answer.IsCompleted)
+            {
                 Settle(request);
+            }
             else if (Volatile.Read(ref request.State.Type) is { } type
                 && SecondsOf(request.State) > MessageReport.OverdueSeconds && Labels.IsOfApplication(type))
+            {
                 yield return request;
+            }
         }
 
         double SecondsOf(in RequestState state) => state.Weight > 0
@@ -149,10 +156,13 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
 
     private void Begin(ref RequestState state, object message, IActorRef recipient)
     {
-        var weight = _sampler.Draw();
+        // Each type and region has its own samples, unless their hashes are equal. Other recipients can be too many for that.
+        var (type, region) = (Labels.TypeOf(message), recipient is UdpActorRef ? 0 : recipient.Path.Uid);
+        state.Group = (byte)(((ulong)(type.TypeHandle.Value + region) * GoldenRatio) >> 56);
+        var weight = _sampler.Draw(state.Group);
         (state.Weight, state.StartedAt) = (weight, weight > 0 ? clock.Now.Value : clock.RoughMilliseconds);
         state.Recipient = Labels.TargetOf(message, recipient);
-        Volatile.Write(ref state.Type, Labels.TypeOf(message));
+        Volatile.Write(ref state.Type, type);
     }
 
     private void Count(IRequest request, int outcome, int weight)
@@ -173,7 +183,7 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
         totals[FirstBucket + bucket] += weight;
         totals[Samples]++;
         totals[Latest] = (totals[Latest] << 8) + bucket;
-        _sampler.OnSample(weight, now);
+        _sampler.OnSample(weight, now, request.State.Group);
     }
 
     private (string, string, string) KeyOf(IRequest request) =>

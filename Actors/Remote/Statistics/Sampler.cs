@@ -5,9 +5,10 @@ namespace ActorUdp.Remote.Statistics;
 
 /// <summary>
 /// Chooses all events up to a rate. Above it, it chooses at random, and the fewer the busier the node is, because each sample
-/// takes many microseconds. Only <see cref="Draw"/> is thread-safe.
+/// takes many microseconds. Groups of events have equal claims to that rate, so a frequent one doesn't hide a rare one. Only
+/// <see cref="Draw"/> is thread-safe.
 /// </summary>
-internal sealed class Sampler(int perSecond)
+internal sealed class Sampler(int perSecond, int groups = 1)
 {
     private const int Rarest = 32_768;
 
@@ -17,36 +18,54 @@ internal sealed class Sampler(int perSecond)
     [ThreadStatic]
     private static ulong _random;
 
+    // Powers of two.
+    private readonly int[] _oneIn = [.. Enumerable.Repeat(1, groups)];
+    private readonly long[] _events = new long[groups];
     private long _since;
-    private long _events;
 
-    /// <summary>A power of two.</summary>
-    public int OneIn { get; private set; } = 1;
+    /// <summary>How rare the samples of the most frequent group are.</summary>
+    public int OneIn => _oneIn.Max();
 
     /// <summary>For how many events this one counts; 0: it isn't examined.</summary>
+    /// <param name="group">Its group.</param>
     /// <param name="doublings">How often its chance is doubled.</param>
-    public int Draw(int doublings = 0)
+    public int Draw(int group = 0, int doublings = 0)
     {
         // Knuth's linear congruential generator. Random.Shared showed in the profile of Ask.
-        var (weight, last) = (Math.Max(1, OneIn >> doublings), _random);
+        var (weight, last) = (Math.Max(1, _oneIn[group] >> doublings), _random);
         var next = _random = last == 0 ? (ulong)Random.Shared.NextInt64() : (last * 6364136223846793005) + 1442695040888963407;
         return ((int)(next >> 48) & (weight - 1)) == 0 ? weight : 0;
     }
 
-    public void OnSample(int weight, long now)
+    public void OnSample(int weight, long now, int group = 0)
     {
         Adjust(now);
-        if ((_events += weight) > (long)perSecond * OneIn && OneIn < Rarest)
-            OneIn *= 2;
+        if ((_events[group] += weight) > (long)perSecond * _oneIn[group] && _oneIn[group] < Rarest)
+            _oneIn[group] *= 2;
     }
 
-    /// <summary>Follows the rate of the last second, which may have fallen.</summary>
+    /// <summary>Follows the rates of the last second, which may have fallen.</summary>
     public void Adjust(long now)
     {
         if (now - _since < MonotonicNanos.PerSecond)
             return;
-        var load = (double)_events * MonotonicNanos.PerSecond / (now - _since) / perSecond;
-        OneIn = (int)BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(Math.Ceiling(Math.Pow(load, Growth)), 1, Rarest));
-        (_since, _events) = (now, 0);
+
+        // What rare groups leave is shared among the others.
+        var seconds = (double)(now - _since) / MonotonicNanos.PerSecond;
+        var (left, sharing) = (perSecond * seconds, groups);
+        foreach (var events in _events.Order())
+        {
+            if (sharing > 1 && events < left / sharing)
+                (left, sharing) = (left - events, sharing - 1);
+        }
+        for (var group = 0; group < groups; group++)
+        {
+            // A frequent group may have had no sample by chance, so its samples only return step by step.
+            var least = _oneIn[group] / Math.Pow(4, seconds);
+            var oneIn = Math.Ceiling(Math.Max(least, Math.Pow(_events[group] * sharing / left, Growth)));
+            _oneIn[group] = (int)BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(oneIn, 1, Rarest));
+        }
+        Array.Clear(_events);
+        _since = now;
     }
 }

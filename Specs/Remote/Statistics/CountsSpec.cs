@@ -82,21 +82,32 @@ public sealed class CountsSpec
     }
 
     [Fact]
-    public void One_sample_is_not_enough_to_judge_a_node()
+    public void A_sample_counts_for_many_answers_but_for_one_time()
     {
         for (var i = 0; i < 100_000; i++)
             Ask().Caller.Tell("answer");
-        _time.Advance(TimeSpan.FromMilliseconds(500));
-        while (_counts.AddTo(new()).Requests.All(row => row.Type != nameof(Int32)))
+
+        Assert.InRange(Read().TimesNow.Count, 400, Read().Total.Answered / 10);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(50)]
+    public void Frequent_groups_share_the_samples_that_a_rare_one_leaves(int frequent)
+    {
+        var (sampler, samples) = (new Sampler(perSecond: 400, groups: 256), new int[256]);
+        for (var i = 0L; i < 1_000_000; i++)
         {
-            _callers.Clear();
-            var caller = Ask(begins: false).Caller;
-            _counts.OnLeaving((IRequest)caller, 1, ActorRefs.Nobody);
-            caller.Tell("answer");
+            // 50,000 events in a second, 5 of them rare. The first ten seconds don't count.
+            var group = i % 10_000 == 0 ? 255 : (int)(i % frequent);
+            if (sampler.Draw(group) is not (> 0 and var weight))
+                continue;
+            sampler.OnSample(weight, i * 20 * MonotonicNanos.PerMicrosecond, group);
+            samples[group] += i < 500_000 ? 0 : 1;
         }
 
-        var rare = _counts.AddTo(new()).Requests.Single(row => row.Type == nameof(Int32));
-        Assert.Equal((true, 1), (rare.Total.Answered > AnswerTimes.Enough, rare.TimesNow.Count));
+        Assert.Equal(50, samples[255]);
+        Assert.InRange(samples.Sum(), 500, 4_000);
     }
 
     [Theory]
