@@ -26,6 +26,7 @@ internal sealed class RemotePeer
     private readonly Lock _redirecting = new();
     private volatile PeerSnapshot _snapshot = new();
     private volatile RemotePeer? _standIn;
+    private volatile bool _isRequested;
 
     /// <param name="remoting">The remoting.</param>
     /// <param name="address">The address of the actor system.</param>
@@ -141,6 +142,17 @@ internal sealed class RemotePeer
         // The address of a flow is validated, so it needs no limits.
         var (name, introducer) = Claimant is null ? (Name, Introducer) : (Claimant.Alias, null);
         _remoting.Core.Peers.Dial(name, introducer, keeps: false, (link, now) => AkkaLink.Of(link).Adopt(this, since, now));
+        Interlocked.MemoryBarrier();
+        if (_isRequested)
+            Request();
+    }
+
+    /// <summary>The application names the node, too. Another thread may be about to create its link in <see cref="Dial"/>.</summary>
+    public void Request()
+    {
+        _isRequested = true;
+        Interlocked.MemoryBarrier();
+        _remoting.Core.Peers.Find(Name)?.Request(keeps: false);
     }
 
     /// <summary>The peer that gets the messages for a process, or for the address, instead of this one; null if none does.</summary>

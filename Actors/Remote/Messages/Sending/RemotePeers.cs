@@ -44,7 +44,7 @@ internal sealed class RemotePeers(DirectRemoting remoting) : IReadOnlyCollection
             }
         }
         if (introducer is null && peer.Snapshot.Link is not { IsRequested: true })
-            remoting.Core.Peers.Find(peer.Name)?.Request(keeps: false);
+            peer.Request();
         return peer;
     }
 
