@@ -6,8 +6,8 @@ using ActorUdp.Timing;
 namespace ActorUdp.Remote.Statistics;
 
 /// <summary>
-/// Counts how requests end. Answers are sampled; all other ends are exact. The open requests are among Akka's temporary actors,
-/// so an ordinary request needs no lock, no further object and no entry in a further table. Thread-safe.
+/// Counts how requests end. Answers are sampled; all other ends are exact. Akka's table of temporary actors
+/// contains the open requests. So an ordinary request needs no further lock or object. Thread-safe.
 /// </summary>
 internal sealed class RequestCounts(TransportClock clock, Labels labels, ConcurrentDictionary<string, IInternalActorRef> callers)
 {

@@ -4,8 +4,8 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote.Statistics;
 
 /// <summary>
-/// Chooses all events up to a rate. Above it, it chooses at random, and the fewer the busier the node is, because each sample
-/// takes many microseconds. Groups of events have equal claims to that rate, so a frequent one doesn't hide a rare one. Only
+/// Chooses all events up to a rate. Above that rate, it chooses at random. A busier node takes fewer samples, because each
+/// costs several microseconds. Groups of events share the rate equally, so a frequent one doesn't hide a rare one. Only
 /// <see cref="Draw"/> is thread-safe.
 /// </summary>
 internal sealed class Sampler(int perSecond, int groups = 1)
