@@ -27,6 +27,9 @@ public class MixedClusterSpec
         new("0.5.0", "UDP", Compresses: false, Traces: true, ReleaseIsFirst: false),
         new("0.5.0", "TCP", Compresses: true, Traces: false, ReleaseIsFirst: true),
         new("0.5.0", "TLS", Compresses: true, Traces: true, ReleaseIsFirst: false),
+        new("0.6.0", "UDP", Compresses: true, Traces: false, ReleaseIsFirst: false),
+        new("0.6.0", "TCP", Compresses: false, Traces: true, ReleaseIsFirst: true),
+        new("0.6.0", "TLS", Compresses: false, Traces: false, ReleaseIsFirst: true),
     ];
 
     private static readonly Options[] _gateways =
@@ -35,6 +38,7 @@ public class MixedClusterSpec
         new("0.3.0", "gateway", Compresses: false, Traces: true, ReleaseIsFirst: false),
         new("0.4.0", "gateway", Compresses: true, Traces: true, ReleaseIsFirst: true),
         new("0.5.0", "gateway", Compresses: false, Traces: false, ReleaseIsFirst: false),
+        new("0.6.0", "gateway", Compresses: true, Traces: true, ReleaseIsFirst: true),
     ];
 
     public static TheoryData<string> WithGateways => Builds.Since("0.2.0");
