@@ -24,7 +24,7 @@ internal static class ActorInternals
     private const int Open = 0, Closed = 1;
 
     private static readonly ConcurrentDictionary<Assembly, bool> _assemblies = new();
-    private static readonly ConcurrentDictionary<Type, FieldInfo[]> _keeping = new();
+    private static readonly ConcurrentDictionary<Type, FieldInfo[]> _keeping = new(), _timerFields = new();
 
     public static AkkaEntry[] Entries() =>
     [
@@ -105,6 +105,8 @@ internal static class ActorInternals
         queued -= loops ? 1 : 0;
         foreach (var stash in FieldsOf(instance.GetType()).Select(field => field.GetValue(instance)).OfType<IStash>())
         {
+            if (!IsOfAkka(stash.GetType()) && stash is not AbstractStash)
+                continue;
             var only = stash is AbstractStash { Count: 1 } one ? MessagesOf(one).First : null;
             if (only is not null && IsOwn(only.Value, actor))
                 loops = true;
@@ -134,10 +136,8 @@ internal static class ActorInternals
             type.Assembly, static assembly => assembly.GetCustomAttribute<AssemblyCompanyAttribute>()?.Company == Company);
 
     /// <summary>The fields of a type with stashes, or with the handlers that wait until their events are stored.</summary>
-    public static IEnumerable<FieldInfo> KeepingFieldsOf(Type? type) => type is null ? [] : type
-        .GetFields(AkkaEntry.Any | BindingFlags.DeclaredOnly)
-        .Where(field => field.FieldType.IsAssignableTo(typeof(IStash)) || (field.Name == Handlers && IsOfAkka(type)))
-        .Concat(KeepingFieldsOf(type.BaseType));
+    public static IEnumerable<FieldInfo> KeepingFieldsOf(Type? type) => AllFieldsOf(type)
+        .Where(field => field.FieldType.IsAssignableTo(typeof(IStash)) || (field.Name == Handlers && IsOfAkka(field.DeclaringType!)));
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Actor")]
     public static extern ActorBase? ActorOf(ActorCell cell);
@@ -183,11 +183,20 @@ internal static class ActorInternals
     private static FieldInfo[] FieldsOf(Type actor) =>
         _keeping.GetOrAdd(actor, static type => [.. KeepingFieldsOf(type)]);
 
+    // From a field, because the property Timers is code of the application.
+    private static object? TimersOf(ActorBase actor) => _timerFields
+        .GetOrAdd(actor.GetType(), static type => [.. AllFieldsOf(type).Where(field => field.FieldType == typeof(ITimerScheduler))])
+        .Select(field => field.GetValue(actor))
+        .FirstOrDefault(timers => timers?.GetType().FullName == Timers);
+
+    private static IEnumerable<FieldInfo> AllFieldsOf(Type? type) =>
+        type is null ? [] : type.GetFields(AkkaEntry.Any | BindingFlags.DeclaredOnly).Concat(AllFieldsOf(type.BaseType));
+
     private static bool HasSingleTimer(ActorBase actor)
     {
         try
         {
-            return actor is IWithTimers { Timers: { } timers } && timers.GetType().FullName == Timers
+            return TimersOf(actor) is { } timers
                 && HandOffInternals.Read<IDictionary>(timers, "_timers").Values.OfType<object>()
                     .Any(timer => !HandOffInternals.Read<bool>(timer, Repeats));
         }

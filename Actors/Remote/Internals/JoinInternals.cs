@@ -34,7 +34,7 @@ internal static class JoinInternals
     public static bool MayJoinItself(Props props) => props.Type.FullName == First;
 
     /// <summary>Whether the message makes that actor ask again or, after <c>seed-node-timeout</c>, start a cluster.</summary>
-    public static bool IsTick(object message) => WrappedMessage.Unwrap(message)?.GetType().FullName == Tick;
+    public static bool IsTick(object message) => Envelopes.Open(message)?.GetType().FullName == Tick;
 
     /// <summary>Whether a seed node says that it can't be joined. When all have said so, that actor starts a cluster.</summary>
     public static bool IsNack(object message) => message.GetType().FullName == Nack;

@@ -49,9 +49,7 @@ internal sealed class DeadLetterLog(DirectRemoting remoting)
             from);
         if (why.IsKnown || remoting.Local.IsShutDown)
             return;
-        var content = message;
-        while (content is IWrappedMessage envelope)
-            content = envelope.Message;
+        var content = Envelopes.Open(message);
         var isAboutType = why.Reason is UnsentReason.NotSerializable or UnsentReason.MessageTooLarge;
         if (_lines.Value.IsDue(recipient.Path.Address, HashCode.Combine(why.Reason, isAboutType ? content.GetType() : null)))
         {

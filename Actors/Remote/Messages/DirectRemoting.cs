@@ -137,8 +137,8 @@ internal sealed class DirectRemoting : RemoteTransport
         }
         else
         {
-            if (Provider.RemoteSettings.LogSend)
-                Local.MessageLog.Debug("sending {Content} to {Recipient} from {Sender}", message, recipient, sender);
+            if (Provider.RemoteSettings.LogSend && Local.MessageLog.IsDebugEnabled)
+                Local.MessageLog.Debug("sending {Content} to {Recipient} from {Sender}", MessageText.Of(message), recipient, sender);
             if (Cluster?.TryTake(message, sender, to) == true)
                 return;
             Statistics?.OnSending(message, sender, to);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Cluster;
 using Akka.Dispatch.SysMsg;
 
@@ -6,7 +7,29 @@ namespace ActorUdp.Remote.Sharding;
 /// <inheritdoc/>
 internal sealed class ShardRouting(LocalNode local, DeadLetterLog deadLetters) : IShards
 {
-    private readonly ShardInternals _akka = new(local.System.Settings.Config, local.Log);
+    private readonly ShardInternals _akka = new(local.System.Settings.Config);
+    private readonly ConditionalWeakTable<ActorCell, ObservedRegion> _regions = [];
+
+    // With the first region, because the check loads the package.
+    private readonly Lazy<bool> _works =
+        new(() => ExtractorInternals.Feature().CheckOrWarn(local.Log, "A large message delays all shards of a region."));
+
+    /// <summary>Returns the properties with which a new actor starts. Those of a region let this object see its choices.</summary>
+    public Props Prepare(Props props, IStatistics? statistics)
+    {
+        if (!ExtractorInternals.IsRegion(props) || !_works.Value)
+            return props;
+        var type = HandOffInternals.SubjectOf(props);
+        var region = new ObservedRegion(type);
+        return ExtractorInternals.Observe(props, (message, shard, entity) =>
+        {
+            if (!RunsOnThisThread(region))
+                return;
+            region.OnChosen(shard, entity);
+            if (message is not null && shard is not null)
+                statistics?.OnShardChosen(message, type, shard, entity);
+        });
+    }
 
     public bool IsSharding(string path) => local.Provider is ClusterActorRefProvider && _akka.IsSharding(path);
 
@@ -26,7 +49,25 @@ internal sealed class ShardRouting(LocalNode local, DeadLetterLog deadLetters) :
         return _akka.IsOfCoordinator(TracedSender.Remove(sender)) ? default : new(region, Name: null);
     }
 
-    // Some extractors find an entity for every message, but a region never forwards Identify.
-    private (string? Shard, string? Entity) ShardOf(object message, ActorPath recipient) =>
-        message is Identify question ? (Fence.ShardOf(question), null) : _akka.ShardOf(message, recipient);
+    // A region shares its extractor with its shards.
+    private bool RunsOnThisThread(ObservedRegion region)
+    {
+        if (InternalCurrentActorCellKeeper.Current is not { } cell)
+            return false;
+        if (region.Cell is null && ExtractorInternals.IsRegion(cell.Props))
+        {
+            region.Cell = cell;
+            _regions.AddOrUpdate(cell, region);
+        }
+        return region.Cell == cell;
+    }
+
+    private (string? Shard, string? Entity) ShardOf(object message, ActorPath recipient)
+    {
+        if (message is Identify question)
+            return (Fence.ShardOf(question), null);
+        if (InternalCurrentActorCellKeeper.Current is { } cell && _regions.TryGetValue(cell, out var region))
+            return region.ShardOf(message, recipient);
+        return _works is { IsValueCreated: true, Value: true } ? (ExtractorInternals.MovedBy(message), null) : default;
+    }
 }

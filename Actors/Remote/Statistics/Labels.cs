@@ -4,27 +4,15 @@ using ActorUdp.Diagnostics;
 namespace ActorUdp.Remote.Statistics;
 
 /// <summary>
-/// The names under which messages are counted. Only <see cref="OfEntity"/> and <see cref="OfReceived"/> return the ID of an
+/// The names under which messages are counted. Only the names of entities contain the ID of an
 /// entity. Other nodes choose some of these names, so each is a short line of text. Thread-safe.
 /// </summary>
 internal sealed class Labels(ShardInternals sharding)
 {
-    private const int MaximumLength = 100, MaximumEnvelopes = 4;
+    private const int MaximumLength = 100;
 
     /// <summary>The type of a message without its envelopes.</summary>
-    public static Type TypeOf(object message)
-    {
-        try
-        {
-            for (var depth = 0; depth < MaximumEnvelopes && message is IWrappedMessage { Message: { } inner }; depth++)
-                message = inner;
-        }
-        catch (Exception)
-        {
-            // The envelope belongs to the application.
-        }
-        return message?.GetType() ?? typeof(object);
-    }
+    public static Type TypeOf(object message) => Envelopes.Open(message)?.GetType() ?? typeof(object);
 
     public static bool IsOfApplication(Type message) =>
         !ActorInternals.IsOfAkka(message) && message.Assembly != typeof(Labels).Assembly;
@@ -68,18 +56,22 @@ internal sealed class Labels(ShardInternals sharding)
         : null;
 
     /// <summary>The entity that a message from another node is for, or else the one that has sent it; null: none.</summary>
-    public (string Shard, string Entity)? OfReceived(object message, IActorRef sender, IActorRef recipient) => recipient switch
+    public (string Shard, string Entity)? OfReceived(IActorRef sender, IActorRef recipient) => recipient switch
     {
         IRequest { State: { Shard: { } shard, Entity: { } entity, Recipient: { } region } } =>
             Join(OfRecipient(region), shard, entity),
-        ActorRefWithCell region when IsRegion(region) && IsOfApplication(TypeOf(message))
-            && sharding.ShardAt(region, message) is ({ } shard, { } entity) => Join(OfRecipient(region), shard, entity),
         _ => EntityAt(recipient) ?? EntityAt(sender),
     };
 
-    // Some extractors give each entity a shard with the same name. Hashing extractors number their shards.
-    private static (string, string) Join(string type, string shard, string entity) =>
-        (Clean($"{type}/{(shard == entity && !ushort.TryParse(shard, out _) ? "*" : shard)}"), Clean($"{type}/{shard}/{entity}"));
+    /// <summary>The names of a shard and of an entity in it.</summary>
+    public static (string Shard, string Entity) Join(string type, string shard, string entity)
+    {
+        // Some extractors give each entity a shard with the same name. Hashing extractors number their shards.
+        var isKnown = entity != Sequence.UnknownEntity;
+        var mayNameEntity = (!isKnown || shard == entity) && !ushort.TryParse(shard, out _);
+        var shardName = Clean($"{type}/{(mayNameEntity ? "*" : shard)}");
+        return (shardName, isKnown ? Clean($"{type}/{shard}/{entity}") : MessageReport.Others);
+    }
 
     private static string Clean(string name) => name.Length <= MaximumLength && !name.AsSpan().ContainsAnyExceptInRange(' ', '~')
         ? name

@@ -9,7 +9,7 @@ internal sealed class MessageStatistics : IStatistics
 
     private MessageStatistics(LocalNode local)
     {
-        var (clock, labels) = (local.Core.Clock, new Labels(new(local.System.Settings.Config, local.Log)));
+        var (clock, labels) = (local.Core.Clock, new Labels(new(local.System.Settings.Config)));
         (Requests, _traffic) = (new(clock, labels, StatisticsInternals.CallersOf(local.System)!), new(clock, labels));
     }
 
@@ -38,6 +38,9 @@ internal sealed class MessageStatistics : IStatistics
 
     public void OnReceived(object message, IActorRef sender, IActorRef recipient, int size) =>
         _traffic.OnReceived(message, sender, recipient, size);
+
+    public void OnShardChosen(object message, string type, string shard, string entity) =>
+        _traffic.OnShardChosen(message, type, shard, entity);
 
     public MessageReport Read() => Requests.AddTo(_traffic.Read());
 

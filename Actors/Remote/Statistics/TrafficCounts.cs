@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using ActorUdp.Diagnostics;
 using ActorUdp.Protocol;
 using ActorUdp.Timing;
@@ -23,6 +24,9 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels)
     private readonly Sampler _sent = new(perSecond: 200), _received = new(perSecond: 200);
     private readonly TopTable<string> _types = NewTable(), _recipients = NewTable(), _shards = NewTable();
     private readonly TopTable<string> _entities = NewTable(), _receivedEntities = NewTable();
+
+    // Received samples, until their region has found their entity.
+    private readonly ConditionalWeakTable<object, Sample> _forRegions = [];
     private LargestMessage? _largest;
     private long _largestAt;
 
@@ -35,8 +39,24 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels)
 
     public void OnReceived(object message, IActorRef sender, IActorRef recipient, int size)
     {
-        if (WeightOf(size, _received) is > 0 and var weight)
-            CountReceived(labels.OfReceived(message, sender, recipient)?.Entity, size, weight);
+        var weight = WeightOf(size, _received);
+        if (weight == 0 || message is null)
+            return;
+        lock (_lock)
+            _received.OnSample(weight, clock.Now.Value);
+        if (recipient is ActorRefWithCell region && labels.IsRegion(region) && Labels.IsOfApplication(Labels.TypeOf(message)))
+            _forRegions.AddOrUpdate(message, new(size, weight));
+        else if (labels.OfReceived(sender, recipient) is { } names)
+            CountReceived(names.Entity, size, weight);
+    }
+
+    public void OnShardChosen(object message, string type, string shard, string entity)
+    {
+        // Unlike Remove, this takes no lock.
+        if (!_forRegions.TryGetValue(message, out var sample))
+            return;
+        _forRegions.Remove(message);
+        CountReceived(Labels.Join(type, shard, entity).Entity, sample.Size, sample.Weight);
     }
 
     public MessageReport Read()
@@ -84,13 +104,10 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels)
     private static int WeightOf(int size, Sampler sampler) =>
         size >= SideLanes.LargeMessage ? 1 : sampler.Draw(doublings: BitOperations.Log2((uint)size / (2 << 10)));
 
-    private void CountReceived(string? entity, int size, int weight)
+    private void CountReceived(string entity, int size, int weight)
     {
-        using var locked = _lock.EnterScope();
-        var now = clock.Now.Value;
-        _received.OnSample(weight, now);
-        if (entity is not null)
-            AddTo(_receivedEntities, entity, size, weight, now);
+        lock (_lock)
+            AddTo(_receivedEntities, entity, size, weight, clock.Now.Value);
     }
 
     private void Count(in Outgoing message, int size, int weight)
@@ -113,4 +130,6 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels)
         if (_largest is null || size >= _largest.Bytes || now - _largestAt > LargestLife)
             (_largest, _largestAt) = (new(type, recipient, size), now);
     }
+
+    private sealed record Sample(int Size, int Weight);
 }

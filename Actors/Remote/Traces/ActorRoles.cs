@@ -20,5 +20,5 @@ internal static class ActorRoles
 
     /// <summary>Whether a message is Akka's own, and not an envelope around one of the application.</summary>
     public static bool IsOfAkka(object message) =>
-        WrappedMessage.Unwrap(message) is { } inner && ActorInternals.IsOfAkka(inner.GetType());
+        Envelopes.Open(message) is { } inner && ActorInternals.IsOfAkka(inner.GetType());
 }

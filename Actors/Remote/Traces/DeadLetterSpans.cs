@@ -27,7 +27,7 @@ internal sealed class DeadLetterSpans(IActorRefProvider provider) : MinimalActor
             using var span = MessageTrace.Source.StartActivity("dead letter", ActivityKind.Internal, trace.Parent);
             span?.AddTag("messaging.system", "akka")
                 .AddTag("messaging.destination.name", recipient?.Path.ToStringWithoutAddress())
-                .AddTag("akka.message.type", WrappedMessage.Unwrap(letter.Message)?.GetType().Name)
+                .AddTag("akka.message.type", Envelopes.Open(letter.Message)?.GetType().Name)
                 .AddTag("error.type", letter.GetType().FullName)
                 .SetStatus(ActivityStatusCode.Error, (letter as Dropped)?.Reason);
         }

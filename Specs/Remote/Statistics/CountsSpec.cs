@@ -9,7 +9,7 @@ namespace ActorUdp.Specs.Remote.Statistics;
 public sealed class CountsSpec
 {
     private readonly FakeTimeProvider _time = new();
-    private readonly Labels _labels = new(new(ConfigurationFactory.Default(), NoLogger.Instance));
+    private readonly Labels _labels = new(new(ConfigurationFactory.Default()));
     private readonly ConcurrentDictionary<string, IInternalActorRef> _callers = [];
     private readonly RequestCounts _counts;
     private int _asked;

@@ -163,7 +163,7 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
                     + "{MessageType} (docs/guide/deployments.md#what-is-guaranteed).",
                 Actor.Path.ToStringWithoutAddress(),
                 isFull ? $"{HandOffLimits.Held} messages already wait for another node" : "no other node has taken over",
-                WrappedMessage.Unwrap(message.Message)?.GetType());
+                Envelopes.Open(message.Message)?.GetType());
         }
         letters.Tell(new DeadLetter(message.Message, sender, Actor), sender);
     }

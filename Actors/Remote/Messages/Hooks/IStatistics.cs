@@ -17,5 +17,8 @@ internal interface IStatistics
     /// <summary>A message from another node is about to be delivered.</summary>
     void OnReceived(object message, IActorRef sender, IActorRef recipient, int size);
 
+    /// <summary>A local region has chosen the shard of a message.</summary>
+    void OnShardChosen(object message, string type, string shard, string entity);
+
     MessageReport Read();
 }

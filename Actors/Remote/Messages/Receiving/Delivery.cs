@@ -142,8 +142,8 @@ internal sealed class Delivery(InboundPeer peer)
 
     private void DeliverNow(IInternalActorRef recipient, string path, object message, IActorRef sender)
     {
-        if (_settings.LogReceive)
-            _remoting.Local.MessageLog.Debug("received {Content} for {Recipient} from {Sender}", message, recipient, sender);
+        if (_settings.LogReceive && _remoting.Local.MessageLog is { IsDebugEnabled: true } log)
+            log.Debug("received {Content} for {Recipient} from {Sender}", MessageText.Of(message), recipient, sender);
         var isForDaemon = recipient.Equals(_provider.RemoteDaemon);
         if (isForDaemon && !_settings.UntrustedMode)
         {

@@ -9,6 +9,9 @@ namespace ActorUdp.Remote.Messages;
 /// <param name="Entity">The entity of one message, for statistics. It doesn't distinguish sequences.</param>
 internal readonly record struct Sequence(string? Region, string? Name, string? Entity = null)
 {
+    /// <summary>The entity of a message that a region has buffered. Only another call of the extractor could name it.</summary>
+    public const string UnknownEntity = "";
+
     public bool IsNone => Region is null && Name is null;
 
     public bool IsShard => Region is not null && Name is not null;
