@@ -31,7 +31,7 @@ public sealed class PeerChannel
     {
         var heading = Envelope.Heading(recipient, replyTo);
         (_core, Peer, _introducer) = (core, peer, introducer);
-        _heading = new EnvelopePart(heading, isLasting: true);
+        _heading = new EnvelopePart(heading, PartKind.Lasting);
 
         // All messages to a recipient use the same lane, which keeps their order.
         Envelope.Split(heading, out var name, out _);

@@ -45,7 +45,7 @@ public sealed class PastMembersSpec : NetworkSpec
     [Fact]
     public void The_path_in_a_reference_does_not_keep_the_numbers_of_a_connection()
     {
-        var path = new EnvelopePart([1], isLasting: true);
+        var path = new EnvelopePart([1], PartKind.Actor);
         var table = Number(path);
 
         GC.Collect();
@@ -57,7 +57,7 @@ public sealed class PastMembersSpec : NetworkSpec
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static WeakReference Number(EnvelopePart path)
     {
-        var table = new NumberTable();
+        var table = new NumberTable(new(capacity: 1, highWatermark: 1), epoch: 0, new(() => []));
         Assert.Equal(1, path.NumberIn(table)!.Number);
         return new(table);
     }

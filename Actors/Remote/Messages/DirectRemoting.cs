@@ -36,6 +36,8 @@ internal sealed class DirectRemoting : RemoteTransport
 
     public Claimants Claimants { get; }
 
+    public KeptSenders KeptSenders { get; } = new();
+
     public PassiveConnections Passive { get; }
 
     public Quarantines Quarantines { get; }

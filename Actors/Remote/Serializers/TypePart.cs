@@ -26,7 +26,7 @@ internal static class TypePart
             var bytes = new byte[sizeof(int) + Encoding.UTF8.GetByteCount(manifest)];
             BinaryPrimitives.WriteInt32LittleEndian(bytes, serializer);
             Encoding.UTF8.GetBytes(manifest, bytes.AsSpan(sizeof(int)));
-            part = new EnvelopePart(bytes, isLasting: true);
+            part = new EnvelopePart(bytes, PartKind.Lasting);
             if (_known.Count < Maximum)
                 part = _known.GetOrAdd((serializer, manifest), part);
         }

@@ -50,6 +50,7 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
         Listener = new ListenerSocket(this);
         Ports = new Ports(this);
         Peers = new PeerTable(this);
+        Numbers = new(() => Peers.SelectMany(link => link.Numbered.Tables));
         Connections = new(NewId, settings.MaximumInboundConnections, settings.MaximumInboundConnectionsPerHost);
 
         // So that `actorudp ping` works with every node. An application may use the name for itself.
@@ -115,6 +116,8 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
     public ListenerSocket Listener { get; }
 
     public Ports Ports { get; }
+
+    public NumberBudget Numbers { get; }
 
     public WebSocketDialer WebSockets { get; }
 

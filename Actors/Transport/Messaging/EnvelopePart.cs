@@ -2,6 +2,22 @@ using System.Text;
 
 namespace ActorUdp.Messaging;
 
+/// <summary>What an <see cref="EnvelopePart"/> is. That decides whether it gets a number, and for how long.</summary>
+internal enum PartKind : byte
+{
+    /// <summary>A type, or the heading of a channel. It keeps its number as long as the connection lasts.</summary>
+    Lasting,
+
+    /// <summary>The path of an actor.</summary>
+    Actor,
+
+    /// <summary>The path of an actor that is probably used only once.</summary>
+    Caller,
+
+    /// <summary>What the paths of several actors begin with, up to the last slash.</summary>
+    Container,
+}
+
 /// <summary>
 /// The encoded form of a heading or sender, with its numbers on the channels that it was sent on. Thread-safe.
 /// </summary>
@@ -12,28 +28,35 @@ namespace ActorUdp.Messaging;
 internal sealed class EnvelopePart
 {
     private byte[]? _bytes;
-    private volatile AssignedNumber? _number;
-    private int _hash;
-    private bool _isUsed;
 
-    // Announced numbers, each added to the key of its table: the first one, and those of other channels.
-    private long _announced;
-    private long[]? _announcedOn;
+    // Its first number, and those on other channels.
+    private AssignedNumber? _number;
+    private AssignedNumber?[]? _numberOn;
 
     /// <param name="bytes">The full encoding. Must not change.</param>
-    /// <param name="isLasting">
-    /// False for parts that are probably used only once. They get a number only when they are used again.
-    /// </param>
-    public EnvelopePart(byte[] bytes, bool isLasting) => (_bytes, _isUsed) = (bytes, isLasting);
+    /// <param name="kind">What it is.</param>
+    public EnvelopePart(byte[] bytes, PartKind kind)
+    {
+        _bytes = bytes;
+        Kind = kind;
+    }
 
     /// <summary>The path of an actor that may have many others beside it.</summary>
     /// <param name="container">What their paths begin with, up to the last slash.</param>
     /// <param name="name">The rest.</param>
-    /// <param name="isLasting">False if it is probably used only once.</param>
-    public EnvelopePart(EnvelopePart container, string name, bool isLasting = false) =>
-        (Container, Name, IsLastingChild, _isUsed) = (container, name, isLasting, isLasting);
+    /// <param name="kind">What it is.</param>
+    public EnvelopePart(EnvelopePart container, string name, PartKind kind)
+    {
+        Container = container;
+        Name = name;
+        Kind = kind;
+    }
+
+    public PartKind Kind { get; }
 
     public byte[] Bytes => _bytes ??= [.. Container!.Bytes, .. Encoding.UTF8.GetBytes(Name)];
+
+    public int Hash => field != 0 ? field : field = HashOf(Bytes);
 
     /// <summary>The beginning of the path, if others share it; otherwise null. It gets a number, so that only the name must be sent.</summary>
     public EnvelopePart? Container { get; }
@@ -41,48 +64,42 @@ internal sealed class EnvelopePart
     /// <summary>What follows the <see cref="Container"/>.</summary>
     public string Name { get; } = "";
 
-    /// <summary>Whether it only uses its <see cref="Container"/> if it gets no number of its own.</summary>
-    public bool IsLastingChild { get; }
+    /// <summary>The container of a path.</summary>
+    public static EnvelopePart ContainerOf(string path) =>
+        new(Encoding.UTF8.GetBytes(path, 0, path.LastIndexOf('/') + 1), PartKind.Container);
 
-    /// <summary>Returns the number that the receiver knows this part by; 0 if the part must be written in full.</summary>
-    public int AnnouncedIn(NumberTable table)
+    /// <summary>A path that consists of a container and a name.</summary>
+    public static EnvelopePart OfPath(string path, EnvelopePart container, PartKind kind) =>
+        new(container, path[(path.LastIndexOf('/') + 1)..], kind);
+
+    /// <summary>Returns the part's number in a table; null if it has none at the moment.</summary>
+    /// <param name="table">The table.</param>
+    /// <param name="hasShortForm">Whether the name and the container's number can be sent instead.</param>
+    public AssignedNumber? NumberIn(NumberTable table, bool hasShortForm = false)
     {
-        var number = Volatile.Read(ref _announced) - table.Key;
-        if ((ulong)number <= Envelope.MaximumNumber)
-            return (int)number;
-        return _announcedOn is { } known && (ulong)(number = Volatile.Read(ref known[table.Slot]) - table.Key) <= Envelope.MaximumNumber
-            ? (int)number
-            : Remember(table);
+        if (_number is { } first && first.TryUse(table))
+            return first;
+        if (_numberOn?[table.Slot] is { } other && other.TryUse(table))
+            return other;
+        return hasShortForm && Kind == PartKind.Caller ? null : LookUp(table, hasShortForm);
     }
 
-    /// <summary>
-    /// Returns the part's number in a table: null on the first use of a part that isn't lasting, 0 if the table is full.
-    /// </summary>
-    public AssignedNumber? NumberIn(NumberTable table)
+    private static int HashOf(byte[] bytes)
     {
-        var known = _number;
-        if (known is not null && known.TableKey == table.Key)
-            return known;
-        if (!_isUsed)
-        {
-            _isUsed = true;
+        var hash = default(HashCode);
+        hash.AddBytes(bytes);
+        return hash.ToHashCode();
+    }
+
+    private AssignedNumber? LookUp(NumberTable table, bool hasShortForm)
+    {
+        if (table.NumberOf(this, hasShortForm) is not { } number || !number.TryUse(table))
             return null;
-        }
-        if (_hash == 0)
-            _hash = NumberTable.HashOf(Bytes);
-        var number = table.NumberOf(Bytes, _hash, hasContainer: Container is not null);
-        return known?.TableKey > table.Key ? number : _number = number;
-    }
-
-    private int Remember(NumberTable table)
-    {
-        if (!_isUsed || NumberIn(table) is not { IsAnnounced: true, Number: var number })
-            return 0;
-        ref var place = ref Volatile.Read(ref _announced) == 0
-            ? ref _announced
-            : ref (_announcedOn ??= new long[NumberTable.Slots])[table.Slot];
-        if (Volatile.Read(ref place) < table.Key)
-            Volatile.Write(ref place, table.Key + number);
+        ref var place = ref _number is null or { IsRetired: true }
+            ? ref _number
+            : ref (_numberOn ??= new AssignedNumber?[NumberTable.Slots])[table.Slot];
+        if (place is not { IsRetired: false } current || current.TableKey < table.Key)
+            place = number;
         return number;
     }
 }

@@ -13,7 +13,7 @@ namespace ActorUdp.Messaging;
 /// <param name="link">The connection.</param>
 internal sealed class InboundHeading(byte[] bytes, ChannelKind replyKind, RecipientRegistry recipients, InboundLink link)
 {
-    private Recipient? _recipient;
+    private WeakReference<Recipient>? _recipient;
     private PeerChannel? _replyTo;
 
     /// <summary>How the names begin that Akka's remoting registers for itself.</summary>
@@ -37,12 +37,12 @@ internal sealed class InboundHeading(byte[] bytes, ChannelKind replyKind, Recipi
     {
         get
         {
-            if (_recipient is not { IsRevoked: false })
-            {
-                Envelope.Split(bytes, out var name, out _);
-                _recipient = link.IsWebSocket && name.StartsWith(OfRemoting) ? null : recipients.Find(name);
-            }
-            return _recipient;
+            if (_recipient is not null && _recipient.TryGetTarget(out var known) && !known.IsRevoked)
+                return known;
+            Envelope.Split(bytes, out var name, out _);
+            var found = link.IsWebSocket && name.StartsWith(OfRemoting) ? null : recipients.Find(name);
+            _recipient = found?.Handle;
+            return found;
         }
     }
 

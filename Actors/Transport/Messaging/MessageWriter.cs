@@ -38,6 +38,9 @@ internal ref struct MessageWriter
     /// <summary>The connection that the message needs; 0: any.</summary>
     public readonly ulong Epoch => Numbers?.Epoch ?? 0;
 
+    /// <inheritdoc cref="OutboundMessage.Revision"/>
+    public long Revision { get; set; }
+
     /// <summary>Whether the message may use a feature.</summary>
     public readonly bool Allows(Features feature) =>
         Connection.Terms is var terms && terms.Epoch == Epoch && terms.Allows(feature);
@@ -66,5 +69,6 @@ internal ref struct MessageWriter
         Body = owned.IsEmpty ? payload : default,
         OwnedBody = owned,
         Epoch = Epoch,
+        Revision = Revision,
     });
 }

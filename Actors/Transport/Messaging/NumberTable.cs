@@ -1,95 +1,167 @@
 using System.Collections.Concurrent;
+using ActorUdp.Protocol;
 
 namespace ActorUdp.Messaging;
 
 /// <summary>
-/// The numbers that a sender assigns to headings or senders on one channel of one connection. An assignment lasts as long as the
-/// connection. When all numbers are used, other parts are written in full. Thread-safe.
+/// The numbers that a sender assigns to headings or senders on one lane of one connection. A lasting part keeps its number. A path
+/// only has one while it is in use, so the tables at both ends don't grow with actors that have stopped. Thread-safe.
 /// </summary>
-internal sealed class NumberTable
+/// <remarks>
+/// A path without a number draws for one at each use, so busy ones soon win. After some wins, a sweep retires the numbers that
+/// weren't used since the last sweep. It also revises the send queue, which then refuses what other threads have written with them.
+/// They are free when the peer has acknowledged all earlier messages, because those may have to be read again.
+/// </remarks>
+/// <param name="queue">The lane's send queue.</param>
+/// <param name="epoch">The connection's epoch.</param>
+/// <param name="budget">Limits the paths in all tables of the node.</param>
+/// <param name="lane">The lane.</param>
+internal sealed class NumberTable(ByteLog queue, ulong epoch, NumberBudget budget, int lane = 0)
 {
     /// <summary>The number of values of <see cref="Slot"/>.</summary>
     public const int Slots = 16;
 
-    // The remaining numbers are for parts that have no shorter form, and for the containers of those that have.
-    private const int LastWithContainer = Envelope.MaximumNumber * 3 / 4;
+    /// <summary>So many paths always have room, whatever the budget says. The first ones needn't draw.</summary>
+    public const int FirstPaths = 32;
+
+    // A path wins in one of so many draws. With a short form, it gains little, and a new number costs a whole path.
+    private const int OddsWithShortForm = 64, OddsInFull = 8;
+
+    // Each kind leaves numbers to those that need one more.
+    private const int RoomWithShortForm = Envelope.MaximumNumber * 3 / 4, RoomInFull = Envelope.MaximumNumber * 15 / 16;
+
+    private const int FewestWinsPerSweep = FirstPaths / 2;
 
     private static long _lastKey;
 
-    private readonly ConcurrentDictionary<Content, AssignedNumber> _byBytes = new(concurrencyLevel: 1, capacity: 4);
-    private readonly AssignedNumber _none;
-    private int _last;
+    private readonly ConcurrentDictionary<Content, AssignedNumber> _byContent = new(concurrencyLevel: 1, capacity: 4);
+    private readonly Lock _lock = new();
 
-    public NumberTable(int channel = 0) => (_none, Slot) = (new AssignedNumber(Key, 0), channel % Slots);
+    // Not guarded: two threads may draw the same. It has no seed, so that simulations repeat.
+    private uint _random;
 
-    /// <summary>
-    /// Identifies the table in this process. Newer tables have higher keys, so far apart that a number can be added to one.
-    /// </summary>
-    public long Key { get; } = Interlocked.Add(ref _lastKey, Envelope.MaximumNumber + 1);
+    // Changed under the lock.
+    private readonly PriorityQueue<int, int> _free = new();
+    private List<KeyValuePair<Content, AssignedNumber>>? _retired;
+    private long _retiredAt;
+    private int _highest;
+    private int _paths;
+    private int _winsUntilSweep = FirstPaths;
+    private bool _wasSwept;
+
+    /// <summary>Identifies the table in this process. Newer tables have higher keys.</summary>
+    public long Key { get; } = Interlocked.Increment(ref _lastKey);
 
     /// <summary>Where a part remembers its number in this table. It differs between the usual lanes of a connection.</summary>
-    public int Slot { get; }
+    public int Slot { get; } = lane % Slots;
 
-    public static int HashOf(byte[] part)
-    {
-        var hash = default(HashCode);
-        hash.AddBytes(part);
-        return hash.ToHashCode();
-    }
+    private int Taken => _highest - _free.Count;
 
-    /// <summary>
-    /// Returns the number of a part and assigns one if necessary. It is 0 if the part must always be written in full.
-    /// </summary>
-    /// <param name="part">The full encoding of the part.</param>
-    /// <param name="hash">Its <see cref="HashOf"/>, if the caller knows it.</param>
-    /// <param name="hasContainer">Whether it has an <see cref="EnvelopePart.Container"/>.</param>
-    public AssignedNumber NumberOf(byte[] part, int? hash = null, bool hasContainer = false)
+    /// <summary>Returns the number of a part, and may assign one. Null: it has none at the moment.</summary>
+    /// <param name="part">The part.</param>
+    /// <param name="hasShortForm">Whether its name and its container's number can replace a number of its own.</param>
+    public AssignedNumber? NumberOf(EnvelopePart part, bool hasShortForm)
     {
-        var limit = hasContainer ? LastWithContainer : Envelope.MaximumNumber;
-        var content = new Content(part, hash ?? HashOf(part));
-        if (_byBytes.TryGetValue(content, out var known))
+        var content = new Content(part.Bytes, part.Hash, part.Kind);
+        if (_byContent.TryGetValue(content, out var known))
             return known;
-        if (part.Length > Envelope.MaximumNumberedLength || Volatile.Read(ref _last) >= limit)
-            return _none;
-        lock (_byBytes)
+        if (part.Kind == PartKind.Lasting)
+            return Taken < Envelope.MaximumNumber ? Assign(content, Envelope.MaximumNumber) : null;
+        if (_wasSwept && !Wins(hasShortForm ? OddsWithShortForm : OddsInFull))
+            return null;
+
+        // Outside the lock, because the budget may sweep all tables.
+        var isAffordable = _paths < FirstPaths || budget.HasRoom();
+        lock (_lock)
         {
-            if (!_byBytes.TryGetValue(content, out known) && _last < limit)
-            {
-                known = new AssignedNumber(Key, _last + 1);
-                _byBytes[content] = known;
-                Volatile.Write(ref _last, _last + 1);
-            }
-            return known ?? _none;
+            if (!TryFreeRetired())
+                return null;
+            _winsUntilSweep--;
+            if (_winsUntilSweep < 0)
+                Sweep();
+            return isAffordable ? Assign(content, hasShortForm ? RoomWithShortForm : RoomInFull) : null;
         }
     }
 
-    /// <summary>All parts with their numbers.</summary>
-    public Dictionary<int, byte[]> ToParts() => _byBytes.ToDictionary(known => known.Value.Number, known => known.Key.Bytes);
-
-    private readonly record struct Content(byte[] Bytes, int Hash)
+    /// <summary>Retires the numbers of paths that weren't used since the last sweep.</summary>
+    /// <returns>How many paths keep their numbers.</returns>
+    public int Sweep()
     {
-        public bool Equals(Content other) => Bytes == other.Bytes || Bytes.AsSpan().SequenceEqual(other.Bytes);
+        using var locked = _lock.EnterScope();
+        var before = _paths;
+        var proven = 0;
+        foreach (var entry in _byContent)
+        {
+            if (entry.Key.Kind == PartKind.Lasting)
+                continue;
+            if (entry.Value.IsProven)
+                proven++;
+            if (entry.Value.SurvivesSweep())
+                continue;
+            _byContent.TryRemove(entry);
+            (_retired ??= []).Add(entry);
+            _paths--;
+        }
+        if (_paths < before)
+            _retiredAt = queue.Revise();
+        budget.Add(_paths - before);
+        TryFreeRetired();
+
+        // The more paths are in use, the longer each may pause.
+        _winsUntilSweep = Math.Max(FewestWinsPerSweep, proven);
+        _wasSwept = true;
+        return _paths;
+    }
+
+    /// <summary>All parts that unacknowledged messages may refer to, by their numbers.</summary>
+    public Dictionary<int, byte[]> ToParts()
+    {
+        lock (_lock)
+            return _byContent.Concat(_retired ?? []).ToDictionary(known => known.Value.Number, known => known.Key.Bytes);
+    }
+
+    // A linear congruential generator. Counting would never choose some of the paths that take turns.
+    private bool Wins(int odds)
+    {
+        _random = (_random * 1_664_525) + 1_013_904_223;
+        return _random < uint.MaxValue / (uint)odds;
+    }
+
+    private AssignedNumber? Assign(in Content content, int room)
+    {
+        if (content.Bytes.Length > Envelope.MaximumNumberedLength)
+            return null;
+        using var locked = _lock.EnterScope();
+        if (_byContent.TryGetValue(content, out var known) || Taken >= room)
+            return known;
+        if (content.Kind != PartKind.Lasting)
+        {
+            _paths++;
+            budget.Add(1);
+        }
+
+        // The lowest one, because it replaces what the receiver keeps under that number.
+        var number = _free.Count > 0 ? _free.Dequeue() : ++_highest;
+        return _byContent[content] = new(Key, number);
+    }
+
+    /// <returns>False if retired numbers must still wait.</returns>
+    private bool TryFreeRetired()
+    {
+        if (_retired is null)
+            return true;
+        if (!queue.IsAcknowledged(_retiredAt, epoch))
+            return false;
+        foreach (var (_, retired) in _retired)
+            _free.Enqueue(retired.Number, retired.Number);
+        _retired = null;
+        return true;
+    }
+
+    private readonly record struct Content(byte[] Bytes, int Hash, PartKind Kind)
+    {
+        public bool Equals(Content other) => Kind == other.Kind && Bytes.AsSpan().SequenceEqual(other.Bytes);
 
         public override int GetHashCode() => Hash;
     }
-}
-
-/// <summary>An entry of a <see cref="NumberTable"/>.</summary>
-/// <param name="tableKey">The key of its table. Actor references keep entries, and must not keep the table alive.</param>
-/// <param name="number">The number from 1, or 0 for none.</param>
-internal sealed class AssignedNumber(long tableKey, int number)
-{
-    private volatile bool _isAnnounced;
-
-    public long TableKey => tableKey;
-
-    public int Number => number;
-
-    /// <summary>
-    /// Whether a message that assigns the number is in the channel's queue. The receiver reads it before all later messages, so
-    /// these may use the number. Until then, each message assigns the same number again, which is harmless.
-    /// </summary>
-    public bool IsAnnounced => _isAnnounced;
-
-    public void OnAnnounced() => _isAnnounced = number != 0;
 }

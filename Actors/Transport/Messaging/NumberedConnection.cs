@@ -8,11 +8,15 @@ namespace ActorUdp.Messaging;
 /// </summary>
 /// <param name="connection">The connection.</param>
 /// <param name="lanes">The number of reliable lanes.</param>
-internal sealed class NumberedConnection(OutboundConnection connection, int lanes)
+/// <param name="budget">That of the node.</param>
+internal sealed class NumberedConnection(OutboundConnection connection, int lanes, NumberBudget budget)
 {
     private readonly LaneNumbers?[] _byLane = new LaneNumbers?[lanes];
 
     public OutboundConnection Connection => connection;
+
+    public IEnumerable<NumberTable> Tables =>
+        _byLane.OfType<LaneNumbers>().SelectMany(lane => (NumberTable[])[lane.Headings, lane.Senders]);
 
     /// <summary>The numbers of a lane; null if the connection isn't established.</summary>
     public LaneNumbers? NumbersOf(int lane)
@@ -35,20 +39,21 @@ internal sealed class NumberedConnection(OutboundConnection connection, int lane
             var epoch = connection.Epoch;
             var known = _byLane[lane];
             if (epoch != 0 && known?.Epoch != epoch)
-                Volatile.Write(ref _byLane[lane], known = new LaneNumbers(epoch, lane));
+                Volatile.Write(ref _byLane[lane], known = new LaneNumbers(connection.QueueOf(lane), epoch, budget, lane));
             return epoch == 0 ? null : known;
         }
     }
 }
 
 /// <summary>The numbers of one lane of one connection.</summary>
-/// <param name="epoch">The connection's epoch.</param>
-/// <param name="lane">The lane.</param>
-internal sealed class LaneNumbers(ulong epoch, int lane)
+internal sealed class LaneNumbers(ByteLog queue, ulong epoch, NumberBudget budget, int lane)
 {
     public ulong Epoch => epoch;
 
-    public NumberTable Headings { get; } = new(lane);
+    /// <summary>A message with the numbers of paths needs the value that this had before they were read.</summary>
+    public long Revision => queue.Revision;
 
-    public NumberTable Senders { get; } = new(lane);
+    public NumberTable Headings { get; } = new(queue, epoch, budget, lane);
+
+    public NumberTable Senders { get; } = new(queue, epoch, budget, lane);
 }

@@ -24,9 +24,10 @@ internal readonly struct OutboundReference
     public OutboundReference(EnvelopePart? part, NumberTable table, bool allowsSiblings)
     {
         _part = part;
-        var hasOwnNumber = part is { IsLastingChild: true } && part.NumberIn(table)!.Number != 0;
-        _container = allowsSiblings && !hasOwnNumber && part?.Bytes.Length <= Envelope.MaximumNumberedLength ? part.Container : null;
-        _number = (_container ?? part)?.NumberIn(table);
+        var container = allowsSiblings && part?.Bytes.Length <= Envelope.MaximumNumberedLength ? part.Container : null;
+        var own = part?.NumberIn(table, hasShortForm: container is not null);
+        _container = own is null ? container : null;
+        _number = own ?? container?.NumberIn(table);
         _isAnnounced = _number is { IsAnnounced: true };
     }
 
@@ -38,16 +39,13 @@ internal readonly struct OutboundReference
     /// <returns>The number of bytes; 0 if the part needs more.</returns>
     public static int TryWriteKnown(EnvelopePart part, NumberTable table, bool allowsSiblings, Span<byte> target)
     {
-        if (part is { Container: null } or { IsLastingChild: true } && part.AnnouncedIn(table) is > 0 and var own)
-            return VarInt.Write(target, 2 * (ulong)own);
-        if (!allowsSiblings
-            || part.Container is not { } container
-            || (part.IsLastingChild && part.NumberIn(table)!.Number != 0)
-            || container.Bytes.Length > Envelope.MaximumNumberedLength - MaximumName
-            || container.AnnouncedIn(table) is not (> 0 and var number))
-        {
+        var container = allowsSiblings ? part.Container : null;
+        if (part.NumberIn(table, hasShortForm: container is not null) is { } own)
+            return own.IsAnnounced ? VarInt.Write(target, 2 * (ulong)own.Number) : 0;
+        if (container is null || container.Bytes.Length > Envelope.MaximumNumberedLength - MaximumName)
             return 0;
-        }
+        if (container.NumberIn(table) is not { IsAnnounced: true, Number: var number })
+            return 0;
         var length = VarInt.Write(target, InboundReference.FirstSibling + (2 * (ulong)number));
         if (Ascii.FromUtf16(part.Name, target.Slice(length + 1, MaximumName), out var name) != OperationStatus.Done)
             return 0;

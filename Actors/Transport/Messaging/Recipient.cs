@@ -25,6 +25,9 @@ internal sealed class Recipient
 
     public IActorRef? Actor { get; }
 
+    /// <summary>For caches, which must not keep this object after its revocation.</summary>
+    public WeakReference<Recipient> Handle => field ??= new(this);
+
     /// <summary>
     /// Whether a message for the actor is only added to a queue. Otherwise, code of the application may run on the thread that
     /// sends it: the comparer of a priority mailbox, or a subscriber for dead letters if the actor has stopped.

@@ -69,6 +69,11 @@ internal sealed class DeadlineTimer : IDisposable
         // Queue entries before this time don't notify the target.
         private long _notBefore = long.MinValue;
 
+        private volatile IDeadlineTarget? _target = target;
+
+        /// <summary>The target is never notified again. Entries that are still queued no longer keep it in memory.</summary>
+        public void Release() => _target = null;
+
         /// <summary>Replaces the deadline. Null removes it.</summary>
         public void Move(MonotonicNanos? at)
         {
@@ -111,7 +116,7 @@ internal sealed class DeadlineTimer : IDisposable
             return at < notBefore ? notBefore : null;
         }
 
-        internal void Fire() => target.OnDeadline();
+        internal void Fire() => _target?.OnDeadline();
     }
 
     public void Dispose()

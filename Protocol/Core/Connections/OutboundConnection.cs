@@ -193,7 +193,7 @@ internal sealed partial class OutboundConnection
             return SendResult.NotConnected;
         if (isUnreliable && (long)message.Head.Length + body.Length + borrowed.Length > MaximumUnreliableMessage())
             return SendResult.TooLarge;
-        var result = LogOf(lane).Append(message.Head, body, borrowed, message.Epoch, out var crossedHighWatermark);
+        var result = LogOf(lane).Append(message.Head, body, borrowed, message.Epoch, out var crossedHighWatermark, message.Revision);
         if (result != SendResult.Accepted)
         {
             wake = result == SendResult.BackPressured && !isUnreliable && _watch.OnFull(lane);
@@ -228,6 +228,10 @@ internal sealed partial class OutboundConnection
     /// </summary>
     /// <param name="lane">The lane.</param>
     public bool IsFull(int lane) => _logs[lane].IsFull;
+
+    /// <summary>The send queue of a reliable lane, for its revisions. Any thread.</summary>
+    /// <param name="lane">The lane.</param>
+    public ByteLog QueueOf(int lane) => _logs[lane];
 
     /// <summary>Bytes of memory that the send queues keep for reuse.</summary>
     internal long SpareBytes => _logs.Sum(log => log.SpareBytes);

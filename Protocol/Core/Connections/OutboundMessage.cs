@@ -28,4 +28,7 @@ internal readonly ref struct OutboundMessage
     /// one if it is only valid on one connection, for example because it uses numbers agreed on there.
     /// </summary>
     public ulong Epoch { get; init; }
+
+    /// <summary>The lane's <see cref="ByteLog.Revision"/> before the message was written; 0: it is valid in each one.</summary>
+    public long Revision { get; init; }
 }

@@ -45,6 +45,7 @@ internal sealed class ByteLog
 
     // Written under the lock, read by any thread.
     private LogSegment _tail;
+    private long _revision = 1;
 
     // Guarded by the lock.
     private LogConditions _conditions;
@@ -79,6 +80,9 @@ internal sealed class ByteLog
 
     /// <summary>Whether new messages are refused. Any thread; approximate while producers run.</summary>
     public bool IsFull => QueuedBytes >= _capacity;
+
+    /// <summary>The revision that messages may require; see <see cref="Revise"/>. Any thread.</summary>
+    public long Revision => Volatile.Read(ref _revision);
 
     /// <summary>The number of messages accepted. Any thread.</summary>
     public long AcceptedMessages => ReservedEnd.Records;
@@ -118,17 +122,19 @@ internal sealed class ByteLog
     /// <param name="borrowed">The last part, as in <see cref="TryReserve"/>.</param>
     /// <param name="epoch">The epoch that the message requires, or 0 for any.</param>
     /// <param name="crossedHighWatermark">Whether it raises the log to its high watermark.</param>
+    /// <param name="revision">The revision that the message requires, or 0 for any.</param>
     /// <returns>Accepted, BackPressured, TooLarge, Closed or StaleEpoch.</returns>
     public SendResult Append(
-        ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlyMemory<byte> borrowed, ulong epoch, out bool crossedHighWatermark)
+        ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlyMemory<byte> borrowed, ulong epoch, out bool crossedHighWatermark,
+        long revision = 0)
     {
         var length = (long)head.Length + body.Length + borrowed.Length;
         crossedHighWatermark = false;
-        if (length <= SegmentState.MaximumSharedMessage && TryAppend(head, body, epoch, out crossedHighWatermark) is { } appended)
+        if (length <= SegmentState.MaximumSharedMessage && TryAppend(head, body, epoch, revision, out crossedHighWatermark) is { } appended)
             return appended;
         if (length > int.MaxValue)
             return SendResult.TooLarge;
-        var result = TryReserve((int)length, out var reservation, borrowed, epoch);
+        var result = TryReserve((int)length, out var reservation, borrowed, epoch, revision);
         if (result == SendResult.Accepted)
         {
             reservation.Fill(head, body);
@@ -146,14 +152,15 @@ internal sealed class ByteLog
     /// <see cref="MinimumBorrowedSize"/> bytes.
     /// </param>
     /// <param name="epoch">The epoch that the message requires, or 0 for any.</param>
+    /// <param name="revision">The revision that the message requires, or 0 for any.</param>
     /// <returns>Accepted, BackPressured, TooLarge, Closed or StaleEpoch.</returns>
     public SendResult TryReserve(
-        int payload, out LogReservation reservation, ReadOnlyMemory<byte> borrowed = default, ulong epoch = 0)
+        int payload, out LogReservation reservation, ReadOnlyMemory<byte> borrowed = default, ulong epoch = 0, long revision = 0)
     {
         var request = new LogRequest(payload, borrowed, epoch);
         lock (_lock)
         {
-            var check = CheckConditions(request);
+            var check = IsOutdated(revision) ? SendResult.StaleEpoch : CheckConditions(request);
             return check == SendResult.Accepted ? Reserve(request, out reservation) : Refuse(check, out reservation);
         }
     }
@@ -193,6 +200,24 @@ internal sealed class ByteLog
             _tail.Close();
             _conditions = _conditions with { Epoch = epoch };
         }
+    }
+
+    /// <summary>Refuses messages that were written for an earlier <see cref="Revision"/>, within the same epoch. Any thread.</summary>
+    /// <returns>The offset before which all such messages are.</returns>
+    public long Revise()
+    {
+        lock (_lock)
+        {
+            Interlocked.Increment(ref _revision);
+            return _tail.EndAt(_tail.Close()).Offset;
+        }
+    }
+
+    /// <summary>Whether an epoch lasts, and all its bytes before an offset are acknowledged. Any thread.</summary>
+    public bool IsAcknowledged(long offset, ulong epoch)
+    {
+        lock (_lock)
+            return _conditions.Epoch == epoch && Volatile.Read(ref _freed) >= offset;
     }
 
     /// <summary>Finds the end of the readable bytes. Owner only.</summary>
@@ -331,7 +356,8 @@ internal sealed class ByteLog
 
     /// <summary>Appends a small message to the last segment without the lock.</summary>
     /// <returns>Null if that isn't possible. <see cref="TryReserve"/> then adds a segment, or refuses the message.</returns>
-    private SendResult? TryAppend(ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ulong epoch, out bool crossedHighWatermark)
+    private SendResult? TryAppend(
+        ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ulong epoch, long revision, out bool crossedHighWatermark)
     {
         var payload = head.Length + body.Length;
         var header = RecordHeader.LengthFor(payload);
@@ -344,6 +370,8 @@ internal sealed class ByteLog
             var queued = tail.Start + state.Used - Volatile.Read(ref _freed);
             if ((epoch != 0 && epoch != tail.Epoch) || payload > tail.MaximumMessageSize || !state.HasRoom(size, header, tail.Capacity))
                 return null;
+            if (IsOutdated(revision))
+                return SendResult.StaleEpoch;
             if (queued >= _capacity)
             {
                 // If the segment was reused in between, the values don't belong together.
@@ -362,6 +390,8 @@ internal sealed class ByteLog
             return SendResult.Accepted;
         }
     }
+
+    private bool IsOutdated(long revision) => revision != 0 && revision != Revision;
 
     private SendResult CheckConditions(scoped in LogRequest request)
     {

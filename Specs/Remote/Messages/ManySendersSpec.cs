@@ -46,20 +46,24 @@ public sealed class ManySendersSpec : NodesSpec
     [Fact]
     public void A_hundred_thousand_entities_leave_numbers_for_their_shards_and_for_other_actors()
     {
-        var table = new NumberTable();
+        var table = new NumberTable(new(capacity: 1, highWatermark: 1), epoch: 0, new(() => []));
         EnvelopePart[] shards = [.. Enumerable.Range(0, 200).Select(shard => Part($"akka.tcp://shop@host:1/system/sharding/carts/{shard}/"))];
         EnvelopePart[] entities =
-            [.. Enumerable.Range(0, 100_000).Select(id => new EnvelopePart(shards[id % shards.Length], $"{id}#123456789", isLasting: true))];
+            [.. Enumerable.Range(0, 100_000).Select(id => new EnvelopePart(shards[id % shards.Length], $"{id}#123456789", PartKind.Actor))];
         var header = new byte[OutboundReference.MaximumKnownLength];
 
         foreach (var entity in entities)
             new OutboundReference(entity, table, allowsSiblings: true).OnSent();
 
-        Assert.All(entities, entity =>
-            Assert.InRange(OutboundReference.TryWriteKnown(entity, table, allowsSiblings: true, header), 1, 3 + entity.Name.Length));
-        Assert.NotEqual(0, Part("akka.tcp://shop@host:1/temp/").NumberIn(table)!.Number);
+        // An entity that has just won a number of its own is written in full once.
+        var lengths = Array.ConvertAll(entities, entity => OutboundReference.TryWriteKnown(entity, table, allowsSiblings: true, header));
+        Assert.All(entities.Zip(lengths), one => Assert.InRange(one.Second, 0, 3 + one.First.Name.Length));
+        Assert.InRange(lengths.Count(length => length == 0), 0, entities.Length / 50);
+        Assert.All(shards, shard => Assert.True(shard.NumberIn(table)?.IsAnnounced));
+        var callers = Part("akka.tcp://shop@host:1/temp/");
+        Assert.Contains(Enumerable.Range(0, 100), _ => callers.NumberIn(table) is not null);
 
-        static EnvelopePart Part(string path) => new(System.Text.Encoding.UTF8.GetBytes(path), isLasting: true);
+        static EnvelopePart Part(string path) => new(System.Text.Encoding.UTF8.GetBytes(path), PartKind.Container);
     }
 
     /// <summary>Creates a child for a name. Says whether an answer contains its own UID.</summary>

@@ -29,7 +29,7 @@ internal sealed class Delivery(InboundPeer peer)
             var message = type.IsBytes ? payload : Deserialize(type, payload);
             var from = sender?.Actor(_remoting, _temporary) ?? _remoting.System.DeadLetters;
             if (kind == WireRecordKind.MessageAfterMarker && payload.Length <= MaximumSetAside)
-                SetAside(checkpoint, recipient.Actor(_remoting, _temporary), recipient.Path, message, from);
+                SetAside(checkpoint, recipient.Actor(_remoting, _temporary), recipient, message, from);
             else
                 Deliver(recipient, type, message, from, payload.Length, trace);
         }
@@ -90,16 +90,16 @@ internal sealed class Delivery(InboundPeer peer)
         Drop(MessageDropReason.BadEnvelope, $"{length} bytes");
     }
 
-    private void SetAside(ulong marker, IInternalActorRef recipient, string path, object message, IActorRef sender) =>
+    private void SetAside(ulong marker, IInternalActorRef recipient, InboundPart named, object message, IActorRef sender) =>
         peer.AfterMarker(marker, () =>
         {
             try
             {
-                Deliver(recipient, path, message, sender);
+                Deliver(recipient, named, message, sender);
             }
             catch (Exception e)
             {
-                DropFailed(e, $"for {path}", "");
+                DropFailed(e, $"for {named.Path}", "");
             }
         });
 
@@ -119,28 +119,28 @@ internal sealed class Delivery(InboundPeer peer)
         if (trace is not null)
         {
             using var scope = new TraceScope(trace);
-            Deliver(actor, recipient.Path, message, sender);
+            Deliver(actor, recipient, message, sender);
         }
         else
         {
-            Deliver(actor, recipient.Path, message, sender);
+            Deliver(actor, recipient, message, sender);
         }
     }
 
-    private void Deliver(IInternalActorRef recipient, string path, object message, IActorRef sender)
+    private void Deliver(IInternalActorRef recipient, InboundPart named, object message, IActorRef sender)
     {
         if (_remoting.TestLinks?.Find(peer.Link.Peer, recipient) is { } link)
-            DeliverThrough(link, recipient, path, message, sender);
+            DeliverThrough(link, recipient, named, message, sender);
         else
-            DeliverNow(recipient, path, message, sender);
+            DeliverNow(recipient, named, message, sender);
     }
 
     // A method of its own, so that other messages allocate no closure.
-    private void DeliverThrough(ITestLink link, IInternalActorRef recipient, string path, object message, IActorRef sender) =>
+    private void DeliverThrough(ITestLink link, IInternalActorRef recipient, InboundPart named, object message, IActorRef sender) =>
         link.Receive(
-            message, Protocol.AkkaUid.In(peer.Link.Connection.Peer.Uid), () => DeliverNow(recipient, path, message, sender));
+            message, Protocol.AkkaUid.In(peer.Link.Connection.Peer.Uid), () => DeliverNow(recipient, named, message, sender));
 
-    private void DeliverNow(IInternalActorRef recipient, string path, object message, IActorRef sender)
+    private void DeliverNow(IInternalActorRef recipient, InboundPart named, object message, IActorRef sender)
     {
         if (_settings.LogReceive && _remoting.Local.MessageLog is { IsDebugEnabled: true } log)
             log.Debug("received {Content} for {Recipient} from {Sender}", MessageText.Of(message), recipient, sender);
@@ -152,6 +152,7 @@ internal sealed class Delivery(InboundPeer peer)
         else if (!isForDaemon && (recipient is RemoteActorRef || !recipient.IsLocal))
         {
             // An actor with a local path may have been deployed at another node.
+            var path = named.Path;
             var isForThisNode = ActorPath.TryParseAddress(path, out var address) && _provider.HasAddress(address);
             if (_settings.UntrustedMode || !isForThisNode)
                 Drop(MessageDropReason.UnknownRecipient, $"{path} isn't at this node, {_provider.DefaultAddress}", path);

@@ -7,15 +7,25 @@ namespace ActorUdp.Remote.Messages;
 internal readonly record struct MessageParts(InboundPart Recipient, InboundPart? Sender, InboundPart Type);
 
 /// <summary>Finds the parts that records name, and remembers their numbers. Accepts any bytes. Owned by a lane.</summary>
-internal sealed class HeaderReader
+internal sealed class HeaderReader(KeptSenders kept)
 {
     private const int MaximumUnnumbered = 1_024;
 
     private readonly InboundNumbers<InboundPart> _headings = new();
     private readonly InboundNumbers<InboundPart> _senders = new();
 
-    // Recent parts without a number, by their hash codes.
-    private InboundPart?[]? _unnumbered;
+    // Recent parts without a number, by their hash codes. They only last until the next garbage collection.
+    private WeakReference<InboundPart?[]>? _unnumbered;
+
+    // How many numbers count in the node's KeptSenders.
+    private int _keptSenders;
+
+    /// <summary>The connection has ended, and its messages are delivered.</summary>
+    public void End()
+    {
+        kept.Release(_keptSenders);
+        _keptSenders = 0;
+    }
 
     /// <summary>Reads an ordinary message whose header has only known numbers and short names, as almost all do.</summary>
     /// <returns>The length of the header; 0 for other records.</returns>
@@ -77,10 +87,22 @@ internal sealed class HeaderReader
             return known;
         if (reference is { Number: 0, Text.Length: <= Messaging.Envelope.MaximumNumberedLength })
             return FindUnnumbered(reference.Text);
-        var part = new InboundPart(reference.Text.ToArray());
-        if (reference.Number != 0)
-            numbers.Assign(reference.Number, part);
+        if (reference.Number == 0)
+            return new(reference.Text.ToArray());
+        var part = new InboundPart(reference.Text.ToArray()) { Keeps = numbers == _senders ? KeepingAfter(known) : Keeping.NoActor };
+        numbers.Assign(reference.Number, part);
         return part;
+    }
+
+    /// <param name="previous">The sender that has had the number until now.</param>
+    private Keeping KeepingAfter(InboundPart? previous)
+    {
+        if (previous is { Keeps: Keeping.RemoteActor })
+            return Keeping.RemoteActor;
+        if (!kept.TryAdd())
+            return Keeping.NoActor;
+        _keptSenders++;
+        return Keeping.RemoteActor;
     }
 
     private InboundPart FindUnnumbered(ReadOnlySpan<byte> text)
@@ -91,13 +113,39 @@ internal sealed class HeaderReader
 
     private InboundPart? FindSibling(InboundPart? known, ReadOnlySpan<byte> name)
     {
-        if (known is null || !InboundPart.IsChildName(name))
+        if (known is null || known.IsCaller)
             return known?.Sibling(name);
         ref var recent = ref Recent(name);
-        return recent?.IsChild(known, name) == true ? recent : recent = known.Child(name);
+        return recent?.IsChild(known, name) == true ? recent : recent = known.Sibling(name);
     }
 
-    /// <summary>A sender that has used up its numbers repeats paths or names. Finding their actors each time is slow.</summary>
-    private ref InboundPart? Recent(ReadOnlySpan<byte> text) =>
-        ref (_unnumbered ??= new InboundPart?[MaximumUnnumbered])[Crc32C.Compute(text) % MaximumUnnumbered];
+    /// <summary>Paths and names without a number are often repeated. Finding their actors each time is slow.</summary>
+    private ref InboundPart? Recent(ReadOnlySpan<byte> text)
+    {
+        if (_unnumbered is null || !_unnumbered.TryGetTarget(out var recent))
+        {
+            recent = new InboundPart?[MaximumUnnumbered];
+            _unnumbered = new(recent);
+        }
+        return ref recent[Crc32C.Compute(text) % MaximumUnnumbered];
+    }
+}
+
+/// <summary>
+/// Limits how many references to senders all lanes of a node keep for their numbers. The others are created again after a garbage
+/// collection. Thread-safe.
+/// </summary>
+internal sealed class KeptSenders
+{
+    private int _count;
+
+    public bool TryAdd()
+    {
+        if (Interlocked.Increment(ref _count) <= NumberBudget.MaximumPaths)
+            return true;
+        Release(1);
+        return false;
+    }
+
+    public void Release(int senders) => Interlocked.Add(ref _count, -senders);
 }

@@ -19,7 +19,7 @@ internal sealed class InboundLane : IRunnable
     private readonly Delivery _delivery;
     private readonly DeliveryExecutor _executor;
     private readonly ReadAhead _ahead;
-    private readonly HeaderReader _headers = new();
+    private readonly HeaderReader _headers;
     private int _isScheduled;
     private int _observers;
     private ulong _marker;
@@ -38,6 +38,7 @@ internal sealed class InboundLane : IRunnable
         _peer = peer;
         _isControl = isControl;
         _delivery = new Delivery(peer);
+        _headers = new HeaderReader(peer.Remoting.KeptSenders);
         _executor = isControl ? peer.Remoting.Local.Control : peer.Remoting.Local.Messages;
         _ahead = new ReadAhead(peer, this, _delivery, _executor);
         Queue = new LaneQueue(peer.Link);
@@ -174,6 +175,8 @@ internal sealed class InboundLane : IRunnable
             _current = default;
             Interlocked.Decrement(ref _observers);
             Reach(ulong.MaxValue);
+            if (_peer.HasEnded)
+                _headers.End();
             delivered(_isControl);
             return Stop.None;
         }

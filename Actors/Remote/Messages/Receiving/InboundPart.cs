@@ -8,6 +8,18 @@ using Google.Protobuf;
 
 namespace ActorUdp.Remote.Messages;
 
+/// <summary>Which actors an <see cref="InboundPart"/> keeps in memory. It has a weak reference to the others.</summary>
+internal enum Keeping : byte
+{
+    /// <summary>For a part without a number, which is soon collected itself.</summary>
+    AnyActor,
+
+    /// <summary>Only a reference to an actor of another node. A local actor would stay after it has stopped.</summary>
+    RemoteActor,
+
+    NoActor,
+}
+
 /// <summary>A received path or type. Owned by its lane; other threads may read serializer and manifest, and deserialize.</summary>
 internal sealed class InboundPart
 {
@@ -27,11 +39,15 @@ internal sealed class InboundPart
     private readonly InboundPart? _beside;
     private readonly string? _name;
 
-    // Where the UID of a child begins in that name. 0 for a caller.
+    // Where the UID of a child begins in that name. 0 unless it is a plain name with a UID.
     private readonly int _uid;
     private byte[]? _bytes;
+
+    // The actor, in one of these fields.
     private IInternalActorRef? _actor;
-    private ActorRefWithCell? _local;
+    private WeakReference<IInternalActorRef>? _weakActor;
+    private bool _isLocal;
+    private bool? _isCaller;
     private Details? _details;
 
     public InboundPart(byte[] bytes) =>
@@ -40,7 +56,7 @@ internal sealed class InboundPart
     private InboundPart(InboundPart beside, string name, int uid = 0) => (_beside, _name, _uid) = (beside, name, uid);
 
     /// <summary>The path.</summary>
-    public string Path => More.Path ??= Encoding.UTF8.GetString(Bytes);
+    public string Path => Encoding.UTF8.GetString(Bytes);
 
     /// <summary>The ID of the serializer.</summary>
     public int Serializer => Bytes.Length < sizeof(int) ? -1 : BinaryPrimitives.ReadInt32LittleEndian(Bytes);
@@ -52,7 +68,13 @@ internal sealed class InboundPart
     public bool IsBytes { get; }
 
     /// <summary>The actor, if it is known, runs at this node, and gets all messages in its mailbox.</summary>
-    public ActorRefWithCell? LocalActor => _local is { } known && !HasStopped(known) ? known : null;
+    public IInternalActorRef? LocalActor => _isLocal ? Known : null;
+
+    /// <summary>Whether this may be the path of an <c>Ask</c>'s caller. Those beside it are used only once.</summary>
+    public bool IsCaller => _isCaller ??= Container.EndsWith(RemotingInternals.TemporaryInPath);
+
+    /// <summary>Which actors this part may keep in memory.</summary>
+    public Keeping Keeps { get; init; }
 
     /// <summary>How long messages of this type take.</summary>
     public ref DeserializationCost Cost => ref More.Cost;
@@ -63,8 +85,19 @@ internal sealed class InboundPart
 
     private Details More => _details ??= new();
 
+    /// <summary>The last result of <see cref="Actor"/>, unless it has stopped or was collected.</summary>
+    private IInternalActorRef? Known
+    {
+        get
+        {
+            var actor = _actor;
+            _weakActor?.TryGetTarget(out actor);
+            return _isLocal && actor is not null && HasStopped(actor) ? null : actor;
+        }
+    }
+
     /// <summary>Whether this is a plain name with a UID.</summary>
-    public static bool IsChildName(ReadOnlySpan<byte> name) =>
+    private static bool IsChildName(ReadOnlySpan<byte> name) =>
         name is [.., >= (byte)'0' and <= (byte)'9'] and { Length: <= MaximumChildName }
         && name.IndexOfAnyExcept(_plain) is > 0 and var end
         && name[end..] is [(byte)'#', .. { Length: <= MaximumUidDigits } uid]
@@ -102,46 +135,77 @@ internal sealed class InboundPart
     public bool Is(ReadOnlySpan<byte> other) => other.SequenceEqual(Bytes);
 
     /// <summary>The path of an actor beside this one.</summary>
-    public InboundPart Sibling(ReadOnlySpan<byte> name) =>
-        TemporaryActors.IsName(name) ? new(this, Encoding.ASCII.GetString(name)) : new([.. Container, .. name]);
+    public InboundPart Sibling(ReadOnlySpan<byte> name)
+    {
+        if (TemporaryActors.IsName(name))
+            return new(this, Encoding.ASCII.GetString(name));
+        if (!Ascii.IsValid(name) || IsCaller)
+            return new([.. Container, .. name]);
 
-    /// <summary>Like <see cref="Sibling"/>, for a name with <see cref="IsChildName"/>. Its actor is found without parsing a path.</summary>
-    public InboundPart Child(ReadOnlySpan<byte> name) => new(this, Encoding.ASCII.GetString(name), name.IndexOf((byte)'#') + 1);
+        // A child with a plain name is found without parsing a path.
+        return new(this, Encoding.ASCII.GetString(name), IsChildName(name) ? name.IndexOf((byte)'#') + 1 : 0);
+    }
 
     public bool IsChild(InboundPart beside, ReadOnlySpan<byte> name) => _beside == beside && Ascii.Equals(name, _name);
 
     /// <summary>The actor with this path, if it is one that waits for the answer to an <c>Ask</c>, and is named beside another one.</summary>
     public IInternalActorRef? Temporary(TemporaryActors temporary) =>
-        _beside is null || _uid != 0 ? null : (_beside.More.Parent ??= temporary.ParentOf(_beside.Bytes))?.Find(_name!);
+        _beside is not { IsCaller: true } ? null : (_beside.More.Parent ??= temporary.ParentOf(_beside.Bytes))?.Find(_name!);
 
     /// <summary>The actor with this path.</summary>
     public IInternalActorRef Actor(DirectRemoting remoting, TemporaryActors temporary)
     {
-        if (_actor is { } known && (_local is null || !HasStopped(known)))
+        if (Known is { } known)
             return known;
         if ((_beside is null ? temporary.Find(Bytes) : Temporary(temporary)) is { } once)
             return once;
-        var provider = remoting.Provider;
-        var resolved = _uid != 0 && _beside!.RemoteParent(provider) is { } parent
-            ? new UdpActorRef(remoting, provider.DefaultAddress, new ChildActorPath(
-                parent, _name![..(_uid - 1)], long.Parse(_name.AsSpan(_uid), CultureInfo.InvariantCulture)))
-            : provider.ResolveActorRefWithLocalAddress(Path, provider.DefaultAddress);
-        if (HasStopped(resolved))
-        {
-            // Akka's cache still contains an actor that has stopped, even if another one has the same name now.
-            resolved = (IInternalActorRef)provider.InternalResolveActorRef(Path);
-        }
+        var resolved = FindChild(remoting, temporary) ?? Resolve(remoting);
         resolved = (resolved as UdpActorRef)?.Bound() ?? resolved;
 
         // Other kinds of references stand for actors that may start later, or that are used once.
-        _actor = resolved is ActorRefWithCell { IsLocal: true } or RemoteActorRef && !HasStopped(resolved) ? resolved : null;
-        _local = _actor as ActorRefWithCell;
+        if (resolved is ActorRefWithCell { IsLocal: true } or RemoteActorRef)
+            Remember(resolved);
         return resolved;
     }
 
-    /// <summary>The path of this actor's parent; null unless that is at another node.</summary>
-    private ActorPath? RemoteParent(RemoteActorRefProvider provider) => More.RemoteParent ??=
-        ActorPath.TryParse(Encoding.UTF8.GetString(Container), out var path) && !provider.HasAddress(path.Address) ? path : null;
+    private void Remember(IInternalActorRef actor)
+    {
+        _isLocal = actor is ActorRefWithCell;
+        var isKept = Keeps == Keeping.AnyActor || (Keeps == Keeping.RemoteActor && !_isLocal);
+        _actor = isKept ? actor : null;
+        _weakActor = isKept ? null : new(actor);
+    }
+
+    /// <summary>Finds the actor through its parent, without parsing its path. Null: that needs <see cref="Resolve"/>.</summary>
+    private IInternalActorRef? FindChild(DirectRemoting remoting, TemporaryActors temporary)
+    {
+        if (_uid == 0 || _beside!.ParentPath() is not { } parent)
+            return null;
+        if (!remoting.Provider.HasAddress(parent.Address))
+        {
+            var uid = long.Parse(_name.AsSpan(_uid), CultureInfo.InvariantCulture);
+            return new UdpActorRef(remoting, remoting.DefaultAddress, new ChildActorPath(parent, _name![..(_uid - 1)], uid));
+        }
+        var part = _beside.More.LocalParent ??= new(_beside.Container.ToArray()) { Keeps = Keeping.NoActor };
+        return (part.Actor(remoting, temporary) as ActorRefWithCell)?.GetSingleChild(_name) as ActorRefWithCell;
+    }
+
+    // Without Akka's caches. They would keep an actor after it has stopped, and return it for a successor with its name.
+    private IInternalActorRef Resolve(DirectRemoting remoting)
+    {
+        var provider = remoting.Provider;
+
+        // Akka knows some paths without a host.
+        if (!ActorPath.TryParse(Path, out var path) || path.Depth == 0 || !path.Address.HasGlobalScope)
+            return provider.ResolveActorRefWithLocalAddress(Path, provider.DefaultAddress);
+        return provider.HasAddress(path.Address)
+            ? (IInternalActorRef)provider.ResolveActorRef(path)
+            : new UdpActorRef(remoting, provider.DefaultAddress, path);
+    }
+
+    /// <summary>The path of this actor's parent; null if it is invalid.</summary>
+    private ActorPath? ParentPath() =>
+        More.ParentPath ??= ActorPath.TryParse(Encoding.UTF8.GetString(Container), out var path) ? path : null;
 
 #pragma warning disable CS0618 // Watching every recipient would cost a message for each.
     private static bool HasStopped(IInternalActorRef actor) => actor.IsTerminated;
@@ -150,10 +214,10 @@ internal sealed class InboundPart
     /// <summary>What only lasting parts need. Each request has two parts of its own, which must be small.</summary>
     private sealed class Details
     {
-        public string? Path;
         public string? Manifest;
         public TemporaryParent? Parent;
-        public ActorPath? RemoteParent;
+        public ActorPath? ParentPath;
+        public InboundPart? LocalParent;
         public DeserializationCost Cost;
         public MessageParser? Parser;
         public AkkaJsonSerializer? Json;

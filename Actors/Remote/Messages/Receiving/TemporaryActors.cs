@@ -41,7 +41,7 @@ internal sealed class TemporaryActors(DirectRemoting remoting, Func<Address, Ask
         if (_last is not null && container.SequenceEqual(_last.Encoded.Bytes))
             return _last;
         return ActorPath.TryParse(Encoding.UTF8.GetString(container), out var parsed) && parsed.Parent is RootActorPath
-            ? _last = new TemporaryParent(remoting, parsed, new(container.ToArray(), isLasting: true), askerAt(parsed.Address))
+            ? _last = new TemporaryParent(remoting, parsed, new(container.ToArray(), PartKind.Container), askerAt(parsed.Address))
             : null;
     }
 }

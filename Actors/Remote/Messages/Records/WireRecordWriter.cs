@@ -29,14 +29,22 @@ internal static class WireRecordWriter
         if (record.Kind == WireRecordKind.Barrier)
             return SendBarrier(record.Checkpoint!, lane, link, terms);
         var content = new OutboundMessage { Lane = lane, OwnedBody = record.Payload };
-        return record is { Kind: WireRecordKind.Message, Compressed: null, Sender: not TracedSender }
-            && TrySendKnown(record.Recipient.Encoded, record.SenderPath, record.Type, content, to) is { } result
-                ? result
-                : SendLong(record, lane, link, terms);
+        var isOrdinary = record is { Kind: WireRecordKind.Message, Compressed: null, Sender: not TracedSender };
+        if (isOrdinary && TrySendKnown(record.Recipient.Encoded, record.SenderPath, record.Type, content, to) is { } known)
+            return known;
+        var queue = link.Connection.QueueOf(lane);
+        while (true)
+        {
+            // If numbers are retired meanwhile, the record is written again.
+            var revision = queue.Revision;
+            var result = SendLong(record, lane, link, terms);
+            if (result != SendResult.StaleEpoch || queue.Revision == revision)
+                return result;
+        }
     }
 
     /// <summary>Queues an ordinary message whose recipient, sender and type the receiver already has numbers for.</summary>
-    /// <returns>Null if it doesn't.</returns>
+    /// <returns>Null if it doesn't, or if those numbers have just ended.</returns>
     [SkipLocalsInit]
     public static SendResult? TrySendKnown(
         EnvelopePart recipient, EnvelopePart? sender, EnvelopePart type, scoped in OutboundMessage content, PeerSnapshot to)
@@ -44,6 +52,7 @@ internal static class WireRecordWriter
         var (link, terms) = (to.Link!, to.Terms);
         if (link.Numbered.NumbersOf(content.Lane) is not { } numbers || numbers.Epoch != terms.Epoch)
             return null;
+        var revision = numbers.Revision;
         Span<byte> head = stackalloc byte[1 + (3 * OutboundReference.MaximumKnownLength)];
         head[0] = (byte)WireRecordKind.Message;
         var (length, allowsSiblings) = (1, terms.Allows(Features.Siblings));
@@ -56,7 +65,8 @@ internal static class WireRecordWriter
         length += second;
         if (OutboundReference.TryWriteKnown(type, numbers.Headings, allowsSiblings: false, head[length..]) is not (> 0 and var third))
             return null;
-        return link.Send(content with { Head = head[..(length + third)], Epoch = terms.Epoch });
+        var result = link.Send(content with { Head = head[..(length + third)], Epoch = terms.Epoch, Revision = revision });
+        return result == SendResult.StaleEpoch ? null : result;
     }
 
     private static SendResult SendBarrier(Checkpoint barrier, int lane, PeerLink link, ConnectionTerms terms)
@@ -133,6 +143,7 @@ internal static class WireRecordWriter
         OutboundReference recipient = default, sender = default, type = default;
         if (record.HasMessage)
         {
+            message.Revision = numbers.Revision;
             recipient = new OutboundReference(record.Recipient.Encoded, numbers.Headings, allowsSiblings);
             sender = new OutboundReference(record.SenderPath, numbers.Senders, allowsSiblings);
             type = new OutboundReference(record.Type, numbers.Headings, allowsSiblings: false);

@@ -20,10 +20,6 @@ internal sealed class MessageEncoder(DirectRemoting remoting, IMessageFormats? f
     // The path of all actors that wait for the answer to an Ask.
     private EnvelopePart? _temporaryActors;
 
-    // The last sender on this thread. An actor usually sends several messages in a row.
-    [ThreadStatic]
-    private static (IActorRef? Actor, EnvelopePart? Encoded) _lastSender;
-
     /// <summary>The largest payload in bytes. Known when the transport has started.</summary>
     public int MaximumMessage { get; set; } = int.MaxValue;
 
@@ -139,21 +135,15 @@ internal sealed class MessageEncoder(DirectRemoting remoting, IMessageFormats? f
 
     private EnvelopePart EncodedPathOf(IActorRef sender)
     {
-        (var last, var encoded) = _lastSender;
-        if (ReferenceEquals(last, sender))
-            return encoded!;
         if (sender is UdpActorRef remote)
             return remote.Encoded;
         if (sender is not ActorRefWithCell && sender.Path is var path && IsTemporary(sender, path))
         {
             // Nothing may remember the sender of an Ask.
-            var container = _temporaryActors ??= new EnvelopePart(
-                Encoding.UTF8.GetBytes($"{remoting.DefaultAddress}/{RemotingInternals.Temporary}/"), isLasting: true);
-            return new EnvelopePart(container, path.Name);
+            _temporaryActors ??= EnvelopePart.ContainerOf($"{remoting.DefaultAddress}/{RemotingInternals.Temporary}/");
+            return new EnvelopePart(_temporaryActors, path.Name, PartKind.Caller);
         }
-        encoded = _senders.GetValue(sender, EncodePath);
-        _lastSender = (sender, encoded);
-        return encoded;
+        return _senders.GetOrAdd(sender, static (actor, encoder) => encoder.EncodePath(actor), this);
     }
 
     // The reference to an actor whose Ask has ended has a parent of its own.
@@ -164,12 +154,9 @@ internal sealed class MessageEncoder(DirectRemoting remoting, IMessageFormats? f
     {
         var reachable = ForeignActor.Reachable(remoting.System, sender);
         var path = Serialization.WithTransport(remoting.System, reachable, static actor => Serialization.SerializedActorPath(actor));
-
-        // The container below the root would have the same bytes, and so the same number, as the root's own path.
         if (reachable.Path.Parent is not ChildActorPath parent)
-            return new(Encoding.UTF8.GetBytes(path), isLasting: true);
-        var name = path.LastIndexOf('/') + 1;
-        var container = _parents.GetOrAdd(parent, static (_, text) => new(Encoding.UTF8.GetBytes(text), isLasting: true), path[..name]);
-        return new(container, path[name..], isLasting: true);
+            return new(Encoding.UTF8.GetBytes(path), PartKind.Actor);
+        var container = _parents.GetOrAdd(parent, static (_, text) => EnvelopePart.ContainerOf(text), path);
+        return EnvelopePart.OfPath(path, container, PartKind.Actor);
     }
 }

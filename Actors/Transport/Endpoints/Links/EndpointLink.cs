@@ -76,7 +76,11 @@ internal class EndpointLink : IDeadlineTarget, INoSerializationVerificationNeede
     }
 
     /// <summary>The actor has stopped. Akka would publish a dead letter for each further message to it.</summary>
-    public void Detach() => _actor = null;
+    public void Detach()
+    {
+        _actor = null;
+        Deadline.Release();
+    }
 
     public IActorRef? Actor => _actor;
 

@@ -262,6 +262,6 @@ internal sealed class PeerLink : EndpointLink
         var connection = Core.Handshakes.NewConnection(Peer, this);
         if (Core.Remoting is not null)
             connection.TakesBack = unread => Node?.SendAgain(unread);
-        return new NumberedConnection(connection, Core.Protocol.LaneCount);
+        return new NumberedConnection(connection, Core.Protocol.LaneCount, Core.Numbers);
     }
 }
