@@ -53,7 +53,7 @@ internal sealed class RemotingBinding(DirectRemoting remoting) : IRemoting
 
     private TransportCore Core => remoting.Core;
 
-    public MessageReport? ReadStatistics() => remoting.Statistics?.Read();
+    public MessageReport? ReadStatistics(Audience audience = Audience.Page) => remoting.Statistics?.Read(audience);
 
     public UdpSettings InForce(UdpSettings settings)
     {

@@ -42,7 +42,7 @@ internal sealed class MessageStatistics : IStatistics
     public void OnShardChosen(object message, string type, string shard, string entity) =>
         _traffic.OnShardChosen(message, type, shard, entity);
 
-    public MessageReport Read() => Requests.AddTo(_traffic.Read());
+    public MessageReport Read(Audience audience) => Requests.AddTo(_traffic.Read(audience), audience);
 
     private static IRequest? RequestOf(IActorRef? sender) =>
         sender is MinimalActorRef ? TracedSender.Remove(sender) as IRequest : null;

@@ -28,8 +28,8 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
 
     private readonly Lock _lock = new();
     private readonly Sampler _sampler = new(perSecond: 400, groups: byte.MaxValue + 1);
-    private readonly TopTable<(string Type, string Recipient, string Node)> _table =
-        new(MaximumRows, FirstBucket + Buckets, (MessageReport.Others, MessageReport.Others, MessageReport.Others));
+    private readonly TopTable<RequestKey> _table = new(MaximumRows, FirstBucket + Buckets, RequestKey.Others);
+    private readonly RequestSeries _series = new(FirstBucket + Buckets);
 
     /// <summary>Begins to count a request if it goes to a local region, or directly to another node.</summary>
     public bool TryBegin(IRequest request, object message, ICanTell destination)
@@ -77,7 +77,7 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
 
     public void OnAnswered(IRequest request) => Count(request, Answered, request.State.Weight);
 
-    public MessageReport AddTo(MessageReport report)
+    public MessageReport AddTo(MessageReport report, Audience audience = Audience.Page)
     {
         var now = clock.Now.Value;
         var late = Overdue(now).CountBy(KeyOf).ToArray();
@@ -86,14 +86,18 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
         _sampler.Adjust(now);
         foreach (var (key, count) in late)
             _table.Add(key, (long)count * ProblemScore, now);
-        var overdue = late.ToLookup(group => _table.Find(group.Key), group => group.Value);
+        var overdue = late.ToLookup(group => RowOf(group.Key), group => group.Value);
+        var rows = audience == Audience.Page ? _table.Read(now) : _series.Read(now);
         return report with
         {
             SampledOneIn = Math.Max(report.SampledOneIn, _sampler.OneIn),
-            Requests = [.. _table.Read(now).Select(row => FiguresOf(row.Key, row.Value))],
+            Requests = [.. rows.Select(row => FiguresOf(row.Key, row.Value))],
         };
 
-        RequestFigures FiguresOf((string Type, string Recipient, string Node) key, CountedRow row)
+        CountedRow RowOf(RequestKey key) =>
+            audience == Audience.Page ? _table.Find(key) : _series.RowOf(key, isUnanswered: true, now);
+
+        RequestFigures FiguresOf(RequestKey key, CountedRow row)
         {
             var (current, recent) = (row.Current, row.Recent);
             return new(key.Type, key.Recipient, key.Node)
@@ -174,18 +178,25 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
         if (request.State.IsCounted)
             return;
         request.State.IsCounted = true;
-        var totals = _table.Add(key, outcome == Answered ? weight : ProblemScore, now);
+        var time = now - request.State.StartedAt;
+        Add(_table.Add(key, outcome == Answered ? weight : ProblemScore, now), outcome, weight, time);
+        Add(_series.RowOf(key, isUnanswered: outcome is TimedOut or Cancelled, now).Totals, outcome, weight, time);
+        if (outcome == Answered)
+            _sampler.OnSample(weight, now, request.State.Group);
+    }
+
+    private static void Add(long[] totals, int outcome, int weight, long time)
+    {
         totals[outcome] += weight;
         if (outcome != Answered)
             return;
-        var doublings = Math.Log2(Math.Max(1, (now - request.State.StartedAt) / Shortest));
+        var doublings = Math.Log2(Math.Max(1, time / Shortest));
         var bucket = Math.Min((int)(PerDoubling * doublings), Buckets - 1);
         totals[FirstBucket + bucket] += weight;
         totals[Samples]++;
         totals[Latest] = (totals[Latest] << 8) + bucket;
-        _sampler.OnSample(weight, now, request.State.Group);
     }
 
-    private (string, string, string) KeyOf(IRequest request) =>
-        (Labels.Of(request.State.Type!), labels.OfRecipient(request.State.Recipient), Labels.Of(request.State.Node));
+    private RequestKey KeyOf(IRequest request) =>
+        new(Labels.Of(request.State.Type!), labels.OfRecipient(request.State.Recipient), Labels.Of(request.State.Node));
 }

@@ -5,7 +5,11 @@ namespace ActorUdp.Remote.Statistics;
 /// takes its score from the group's leader. A leader replaces the weakest row when its lead is larger than that row's recent
 /// score. So many equal keys cancel each other, and don't keep changing the labels of metrics. Not thread-safe.
 /// </summary>
-internal sealed class TopTable<TKey>(int maximum, int columns, TKey others)
+/// <param name="maximum">The number of rows with a key of their own.</param>
+/// <param name="columns">The number of counters in a row.</param>
+/// <param name="others">The key of the last row.</param>
+/// <param name="admits">Is asked last whether a key gets a row; null: each may.</param>
+internal sealed class TopTable<TKey>(int maximum, int columns, TKey others, Func<TKey, bool>? admits = null)
     where TKey : IEquatable<TKey>
 {
     private const int Groups = 64;
@@ -22,7 +26,7 @@ internal sealed class TopTable<TKey>(int maximum, int columns, TKey others)
     {
         if (!_rows.TryGetValue(key, out var row))
         {
-            var hasRoom = !key.Equals(others) && (_rows.Count < maximum || TryMakeRoom(key, score, now));
+            var hasRoom = !key.Equals(others) && (_rows.Count < maximum ? Admits(key) : TryMakeRoom(key, score, now));
             row = hasRoom ? _rows[key] = new(columns) : _others;
         }
         row.Add(score, now);
@@ -52,6 +56,8 @@ internal sealed class TopTable<TKey>(int maximum, int columns, TKey others)
         if (leader.Lead <= weakest.Value.RecentScore)
             return false;
         leader = default;
-        return _rows.Remove(weakest.Key);
+        return Admits(key) && _rows.Remove(weakest.Key);
     }
+
+    private bool Admits(TKey key) => admits?.Invoke(key) != false;
 }

@@ -14,6 +14,9 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels)
 {
     public const int MaximumRows = 50;
 
+    /// <summary>How many names ever get a row in one table of the metrics.</summary>
+    public const int MaximumLabels = 500;
+
     private const int Messages = 0, Bytes = 1, Slow = 2, Columns = 3;
 
     // In the contest for a row, a message counts like so many bytes.
@@ -22,7 +25,8 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels)
 
     private readonly Lock _lock = new();
     private readonly Sampler _sent = new(perSecond: 200), _received = new(perSecond: 200);
-    private readonly TopTable<string> _types = NewTable(), _recipients = NewTable(), _shards = NewTable();
+    private readonly Tables _ofPage = new(NewTable(), NewTable(), NewTable());
+    private readonly Tables _ofMetrics = new(NewSeries(), NewSeries(), NewSeries());
     private readonly TopTable<string> _entities = NewTable(), _receivedEntities = NewTable();
 
     // Received samples, until their region has found their entity.
@@ -59,17 +63,18 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels)
         CountReceived(Labels.Join(type, shard, entity).Entity, sample.Size, sample.Weight);
     }
 
-    public MessageReport Read()
+    public MessageReport Read(Audience audience)
     {
         using var locked = _lock.EnterScope();
         var now = clock.Now.Value;
         _sent.Adjust(now);
         _received.Adjust(now);
+        var tables = audience == Audience.Page ? _ofPage : _ofMetrics;
         return new()
         {
-            Types = Rows(_types),
-            Recipients = Rows(_recipients),
-            Shards = Rows(_shards),
+            Types = Rows(tables.Types),
+            Recipients = Rows(tables.Recipients),
+            Shards = Rows(tables.Shards),
             Entities = Rows(_entities),
             ReceivedEntities = Rows(_receivedEntities),
             Largest = now - _largestAt > LargestLife ? null : _largest,
@@ -80,6 +85,9 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels)
     }
 
     private static TopTable<string> NewTable() => new(MaximumRows, Columns, MessageReport.Others);
+
+    private static TopTable<string> NewSeries() =>
+        new(MaximumRows, Columns, MessageReport.Others, new LabelValues(MaximumLabels).Admits);
 
     private static TrafficFigures FiguresOf(string name, CountedRow row, long now)
     {
@@ -120,16 +128,20 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels)
 
         using var locked = _lock.EnterScope();
         _sent.OnSample(weight, now);
-        AddTo(_types, type, size, weight, now)[Slow] += isSlow ? weight : 0;
-        AddTo(_recipients, recipient, size, weight, now);
-        if (sharded is var (shard, entity))
+        foreach (var tables in (ReadOnlySpan<Tables>)[_ofPage, _ofMetrics])
         {
-            AddTo(_entities, entity, size, weight, now);
-            AddTo(_shards, shard, size, weight, now);
+            AddTo(tables.Types, type, size, weight, now)[Slow] += isSlow ? weight : 0;
+            AddTo(tables.Recipients, recipient, size, weight, now);
+            if (sharded is { Shard: var shard })
+                AddTo(tables.Shards, shard, size, weight, now);
         }
+        if (sharded is { Entity: var entity })
+            AddTo(_entities, entity, size, weight, now);
         if (_largest is null || size >= _largest.Bytes || now - _largestAt > LargestLife)
             (_largest, _largestAt) = (new(type, recipient, size), now);
     }
+
+    private sealed record Tables(TopTable<string> Types, TopTable<string> Recipients, TopTable<string> Shards);
 
     private sealed record Sample(int Size, int Weight);
 }

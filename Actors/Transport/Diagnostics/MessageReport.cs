@@ -1,5 +1,15 @@
 namespace ActorUdp.Diagnostics;
 
+/// <summary>Who reads a <see cref="MessageReport"/>.</summary>
+internal enum Audience
+{
+    /// <summary>The dashboard gets the rows that are most important now.</summary>
+    Page,
+
+    /// <summary>Metrics get rows whose names are limited over the life of the node.</summary>
+    Metrics,
+}
+
 /// <summary>The statistics of Akka's messages, for metrics and the dashboard. Names may come from other nodes.</summary>
 internal sealed record MessageReport
 {

@@ -43,6 +43,13 @@ internal sealed class MeteredNode
     /// <summary>The addresses of the cluster's members.</summary>
     public required Func<IEnumerable<string>> Members { get; init; }
 
+    public LabelValues CrashedMembers { get; } = new(maximum: 100);
+
+    public LabelValues ShardTypes { get; } = new(maximum: 50);
+
+    /// <summary>Each with its type.</summary>
+    public LabelValues Shards { get; } = new(maximum: 100);
+
     /// <summary>The nanoseconds of all stalls that have ended.</summary>
     public ConcurrentDictionary<StallCause, long> Stalled { get; } = new();
 }

@@ -11,6 +11,8 @@ internal sealed class SecurityFigures(TlsContext? tls, Func<ILookup<PeerAddress,
     // Exporters may repeat the last value of a series that has ended. So former issuers are reported with 0.
     private readonly HashSet<string> _ofPeers = [Issuer.None], _trusted = [Issuer.None];
 
+    private readonly LabelValues _labels = new(maximum: 1_000);
+
     public Expiry? Expiry => tls?.Expiry;
 
     public KeyProblem? Problem => tls?.Problem?.Kind;
@@ -23,9 +25,9 @@ internal sealed class SecurityFigures(TlsContext? tls, Func<ILookup<PeerAddress,
     public IEnumerable<(string, long)> Trusted =>
         Count(_trusted, (tls?.Authorities.Names ?? []).Concat(tls?.Node.AcceptsPlain == false ? [] : [Issuer.None]));
 
-    private static (string, long)[] Count(HashSet<string> known, IEnumerable<string> names)
+    private (string, long)[] Count(HashSet<string> known, IEnumerable<string> names)
     {
-        var counts = names.CountBy(name => name).ToDictionary();
+        var counts = names.CountBy(name => name == Issuer.None ? name : _labels.Of(name)).ToDictionary();
         lock (known)
         {
             if (known.Count >= MaximumIssuers)

@@ -13,6 +13,7 @@ namespace ActorUdp.Diagnostics;
 /// The metrics of all transports in this process, on the meter <c>ActorUdp</c>. docs/reference/metrics.md describes them. They
 /// read existing counters when they are collected, and cost nothing otherwise. Attributes contain no peers, because their number
 /// is unlimited. The exceptions are members that have crashed, shards that didn't move in time, and <see cref="MessageMetrics"/>.
+/// Their values are limited over the life of the node.
 /// </summary>
 internal static class TransportMetrics
 {
@@ -134,15 +135,25 @@ internal static class TransportMetrics
     public static void RecordRtt(MeteredNode node, TimeSpan rtt) => Record(node, _rtt, rtt);
 
     public static void RecordFailover(MeteredNode node, string member, Enum proof, TimeSpan duration) =>
-        Record(node, _failover, duration, new("actorudp.member.address", member), new("actorudp.failover.proof", NameOf(proof)));
+        Record(
+            node, _failover, duration,
+            new("actorudp.member.address", node.CrashedMembers.Of(member)), new("actorudp.failover.proof", NameOf(proof)));
 
     /// <param name="node">The node.</param>
     /// <param name="wait">What it has waited for.</param>
     /// <param name="type">The sharded type.</param>
     /// <param name="shard">The shard; null if the wait concerns all.</param>
-    public static void CountHandOffTimeout(MeteredNode node, Enum wait, string type, string? shard) => Measure(
-        node, _handOffTimeouts, tags => _handOffTimeouts.Add(1, tags),
-        [new("actorudp.handoff.wait", NameOf(wait)), new("actorudp.shard.type", type), new("actorudp.shard.id", shard ?? "")]);
+    public static void CountHandOffTimeout(MeteredNode node, Enum wait, string type, string? shard)
+    {
+        var id = shard is null || node.Shards.Admits($"{type}/{shard}") ? shard : MessageReport.Others;
+        Tag[] labels =
+        [
+            new("actorudp.handoff.wait", NameOf(wait)),
+            new("actorudp.shard.type", node.ShardTypes.Of(type)),
+            new("actorudp.shard.id", id ?? ""),
+        ];
+        Measure(node, _handOffTimeouts, tags => _handOffTimeouts.Add(1, tags), labels);
+    }
 
     private static string NameOf(Enum value) => JsonNamingPolicy.SnakeCaseLower.ConvertName(value.ToString());
 

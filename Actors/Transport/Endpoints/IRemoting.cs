@@ -57,7 +57,7 @@ internal interface IRemoting
     string Section { get; }
 
     /// <summary>Null if <c>statistics</c> is off. Thread-safe.</summary>
-    MessageReport? ReadStatistics();
+    MessageReport? ReadStatistics(Audience audience = Audience.Page);
 
     /// <summary>The settings in force. Logs a warning for each one that has no effect on this node.</summary>
     UdpSettings InForce(UdpSettings settings);

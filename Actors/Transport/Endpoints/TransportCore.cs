@@ -204,7 +204,7 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
             WaitingBytes = () => Remoting?.WaitingBytes ?? 0,
             UnserializedMessages = () => Remoting?.UnserializedMessages ?? 0,
             BusyPeers = () => Remoting?.BusyPeers ?? 0,
-            Statistics = () => Remoting?.ReadStatistics(),
+            Statistics = () => Remoting?.ReadStatistics(Audience.Metrics),
             Security = new(Tls, Security.Issuers),
             SystemName = System.Name,
             Members = () => Remoting?.Members.Select(member => member.Address) ?? [],

@@ -20,5 +20,5 @@ internal interface IStatistics
     /// <summary>A local region has chosen the shard of a message.</summary>
     void OnShardChosen(object message, string type, string shard, string entity);
 
-    MessageReport Read();
+    MessageReport Read(Audience audience = Audience.Page);
 }
