@@ -59,9 +59,13 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
             return (HealthStatus.Healthy, $"{usual} No other node is connected yet.");
         List<string> problems = [];
 
+        // Clients come and go, and their networks aren't this node's problem.
+        RemotePeer[] nodes = [.. remoting.Peers.Where(peer => peer is { IsClient: false, IsBypassed: false })];
+        peers = RemotePeerStatus.Among(nodes);
+
         // Akka still sends some messages to nodes that have just left.
         var gate = (long)remoting.Provider.RemoteSettings.RetryGateClosedFor.TotalNanoseconds;
-        var awaited = remoting.Peers.Where(
+        var awaited = nodes.Where(
             peer => peer is { IsMissing: true, AwaitsTcp: false } && !remoting.Departed.HasLeft(peer.Name, within: gate));
         HashSet<Address> missing = [.. awaited.Select(peer => peer.Address)];
 
@@ -84,7 +88,7 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
         var overTcp = Names(peers.Where(peer => peer.Path == RemotePath.Tcp && !isTcp).Select(peer => peer.Address));
         if (overTcp.Length > 0)
             problems.Add(ReasonText.OfTcp(overTcp));
-        problems.AddRange(remoting.Peers.Select(peer => peer.ThrottleProblem).OfType<string>());
+        problems.AddRange(nodes.Select(peer => peer.ThrottleProblem).OfType<string>());
         return problems.Count == 0
             ? (HealthStatus.Healthy, usual)
             : (HealthStatus.Degraded, string.Join(' ', problems));

@@ -44,18 +44,26 @@ public sealed record RemotePeerStatus(Address Address, RemotePath Path)
     /// <summary>Whether the node works.</summary>
     public RemotePeerState State { get; init; }
 
-    /// <summary>The nodes that an actor system has sent messages to. Empty if it doesn't use ActorUdp for remoting.</summary>
+    /// <summary>
+    /// The nodes that an actor system has sent messages to, one for each address. Empty if it doesn't use ActorUdp for remoting.
+    /// </summary>
     /// <param name="system">The actor system.</param>
     public static IReadOnlyList<RemotePeerStatus> Of(ActorSystem system) =>
-        DirectRemoting.Of(system) is { } remoting
-            ? [.. remoting.Peers.Where(peer => !peer.IsBypassed).Select(peer => peer.Status)]
-            : [];
+        DirectRemoting.Of(system) is { } remoting ? Among(remoting.Peers) : [];
 
     /// <inheritdoc/>
     public bool Equals(RemotePeerStatus? other) => other is not null && (Address, Path).Equals((other.Address, other.Path));
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Address, Path);
+
+    /// <summary>Clients may share an address, and a restarted one has that of its last process. One that answers stands for all.</summary>
+    internal static RemotePeerStatus[] Among(IEnumerable<RemotePeer> peers) =>
+    [
+        .. peers.Where(peer => !peer.IsBypassed)
+            .GroupBy(peer => peer.Address, peer => peer.Status)
+            .Select(same => same.MinBy(status => status.Path == RemotePath.None)!),
+    ];
 
     /// <summary>What late heartbeats have shown. Without any, what the connection shows.</summary>
     internal static RemotePeerState StateOf(DirectRemoting remoting, Address address, bool isUnreachable) =>

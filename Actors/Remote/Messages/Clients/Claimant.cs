@@ -29,7 +29,10 @@ internal sealed class Claimant(DirectRemoting remoting, PeerAddress name, PeerAd
     public InboundLink? Connection =>
         remoting.Core.Peers.FlowOf(alias) is { RemotingState: not InboundPeer { HasEnded: true } } link ? link : null;
 
-    public Claim Claim => new(Connection?.Connection.HeardAt.Value, _wasDialed, _hadFlow, remoting.Binding.IsMember(name, uid));
+    /// <summary>Whether it has the address and the UID of a member of the cluster.</summary>
+    public bool IsMember => remoting.Binding.IsMember(name, uid);
+
+    public Claim Claim => new(Connection?.Connection.HeardAt.Value, _wasDialed, _hadFlow, IsMember);
 
     /// <summary>The processes that claim an address and have sent messages, the newest first.</summary>
     public static IEnumerable<Claimant> At(DirectRemoting remoting, PeerAddress name) =>

@@ -117,6 +117,9 @@ internal sealed class RemotePeer
             : RemotePeerState.Responsive,
     };
 
+    /// <summary>Whether this is a process that is reached over its own flow, and isn't a member of the cluster.</summary>
+    public bool IsClient => Claimant is { IsMember: false };
+
     /// <summary>Whether the address is only dialed in case that somebody answers there. The flows carry its messages.</summary>
     public bool IsBypassed => Claimant is null && _snapshot is { IsConnected: false, IsPlain: false, HeldAt: PeerSnapshot.Never }
         && Claimant.At(_remoting, Name).Any(claimant => claimant.Flow is not null);
