@@ -36,8 +36,7 @@ internal enum ClaimWay
 /// <param name="HeardAt">When its last datagram arrived, in nanoseconds; null: it has no connection any more.</param>
 /// <param name="WasDialed">Whether it has ever answered at the address.</param>
 /// <param name="HadFlow">Whether it could only be reached over its flow since then, so that the address isn't its own.</param>
-/// <param name="IsMember">Whether it has the address and the UID of a member of the cluster.</param>
-internal readonly record struct Claim(long? HeardAt, bool WasDialed, bool HadFlow, bool IsMember);
+internal readonly record struct Claim(long? HeardAt, bool WasDialed, bool HadFlow);
 
 /// <summary>
 /// Decides between dialing an address, and the flow of a process that claims it. The address is preferred if it leads to the
@@ -66,9 +65,7 @@ internal readonly struct ClaimRule(long silence)
         {
             Holder.Same => ClaimWay.Address,
             Holder.Other => runs ? ClaimWay.Flow : claim.HadFlow ? ClaimWay.Nowhere : ClaimWay.Address,
-
-            // Anybody can learn the UID of a member.
-            Holder.Unknown when runs && isOverdue && !claim.IsMember => ClaimWay.Flow,
+            Holder.Unknown when runs && isOverdue => ClaimWay.Flow,
             _ => ClaimWay.Wait,
         };
     }

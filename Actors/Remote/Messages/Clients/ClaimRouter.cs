@@ -116,20 +116,32 @@ internal sealed class ClaimRouter(DirectRemoting remoting, PeerLink link)
         link.Route.State == RouteState.Settling || claimant.Connection?.Path.IsTcp == true
         || remoting.Cluster?.Reserves(link.Peer) == true || peer.OverflowQueue.Claims.SharesLaneWithAddress(claimant);
 
-    /// <summary>The process that gets the messages that only name the address. As with Akka's own remoting, it is the newest.</summary>
+    /// <summary>The process that gets the messages that only name the address.</summary>
     private Claimant? ChooseStandIn(RemotePeer peer, long now)
     {
         var current = peer.StandIn?.Claimant;
         if (current is null && (!peer.OverflowQueue.Claims.HasAddress || link.Core.Peers.DialersAt(link.Peer) is []))
             return null;
-        if (!peer.AllowsStandIn)
-            return null;
+        if (current is not null && !peer.AllowsStandIn(current))
+            current = null;
         if (current is null)
             NextTimeout = Math.Min(NextTimeout, now + ClaimRule.Grace);
         var recently = now - (IdleIntervals * MonotonicNanos.ToNanos(link.Core.Settings.HeartbeatInterval));
-        return Claimant.At(remoting, link.Peer).FirstOrDefault(claimant => claimant.Claim is var claim && claim.HeardAt > recently
-            && _rule.Decide(claim, HolderFor(claimant), _holder.Since, current is not null || HasFailedFor(claimant), now) == ClaimWay.Flow)
-            ?? current;
+        Claimant[] newestFirst = [.. Claimant.At(remoting, link.Peer).Where(peer.AllowsStandIn).Where(MayUseFlow)];
+
+        // As with Akka's own remoting, the newest client wins.
+        if (newestFirst is not [{ IsMember: true }, ..])
+            return newestFirst.FirstOrDefault() ?? current;
+
+        // Anybody can learn the UID of a member, so a later claim doesn't displace one that is still heard.
+        return newestFirst.Contains(current) ? current : newestFirst[^1];
+
+        bool MayUseFlow(Claimant claimant)
+        {
+            var claim = claimant.Claim;
+            var isOverdue = current is not null || HasFailedFor(claimant);
+            return claim.HeardAt > recently && _rule.Decide(claim, HolderFor(claimant), _holder.Since, isOverdue, now) == ClaimWay.Flow;
+        }
     }
 
     /// <summary>The dial has reached a process. From now on, it gets all its messages on this link, after those on its flow.</summary>

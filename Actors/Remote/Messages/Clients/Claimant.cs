@@ -32,7 +32,7 @@ internal sealed class Claimant(DirectRemoting remoting, PeerAddress name, PeerAd
     /// <summary>Whether it has the address and the UID of a member of the cluster.</summary>
     public bool IsMember => remoting.Binding.IsMember(name, uid);
 
-    public Claim Claim => new(Connection?.Connection.HeardAt.Value, _wasDialed, _hadFlow, IsMember);
+    public Claim Claim => new(Connection?.Connection.HeardAt.Value, _wasDialed, _hadFlow);
 
     /// <summary>The processes that claim an address and have sent messages, the newest first.</summary>
     public static IEnumerable<Claimant> At(DirectRemoting remoting, PeerAddress name) =>

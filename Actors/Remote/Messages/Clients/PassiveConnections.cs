@@ -26,8 +26,7 @@ internal sealed class PassiveConnections : MinimalActorRef
     public override IActorRefProvider Provider => _remoting.Provider;
 
     /// <summary>Whether a system is connected that may have no ActorUdp, and may be reached over its own connection.</summary>
-    public bool Reaches(RemotePeer peer) =>
-        _open.TryGetValue(peer.Address, out var open) && !open.HasTransport && _remoting.Cluster?.Reserves(peer.Name) != true;
+    public bool Reaches(RemotePeer peer) => _open.TryGetValue(peer.Address, out var open) && !open.HasTransport;
 
     public bool IsOpen(Address system) => _open.ContainsKey(system);
 

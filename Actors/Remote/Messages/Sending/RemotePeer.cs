@@ -59,9 +59,6 @@ internal sealed class RemotePeer
     /// <summary>The peer of a flow that gets the messages that only name the address, because dialing it has failed.</summary>
     public RemotePeer? StandIn => _standIn is { IsRetired: false } flow ? flow : null;
 
-    /// <summary>Whether any process that claims the address may get its messages. One without ActorUdp may still be asked.</summary>
-    public bool AllowsStandIn => _remoting.Cluster?.Reserves(Name) != true && !_remoting.Passive.Reaches(this);
-
     /// <summary>For actor references. Akka's caches keep them long after this object and its link have retired.</summary>
     public WeakReference<RemotePeer> Handle { get; }
 
@@ -158,10 +155,19 @@ internal sealed class RemotePeer
         _remoting.Core.Peers.Find(Name)?.Request(keeps: false);
     }
 
+    /// <summary>Whether a process that claims the address may get the messages that only name the address.</summary>
+    public bool AllowsStandIn(Claimant claimant)
+    {
+        // A node without ActorUdp may still be asked.
+        if (_remoting.Passive.Reaches(this))
+            return false;
+        return claimant.IsMember || _remoting.Cluster?.Reserves(Name) != true;
+    }
+
     /// <summary>The peer that gets the messages for a process, or for the address, instead of this one; null if none does.</summary>
     public RemotePeer? FlowFor(Claimant? claimant) => Claimant is not null ? null
         : claimant is not null ? claimant.Flow
-        : StandIn is { } flow && AllowsStandIn ? flow
+        : StandIn is { } flow && AllowsStandIn(flow.Claimant!) ? flow
         : null;
 
     /// <summary>Lets messages use flows, first the waiting ones. Only the sender's turn may call it.</summary>

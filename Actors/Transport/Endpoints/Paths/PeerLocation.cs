@@ -41,7 +41,7 @@ internal static class PeerLocation
     public static Hint? HintFor(PeerLink link) => link.Core.Remoting is not { } remoting ? null : link.Core.Peers.DialersAt(link.Peer)
         .Where(dialer => dialer.Path.Source is not NamedAddress)
 
-        // With an alias, Akka's messages can use the flow of the process instead. Those to a member never do.
+        // With an alias, Akka's messages can use the flow of the process instead. For a member, a dial is better.
         .Where(dialer => dialer.Connection.Peer.Series == 0 || link.Node?.IsUsed != true || remoting.IsMember(link.Peer, dialer.Connection.Peer.Uid))
         .Select(dialer => new Hint(HostOf(dialer), dialer.Connection.Peer.Uid))
         .FirstOrDefault();
