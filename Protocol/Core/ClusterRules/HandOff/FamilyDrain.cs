@@ -19,7 +19,7 @@ internal readonly record struct ActorLoad(
 /// <summary>
 /// Decides when entities or singletons may be stopped, together with their descendants. A member with waiting messages, and an
 /// entity in a handler, have <see cref="HandOffWait.Drain"/>'s time since the last progress. All other work has half a second.
-/// Progress means that a member has less work than at any time since its peak, so a loop makes none. Pure.
+/// Progress means that such a member has less work than at any time since its peak, so a loop makes none. Pure.
 /// </summary>
 /// <param name="childrenOf">The children of an actor.</param>
 /// <param name="loadOf">Looks at an actor, which may be running on another thread.</param>
@@ -61,9 +61,13 @@ internal sealed class FamilyDrain<TActor>(
     private IEnumerable<(TActor Actor, ActorLoad Load)> Observe(TActor actor, bool isEntity, long now)
     {
         var (load, seen) = (loadOf(actor), _seen.GetValueOrDefault(actor));
+
+        // Children that only answer their own timers keep becoming idle.
+        var hasRequests = isEntity || seen.HadMessages;
+        var hasAdvanced = hasRequests && load.Work < seen.Least;
         if (load.Work > seen.Most)
             (seen.Most, seen.Least) = (load.Work, load.Work);
-        else if (load.Work < seen.Least || (load.IsRecovering && load.Kept > 0))
+        else if (hasAdvanced || (load.IsRecovering && load.Kept > 0))
             (seen.Least, _progressAt) = (load.Work, now);
 
         // The last message of a backlog counts like the others.
