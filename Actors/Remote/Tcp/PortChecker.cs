@@ -19,10 +19,11 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
         try
         {
             // .NET would look up the name on a thread of the pool, which a silent name server blocks.
-            using var timeout = new CancellationTokenSource(_connectTimeout);
+            using var patience = NewTimeout();
             var addresses = IPAddress.TryParse(peer.Host, out var literal)
                 ? [literal]
-                : await SystemNetwork.Instance.Resolve(peer.Host).WaitAsync(timeout.Token).ConfigureAwait(false);
+                : await SystemNetwork.Instance.Resolve(peer.Host).WaitAsync(patience.Token).ConfigureAwait(false);
+            using var timeout = new CancellationTokenSource(_connectTimeout);
             socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
             await socket.ConnectAsync(addresses, peer.Port, timeout.Token).ConfigureAwait(false);
             accepted();

@@ -46,9 +46,13 @@ internal enum SecondPathUse
 /// <param name="PreparesSecondPath">
 /// Whether the first attempt begins within the head start of UDP. The second path is still only used after that time.
 /// </param>
+/// <param name="CheckTime">
+/// How long it took to find the peer's TCP port open, in nanoseconds. Akka's remoting only then begins its own lookup and
+/// connection, and gets its whole patience for them.
+/// </param>
 internal readonly record struct RouteFacts(
     bool AllowsSecondPath, long? PausedUntil, bool IsRefused, bool IsUnknown, bool IsRemoved, bool IsRejecting,
-    bool HasDialedOnSecondPath = false, bool PreparesSecondPath = false);
+    bool HasDialedOnSecondPath = false, bool PreparesSecondPath = false, long CheckTime = 0);
 
 /// <summary>How long messages wait for a peer that doesn't answer, in nanoseconds.</summary>
 /// <param name="Answer">While the first answer of the peer is missing.</param>
@@ -173,7 +177,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         ? Deadline.Earliest(Later(_waitingSince + Longest), Later(_expectedAt + Longest), Later(_waitingSince + patience.System))
         : Deadline.Never;
 
-    private long Longest => Facts.IsRefused ? Math.Min(patience!.Gate, patience.Answer) : patience!.Answer;
+    private long Longest => Facts.IsRefused ? Math.Min(patience!.Gate, patience.Answer) : patience!.Answer + Facts.CheckTime;
 
     private long Grace => _state switch
     {

@@ -30,6 +30,7 @@ internal sealed class AkkaSecondPath(
 
     // Since when an answer over TCP is missing, although the port hasn't refused the connection. Null: none is expected.
     private long? _expectedSince;
+    private long _checkTime;
 
     // The connection of the last check, until Akka takes it, or the question ends.
     private IDisposable? _checked;
@@ -41,6 +42,7 @@ internal sealed class AkkaSecondPath(
         IsRefused = Link.Waits.Unavailable?.IsRefusal == true && !MayAnswer,
         IsUnknown = Link.Connection.RemoteUid == 0,
         IsRemoved = node.IsRemovedMember,
+        CheckTime = _expectedSince is null ? 0 : _checkTime,
         HasDialedOnSecondPath = PathOfDialer is not null,
 
         // A join over TCP needs three TLS handshakes in a row. With a mode, the first one does no harm if UDP answers after all.
@@ -121,10 +123,13 @@ internal sealed class AkkaSecondPath(
             Ask(peers, isPassive: true);
     }
 
-    private void OnAccepted(MonotonicNanos now)
+    private void OnAccepted(MonotonicNanos began, MonotonicNanos now)
     {
         if (_question is null || _expectedSince is null)
+        {
             _expectedSince = now.Value;
+            _checkTime = now.Value - began.Value;
+        }
         Problem = new(UnavailableReason.Refused, $"{Link.Peer} has accepted a connection over TCP, but hasn't answered");
 
         // Without a mode, Akka's own handshake must wait for the check.
@@ -200,7 +205,7 @@ internal sealed class AkkaSecondPath(
         {
             isOpen = true;
             Observer?.OnPortOpen();
-            Link.Post(OnAccepted);
+            Link.Post(now => OnAccepted(began, now));
         }
     }
 

@@ -26,6 +26,8 @@ internal sealed class NodeReport(DirectRemoting remoting, RemotePeer peer)
         _ when HasShutDown(within: remoting.Local.Patience.Answer + remoting.Local.Patience.Gate) =>
             new(UnsentReason.NoAnswer, ReasonText.NodeShutDown) { IsKnown = true },
         _ when _hasTlsFailed => new(UnsentReason.TlsFailed, ReasonText.NodeTlsFailed),
+        _ when peer.Snapshot.Link!.AwaitsName =>
+            new(UnsentReason.NoAnswer, ReasonText.OfName(peer.Name.Host, "the lookup hasn't ended in time")),
         _ when peer.Claimant is null && peer.Snapshot.Link!.Waits.Unavailable is { Reason: not UnavailableReason.Closed } cause =>
             new(UnsentReason.NoAnswer, cause.Message),
         _ => new(UnsentReason.NoAnswer, ReasonText.NodeSilent),

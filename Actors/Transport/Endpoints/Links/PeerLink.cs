@@ -94,6 +94,9 @@ internal sealed class PeerLink : EndpointLink
         set => field = Owner.Checked(value);
     }
 
+    /// <summary>Whether the first lookup of the peer's host name hasn't ended. Owned by the sender actor.</summary>
+    public bool AwaitsName { get; set; }
+
     /// <summary>Whether the peer has last answered over TCP. Its closed UDP port then doesn't show that it has ended.</summary>
     public bool NeedsTcp { get; set; }
 

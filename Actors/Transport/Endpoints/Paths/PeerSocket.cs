@@ -242,6 +242,7 @@ internal sealed class PeerSocket(PeerLink link) : IDisposable
 
         // Behind a NAT, or with several interfaces, a peer doesn't listen where it connects from.
         var hint = PeerLocation.HintFor(link) is { } found && found != link.SecondPath.FalseHint ? found : null;
+        link.AwaitsName = link.EndPoint is null && Problem is null;
         HostNames.Resolve(_core.Environment.Network, _core.Listener.NameFamily, link.Peer, link.EndPoint?.Address, avoidsCurrent, hint)
             .ContinueWith(
                 lookup =>
@@ -257,6 +258,7 @@ internal sealed class PeerSocket(PeerLink link) : IDisposable
     private void OnResolved(Task<Resolved> lookup, MonotonicNanos now)
     {
         var error = lookup.Exception?.InnerException;
+        link.AwaitsName = false;
         if (_isDisposed)
             return;
         _search.OnFound(link.Connection, now);
