@@ -94,6 +94,7 @@ public static class ActorUdpHostingExtensions
         // WithClustering may follow, and doesn't replace the provider. Without it, Akka.Cluster starts, but joins no cluster.
         return builder
             .WithActorRefProvider(Provider)
+            .AddSetup(new LocalMode())
             .WithHealthCheck(HealthCheck, new UdpHealthCheck(), tags: ["ready", HealthCheck])
             .AddStartup((system, _) => TlsHosting.RefuseIgnoredSecret(system))
             .AddStartup((system, _) => WebRequests.FinishFirst(builder, system))

@@ -17,9 +17,6 @@ internal sealed partial class SettingsSection
 {
     private const string NotASection = "must be a section: { … }";
 
-    // Remoting has the address. Users look for it here.
-    private static readonly string[] _addressKeys = ["hostname", "port", "public-hostname", "public-port"];
-
     private static readonly Dictionary<string, UdpSettingKey> _keys = SettingKeys.All.ToDictionary(key => Simplify(key.Name));
     private static readonly HashSet<string> _sections = [.. SettingKeys.Sections.Select(Simplify)];
 
@@ -109,7 +106,8 @@ internal sealed partial class SettingsSection
         }
         else if (_keys.TryGetValue(Simplify(name), out var key))
         {
-            if (_addressKeys.Contains(key.Name))
+            // Remoting has the address. Users look for it here.
+            if (TransportSections.IsAddress(key.Name))
                 _problems.Add(Error(item, item.Value, "is not allowed, because ActorUdp uses the address of WithRemoting. Remove the setting."));
             else if (!_found.TryAdd(key, (item.Path, ToHocon(key.Kind, item))))
                 _problems.Add(Error(item, key.Kind.Masked(item.Value ?? ""), $"is also set as {_found[key].Path}. Use one spelling."));

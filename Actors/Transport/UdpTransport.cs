@@ -131,7 +131,7 @@ public sealed class UdpTransport : IExtension
     public void Register(string name, IActorRef recipient)
     {
         ArgumentNullException.ThrowIfNull(recipient);
-        _core.Recipients.Register(name, new Recipient(recipient));
+        Publish(name, new Recipient(recipient));
         _recipientWatcher.Tell(new RecipientWatcher.Registered(recipient), ActorRefs.NoSender);
     }
 
@@ -160,7 +160,7 @@ public sealed class UdpTransport : IExtension
     public void Register(string name, PayloadHandler handler)
     {
         ArgumentNullException.ThrowIfNull(handler);
-        _core.Recipients.Register(name, new Recipient(handler));
+        Publish(name, new Recipient(handler));
     }
 
     /// <summary>
@@ -178,7 +178,7 @@ public sealed class UdpTransport : IExtension
     public void Register(string name, PayloadBatchHandler handler)
     {
         ArgumentNullException.ThrowIfNull(handler);
-        _core.Recipients.Register(name, new Recipient(handler));
+        Publish(name, new Recipient(handler));
     }
 
     /// <summary>Removes the actor or handler registered under a name.</summary>
@@ -324,6 +324,12 @@ public sealed class UdpTransport : IExtension
         [.. _core.Peers.Where(p => !p.IsResting).Select(p =>
             new PeerStatus(p.Peer, p.Connection.State, p.Connection.RemoteUid, p.Connection.Stats) { UsesTcp = p.UsesTcp })];
 
+    private void Publish(string name, Recipient recipient)
+    {
+        _core.Recipients.Register(name, recipient);
+        _core.Listener.NeedNetwork("receives from channels or streams");
+    }
+
     private async Task<Done> EndStreamsAsync()
     {
         StreamReceiver[] receivers;
@@ -341,11 +347,11 @@ public sealed class UdpTransport : IExtension
     {
         var receiver = new StreamReceiver(_streamHost, new RefusingStore(), StreamReceiver.DefaultName, Task.CompletedTask);
         var refusesAt = _core.Clock.Now.Plus(MonotonicNanos.ToNanos(_timeToReceive));
-        Register(StreamReceiver.DefaultName, (in ReceivedPayload message) =>
+        _core.Recipients.Register(StreamReceiver.DefaultName, new((in ReceivedPayload message) =>
         {
             if (_core.Clock.Now >= refusesAt)
                 receiver.OnMessage(message);
-        });
+        }));
     }
 
     private void Start(ExtendedActorSystem system)

@@ -42,6 +42,8 @@ internal sealed class RemotingBinding(DirectRemoting remoting) : IRemoting
             .Select(address => AkkaAddresses.TryToPeer(address, out var name) ? name : Core.LocalAddress).Distinct(),
     ];
 
+    public bool StartsConfined => remoting.Local.StartsConfined;
+
     public bool HasUnknownPort =>
         remoting.Local.Config.GetConfig(Section) is var akka && akka.GetInt("port") == 0 && akka.GetInt("public-port") > 0;
 

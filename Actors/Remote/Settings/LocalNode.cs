@@ -19,6 +19,7 @@ internal sealed class LocalNode
         (System, Provider, _directLog) = (system, provider, TransportLog.Of(system));
         Log = EventQueue.Of(system).Wrap(_directLog);
         var config = system.Settings.Config;
+        StartsConfined = LocalMode.Applies(system.Settings.Setup);
         try
         {
             Configure(TransportSections.Resolve(config));
@@ -49,6 +50,9 @@ internal sealed class LocalNode
     public ILoggingAdapter Log { get; }
 
     public Address DefaultAddress => Provider.Transport.DefaultAddress;
+
+    /// <summary>Whether the <see cref="LocalMode"/> applies.</summary>
+    public bool StartsConfined { get; }
 
     public string Section => Provider.RemoteSettings.TransportNames[0];
 
@@ -89,6 +93,8 @@ internal sealed class LocalNode
     {
         if (_legacyProblem is not null)
             _directLog.Warning("{Problem}", _legacyProblem);
+        if (StartsConfined)
+            _directLog.Info("Nothing configures remoting, so this node only listens on 127.0.0.1.");
         AkkaTls.Start(this);
         string[] protocols = [.. Provider.Transport.Addresses.Select(address => address.Protocol)];
         UdpSettings.ThrowIfAny([.. RemoteSettingsValidator.CheckSeedNodes(System.Settings.Config, protocols)]);
@@ -107,7 +113,7 @@ internal sealed class LocalNode
         var akka = Provider.RemoteSettings;
         UdpSettings.ThrowIfAny([.. RemoteSettingsValidator.Check(config, akka.TransportNames)]);
         foreach (var (section, transport) in akka.TransportNames.Zip(akka.Transports))
-            transport.Config = config.GetConfig(section);
+            transport.Config = StartsConfined ? LocalMode.Confine(config.GetConfig(section)) : config.GetConfig(section);
         (Config, Limits) = (config, new(config));
         Patience = RemoteDefaults.PatienceOf(config, akka, Limits);
 

@@ -35,6 +35,9 @@ internal interface IRemoting
     /// <summary>Whether the system chooses Akka's port, and the address has another one. Such a client needs no certain port.</summary>
     bool HasUnknownPort { get; }
 
+    /// <summary>Whether the node only listens on loopback until <see cref="ListenerSocket.NeedNetwork"/> is called.</summary>
+    bool StartsConfined { get; }
+
     /// <summary>The nodes that don't use this transport. Akka's own remoting carries their messages.</summary>
     IEnumerable<PeerAddress> PlainPeers { get; }
 

@@ -55,6 +55,8 @@ internal sealed class Listener(TransportCore core) : UntypedActor
         {
             case Wake:
                 core.Handshakes.Link.OnWake();
+                if (core.Listener.EndConfinement() is { } use)
+                    ListenForOtherMachines(use);
                 Work();
                 break;
             case SocketStopped stopped:
@@ -104,6 +106,17 @@ internal sealed class Listener(TransportCore core) : UntypedActor
         _log.Warning("The socket {Socket} is replaced, because {Reason}.", core.Listener.Name, problem);
         core.Listener.Close();
         ListenAgain();
+    }
+
+    private void ListenForOtherMachines(string use)
+    {
+        Listen();
+        if (core.Settings.Path == PathKind.Tcp)
+            return;
+        _log.Warning(
+            "Nothing configures remoting, but this program {Use}. So this node opens {Socket} to other machines, which can then "
+                + "reach its actors{Protection}. Choose the address with WithRemoting (docs/reference/network.md#without-remoting).",
+            use, core.Listener.Name, core.Tls is { Node.AcceptsPlain: false } ? " with TLS" : " without TLS");
     }
 
     private void ListenAgain()

@@ -70,6 +70,10 @@ internal sealed class PeerTable(TransportCore core) : IReadOnlyCollection<PeerLi
         if (link != created)
             return link;
 
+        // Channels and earlier releases answer by dialing this node.
+        if (core.Listener.IsConfined && PeerLocation.MayBeOtherMachine(peer))
+            core.Listener.NeedNetwork($"sends to {peer}");
+
         // The introducer's connection may have ended.
         foreach (var dialer in DialersAt(peer))
             link.DialLimits.TryAdd(dialer.Introducer);

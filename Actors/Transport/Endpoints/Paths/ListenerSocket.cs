@@ -12,6 +12,7 @@ internal sealed class ListenerSocket(TransportCore core) : IDatagramSocket
 {
     private volatile IDatagramSocket? _current;
     private IPEndPoint? _bound;
+    private volatile string? _networkUse;
 
     /// <summary>The local address. The port never changes after the first bind.</summary>
     public IPEndPoint LocalEndPoint => _bound ?? throw new InvalidOperationException("The listener is not bound.");
@@ -35,6 +36,31 @@ internal sealed class ListenerSocket(TransportCore core) : IDatagramSocket
 
     /// <summary>Whether this node works without UDP.</summary>
     public bool IsDisabled { get; private set; }
+
+    /// <summary>Whether only this machine can reach the socket, because nothing has asked for more.</summary>
+    public bool IsConfined { get; private set; } = core.Remoting?.StartsConfined == true;
+
+    /// <summary>The program does something that needs the port to be open to other machines. Any thread.</summary>
+    /// <param name="use">What it does, for the log.</param>
+    public void NeedNetwork(string use)
+    {
+        if (!IsConfined)
+            return;
+        _networkUse ??= use;
+        core.Handshakes.Link.Wake();
+    }
+
+    /// <summary>Closes a confined socket after <see cref="NeedNetwork"/>. The next one has the configured address.</summary>
+    /// <returns>The reason; null if nothing has changed.</returns>
+    public string? EndConfinement()
+    {
+        if (!IsConfined || _networkUse is null)
+            return null;
+        IsConfined = false;
+        Close();
+        _bound = Configured();
+        return _networkUse;
+    }
 
     /// <summary>Binds the socket: first to the configured address, later to the same address and port again.</summary>
     /// <param name="allowsOther">Whether the system may choose another port if that one can't be bound.</param>
@@ -115,6 +141,8 @@ internal sealed class ListenerSocket(TransportCore core) : IDatagramSocket
 
     private IPEndPoint Configured()
     {
+        if (IsConfined)
+            return new(IPAddress.Loopback, core.Settings.Port);
         var host = core.Settings.Hostname;
         if (UnixEndPoint.IsUnix(host))
             return new UnixEndPoint(host[UnixEndPoint.Prefix.Length..]);
