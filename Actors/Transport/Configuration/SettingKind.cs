@@ -27,6 +27,9 @@ internal sealed record SettingKind(
     /// <summary>The unit of numbers without one, a usual unit, and others. Empty if values have no unit.</summary>
     public IReadOnlyList<string> Units { get; init; } = [];
 
+    /// <summary>The largest value, if values have a unit.</summary>
+    public string? Largest { get; init; }
+
     /// <summary>The kind that a property's type and attribute describe.</summary>
     public static SettingKind Of(Type type, SettingAttribute setting) => setting switch
     {
@@ -51,12 +54,14 @@ internal sealed record SettingKind(
         Range<TimeSpan>("a duration", minimum, maximum, text => SettingUnits.TryParseDuration(text, out var value) ? value : null, SettingUnits.Format) with
         {
             Units = ["ms", "s", "m", "h", "d"],
+            Largest = maximum,
         };
 
     public static SettingKind Size(string minimum, string maximum) =>
         Range<long>("a size", minimum, maximum, text => SettingUnits.TryParseSize(text, out var value) ? value : null, SettingUnits.Format) with
         {
             Units = ["B", "MiB", "MB", "KiB", "kB"],
+            Largest = maximum,
         };
 
     public static SettingKind Boolean() => new(
@@ -75,7 +80,7 @@ internal sealed record SettingKind(
         return !value.IsString() && !value.IsObject() && value.GetArray().All(item => item.IsString()) ? new TextList(value.GetStringList()) : null;
     }
 
-    /// <summary>Says that the unit of a value is missing or unknown. Returns null if that isn't the problem.</summary>
+    /// <summary>Says that the unit of a value is missing or unknown, or gives an example. Null: the value can be read.</summary>
     public string? FindUnitProblem(string text)
     {
         if (Units is not [var assumed, var usual, ..])
@@ -83,9 +88,13 @@ internal sealed record SettingKind(
         if (Parse($"{text} {usual}") is { } value)
             return IsAllowed(value) ? $"The unit is missing, so {text} means {text} {assumed}. Write for example {text} {usual}" : null;
         var unit = text.Trim().TrimStart("0123456789. ".ToCharArray());
-        return unit.Length < text.Trim().Length && unit.Length > 0 && unit.All(char.IsLetter) && Parse($"1 {unit}") is null
-            ? $"There is no unit {unit}. Write one of {string.Join(", ", Units)}"
-            : null;
+        var isNumberAndWord = unit.Length < text.Trim().Length && unit.Length > 0 && unit.All(char.IsLetter);
+        if (isNumberAndWord && Parse($"1 {unit}") is null)
+            return $"There is no unit {unit}. Write one of {string.Join(", ", Units)}";
+        var example = $"90 {usual}";
+        if (!IsAllowed(Parse(example)!))
+            example = Largest;
+        return Parse(text) is null ? $"Write one number and one unit, for example {example}" : null;
     }
 
     /// <summary>Any text that passes a check.</summary>
