@@ -6,7 +6,7 @@ namespace ActorUdp.Specs.Compatibility;
 /// <summary>Nodes of each release and of today's version use each other.</summary>
 public class MixedClusterSpec
 {
-    private static readonly string[] _clusterTopics = ["asks", "actors", "sharding", "large messages"];
+    private static readonly string[] _clusterTopics = ["asks", "actors", "short-lived actors", "sharding", "large messages"];
     private static readonly string[] _transportTopics = ["channels", "streams", "replicas"];
 
     /// <summary>Options that together contain each pair of values, so that a release needs one run for each network.</summary>

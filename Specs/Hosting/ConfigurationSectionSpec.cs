@@ -84,6 +84,7 @@ public sealed class ConfigurationSectionSpec
     [InlineData("""{ "maximum-message-size": "big" }""", "ActorUdp:maximum-message-size = big: must be a size from ")]
     [InlineData("""{ "HeartbeatInterval": "-00:00:01" }""", "ActorUdp:HeartbeatInterval = -00:00:01: must be a duration from ")]
     [InlineData("""{ "IdleTimeout": 90 }""", "ActorUdp:IdleTimeout = 90: must be a duration from 200 ms to 24 h. The unit is missing, so 90 means 90 ms. Write for example 90 s")]
+    [InlineData("""{ "GracePeriod": "1m30s" }""", "to 1 h. Write one number and one unit, for example 90 s")]
     [InlineData("""{ "BatchIo": 1 }""", "ActorUdp:BatchIo = 1: must be true or false")]
     [InlineData("""{ "OrdinaryLanes": null }""", "ActorUdp:OrdinaryLanes: is null, but must be ")]
     [InlineData("""{ "OrdinaryLanes": [4] }""", "ActorUdp:OrdinaryLanes: is an array, but must be ")]
@@ -118,7 +119,8 @@ public sealed class ConfigurationSectionSpec
     [InlineData("""{ "MaximumMesageSize": 1 }""", "ActorUdp:MaximumMesageSize: unknown key, ignored. Did you mean ActorUdp:MaximumMessageSize?")]
     [InlineData("""{ "Tls": { "TrustedCas": "a" } }""", "ActorUdp:Tls:TrustedCas: unknown key, ignored. Did you mean ActorUdp:Tls:TrustedCa?")]
     [InlineData("""{ "Cats": { "and \"dogs\"": 1 } }""", "ActorUdp:Cats: unknown key, ignored")]
-    public async Task Unknown_keys_are_logged(string section, string warning)
+    [InlineData("""{ "GracePeriod": "00:30" }""", "two parts are hours and minutes, so it means 30 minutes. Write 30 s or 30 m")]
+    public async Task Unknown_keys_and_doubtful_values_are_logged(string section, string warning)
     {
         Warnings? log = null;
         await using var node = await HostedNode.Start(akka => akka

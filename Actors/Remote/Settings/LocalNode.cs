@@ -113,7 +113,7 @@ internal sealed class LocalNode
         var akka = Provider.RemoteSettings;
         UdpSettings.ThrowIfAny([.. RemoteSettingsValidator.Check(config, akka.TransportNames)]);
         foreach (var (section, transport) in akka.TransportNames.Zip(akka.Transports))
-            transport.Config = StartsConfined ? LocalMode.Confine(config.GetConfig(section)) : config.GetConfig(section);
+            transport.Config = config.GetConfig(section);
         (Config, Limits) = (config, new(config));
         Patience = RemoteDefaults.PatienceOf(config, akka, Limits);
 

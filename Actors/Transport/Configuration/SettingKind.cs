@@ -80,7 +80,7 @@ internal sealed record SettingKind(
         return !value.IsString() && !value.IsObject() && value.GetArray().All(item => item.IsString()) ? new TextList(value.GetStringList()) : null;
     }
 
-    /// <summary>Says that the unit of a value is missing or unknown, or gives an example. Null: the value can be read.</summary>
+    /// <summary>Says that the unit of a value is missing, unknown, or one of several. Null: that isn't the problem.</summary>
     public string? FindUnitProblem(string text)
     {
         if (Units is not [var assumed, var usual, ..])
@@ -91,10 +91,13 @@ internal sealed record SettingKind(
         var isNumberAndWord = unit.Length < text.Trim().Length && unit.Length > 0 && unit.All(char.IsLetter);
         if (isNumberAndWord && Parse($"1 {unit}") is null)
             return $"There is no unit {unit}. Write one of {string.Join(", ", Units)}";
+        var hasSeveralParts = unit is not ['-', ..] && unit.Any(char.IsDigit);
+        if (!hasSeveralParts || Parse(text) is not null)
+            return null;
         var example = $"90 {usual}";
         if (!IsAllowed(Parse(example)!))
             example = Largest;
-        return Parse(text) is null ? $"Write one number and one unit, for example {example}" : null;
+        return $"Write one number and one unit, for example {example}";
     }
 
     /// <summary>Any text that passes a check.</summary>

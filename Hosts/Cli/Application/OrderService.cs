@@ -36,6 +36,9 @@ internal sealed class OrderService(ActorSystem system, string node, ServicePlan 
 
     public ServicePlan Plan => plan;
 
+    /// <summary>Lets a spec watch the calls of each extractor.</summary>
+    public Func<IMessageExtractor, IMessageExtractor> Decorate { get; init; } = extractor => extractor;
+
     public long Now => clock();
 
     /// <summary>The recipients of the first kind of traffic.</summary>
@@ -65,7 +68,7 @@ internal sealed class OrderService(ActorSystem system, string node, ServicePlan 
         {
             var extractor = HashCodeMessageExtractor.Create(plan.Shards, message => (message as Request)?.To);
             if (isNeeded || types.Contains(type))
-                _routes[type] = sharding.Start(type, id => Props.Create<T>(this, id), settings, extractor);
+                _routes[type] = sharding.Start(type, id => Props.Create<T>(this, id), settings, Decorate(extractor));
         }
     }
 

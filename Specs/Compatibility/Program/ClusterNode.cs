@@ -142,6 +142,7 @@ internal sealed class ClusterNode : INode
             "asks" => Orders.AskAsync(address),
             "sharding" => Orders.UseShardsAsync(),
             "large messages" => Orders.SendLargeAsync(address),
+            "short-lived actors" => Orders.UseCrowdAsync(address),
             "actors" => Orders.UseActorsAsync(address),
             _ => throw new ArgumentException($"unknown topic '{topic}'"),
         });

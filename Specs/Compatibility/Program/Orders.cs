@@ -123,6 +123,14 @@ internal sealed class Orders(ActorSystem system, IActorRef customers)
         Expect.That(identity is { MessageId: 7, Subject: null }, $"Identify for a missing actor found {identity.Subject}");
     }
 
+    /// <summary>Lets many short-lived actors talk to the other node.</summary>
+    public async Task UseCrowdAsync(Address peer)
+    {
+        var clerk = await FindAsync(peer);
+        var wrong = await system.ActorOf(Props.Create(() => new Crowd(clerk))).Ask<int>("start").Arrives("the answer to each actor");
+        Expect.That(wrong == 0, $"{wrong} actors got the answer for another one");
+    }
+
     private static void Check(Order sent, Receipt receipt)
     {
         Expect.That(receipt.Text == sent.ToText(), $"an order arrived as {receipt.Text} instead of {sent.ToText()}");

@@ -159,6 +159,14 @@ public sealed class PeerRouteSpec
     }
 
     [Fact]
+    public void A_slow_check_of_the_port_does_not_use_up_the_patience()
+    {
+        RouteFacts slow = new() { CheckTime = Seconds(10) };
+        Assert.Equal(RouteWork.None, Poll(slow, At(24.9)));
+        Assert.Equal(RouteWork.GiveUp, Poll(slow, At(25)));
+    }
+
+    [Fact]
     public void Messages_are_given_up_after_the_patience_and_system_messages_later()
     {
         RouteFacts silent = default;

@@ -55,6 +55,22 @@ public sealed class FamilyDrainSpec
         Assert.Equal((waited, finishes), Drain(at => new(at / each, Kept: 50 - (at / each))));
 
     [Fact]
+    public void Children_that_poll_in_turns_make_no_progress()
+    {
+        const int Entity = -1, Children = 100;
+        var at = 0;
+        var drain = new FamilyDrain<int>(
+            actor => actor == Entity ? Enumerable.Range(0, Children) : [],
+            actor => new(0, IsRunning: actor == at / 100, HasOwnWork: actor != Entity),
+            default);
+
+        while (!drain.IsOver([Entity], new(at * MonotonicNanos.PerMillisecond)))
+            at += 10;
+
+        Assert.Equal(500, at);
+    }
+
+    [Fact]
     public void A_recovery_is_progress() =>
         Assert.Equal((7_000, true), Drain(at => at < 7_000 ? new(0, Kept: 5, IsRecovering: true) : default));
 

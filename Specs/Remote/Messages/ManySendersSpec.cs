@@ -44,6 +44,38 @@ public sealed class ManySendersSpec : NodesSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
+    public async Task Messages_keep_their_actors_and_their_order_while_other_threads_retire_numbers()
+    {
+        const int Threads = 6, Each = 40_000, Actors = 300;
+        const string OneLane = "actor-udp.ordinary-lanes = 1";
+        RemoteNode a = Start("a", Remoting.Udp, OneLane), b = Start("b", Remoting.Udp, OneLane);
+        var verdicts = new System.Collections.Concurrent.ConcurrentQueue<bool>();
+        IActorRef[] senders = [.. Enumerable.Range(0, Actors).Select(name => a.Echo($"{name}"))];
+        var recipients = await Task.WhenAll(Enumerable.Range(0, Actors).Select(name =>
+            a.Resolve(b, b.System.ActorOf(Props.Create(() => new Judge(verdicts.Enqueue)), $"{name}").Path.Name)));
+
+        var sent = Task.WhenAll(Enumerable.Range(0, Threads).Select(thread => Task.Run(() =>
+        {
+            var random = new Random((int)SpecSeed.Value + thread);
+            for (var number = 0; number < Each; number++)
+            {
+                var from = ((number / 300) + random.Next(3)) % Actors;
+                var to = ((number / 200) + random.Next(3)) % Actors;
+                recipients[to].Tell($"{from} {to} {thread} {number}", senders[from]);
+            }
+        })));
+        while (!sent.IsCompleted)
+        {
+            foreach (var table in UdpTransport.Get(a.System).Core.Peers.SelectMany(link => link.Numbered.Tables))
+                table.Sweep();
+        }
+
+        await Eventually.Holds(() => verdicts.Count == Threads * Each, () => $"{verdicts.Count} messages have arrived.");
+        Assert.DoesNotContain(false, verdicts);
+    }
+
+    [Fact]
     public void A_hundred_thousand_entities_leave_numbers_for_their_shards_and_for_other_actors()
     {
         var table = new NumberTable(new(capacity: 1, highWatermark: 1), epoch: 0, new(() => []));
@@ -64,6 +96,20 @@ public sealed class ManySendersSpec : NodesSpec
         Assert.Contains(Enumerable.Range(0, 100), _ => callers.NumberIn(table) is not null);
 
         static EnvelopePart Part(string path) => new(System.Text.Encoding.UTF8.GetBytes(path), PartKind.Container);
+    }
+
+    /// <summary>Says whether a message names its sender and its recipient, and follows the earlier ones of its thread.</summary>
+    private sealed class Judge(Action<bool> report) : UntypedActor
+    {
+        private readonly Dictionary<int, int> _last = [];
+
+        protected override void OnReceive(object message)
+        {
+            var parts = Array.ConvertAll(((string)message).Split(' '), int.Parse);
+            var isInOrder = parts[3] > _last.GetValueOrDefault(parts[2], -1);
+            _last[parts[2]] = parts[3];
+            report(isInOrder && $"{parts[0]} {parts[1]}" == $"{Sender.Path.Name} {Self.Path.Name}");
+        }
     }
 
     /// <summary>Creates a child for a name. Says whether an answer contains its own UID.</summary>

@@ -33,6 +33,52 @@ public sealed class CountsSpec
     }
 
     [Fact]
+    public void The_metrics_keep_their_series_and_name_each_timeout_after_any_number_of_peers_and_recipients()
+    {
+        for (var peer = 0; peer < 1_000; peer++)
+        {
+            AskAt(peer, $"session-{peer}").Caller.Tell("answer");
+            _time.Advance(TimeSpan.FromSeconds(1));
+        }
+        var before = _counts.AddTo(new(), Audience.Metrics).Requests;
+
+        for (var peer = 0; peer < 500; peer++)
+            AskAt(peer, "orders").Answer.SetException(new AskTimeoutException("late"));
+        AskAt(0, "stock");
+        _time.Advance(TimeSpan.FromSeconds(6));
+
+        var rows = _counts.AddTo(new(), Audience.Metrics).Requests;
+        Assert.InRange(rows.Length, 1, RequestSeries.MaximumRows);
+        Assert.Equal(before.Select(row => (row.Recipient, row.Total)), rows[..^2].Select(row => (row.Recipient, row.Total)));
+        Assert.Equal(500, rows.Single(row => row.Recipient == "/user/orders").Total.TimedOut);
+        Assert.Equal(1, rows.Single(row => row.Recipient == "/user/stock").Overdue);
+
+        (IActorRef Caller, TaskCompletionSource<string> Answer) AskAt(int peer, string name)
+        {
+            var request = Ask(begins: false);
+            var node = new Address("akka.tcp", "shop", $"node{peer}", 1);
+            ((IRequest)request.Caller).State.Node = node;
+            _counts.OnLeaving((IRequest)request.Caller, "question", new EmptyLocalActorRef(null, new RootActorPath(node) / "user" / name, null));
+            return request;
+        }
+    }
+
+    [Fact]
+    public void A_table_for_metrics_only_ever_has_so_many_names()
+    {
+        var table = new TopTable<string>(maximum: 5, columns: 1, MessageReport.Others, new LabelValues(20).Admits);
+        HashSet<string> names = [];
+
+        for (var second = 0L; second < 10_000; second++)
+        {
+            table.Add($"{second / 100}", 1, second * MonotonicNanos.PerSecond);
+            names.UnionWith(table.Read(second * MonotonicNanos.PerSecond).Select(row => row.Key));
+        }
+
+        Assert.Equal(20 + 1, names.Count);
+    }
+
+    [Fact]
     public void Times_follow_a_change_within_six_seconds_and_old_requests_leave_the_recent_figures()
     {
         foreach (var milliseconds in (int[])[10, 100])

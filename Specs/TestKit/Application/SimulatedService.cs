@@ -3,6 +3,7 @@ using System.Diagnostics;
 using ActorUdp.Cli.Application;
 using ActorUdp.Specs.TestKit.Deployments;
 using ActorUdp.Specs.TestKit.Failover;
+using ActorUdp.Specs.TestKit.Support;
 using Akka.Cluster;
 
 namespace ActorUdp.Specs.TestKit.Application;
@@ -59,7 +60,10 @@ internal sealed class SimulatedService(SimulatedNetwork network, string settings
         system.EventStream.Subscribe(listener, typeof(Warning));
         system.EventStream.Subscribe(listener, typeof(Error));
         Cluster.Get(system).Subscribe(listener, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
-        _staying.Add(new OrderService(system, name, _plan, () => Now, _entries.Enqueue));
+        _staying.Add(new OrderService(system, name, _plan, () => Now, _entries.Enqueue)
+        {
+            Decorate = extractor => new StrictExtractor(Network, extractor),
+        });
         _staying[^1].Start();
         var cluster = Cluster.Get(system);
         cluster.Join(Cluster.Get(Network[seedNode].System).SelfAddress);
@@ -72,6 +76,7 @@ internal sealed class SimulatedService(SimulatedNetwork network, string settings
         foreach (var service in _staying.Where(service => Network[service.Node].IsRunning))
             _ = service.SendAsync(rate);
         await Network.Advance(time);
+        Network.ReadReports();
     }
 
     /// <summary>Shuts a node down as SIGTERM does, and waits until it has ended.</summary>
@@ -126,6 +131,7 @@ internal sealed class SimulatedService(SimulatedNetwork network, string settings
     {
         for (var end = Network.Elapsed + _limit; !holds(); await Network.Advance(_step))
             Assert.True(Network.Elapsed < end, "A node doesn't join or end.");
+        Network.ReadReports();
     }
 
     private sealed class Listener(SimulatedService service, string node) : UntypedActor

@@ -1,5 +1,7 @@
+using System.Runtime.CompilerServices;
 using ActorUdp.Remote;
 using ActorUdp.Specs.TestKit.Support;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace ActorUdp.Specs.TestKit.Clients;
 
@@ -25,6 +27,42 @@ public sealed class ClientSpec : NetworkSpec
 
         Assert.Equal([new RemotePeerStatus(client.Address, RemotePath.Udp)], server.Peers);
         Assert.Empty(server.Strays);
+    }
+
+    [Fact]
+    public async Task Clients_with_one_address_are_listed_once_and_leave_the_server_healthy()
+    {
+        Party server = Start("server"), first = Start("a", SharedName), second = Start("b", SharedName);
+        var sender = await first.Introduce(server, Network);
+        await Network.Until(Task.WhenAll(first.Ask(server), second.Ask(server)), S(3));
+        await Network.Crash("a");
+        sender.Tell(1);
+
+        for (var seconds = 0; seconds < 15; seconds++)
+        {
+            Assert.Equal(HealthStatus.Healthy, server.Node.Health().Status);
+            Assert.Equal([new RemotePeerStatus(second.Address, RemotePath.Udp)], server.Peers);
+            await Network.Advance(S(1));
+        }
+    }
+
+    [Fact]
+    public async Task The_links_of_a_client_that_has_gone_are_released()
+    {
+        Party server = Start("server"), client = Start("a");
+        await Network.Until(client.Ask(server), S(3));
+        var links = LinksOf(server);
+
+        await Network.Stop("a");
+        await Network.Advance(S(30));
+
+        GC.Collect();
+        Assert.NotEmpty(links);
+        Assert.Empty(links.Select(link => link.Target?.GetType().Name).OfType<string>());
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        static WeakReference[] LinksOf(Party party) =>
+            [.. party.Node.Udp.Core.Inbound.Concat<object>(party.Node.Udp.Core.Peers).Select(link => new WeakReference(link))];
     }
 
     [Fact]

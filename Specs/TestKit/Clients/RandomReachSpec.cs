@@ -1,3 +1,6 @@
+using ActorUdp.Specs.TestKit.Support;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
 namespace ActorUdp.Specs.TestKit.Clients;
 
 /// <summary>
@@ -67,6 +70,8 @@ public sealed class RandomReachSpec
             if (round == healsAt)
                 network.HealAll();
             await network.Advance(_pause);
+            network.ReadReports();
+            Assert.NotEqual(HealthStatus.Unhealthy, server.Node.Health().Status);
         }
         network.HealAll();
         await network.Advance(TimeSpan.FromSeconds(12));

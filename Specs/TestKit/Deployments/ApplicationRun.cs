@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using ActorUdp.Specs.TestKit.Failover;
+using ActorUdp.Specs.TestKit.Support;
 using ActorUdp.TestKit.Search;
 using Akka;
 using Akka.Cluster;
@@ -82,6 +83,7 @@ internal sealed class ApplicationRun
             var cluster = Cluster.Get(nodes[^1].System);
             cluster.Join(Cluster.Get(nodes[0].System).SelfAddress);
             await _network.Until(() => cluster.SelfMember.Status == MemberStatus.Up, _limit);
+            _network.ReadReports();
         }
         await _network.Advance(TimeSpan.FromSeconds(3));
 
@@ -100,14 +102,17 @@ internal sealed class ApplicationRun
         await _network.Advance(TimeSpan.FromMilliseconds(application.Lead));
         var start = _network.Elapsed;
         _network.Alone(() => Array.ForEach(application.Leaving, index => Leave(index, nodes[index].System)));
+        _network.ReadReports();
         await _network.Until(() => application.Leaving.All(index => !nodes[index].IsRunning), _limit);
         Duration = (_network.Elapsed - start).TotalSeconds;
+        _network.ReadReports();
 
         // Until nothing has happened for longer than Akka needs to repeat a request.
         for (var seen = -1; Unfinished > 0 && seen != _steps.Count;)
         {
             seen = _steps.Count;
             await _network.Advance(TimeSpan.FromSeconds(application.IsGuaranteed ? 30 : 6));
+            _network.ReadReports();
         }
         Warnings = [.. _warnings.Where(line => line.Contains("may be lost", StringComparison.Ordinal))];
     }
@@ -158,7 +163,7 @@ internal sealed class ApplicationRun
         var sharding = ClusterSharding.Get(system);
         if (!stage.IsSingleton)
         {
-            var extractor = HashCodeMessageExtractor.Create(10, message => (message as Order)?.Entity);
+            var extractor = new StrictExtractor(_network, HashCodeMessageExtractor.Create(10, message => (message as Order)?.Entity));
             var options = ClusterShardingSettings.Create(system).WithRole(stage.Role);
             var placement = _application.IsOnOldest ? new Placement("a") : sharding.DefaultShardAllocationStrategy(options);
             return hosts

@@ -85,11 +85,12 @@ internal sealed class DeployedCluster(SimulatedNetwork network, string settings)
         system.EventStream.Subscribe(listener, typeof(Error));
         var sharding = ClusterSharding.Get(system);
         var options = ClusterShardingSettings.Create(system);
-        _regions[name] = name[0] == 'p' ? sharding.StartProxy(Type, "worker", new Entities.Extractor()) : sharding.Start(
+        var extractor = new StrictExtractor(Network, new Entities.Extractor());
+        _regions[name] = name[0] == 'p' ? sharding.StartProxy(Type, "worker", extractor) : sharding.Start(
             Type,
             id => Entities.PropsOf(id, Surroundings).WithDispatcher(LongJob.Dispatcher),
             options,
-            new Entities.Extractor(),
+            extractor,
             Placement ?? sharding.DefaultShardAllocationStrategy(options),
             PoisonPill.Instance);
         OnNode?.Invoke(node);
@@ -137,6 +138,7 @@ internal sealed class DeployedCluster(SimulatedNetwork network, string settings)
             OnStep?.Invoke();
             await Network.Advance(_step);
         }
+        Network.ReadReports();
         return until?.Invoke() == true;
     }
 

@@ -92,6 +92,10 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
         {
             return false;
         }
+        finally
+        {
+            Network.ReadReports();
+        }
     }
 
     /// <summary>The status of a node for another one; null: it isn't a member.</summary>
@@ -194,7 +198,7 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
         Cluster.Get(system).Subscribe(listener, typeof(ClusterEvent.UnreachableMember));
         Cluster.Get(system).JoinSeedNodes(seeds);
         ClusterSharding.Get(system).Start(
-            "orders", _ => EntityProps, ClusterShardingSettings.Create(system), new OwnShards());
+            "orders", _ => EntityProps, ClusterShardingSettings.Create(system), new StrictExtractor(Network, new OwnShards()));
         var singleton = ClusterSingletonManagerSettings.Create(system);
         if (singleton.Role is null || Cluster.Get(system).SelfRoles.Contains(singleton.Role))
         {
