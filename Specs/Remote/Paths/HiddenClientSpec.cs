@@ -37,6 +37,28 @@ public sealed class HiddenClientSpec : SecretsSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
+    public async Task The_TCP_port_is_still_tried_while_the_flow_does_not_answer()
+    {
+        using var proxy = new TcpProxy();
+        proxy.Stop();
+        var firewall = new Firewall();
+        var server = Start("server", Remoting.Udp, "actor-udp.heartbeat-interval = 1500 ms", firewall: firewall);
+        var client = Start("client", Remoting.Udp, proxy.Settings);
+        TestProbe desk = server.Probe(), inbox = client.Probe();
+        ActorAt(client, server, desk).Tell("hello");
+        await desk.ExpectMsgAsync("hello", Patience);
+        await UdpTransport.Get(client.System).FlushAsync(UdpTransport.Get(server.System).Core.LocalAddress, Patience);
+
+        firewall.IsClosed = true;
+        ActorAt(server, client, inbox).Tell("to the address");
+        await Eventually.Holds(() => UdpTransport.Get(server.System).Peers().Count == 2, () => "The flow isn't tried.");
+        proxy.Start();
+
+        await inbox.ExpectMsgAsync("to the address", Patience);
+    }
+
+    [Fact]
     public async Task A_client_with_DotNetty_keeps_its_answers_when_one_with_ActorUdp_claims_its_address()
     {
         using var silent = UdpPort.Take(out var port);

@@ -32,6 +32,10 @@ internal sealed class ClaimRouter(DirectRemoting remoting, PeerLink link)
 
     private bool IsOtherNode => link.Waits.Unavailable?.Reject is RejectReason.SelfConnect or RejectReason.WrongAddress;
 
+    // A flow may only work towards this node. Until it has answered, the address may still be the only way.
+    private bool AwaitsFlow =>
+        Claimant.At(remoting, link.Peer).Any(claimant => claimant.Flow is { IsHolding: true, Snapshot.IsConnected: false });
+
     /// <summary>Takes note of the route. Called in each turn, before <see cref="Route"/>.</summary>
     public void OnTurn(RouteWork work, MonotonicNanos now)
     {
@@ -41,7 +45,7 @@ internal sealed class ClaimRouter(DirectRemoting remoting, PeerLink link)
             _holder = (uid, now.Value);
         _givesUp = work.HasFlag(RouteWork.GiveUp);
         _hasFailed = uid == 0 && (_givesUp || IsOtherNode || HasNoAnswer(now.Value - _holder.Since));
-        IsSearching &= uid == 0 && !_hasFailed;
+        IsSearching = IsSearching && uid == 0 && (!_hasFailed || AwaitsFlow);
         NextTimeout = IsSearching ? now.Value + ClaimRule.Grace : Deadline.Never;
         if (_paused.Count > 0)
             Resume(all: false);
@@ -66,7 +70,7 @@ internal sealed class ClaimRouter(DirectRemoting remoting, PeerLink link)
         }
         if (leaving.Count == 0 && standIn == before?.Claimant)
             return;
-        IsSearching |= _holder.Uid == 0 && !_hasFailed;
+        IsSearching |= _holder.Uid == 0;
         NextTimeout = Math.Min(NextTimeout, now.Value + ClaimRule.Grace);
         peer.Redirect(leaving, standIn, now);
 
