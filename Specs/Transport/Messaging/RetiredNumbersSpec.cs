@@ -1,5 +1,4 @@
 using ActorUdp.Messaging;
-using ActorUdp.Protocol;
 
 namespace ActorUdp.Specs.Transport.Messaging;
 
