@@ -1,19 +1,22 @@
 using System.Runtime.CompilerServices;
+using ActorUdp.TestKit.Rewritten;
+using ActorUdp.TestKit.Search;
 
 namespace ActorUdp.TestKit;
 
 /// <summary>Runs a test with many seeds, and reports the first one that fails.</summary>
 public static class FaultSearch
 {
-    // Each seed starts many nodes, and other tests may use the same cores.
-    private static readonly TimeSpan _patience = TimeSpan.FromMinutes(2);
-
     /// <summary>
     /// Runs a test once for each seed, on a new network with virtual time. A seed fails if the test or a host throws. It also
     /// fails if an entity or a singleton runs on two nodes at once. So does any use of what can't be simulated. Other logged
     /// errors don't fail it, because faults cause them. Neither do the actors of a node that was paused until its cluster gave
     /// it up.
     /// </summary>
+    /// <remarks>
+    /// If the project sets <c>ActorUdpVirtualClock</c>, the first seed and a failing one run twice, to check that they repeat.
+    /// Warnings are in the report of a failure, and otherwise on the console. <see cref="RunThorough"/> finds more mistakes.
+    /// </remarks>
     /// <param name="test">
     /// Creates nodes, starts work, awaits <see cref="SimulatedNetwork.CauseRandomFaults"/>, and checks the result. It must keep
     /// no state between calls. The search disposes the network.
@@ -23,42 +26,73 @@ public static class FaultSearch
     /// <param name="testName">For the report. The compiler provides it.</param>
     /// <exception cref="FaultSearchException">A seed has failed (from the task).</exception>
     /// <exception cref="ArgumentOutOfRangeException">The number of runs is not positive (from the task).</exception>
-    public static async Task Run(
+    public static Task Run(
         Func<SimulatedNetwork, Task> test, int seeds, int firstSeed = 1,
-        [CallerArgumentExpression(nameof(test))] string? testName = null)
+        [CallerArgumentExpression(nameof(test))] string? testName = null) =>
+        Search(test, seeds, firstSeed, testName, isThorough: false);
+
+    /// <summary>
+    /// Like <see cref="Run"/>, but each network is <see cref="SimulatedNetwork.IsThorough"/>. The first seed and a failing one
+    /// run twice, to check that they repeat.
+    /// </summary>
+    /// <returns>The <see cref="SimulatedNetwork.Warnings"/> of all seeds, and one if two runs of a seed differ.</returns>
+    /// <inheritdoc cref="Run" path="/*[self::param or self::exception]"/>
+    public static Task<IReadOnlyList<string>> RunThorough(
+        Func<SimulatedNetwork, Task> test, int seeds, int firstSeed = 1,
+        [CallerArgumentExpression(nameof(test))] string? testName = null) =>
+        Search(test, seeds, firstSeed, testName, isThorough: true);
+
+    /// <summary>Runs one seed, without checking that it repeats.</summary>
+    internal static async Task RunOnce(Func<SimulatedNetwork, Task> test, int seed, bool isThorough)
+    {
+        var run = await SeedRun.Of(test, seed, isThorough).ConfigureAwait(false);
+        if (run.Failure is { } failure)
+            throw Report(run, failure, nameof(test), isThorough);
+    }
+
+    private static async Task<IReadOnlyList<string>> Search(
+        Func<SimulatedNetwork, Task> test, int seeds, int firstSeed, string? testName, bool isThorough)
     {
         ArgumentNullException.ThrowIfNull(test);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(seeds);
         var name = testName is null || testName.Contains('\n', StringComparison.Ordinal) ? nameof(test) : testName;
+
+        // A test of an earlier release may count its calls.
+        var mayRepeat = isThorough || Rewriting.IsOn;
+        SortedSet<string> all = new(StringComparer.Ordinal);
         foreach (var seed in Enumerable.Range(firstSeed, seeds))
         {
-            var network = new SimulatedNetwork(seed, SimulatedTime.Virtual, _patience);
-            var failure = await Try(() => test(network)).ConfigureAwait(false);
-
-            // A node that doesn't end must not hide the first failure.
-            var lateFailure = await Try(() => network.DisposeAsync().AsTask()).ConfigureAwait(false);
-            if ((failure ?? lateFailure) is { } first)
-                throw first;
-
-            async Task<FaultSearchException?> Try(Func<Task> step)
-            {
-                Exception? cause = null;
-                try
-                {
-                    await step().ConfigureAwait(false);
-                    network.ThrowIfFailed();
-                }
-                catch (Exception e)
-                {
-                    cause = e;
-                }
-                var problem = network.Lives.Duplicates.FirstOrDefault(twice => !twice.IsDueToPause)?.ToString() ?? cause?.Message;
-                return problem is null ? null : new(seed, cause, $"""
-                    Seed {seed} fails: {problem}
-                    {network.Story}
-                    Repeat it with: await FaultSearch.Run({name}, seeds: 1, firstSeed: {seed});
-                    """);
-            }
+            var run = await SeedRun.Of(test, seed, isThorough).ConfigureAwait(false);
+            if (mayRepeat && (seed == firstSeed || run.Failure is not null))
+                run = Merge(run, await SeedRun.Of(test, seed, isThorough).ConfigureAwait(false));
+            if (run.Failure is { } failure)
+                throw Report(run, failure, name, isThorough);
+            all.UnionWith(run.Warnings);
         }
+        foreach (var warning in all)
+            await Console.Error.WriteLineAsync($"Warning of the search in {name}: {warning}").ConfigureAwait(false);
+        return [.. all];
+    }
+
+    private static SeedRun Merge(SeedRun first, SeedRun second)
+    {
+        var warnings = first.Warnings.Union(second.Warnings);
+        if (first.CompareWith(second) is { } difference)
+            warnings = warnings.Append(difference);
+        return first with { Failure = first.Failure ?? second.Failure, Warnings = [.. warnings] };
+    }
+
+    private static FaultSearchException Report(SeedRun run, SeedFailure failure, string name, bool isThorough)
+    {
+        // The message of a timeout has the warnings already.
+        var warnings = run.Warnings.Where(warning => !failure.Problem.Contains(warning, StringComparison.Ordinal));
+        string[] lines =
+        [
+            $"Seed {run.Seed} fails: {failure.Problem}",
+            failure.Story,
+            .. warnings.Select(warning => $"Warning: {warning}"),
+            $"Repeat it with: await FaultSearch.{(isThorough ? nameof(RunThorough) : nameof(Run))}({name}, seeds: 1, firstSeed: {run.Seed});",
+        ];
+        return new(run.Seed, failure.Cause, string.Join('\n', lines));
     }
 }

@@ -1,3 +1,4 @@
+using ActorUdp.TestKit.Network;
 using ActorUdp.TestKit.Persistence;
 
 namespace ActorUdp.TestKit;
@@ -10,10 +11,15 @@ namespace ActorUdp.TestKit;
 public sealed class SimulatedDatabase
 {
     private readonly SimulatedNetwork _network;
+    private readonly Random _random;
     private volatile bool _isAvailable = true;
     private long _delayTicks = 10 * TimeSpan.TicksPerMillisecond;
 
-    internal SimulatedDatabase(SimulatedNetwork network) => _network = network;
+    internal SimulatedDatabase(SimulatedNetwork network)
+    {
+        _network = network;
+        _random = Chance.Of(network.Seed, "database");
+    }
 
     /// <summary>
     /// How long each call takes on the network's clock. The default is 10 ms. A write is stored after half of that time.
@@ -40,12 +46,23 @@ public sealed class SimulatedDatabase
         }
     }
 
+    /// <summary>The share of writes that fail with an <see cref="IOException"/>, and aren't stored. The default is 0.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value isn't between 0 and 1.</exception>
+    public double FailuresBeforeCommit { get; set => field = Share(value); }
+
+    /// <summary>The share of writes that are stored, and then fail with an <see cref="IOException"/>. The default is 0.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value isn't between 0 and 1.</exception>
+    public double FailuresAfterCommit { get; set => field = Share(value); }
+
     /// <summary>The data of each plugin and persistence ID. Lock it for any access.</summary>
     internal Dictionary<(string Plugin, string Id), Table> Tables { get; } = [];
 
     /// <summary>Returns the stored events of a persistent actor, the oldest first, without deleted ones.</summary>
     /// <param name="persistenceId">The actor's <c>PersistenceId</c>.</param>
-    /// <returns>The objects that the journal has got from the actor or its event adapter, without tags.</returns>
+    /// <returns>
+    /// What the journal has got from the actor or its event adapter, without tags. The objects are deserialized, so they lack
+    /// what their serializer loses.
+    /// </returns>
     public IReadOnlyList<object> Events(string persistenceId)
     {
         ArgumentNullException.ThrowIfNull(persistenceId);
@@ -54,8 +71,23 @@ public sealed class SimulatedDatabase
             return
             [
                 .. Tables.Where(table => table.Key.Id == persistenceId)
-                    .SelectMany(table => table.Value.Events.Select(stored => stored.Payload.Original)),
+                    .SelectMany(table => table.Value.Events.Select(stored => stored.Payload.Read(stored.Payload.Writer))),
             ];
         }
     }
+
+    /// <summary>Decides whether a write fails now. Hold the lock of <see cref="Tables"/>.</summary>
+    internal bool DrawFailure(string persistenceId, bool afterCommit)
+    {
+        var share = afterCommit ? FailuresAfterCommit : FailuresBeforeCommit;
+        if (share == 0 || _random.NextDouble() >= share)
+            return false;
+        var text = $"a write of '{persistenceId}' fails {(afterCommit ? "after" : "before")} its commit";
+        _network.Story.Add(text, "failed writes", subject: text);
+        return true;
+    }
+
+    private static double Share(double value) => value is >= 0 and <= 1
+        ? value
+        : throw new ArgumentOutOfRangeException(nameof(value), value, "The share must be between 0 and 1.");
 }

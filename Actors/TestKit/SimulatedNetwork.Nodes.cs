@@ -4,6 +4,8 @@ using ActorUdp.Endpoints;
 using ActorUdp.TestKit.Network;
 using ActorUdp.TestKit.Persistence;
 using ActorUdp.TestKit.Processes;
+using ActorUdp.TestKit.Rewritten;
+using ActorUdp.TestKit.Time;
 using Akka.Actor.Setup;
 using Akka.Serialization;
 
@@ -19,6 +21,7 @@ public sealed partial class SimulatedNetwork
     private readonly List<Error> _errors = [];
     private InvalidOperationException? _refusal;
     private readonly ConcurrentQueue<HostedNode> _hosts = [];
+    private readonly ConcurrentQueue<ActorSystem> _systems = [];
 
     /// <summary>The errors that all actor systems and hosts have logged, including those that have ended.</summary>
     public IReadOnlyList<Error> Errors
@@ -114,7 +117,7 @@ public sealed partial class SimulatedNetwork
         ThrowIfBadName(name);
         ThrowIfRunning(name);
         SimulatedNode? node = null;
-        _time.Alone(() => node = Start(name, setup));
+        _time.Alone(() => InProcess(name, () => node = Start(name, setup)));
         return node!;
     }
 
@@ -132,6 +135,19 @@ public sealed partial class SimulatedNetwork
     {
         config = Database is null ? config : DatabaseConfig.Apply(config);
         return remoting?.Apply(config, _time) ?? config.WithFallback(ConfigFor(name));
+    }
+
+    /// <summary>With rewritten code, a node without a host needs a process, too. Its timers and tasks belong to that.</summary>
+    private void InProcess(string name, Action start)
+    {
+        if (!Rewriting.IsOn || _time is not VirtualTime time)
+        {
+            start();
+            return;
+        }
+        new NodeProcess(time, connect: _ => { }, Fail) { Warnings = Noted, EndsWithSystem = true }.Run(start);
+
+        void Fail(Exception cause) => Logged(name, new Error(cause, name, typeof(SimulatedNode), "A timer or task has failed."));
     }
 
     private SimulatedNode Start(string name, ActorSystemSetup setup)
@@ -296,6 +312,8 @@ public sealed partial class SimulatedNetwork
         {
             _disposed = true;
             _time.Dispose();
+            while (_systems.TryDequeue(out var system))
+                Remote.Internals.TestKitInternals.ReleaseCaches(system);
         }
     }
 
@@ -306,6 +324,7 @@ public sealed partial class SimulatedNetwork
     internal HostNetwork Connect(ActorSystem system, string name)
     {
         var network = new HostNetwork(_fabric, _fabric.HostOf(name));
+        _systems.Enqueue(system);
         lock (_lock)
         {
             var incarnation = _incarnations[name] = _incarnations.GetValueOrDefault(name) + 1;
@@ -366,13 +385,16 @@ public sealed partial class SimulatedNetwork
         return system.WhenTerminated.WaitAsync(_patience);
     }
 
-    private Task End(IEnumerable<SimulatedNode> nodes) => AwaitEnds(nodes.Select(node =>
+    private Task End(IEnumerable<SimulatedNode> nodes) => AwaitEnds(nodes.Select(BeginShutdown));
+
+    /// <summary>Call while no actor runs. The task completes when the node has ended.</summary>
+    internal Task BeginShutdown(SimulatedNode node)
     {
         Continue(node);
-        if (node.IsRunning)
+        if (node.IsRunning && node.Host?.IsStopping != true)
             Story.Add($"{node.Name} begins to shut down");
         return node.Host?.Stop() ?? (node.System.WhenTerminated.IsCompleted ? Task.CompletedTask : node.System.Terminate());
-    }));
+    }
 
     private async Task ReleaseHosts()
     {
@@ -419,7 +441,7 @@ public sealed partial class SimulatedNetwork
 
     internal void Logged(string name, Error error)
     {
-        Story.Add(() => $"{name} logs an error: {error.Cause?.Message} {error.Message}", "errors");
+        Story.AddError(name, error);
         lock (_lock)
         {
             _errors.Add(error);

@@ -106,7 +106,7 @@ public sealed partial class SimulatedNetwork
         return _time as VirtualTime ?? throw RealTime.NotVirtual(caller);
     }
 
-    /// <summary>Adds a known failure of a node to the timeout of a wait.</summary>
+    /// <summary>Adds a known failure of a node, or else the warnings, to the timeout of a wait.</summary>
     private async Task Explain(Task wait, Task? awaited)
     {
         try
@@ -116,6 +116,10 @@ public sealed partial class SimulatedNetwork
         catch (TimeoutException e) when (awaited?.IsCompleted != true && FindFailure() is { } failure)
         {
             throw new TimeoutException($"{e.Message} {failure.Message}", failure);
+        }
+        catch (TimeoutException e) when (awaited?.IsCompleted != true && Warnings.Count > 0)
+        {
+            throw new TimeoutException(string.Join("\nWarning: ", Warnings.Prepend(e.Message)), e);
         }
     }
 

@@ -2,7 +2,6 @@ using System.Net.Sockets;
 using ActorUdp.Protocol;
 using ActorUdp.Sockets;
 using ActorUdp.TestKit.Network;
-using ActorUdp.TestKit.Processes;
 using ActorUdp.TestKit.Search;
 using ActorUdp.TestKit.Time;
 
@@ -42,7 +41,7 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
         _beginning = _time.Now;
         _fabric = new Fabric(seed, () => _time.Now, _time.Arriving);
         _time.Fabric = _fabric;
-        Clock = time == SimulatedTime.Virtual ? new ApplicationClock(_time.Provider) : _time.Provider;
+        Clock = (_time as VirtualTime)?.Turns.Clock ?? _time.Provider;
         (Story, Lives) = (new(this), new(this));
     }
 
@@ -57,6 +56,30 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
     /// <see cref="TimeProvider"/>.
     /// </summary>
     public TimeProvider Clock { get; }
+
+    /// <summary>
+    /// Whether the seed determines more, so that a search finds more mistakes. It draws which actor handles the next message.
+    /// <see cref="CauseRandomFaults"/> also lets faults overlap and hit an actor between two steps, and fails single calls of
+    /// the database, some after their commit. The default is false.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The network uses real time.</exception>
+    public bool IsThorough
+    {
+        get => _time is VirtualTime { HasRandomOrder: true };
+        init
+        {
+            if (value)
+                Virtual(nameof(IsThorough)).DrawOrder();
+        }
+    }
+
+    /// <summary>
+    /// Where the simulation has differed from production so far. For example, a node's code has run on a real thread, or the
+    /// database has replaced a journal that loses its events.
+    /// </summary>
+    public IReadOnlyList<string> Warnings => Noted.All;
+
+    internal Warnings Noted { get; } = new();
 
     internal TimeSpan Patience => _patience;
 

@@ -75,14 +75,69 @@ public sealed class DatabaseSpec : NetworkSpec
         Assert.Equal(S(10), Network.Elapsed - began);
     }
 
-    private async Task<IActorRef> Open(string name)
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 1)]
+    public async Task A_write_can_fail_before_or_after_its_commit(bool isAfter, int stored)
     {
-        var diary = Start(name, akka => akka.AddHocon(Settings, HoconAddMode.Prepend)).System.ActorOf(Props.Create<Diary>());
+        var diary = await Open("a");
+        _database.FailuresBeforeCommit = isAfter ? 0 : 1;
+        _database.FailuresAfterCommit = isAfter ? 1 : 0;
+
+        await Assert.ThrowsAsync<IOException>(() => Until(diary.Ask("x")));
+
+        Assert.Equal(stored, _database.Events("diary").Count);
+        Assert.Throws<ArgumentOutOfRangeException>(() => _database.FailuresAfterCommit = double.NaN);
+    }
+
+    [Fact]
+    public async Task Events_shows_what_the_serializer_of_the_journal_has_stored()
+    {
+        var diary = await Open("a", $$"""
+            {{Settings}}
+            akka.actor.serializers.short = "{{typeof(FirstLetter).AssemblyQualifiedName}}"
+            akka.persistence.journal.sql.serializer = short
+            """);
+        await Until(diary.Ask(new Entry("secret")));
+        await Network.Crash("a");
+
+        Assert.Equal([new Entry("s")], _database.Events("diary"));
+        Assert.Empty(Network.Warnings);
+    }
+
+    [Fact]
+    public async Task A_journal_in_memory_is_replaced_with_a_warning()
+    {
+        var diary = await Open("a", settings: "akka.loggers = []");
+        Assert.Empty(Network.Warnings);
+
+        await Until(diary.Ask("x"));
+
+        Assert.Equal(["x"], _database.Events("diary"));
+        Assert.Contains("akka.persistence.journal.inmem, which loses it", Assert.Single(Network.Warnings), StringComparison.Ordinal);
+    }
+
+    private async Task<IActorRef> Open(string name, string settings = Settings)
+    {
+        var diary = Start(name, akka => akka.AddHocon(settings, HoconAddMode.Prepend)).System.ActorOf(Props.Create<Diary>());
         await Network.Advance(S(1));
         return diary;
     }
 
     private sealed record Compact;
+
+    private sealed record Entry(string Text);
+
+    private sealed class FirstLetter(ExtendedActorSystem system) : Akka.Serialization.Serializer(system)
+    {
+        public override int Identifier => 4711;
+
+        public override bool IncludeManifest => false;
+
+        public override byte[] ToBinary(object obj) => [(byte)((Entry)obj).Text[0]];
+
+        public override object FromBinary(byte[] bytes, Type type) => new Entry($"{(char)bytes[0]}");
+    }
 
     private sealed class Upper : IWriteEventAdapter
     {
@@ -101,6 +156,7 @@ public sealed class DatabaseSpec : NetworkSpec
             Recover<SnapshotOffer>(offer => _text = (string)offer.Snapshot);
             Recover<string>(line => _text += line);
             Command<string>(line => Persist(line, _ => Sender.Tell(_text += line)));
+            Command<Entry>(entry => Persist(entry, stored => Sender.Tell(stored)));
             Command<Compact>(_ =>
             {
                 _caller = Sender;

@@ -53,16 +53,7 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
     [Fact]
     public async Task A_new_program_with_the_code_from_the_README_forms_a_cluster_over_UDP()
     {
-        // Packages of this build must not stay in the user's cache. Others come from there.
-        var cache = (await Run("dotnet", "nuget", "locals", "global-packages", "--list")).Split(": ", 2)[1].Trim();
-        File.WriteAllText(_folder["nuget.config"], $"""
-            <configuration>
-              <packageSources><add key="feed" value="{feed.Path}" /></packageSources>
-              <config><add key="globalPackagesFolder" value="packages" /></config>
-              <fallbackPackageFolders><add key="cache" value="{cache}" /></fallbackPackageFolders>
-            </configuration>
-            """);
-
+        await UseFeed();
         await Run("dotnet", "new", "console", "--name", "Shop", "--output", ".", "--no-restore");
         await Run("dotnet", "add", "package", "ActorUdp.Hosting", "--version", feed.Version);
         var port = FreePorts.Find(1)[0];
@@ -81,6 +72,44 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
             first.Kill();
             second.Kill();
         }
+    }
+
+    [Fact]
+    public async Task One_line_gives_a_test_project_the_virtual_clock_and_changes_only_its_output()
+    {
+        await UseFeed();
+        Directory.CreateDirectory(_folder["Test"]);
+        File.WriteAllText(_folder["Test/Test.csproj"], $"""
+            <Project Sdk="Microsoft.NET.Sdk">
+              <PropertyGroup>
+                <OutputType>Exe</OutputType>
+                <TargetFramework>net10.0</TargetFramework>
+                <NuGetAudit>false</NuGetAudit>
+                <CreateHardLinksForCopyLocalIfPossible>true</CreateHardLinksForCopyLocalIfPossible>
+                <ActorUdpVirtualClock>true</ActorUdpVirtualClock>
+              </PropertyGroup>
+              <ItemGroup><PackageReference Include="ActorUdp.TestKit.Hosting" Version="{feed.Version}" /></ItemGroup>
+            </Project>
+            """);
+        File.WriteAllText(_folder["Test/Program.cs"], """
+            using System;
+            using ActorUdp.TestKit;
+            await using var network = new SimulatedNetwork(1, SimulatedTime.Virtual);
+            var node = network.CreateHost("a", services => Akka.Hosting.AkkaHostingExtensions.AddAkka(services, "app", _ => { }));
+            await node.Run(async () => Console.WriteLine($"in 2000: {DateTime.UtcNow.Year == 2000}, {Environment.StackTrace}"));
+            """);
+
+        foreach (var build in (string[])["first", "incremental"])
+        {
+            var output = await Run("dotnet", "run", "--project", "Test");
+            Assert.True(output.Contains("in 2000: True", StringComparison.Ordinal), $"The {build} build: {output}");
+            Assert.Contains("Program.cs:line 5", output, StringComparison.Ordinal);
+            Assert.DoesNotContain("ACTORUDP0", output, StringComparison.Ordinal);
+        }
+        var cached = Directory.GetFiles(_folder["packages"], "ActorUdp.Remote.dll", SearchOption.AllDirectories);
+        Assert.NotEmpty(cached);
+        Assert.All(cached, file => Assert.Equal(-1, File.ReadAllBytes(file).AsSpan().IndexOf("ActorUdp.TestKit.Rewritten"u8)));
+        Assert.Contains("in 2000: False", await Run("dotnet", "run", "--project", "Test", "-p:ActorUdpVirtualClock=false"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -202,6 +231,19 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
                 return line;
         }
         return string.Join('\n', lines);
+    }
+
+    // Packages of this build must not stay in the user's cache. Others come from there.
+    private async Task UseFeed()
+    {
+        var cache = (await Run("dotnet", "nuget", "locals", "global-packages", "--list")).Split(": ", 2)[1].Trim();
+        File.WriteAllText(_folder["nuget.config"], $"""
+            <configuration>
+              <packageSources><add key="feed" value="{feed.Path}" /></packageSources>
+              <config><add key="globalPackagesFolder" value="packages" /></config>
+              <fallbackPackageFolders><add key="cache" value="{cache}" /></fallbackPackageFolders>
+            </configuration>
+            """);
     }
 
     private Task<string> Run(string file, params string[] arguments) => Run(_folder, file, arguments);

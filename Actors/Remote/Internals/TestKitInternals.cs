@@ -12,6 +12,7 @@ internal static class TestKitInternals
     private const string Shard = $"{AkkaEntry.Sharding}.Shard";
     private const string SingletonManager = $"{AkkaEntry.Tools}.Singleton.ClusterSingletonManager";
     private const string Callers = "_children", Answer = "_result", AskTimer = "timeoutCancellation", AskTimeout = "timeout";
+    private const string References = "_actorRefResolveThreadLocalCache", OfThreads = "_current";
 
     /// <summary>What the nodes of <c>CreateHost</c> need in addition to <see cref="Feature"/>.</summary>
     public static AkkaFeature Hosts => new(
@@ -43,6 +44,21 @@ internal static class TestKitInternals
     public static (CancellationTokenSource? Timer, TimeSpan? Timeout) TimeoutOf(Delegate? continuation) =>
         (Read(continuation?.Target, AskTimer) as CancellationTokenSource, Read(continuation?.Target, AskTimeout) as TimeSpan?);
 
+    /// <summary>
+    /// Empties the caches of actor references that each thread has for a system. They refer to their own provider, so they would
+    /// keep an ended system in memory as long as the thread pool lives.
+    /// </summary>
+    public static void ReleaseCaches(ActorSystem system)
+    {
+        var provider = ((ExtendedActorSystem)system).Provider;
+        if (Read(provider, References) is not { } cache || Read(cache, OfThreads) is not IDisposable used)
+            return;
+
+        // A test may still deserialize a reference.
+        FieldOf(cache.GetType(), OfThreads)!.SetValue(cache, Read(Activator.CreateInstance(cache.GetType(), provider), OfThreads));
+        used.Dispose();
+    }
+
     /// <summary>The class of a provider.</summary>
     public static string ClassOf(ProviderSelection provider) =>
         typeof(ProviderSelection).GetProperty("Fqn", AkkaEntry.Any)?.GetValue(provider) as string
@@ -59,6 +75,11 @@ internal static class TestKitInternals
         (actor.Parent as ActorRefWithCell)?.Underlying.Props.Type.FullName is Shard or SingletonManager
         && actor.Self.Path.Name is not ("HandOffStopper" or "RememberEntitiesStore" or ['$', ..]);
 
+    /// <summary>Whether a dispatcher runs the application's actors, and not those of the cluster or the transport.</summary>
+    public static bool IsOfApplication(string dispatcher) => dispatcher != "akka.actor.internal-dispatcher"
+        && !IsIn(dispatcher, "akka.remote")
+        && !dispatcher.StartsWith("actor-udp", StringComparison.Ordinal);
+
     /// <summary>Whether a class belongs to Akka.Management or to a method of discovery.</summary>
     public static bool IsOfDiscovery(string type) => IsIn(type, "Akka.Management") || IsIn(type, "Akka.Discovery");
 
@@ -68,6 +89,9 @@ internal static class TestKitInternals
     /// <summary>Whether a class is one of Akka's persistence plugins that need no database.</summary>
     public static bool IsLocalPersistence(string type) => type.Split(',', StringSplitOptions.TrimEntries)
         is [_, AkkaEntry.Persistence or "Akka.Persistence.TestKit", ..];
+
+    /// <summary>Whether a class is one of Akka's persistence plugins that only keep their data in memory.</summary>
+    public static bool IsInMemory(string type) => IsLocalPersistence(type) && type.Contains("Memory", StringComparison.Ordinal);
 
     /// <summary>Whether a class is one of Akka's persistence plugins for a database.</summary>
     public static bool IsExternalPersistence(string type) =>
@@ -89,6 +113,9 @@ internal static class TestKitInternals
             Section("akka.remote.backoff-remote-dispatcher", "fork-join-executor", hasRemoting),
             Section("akka.remote.watch-failure-detector", "heartbeat-interval", hasRemoting),
             Section("akka.cluster.failure-detector", "heartbeat-interval", hasCluster),
+
+            // A_finished_seed_leaves_no_network_in_memory in Specs/VirtualClock.
+            AkkaEntry.Later($"the field {References} of the provider, and its field {OfThreads}", AkkaEntry.Remote),
 
             // The_split_brain_resolver_waits_for_virtual_time in Specs/TestKit.
             AkkaEntry.Later("stable-after as the only TimeSpan in the Props of the split-brain resolver", AkkaEntry.Cluster));

@@ -31,9 +31,10 @@ internal sealed class Sampler(int perSecond, int groups = 1)
     /// <param name="doublings">How often its chance is doubled.</param>
     public int Draw(int group = 0, int doublings = 0)
     {
-        // Knuth's linear congruential generator. Random.Shared showed in the profile of Ask.
+        // Knuth's linear congruential generator. Random.Shared showed in the profile of Ask, and in a simulation,
+        // its numbers belong to the application.
         var (weight, last) = (Math.Max(1, _oneIn[group] >> doublings), _random);
-        var next = _random = last == 0 ? (ulong)Random.Shared.NextInt64() : (last * 6364136223846793005) + 1442695040888963407;
+        var next = _random = last == 0 ? (ulong)Guid.NewGuid().GetHashCode() : (last * 6364136223846793005) + 1442695040888963407;
         return ((int)(next >> 48) & (weight - 1)) == 0 ? weight : 0;
     }
 

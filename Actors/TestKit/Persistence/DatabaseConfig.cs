@@ -9,6 +9,12 @@ internal static class DatabaseConfig
     /// <summary>Has the plugin's <c>call-timeout</c>, which Akka's circuit breaker would measure in real time.</summary>
     public const string CallTimeout = "simulated-call-timeout";
 
+    /// <summary>Has the <c>serializer</c> of the plugin's own section. Plugins differ in whether they use Akka's default for it.</summary>
+    public const string Serializer = "simulated-serializer";
+
+    /// <summary>Is on if the real plugin only keeps its data in memory.</summary>
+    public const string ReplacesMemory = "simulated-replaces-memory";
+
     private const string Journals = "akka.persistence.journal";
     private const string Snapshots = "akka.persistence.snapshot-store";
 
@@ -18,6 +24,7 @@ internal static class DatabaseConfig
 
     public static Config Apply(Config config)
     {
+        var whole = config.WithFallback(Akka.Persistence.Persistence.DefaultConfig());
         Dictionary<string, string> plugins = [];
         foreach (var (path, type) in With(config, "class").Where(plugin => !TestKitInternals.IsLocalPersistence(plugin.Value)))
         {
@@ -31,7 +38,6 @@ internal static class DatabaseConfig
             bool Is(string section, string kind) =>
                 path.StartsWith($"{section}.", StringComparison.Ordinal) || type.Contains(kind, StringComparison.Ordinal);
         }
-        var whole = config.WithFallback(Akka.Persistence.Persistence.DefaultConfig());
         if (whole.GetString($"{Journals}.plugin") is { Length: > 0 } journal)
             Replace<SimulatedJournal>(journal, Journals);
         if (whole.GetString($"{Snapshots}.plugin") is { Length: > 0 } store and not "akka.persistence.no-snapshot-store")
@@ -49,6 +55,8 @@ internal static class DatabaseConfig
                 plugin-dispatcher = {Dispatchers.DefaultDispatcherId}
                 {CallTimeout} = "{timeout}"
                 {Key} = infinite
+                {Serializer} = "{config.GetString($"{path}.serializer")}"
+                {ReplacesMemory} = {(TestKitInternals.IsInMemory(whole.GetString($"{path}.class") ?? "") ? "on" : "off")}
                 """;
         }
     }

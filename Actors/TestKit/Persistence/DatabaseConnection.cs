@@ -15,10 +15,33 @@ internal sealed class DatabaseConnection(IActorContext plugin, Config config)
     private readonly TimeProvider _clock = Time.VirtualTime.Of(plugin.System.Settings.Config).Clock;
     private readonly TimeSpan _timeout = config.GetTimeSpan(DatabaseConfig.CallTimeout);
     private readonly string _plugin = plugin.Self.Path.Name;
+    private readonly string? _serializer = config.GetString(DatabaseConfig.Serializer) is { Length: > 0 } name ? name : null;
+    private readonly bool _replacesMemory = config.GetBoolean(DatabaseConfig.ReplacesMemory);
 
     public ExtendedActorSystem System { get; } = (ExtendedActorSystem)plugin.System;
 
     private SimulatedDatabase Database => _network.Database!;
+
+    public Payload Serialize(object value) => Payload.Of(value, System, _serializer);
+
+    /// <summary>Like <see cref="Call"/>, for a command that changes data. It may fail before or after its commit.</summary>
+    public Task<T> Write<T>(string id, Func<Table, T> command)
+    {
+        if (_replacesMemory)
+        {
+            _network.Noted.Add($"The application stores data with {_plugin}, which loses it when a node ends. "
+                + "The simulated database keeps it, so this test can't show that loss. Configure a plugin with a database.");
+        }
+        return Call(id, table =>
+        {
+            if (Database.DrawFailure(id, afterCommit: false))
+                throw new IOException("The connection to the simulated database broke before the commit.");
+            var result = command(table);
+            return Database.DrawFailure(id, afterCommit: true)
+                ? throw new IOException("The connection to the simulated database broke after the commit.")
+                : result;
+        });
+    }
 
     /// <summary>Runs a command when it reaches the database. As with a real one, that may be after the call's timeout.</summary>
     public Task<T> Call<T>(string id, Func<Table, T> command)

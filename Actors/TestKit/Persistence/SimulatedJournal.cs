@@ -48,7 +48,7 @@ internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
                 rejections.Add(e);
             }
         }
-        return _database.Call<IImmutableList<Exception?>>(id, table =>
+        return _database.Write<IImmutableList<Exception?>>(id, table =>
         {
             if (events is [var first, ..] && first.SequenceNr <= table.HighestSequenceNr)
             {
@@ -62,11 +62,11 @@ internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
     }
 
     protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken) =>
-        _database.Call(persistenceId, table => table.Events.RemoveAll(stored => stored.SequenceNr <= toSequenceNr));
+        _database.Write(persistenceId, table => table.Events.RemoveAll(stored => stored.SequenceNr <= toSequenceNr));
 
     private StoredEvent Serialize(IPersistentRepresentation written) => new(
         written.SequenceNr,
-        Payload.Of(written.Payload is Tagged tagged ? tagged.Payload : written.Payload, _database.System),
+        _database.Serialize(written.Payload is Tagged tagged ? tagged.Payload : written.Payload),
         written.Manifest,
         written.WriterGuid,
         _database.System.Scheduler.Now.UtcTicks);

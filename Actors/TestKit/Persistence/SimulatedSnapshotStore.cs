@@ -18,8 +18,8 @@ internal sealed class SimulatedSnapshotStore(Config config) : SnapshotStore
 
     protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
     {
-        var saved = new StoredSnapshot(metadata.SequenceNr, metadata.Timestamp, Payload.Of(snapshot, _database.System));
-        return _database.Call(metadata.PersistenceId, table =>
+        var saved = new StoredSnapshot(metadata.SequenceNr, metadata.Timestamp, _database.Serialize(snapshot));
+        return _database.Write(metadata.PersistenceId, table =>
         {
             table.Snapshots.RemoveAll(stored => stored.SequenceNr == saved.SequenceNr);
             table.Snapshots.Add(saved);
@@ -28,13 +28,13 @@ internal sealed class SimulatedSnapshotStore(Config config) : SnapshotStore
     }
 
     protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken) =>
-        _database.Call(metadata.PersistenceId, table => table.Snapshots.RemoveAll(stored =>
+        _database.Write(metadata.PersistenceId, table => table.Snapshots.RemoveAll(stored =>
             stored.SequenceNr == metadata.SequenceNr
             && (metadata.Timestamp == default || stored.Timestamp <= metadata.Timestamp)));
 
     protected override Task DeleteAsync(
         string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) =>
-        _database.Call(persistenceId, table => table.Snapshots.RemoveAll(stored => Matches(stored, criteria)));
+        _database.Write(persistenceId, table => table.Snapshots.RemoveAll(stored => Matches(stored, criteria)));
 
     private static bool Matches(StoredSnapshot stored, SnapshotSelectionCriteria criteria) =>
         stored.SequenceNr >= criteria.MinSequenceNr && stored.SequenceNr <= criteria.MaxSequenceNr

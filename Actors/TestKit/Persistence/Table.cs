@@ -17,14 +17,21 @@ internal sealed record StoredEvent(long SequenceNr, Payload Payload, string Mani
 
 internal sealed record StoredSnapshot(long SequenceNr, DateTime Timestamp, Payload Payload);
 
-/// <summary>A serialized object. Nodes only read the bytes, so they notice faults of their serializers.</summary>
-internal sealed record Payload(object Original, byte[] Bytes, int Serializer, string Manifest)
+/// <summary>A serialized object. Only the bytes are kept, so that nodes and tests notice faults of serializers.</summary>
+/// <param name="Writer">The system that has serialized it. Its serializers also work after it has ended.</param>
+/// <param name="Bytes">The serialized form.</param>
+/// <param name="Serializer">The serializer's ID.</param>
+/// <param name="Manifest">The serializer's name for the type.</param>
+internal sealed record Payload(ExtendedActorSystem Writer, byte[] Bytes, int Serializer, string Manifest)
 {
-    public static Payload Of(object value, ExtendedActorSystem system)
+    /// <param name="value">The object.</param>
+    /// <param name="system">Has the serializers.</param>
+    /// <param name="fallback">The name of the serializer for types without a binding. Null: Akka's default.</param>
+    public static Payload Of(object value, ExtendedActorSystem system, string? fallback)
     {
-        var serializer = system.Serialization.FindSerializerFor(value);
-        var bytes = system.Serialization.Serialize(value);
-        return new(value, bytes, serializer.Identifier, Serialization.ManifestFor(serializer, value));
+        var serializer = system.Serialization.FindSerializerFor(value, fallback);
+        var bytes = Serialization.WithTransport(system, value, serializer.ToBinary);
+        return new(system, bytes, serializer.Identifier, Serialization.ManifestFor(serializer, value));
     }
 
     public object Read(ExtendedActorSystem system) => system.Serialization.Deserialize(Bytes, Serializer, Manifest);

@@ -1,11 +1,34 @@
+using ActorUdp.TestKit.Time;
+
 namespace ActorUdp.TestKit.Processes;
 
 /// <summary>The virtual clock as applications see it: a timer belongs to the process that creates it. Thread-safe.</summary>
-internal sealed class ApplicationClock(TimeProvider clock) : TimeProvider
+internal sealed class ApplicationClock(SimulatedClock clock) : TimeProvider
 {
+    private static long _made;
+
+    [ThreadStatic]
+    private static bool _wasRead;
+
+    /// <summary>Whether rewritten code has read the time in this turn.</summary>
+    public static bool WasRead => _wasRead;
+
+    /// <summary>Differs between networks, and is never 0.</summary>
+    public long Id { get; } = Interlocked.Increment(ref _made);
+
     public override long TimestampFrequency => clock.TimestampFrequency;
 
     public override TimeZoneInfo LocalTimeZone => clock.LocalTimeZone;
+
+    /// <summary>Call when a turn begins.</summary>
+    public static void ForgetRead() => _wasRead = false;
+
+    /// <summary>The time since the network began, for rewritten code.</summary>
+    public TimeSpan Read()
+    {
+        _wasRead = true;
+        return TimeSpan.FromTicks(clock.Now / TimeSpan.NanosecondsPerTick);
+    }
 
     public override long GetTimestamp() => clock.GetTimestamp();
 
@@ -15,21 +38,55 @@ internal sealed class ApplicationClock(TimeProvider clock) : TimeProvider
     {
         if (NodeProcess.Current is not { } process)
             return clock.CreateTimer(callback, state, dueTime, period);
+        var timer = new ProcessTimer(process, clock, process.WithContext(() => callback(state)));
+        timer.Change(dueTime, period);
+        return timer;
+    }
 
-        // After a pause, a periodic timer fires only once.
-        var isWaiting = false;
-        return clock.CreateTimer(OnDue, null, dueTime, period);
+    /// <summary>It waits while its process is paused, and ends with it.</summary>
+    private sealed class ProcessTimer : ITimer
+    {
+        private readonly NodeProcess _process;
+        private readonly Action _callback;
+        private readonly ITimer _alarm;
+        private bool _isWaiting;
+        private volatile bool _isDisposed;
 
-        void OnDue(object? none)
+        public ProcessTimer(NodeProcess process, TimeProvider clock, Action callback)
         {
-            if (!Interlocked.Exchange(ref isWaiting, true))
-                process.Post(Fire);
+            _process = process;
+            _callback = callback;
+            _alarm = clock.CreateTimer(OnDue, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         }
 
-        void Fire()
+        public bool Change(TimeSpan dueTime, TimeSpan period) => _alarm.Change(dueTime, period);
+
+        public void Dispose()
         {
-            Volatile.Write(ref isWaiting, false);
-            callback(state);
+            _isDisposed = true;
+            _alarm.Dispose();
+        }
+
+        public ValueTask DisposeAsync()
+        {
+            Dispose();
+            return ValueTask.CompletedTask;
+        }
+
+        // After a pause, a periodic timer fires only once.
+        private void OnDue(object? none)
+        {
+            if (_process.HasEnded)
+                Dispose();
+            else if (!Interlocked.Exchange(ref _isWaiting, true))
+                _process.Post(Fire);
+        }
+
+        private void Fire()
+        {
+            Volatile.Write(ref _isWaiting, false);
+            if (!_isDisposed)
+                _callback();
         }
     }
 }

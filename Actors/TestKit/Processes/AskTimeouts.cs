@@ -1,11 +1,13 @@
 using System.Collections.Concurrent;
 using ActorUdp.Remote.Internals;
+using ActorUdp.TestKit.Rewritten;
 using ActorUdp.TestKit.Time;
 
 namespace ActorUdp.TestKit.Processes;
 
 /// <summary>
-/// Moves the timeouts of a host's calls of <c>Ask</c> to the virtual clock. Akka starts a real timer for each. Thread-safe.
+/// Moves the timeouts of a host's calls of <c>Ask</c> to the virtual clock. Akka starts a real timer for each. If Akka is
+/// rewritten, only the test's own calls need this. Thread-safe.
 /// </summary>
 internal sealed class AskTimeouts(NodeProcess process, TimeProvider clock, TimeSpan patience)
 {
@@ -17,7 +19,9 @@ internal sealed class AskTimeouts(NodeProcess process, TimeProvider clock, TimeS
     {
         foreach (var (name, caller) in _callers)
         {
-            if (!_known.ContainsKey(name) && _known.TryAdd(name, null) && TestKitInternals.AnswerOf(caller) is { } answer)
+            if (_known.ContainsKey(name) || (Rewriting.IsOn && !HasRealTimer(caller)))
+                continue;
+            if (_known.TryAdd(name, null) && TestKitInternals.AnswerOf(caller) is { } answer)
                 Adopt(name, answer);
         }
     }
@@ -27,6 +31,14 @@ internal sealed class AskTimeouts(NodeProcess process, TimeProvider clock, TimeS
     {
         foreach (var source in _known.Values)
             UnlessAnswered(() => source?.CancelAfter(Timeout.InfiniteTimeSpan));
+    }
+
+    private static bool HasRealTimer(IActorRef caller)
+    {
+        if (TestKitInternals.AnswerOf(caller) is not { } answer)
+            return false;
+        var source = TestKitInternals.TimeoutOf(TaskInternals.FirstContinuationOf(answer)).Timer;
+        return source is not null && TaskInternals.TimerOf(source)?.GetType().Assembly == typeof(ITimer).Assembly;
     }
 
     private static void UnlessAnswered(Action change)

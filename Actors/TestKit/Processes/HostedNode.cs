@@ -13,14 +13,13 @@ internal sealed class HostedNode
     private IApplication? _application;
     private HostNetwork? _sockets;
     private bool _hasSystem;
-    private bool _isStopping;
 
     public HostedNode(SimulatedNetwork network, VirtualTime time, string name)
     {
         if (!TaskInternals.IsSupported)
             throw new NotSupportedException($"CreateHost doesn't work with .NET {Environment.Version}. Upgrade ActorUdp.");
         (_network, _time, Name) = (network, time, name);
-        Process = new(time, system => _sockets = network.Connect(system, name), Fail);
+        Process = new(time, system => _sockets = network.Connect(system, name), Fail) { Warnings = network.Noted };
     }
 
     private event Action? Ending;
@@ -32,6 +31,9 @@ internal sealed class HostedNode
     public IServiceProvider Services => _application!.Services;
 
     public Task Started => _started.Task;
+
+    /// <summary>Whether it has got SIGTERM.</summary>
+    public bool IsStopping { get; private set; }
 
     /// <summary>The unhandled exception that has ended the host, or is ending it.</summary>
     public Exception? Failure { get; set; }
@@ -87,8 +89,9 @@ internal sealed class HostedNode
 
     public Task Stop()
     {
-        _isStopping = true;
-        Process.Post(() => _ = _application!.OnSigtermAsync());
+        if (!IsStopping)
+            Process.Post(() => _ = _application!.OnSigtermAsync());
+        IsStopping = true;
         return Process.Ended;
     }
 
@@ -134,7 +137,7 @@ internal sealed class HostedNode
             await application.RunToEndAsync().ConfigureAwait(true);
             await application.DisposeAsync().ConfigureAwait(true);
         }
-        catch (OperationCanceledException) when (_isStopping && !Started.IsCompleted)
+        catch (OperationCanceledException) when (IsStopping && !Started.IsCompleted)
         {
             // SIGTERM has cancelled the start.
         }
@@ -144,7 +147,7 @@ internal sealed class HostedNode
             return;
         }
         var reason = CoordinatedShutdown.Get(Process.System).ShutdownReason?.GetType().Name;
-        _network.Story.Add(_isStopping ? $"{Name} has stopped" : $"{Name} has stopped by itself ({reason})");
+        _network.Story.Add(IsStopping ? $"{Name} has stopped" : $"{Name} has stopped by itself ({reason})");
         Kill();
     }
 

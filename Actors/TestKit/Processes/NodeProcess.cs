@@ -1,14 +1,19 @@
+using ActorUdp.TestKit.Rewritten;
+using ActorUdp.TestKit.Search;
 using ActorUdp.TestKit.Time;
 
 namespace ActorUdp.TestKit.Processes;
 
 /// <summary>
-/// The simulated process of a host. Code belongs to it by its execution context, which .NET passes on to tasks. Such code runs in
+/// The simulated process of a node. Code belongs to it by its execution context, which .NET passes on to tasks. Such code runs in
 /// turn with the actors, waits while the node is paused, and doesn't continue after the process has ended. Thread-safe.
 /// </summary>
 internal sealed class NodeProcess
 {
-    private static readonly AsyncLocal<NodeProcess?> _current = new();
+    private static readonly AsyncLocal<NodeProcess?> _current = new(OnChanged);
+
+    [ThreadStatic]
+    private static bool _isInspecting;
 
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly VirtualTime _time;
@@ -27,7 +32,7 @@ internal sealed class NodeProcess
         _current.Value = outer;
     }
 
-    /// <summary>The process of the calling code. Null: the test, or a node without a host.</summary>
+    /// <summary>The process of the calling code. Null: the test, or a node without a process.</summary>
     public static NodeProcess? Current => _current.Value;
 
     /// <summary>Null until Akka creates it.</summary>
@@ -36,13 +41,25 @@ internal sealed class NodeProcess
     /// <summary>Null until the actor system has started.</summary>
     public AskTimeouts? Asks { get; set; }
 
+    public required Warnings Warnings { get; init; }
+
+    /// <summary>Whether the actor system is the whole program, as on a node without a host.</summary>
+    public bool EndsWithSystem { get; init; }
+
+    public ApplicationClock Clock => _time.Turns.Clock;
+
+    /// <summary>Completes at <see cref="End"/>.</summary>
     public Task Ended => _ended.Task;
+
+    public bool HasEnded => Ended.IsCompleted || (EndsWithSystem && System?.WhenTerminated.IsCompleted == true);
 
     public static NodeProcess? Of(ExecutionContext? context)
     {
         NodeProcess? process = null;
+        _isInspecting = true;
         if (context is not null)
             ExecutionContext.Run(context, _ => process = Current, null);
+        _isInspecting = false;
         return process;
     }
 
@@ -60,15 +77,26 @@ internal sealed class NodeProcess
     public void Run(IRunnable work)
     {
         ExecutionContext.Run(_context, static work => ((IRunnable)work!).Run(), work);
-        Asks?.Adopt();
+        if (!Rewriting.IsOn)
+            Asks?.Adopt();
     }
 
     /// <summary>Runs other code on this thread, which must have the turn.</summary>
     public void Run(Action action) => Run(new ActionRunnable(() =>
     {
-        using (new TurnContext(_time.Turns, yields: true, this))
+        using (EnterContext())
             action();
     }));
+
+    /// <summary>Until the result is disposed, what this thread awaits continues in the process.</summary>
+    public TurnContext EnterContext() => new(_time.Turns, yields: true, this);
+
+    /// <summary>Keeps the caller's <see cref="AsyncLocal{T}"/> values for code that runs later, as .NET's timers do.</summary>
+    public Action WithContext(Action action)
+    {
+        var context = ExecutionContext.Capture() ?? _context;
+        return () => ExecutionContext.Run(context, _ => action(), null);
+    }
 
     /// <summary>Runs code in a later turn.</summary>
     public void Post(Action action, bool isOfLibrary = false) => _time.Turns.Continue(() => Dispatch(action, isOfLibrary));
@@ -78,7 +106,7 @@ internal sealed class NodeProcess
     /// <param name="isOfLibrary">Such code runs whenever the transport does, which needs it.</param>
     public void Dispatch(Action action, bool isOfLibrary)
     {
-        if (Ended.IsCompleted && !isOfLibrary)
+        if (HasEnded && !isOfLibrary)
             return;
         var dispatcher = isOfLibrary ? UdpTransport.Dispatcher : Dispatchers.DefaultDispatcherId;
         if (System is not null && _time.Turns.TryHold(() => Dispatch(action, isOfLibrary), System, dispatcher))
@@ -100,5 +128,11 @@ internal sealed class NodeProcess
             _time.Turns.Pause(System);
         Asks?.Abandon();
         _ended.TrySetResult();
+    }
+
+    private static void OnChanged(AsyncLocalValueChangedArgs<NodeProcess?> change)
+    {
+        if (change is { ThreadContextChanged: true, CurrentValue: { } process } && !_isInspecting)
+            Escapes.OnThread(process);
     }
 }

@@ -8,14 +8,14 @@ internal sealed class SimulatedClock : TimeProvider
 {
     private const long NanosPerTick = TimeSpan.NanosecondsPerTick;
 
-    private static readonly DateTimeOffset _beginning = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
-
     private readonly Lock _lock = new();
 
     // Active timers, ordered by due time, and then by creation.
     private readonly SortedSet<Alarm> _set = new(Comparer<Alarm>.Create((a, b) => (a.Due, a.Number).CompareTo((b.Due, b.Number))));
     private long _now;
     private long _made;
+
+    public static DateTimeOffset Beginning { get; } = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     public override long TimestampFrequency => 1_000_000_000;
 
@@ -36,7 +36,7 @@ internal sealed class SimulatedClock : TimeProvider
 
     public override long GetTimestamp() => Now;
 
-    public override DateTimeOffset GetUtcNow() => _beginning + TimeSpan.FromTicks(Now / NanosPerTick);
+    public override DateTimeOffset GetUtcNow() => Beginning + TimeSpan.FromTicks(Now / NanosPerTick);
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
@@ -66,7 +66,8 @@ internal sealed class SimulatedClock : TimeProvider
         return true;
     }
 
-    private static long Nanos(TimeSpan span) => span.Ticks * NanosPerTick;
+    // Very long times must not cause an overflow.
+    private static long Nanos(TimeSpan span) => Math.Min(span.Ticks, long.MaxValue / 4 / NanosPerTick) * NanosPerTick;
 
     private sealed class Alarm(SimulatedClock clock, long number, Action fire) : ITimer
     {

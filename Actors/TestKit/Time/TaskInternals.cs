@@ -13,8 +13,15 @@ internal static class TaskInternals
     private static readonly PropertyInfo? _context = typeof(Task).GetProperty("CapturedContext", Any);
     private static readonly FieldInfo? _next =
         Type.GetType("System.Threading.Tasks.ContinueWithTaskContinuation")?.GetField("m_task", Any);
+    private static readonly FieldInfo? _timer = typeof(CancellationTokenSource).GetField("_timer", Any);
 
-    public static bool IsSupported { get; } = !new object?[] { _state, _action, _continuations, _context, _next }.Contains(null);
+    public static bool IsSupported { get; } =
+        !new object?[] { _state, _action, _continuations, _context, _next }.Contains(null) && _timer?.FieldType == typeof(ITimer);
+
+    /// <summary>The timer that cancels a source. Null: it has none yet.</summary>
+    public static ITimer? TimerOf(CancellationTokenSource source) => (ITimer?)_timer!.GetValue(source);
+
+    public static void SetTimer(CancellationTokenSource source, ITimer timer) => _timer!.SetValue(source, timer);
 
     /// <summary>The context in which work of the thread pool will run. An async method keeps it as its task's state.</summary>
     public static ExecutionContext? ContextOf(object work) => work is Task && IsSupported

@@ -3,7 +3,7 @@ using ActorUdp.TestKit.Processes;
 namespace ActorUdp.TestKit.Time;
 
 /// <summary>
-/// Runs the actors of all systems of a network in virtual time, one at a time, in the order in which they received work. The
+/// Runs the actors of all systems of a network in virtual time, one at a time, in the order of <see cref="ReadyTurns"/>. The
 /// result therefore doesn't depend on the speed of threads, and the end of all work is known exactly. Actors run in
 /// <see cref="RunAll"/> during a <see cref="Pump"/>, and otherwise on a thread of the thread pool. If an actor blocks, another
 /// thread runs the others, so that it can't wait for them forever. The continuations of Akka's tasks are turns, too, and come
@@ -24,11 +24,14 @@ internal sealed class Turns : IDisposable
     [ThreadStatic]
     private static Turns? _entered;
 
+    [ThreadStatic]
+    private static bool _runsTestCode;
+
     private readonly object _lock = new();
-    private readonly Queue<Turn> _waiting = new();
+    private readonly ReadyTurns _waiting = new();
     private readonly Queue<Action> _continuations = new();
     private readonly List<LocalWork> _locals = [];
-    private readonly Dictionary<ActorSystem, (List<(Turn Run, string Dispatcher)> Held, string? Except)> _paused = [];
+    private readonly Dictionary<ActorSystem, (List<Turn> Held, string? Except)> _paused = [];
     private readonly AkkaRandom _random;
     private readonly Timer _watch;
     private readonly TimeSpan _patience;
@@ -58,9 +61,52 @@ internal sealed class Turns : IDisposable
             _watch = new Timer(_ => Watch(), null, _watchInterval, _watchInterval);
     }
 
+    /// <summary>Whether a simulation controls this thread.</summary>
+    public static bool HasThread => _entered is not null;
+
+    /// <summary>The simulation whose code this thread runs. Null: none, or the test's code.</summary>
+    public static Turns? Simulating => _runsTestCode ? null : _entered;
+
+    /// <summary>The clock of rewritten code.</summary>
+    public required ApplicationClock Clock { get; init; }
+
+    /// <summary>The random numbers of rewritten code.</summary>
+    public required Random ApplicationRandom { get; init; }
+
+    /// <summary>The number of turns so far.</summary>
+    public long Taken => Volatile.Read(ref _taken);
+
     private bool HasWork => _waiting.Count + _continuations.Count > 0;
 
     private bool MayRun => HasWork && (!_isHeld || _awaited is not null);
+
+    /// <summary>Checks a condition of the test, which isn't a part of the simulation.</summary>
+    public static bool Ask(Func<bool> condition)
+    {
+        _runsTestCode = true;
+        try
+        {
+            return condition();
+        }
+        finally
+        {
+            _runsTestCode = false;
+        }
+    }
+
+    /// <summary>Call before the first turn.</summary>
+    public void DrawOrder(Random random) => _waiting.Order = random;
+
+    /// <summary>Sets a trap, or removes it. The actors in an earlier trap continue.</summary>
+    public void SetTrap(Trap? trap)
+    {
+        lock (_lock)
+        {
+            var caught = _waiting.Trap?.Caught;
+            _waiting.Trap = trap;
+            caught?.ForEach(Execute);
+        }
+    }
 
     /// <summary>Completes if an actor handles one message for longer than the patience, counted from this call.</summary>
     public Task WhenStuck()
@@ -91,20 +137,20 @@ internal sealed class Turns : IDisposable
         lock (_lock)
         {
             if (_paused.Remove(system, out var pause))
-                pause.Held.ForEach(held => Execute(held.Run, system, held.Dispatcher));
+                pause.Held.ForEach(Execute);
         }
     }
 
-    public void Execute(Turn run, ActorSystem system, string dispatcher)
+    public void Execute(Turn turn)
     {
         lock (_lock)
         {
-            if (_paused.TryGetValue(system, out var pause) && pause.Except != dispatcher)
+            if (_paused.TryGetValue(turn.System!, out var pause) && pause.Except != turn.Dispatcher)
             {
-                pause.Held.Add((run, dispatcher));
+                pause.Held.Add(turn);
                 return;
             }
-            _waiting.Enqueue(run);
+            _waiting.Add(turn);
             Wake();
         }
     }
@@ -116,7 +162,7 @@ internal sealed class Turns : IDisposable
         {
             if (!_paused.TryGetValue(system, out var pause) || pause.Except == dispatcher)
                 return false;
-            pause.Held.Add((new Turn(new ActionRunnable(work), _random), dispatcher));
+            pause.Held.Add(new(new ActionRunnable(work), _random, system, dispatcher));
             return true;
         }
     }
@@ -265,6 +311,7 @@ internal sealed class Turns : IDisposable
         using var random = _random.Use();
         using var local = new LocalWork();
         (var outer, _entered) = (_entered, this);
+        ApplicationClock.ForgetRead();
         lock (_lock)
             _locals.Add(local);
         try
@@ -309,12 +356,15 @@ internal sealed class Turns : IDisposable
             Collect();
             if (!MayRun)
                 return null;
+            var turn = _continuations.TryDequeue(out var continuation)
+                ? new Turn(new ActionRunnable(() => InContext(continuation, yields: false)), _random)
+                : _waiting.Take();
+            if (turn is null)
+                return null;
             _taken++;
             _blockedFor = TimeSpan.Zero;
             _threads.Add(Thread.CurrentThread);
-            return _continuations.TryDequeue(out var continuation)
-                ? new Turn(new ActionRunnable(() => InContext(continuation, yields: false)), _random)
-                : _waiting.Dequeue();
+            return turn;
         }
     }
 
@@ -430,21 +480,6 @@ internal sealed class Turns : IDisposable
                 StartWorker(isAwaited: true);
             if (_stalled >= _patience)
                 _stuck.TrySetResult();
-        }
-    }
-}
-
-/// <summary>Work of an actor system, with the random numbers of that system.</summary>
-internal readonly record struct Turn(IRunnable Work, AkkaRandom Random, NodeProcess? Process = null)
-{
-    public void Run()
-    {
-        using (Random.Use())
-        {
-            if (Process is null)
-                Work.Run();
-            else
-                Process.Run(Work);
         }
     }
 }

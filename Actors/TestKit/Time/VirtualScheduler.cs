@@ -79,7 +79,10 @@ internal sealed class VirtualScheduler : IScheduler, IAdvancedScheduler, IDispos
     public void ScheduleOnce(TimeSpan delay, Action action, ICancelable? cancelable)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
-        Schedule(delay, TimeSpan.Zero, action, cancelable);
+
+        // A real scheduler is always a little late. Code that has read the clock may rely on that, as Streams' KeepAlive does.
+        var isLate = ApplicationClock.WasRead && delay > TimeSpan.Zero && delay < TimeSpan.MaxValue;
+        Schedule(isLate ? delay + TimeSpan.FromTicks(1) : delay, TimeSpan.Zero, action, cancelable);
     }
 
     /// <inheritdoc/>
@@ -150,6 +153,7 @@ internal sealed class VirtualScheduler : IScheduler, IAdvancedScheduler, IDispos
             }
             SetAlarm();
         }
+        ApplicationClock.ForgetRead();
         Run(first);
     }
 

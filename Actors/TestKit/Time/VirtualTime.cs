@@ -4,6 +4,8 @@ using System.Globalization;
 using ActorUdp.Protocol;
 using ActorUdp.TestKit.Network;
 using ActorUdp.TestKit.Processes;
+using ActorUdp.TestKit.Rewritten;
+using ActorUdp.TestKit.Search;
 using Akka.Remote;
 using static ActorUdp.TestKit.ConfigSections;
 
@@ -41,7 +43,13 @@ internal sealed class VirtualTime : NetworkTime
     public VirtualTime(TimeSpan patience, int seed)
     {
         (_patience, _seed) = (patience, seed);
-        Turns = new Turns(patience, CreateRandom("network"));
+        if (Rewriting.IsOn && !TaskInternals.IsSupported)
+            throw new NotSupportedException($"The virtual clock doesn't work with .NET {Environment.Version}. Upgrade ActorUdp.");
+        Turns = new Turns(patience, CreateRandom("network"))
+        {
+            Clock = new(Clock),
+            ApplicationRandom = CreateRandom("application"),
+        };
         _known[_id] = this;
     }
 
@@ -49,7 +57,12 @@ internal sealed class VirtualTime : NetworkTime
 
     public Turns Turns { get; }
 
-    /// <summary>The processes of all hosts, also those that have ended.</summary>
+    public Course Course { get; } = new();
+
+    /// <summary>Whether the seed draws the order of actors.</summary>
+    public bool HasRandomOrder { get; private set; }
+
+    /// <summary>The processes of all nodes that have one, also those that have ended.</summary>
     public ConcurrentDictionary<ActorSystem, NodeProcess> Processes { get; } = [];
 
     public override TimeProvider Provider => Clock;
@@ -68,25 +81,27 @@ internal sealed class VirtualTime : NetworkTime
           }
           coordinated-shutdown.run-by-clr-shutdown-hook = off
         }
+        {{(HasRandomOrder ? "akka.actor.default-dispatcher.throughput = 1" : "")}}
         """);
 
-    // Akka measures retry-unsuccessful-join-after and the limit of down-all-when-unstable in real time. With 0 ms, it repeats a
-    // join at its next tick on any machine.
     public override Config RemotingConfig => ConfigurationFactory.ParseString($$"""
-        akka {
-          remote {
-            default-remote-dispatcher.executor = "{{NameOf<TurnsExecutorConfigurator>()}}"
-            backoff-remote-dispatcher.executor = "{{NameOf<TurnsExecutorConfigurator>()}}"
-            watch-failure-detector { {{Key}} = "{{_id}}", implementation-class = "{{NameOf<VirtualFailureDetector>()}}" }
-          }
-          cluster {
-            failure-detector { {{Key}} = "{{_id}}", implementation-class = "{{NameOf<VirtualFailureDetector>()}}" }
-            downing-provider-class = "{{NameOf<VirtualDowningProvider>()}}"
-            retry-unsuccessful-join-after = 0 ms
-            split-brain-resolver.down-all-when-unstable = off
-          }
+        akka.remote {
+          default-remote-dispatcher.executor = "{{NameOf<TurnsExecutorConfigurator>()}}"
+          backoff-remote-dispatcher.executor = "{{NameOf<TurnsExecutorConfigurator>()}}"
         }
+        {{(Rewriting.IsOn ? "" : Substitutes)}}
         """);
+
+    // Unless it is rewritten, Akka measures all this in real time. With 0 ms, it repeats a join at its next tick on any machine.
+    private string Substitutes => $$"""
+        akka.remote.watch-failure-detector { {{Key}} = "{{_id}}", implementation-class = "{{NameOf<VirtualFailureDetector>()}}" }
+        akka.cluster {
+          failure-detector { {{Key}} = "{{_id}}", implementation-class = "{{NameOf<VirtualFailureDetector>()}}" }
+          downing-provider-class = "{{NameOf<VirtualDowningProvider>()}}"
+          retry-unsuccessful-join-after = 0 ms
+          split-brain-resolver.down-all-when-unstable = off
+        }
+        """;
 
     private long? NextEvent => (Fabric.NextArrival?.Value, Clock.NextDue) switch
     {
@@ -115,7 +130,17 @@ internal sealed class VirtualTime : NetworkTime
             ? null
             : $"{system.Name} doesn't use this network's virtual time. Create it with network.ConfigFor(\"{system.Name}\"), and don't change akka.scheduler.implementation or {DispatcherKey}";
 
-    public override Task Advance(TimeSpan by) => Exclusively(() => Run(Clock.Now + MonotonicNanos.ToNanos(by), () => false));
+    public override Task Advance(TimeSpan by) => Advance(by, unless: () => false);
+
+    /// <summary>Like <see cref="Until(Func{bool}, TimeSpan)"/>, but reaching the limit is no error.</summary>
+    public Task Advance(TimeSpan by, Func<bool> unless) => Exclusively(() => Run(Clock.Now + MonotonicNanos.ToNanos(by), unless));
+
+    /// <summary>Lets the seed draw the next actor after each message. Call it before the first node starts.</summary>
+    public void DrawOrder()
+    {
+        HasRandomOrder = true;
+        Turns.DrawOrder(CreateRandom("order"));
+    }
 
     public override Task Until(Func<bool> condition, TimeSpan atMost) => Exclusively(() =>
     {
@@ -198,7 +223,7 @@ internal sealed class VirtualTime : NetworkTime
         while (true)
         {
             Turns.RunAll();
-            if (condition())
+            if (Turns.Ask(condition))
                 return true;
             if (NextEvent is not { } next || next > limit)
             {
@@ -215,6 +240,8 @@ internal sealed class VirtualTime : NetworkTime
         if (_steps > MaximumStepsAtOneInstant)
             throw new InvalidOperationException($"After {_steps} events, the time is still {TimeSpan.FromMilliseconds(at / 1e6)}. Look for an endless loop without a delay.");
         Clock.MoveTo(at);
+        Course.Add(at, Turns.Taken);
+        ApplicationClock.ForgetRead();
         if (!Fabric.DeliverNext())
             Clock.FireNext();
     }
@@ -243,7 +270,11 @@ internal sealed class TurnsExecutor(string id, VirtualTime time, ActorSystem sys
     private readonly AkkaRandom _random =
         time.CreateRandom($"{system.Settings.Config.GetString("akka.remote.actor-udp.hostname", "")}/{system.Name}/{id}");
 
-    public override void Execute(IRunnable run) => time.Turns.Execute(new Turn(run, _random, _process), system, Id);
+    public override void Execute(IRunnable run)
+    {
+        Escapes.Check();
+        time.Turns.Execute(new(run, _random, system, Id, _process));
+    }
 
     public override void Shutdown()
     {

@@ -11,6 +11,7 @@ public sealed partial class OneDoorSpec
         ("NodeStatus.cs", "Path = \"Akka.Remote\""),
         ("RelayActivity.cs", "typeof(Activity).GetField"),
         ("StartupHook.cs", "UnsafeAccessor"),
+        ("TaskInternals.cs", "typeof(CancellationTokenSource).GetField"),
         ("UdpSettingKey.cs", "property.DeclaringType!.GetField"),
     ];
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using ActorUdp.Cli.Application;
 using ActorUdp.Specs.TestKit.Deployments;
+using ActorUdp.Specs.TestKit.Support;
 using Xunit.Abstractions;
 
 namespace ActorUdp.Specs.TestKit.Application;
@@ -55,7 +56,7 @@ public sealed class RandomLeavesSpec(ITestOutputHelper output)
     /// <param name="seed">The seed.</param>
     /// <param name="finish">Continues when the nodes have begun to leave. Returns from when on requests must arrive.</param>
     private Task Run(int seed, Func<SimulatedService, Random, string[], Task<long>> finish) =>
-        FaultSearch.Run(network => Run(network, finish), seeds: 1, seed);
+        RandomOrder.Search(network => Run(network, finish), seed);
 
     private async Task Run(SimulatedNetwork network, Func<SimulatedService, Random, string[], Task<long>> finish)
     {

@@ -23,7 +23,7 @@ public sealed class RandomReachSpec
     public async Task Whoever_reaches_the_server_gets_its_own_messages(int seed)
     {
         var random = new Random(seed);
-        await using var network = new SimulatedNetwork(seed, SimulatedTime.Virtual);
+        await using var network = new SimulatedNetwork(seed, SimulatedTime.Virtual) { IsThorough = RandomOrder.Applies(seed) };
         Party server = new(network, "server"), neighbour = new(network, "neighbour");
         List<SimulatedNat> nats = [];
         Party[] clients = [.. Enumerable.Range(0, random.Next(2, 5)).Select(n => DrawClient(network, $"c{n}", random, nats))];

@@ -56,9 +56,9 @@ internal sealed class ApplicationRun
 
     private int Finished => Count(_application.Stages.Length - 1, OrderStep.Passed);
 
-    public static async Task<ApplicationRun> Of(Application application, int seed = 1, bool isOn = true)
+    public static async Task<ApplicationRun> Of(Application application, int seed = 1, bool isOn = true, bool isThorough = false)
     {
-        await using var network = new SimulatedNetwork(seed, SimulatedTime.Virtual, TimeSpan.FromMinutes(2));
+        await using var network = new SimulatedNetwork(seed, SimulatedTime.Virtual, TimeSpan.FromMinutes(2)) { IsThorough = isThorough };
         var run = new ApplicationRun(application, network);
         await run.Deploy($"lossless-hand-off = {(isOn ? "on" : "off")}, grace-period = {application.GracePeriod} s");
         return run;

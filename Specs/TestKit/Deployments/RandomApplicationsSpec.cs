@@ -1,3 +1,4 @@
+using ActorUdp.Specs.TestKit.Support;
 using Xunit.Abstractions;
 
 namespace ActorUdp.Specs.TestKit.Deployments;
@@ -17,7 +18,8 @@ public sealed class RandomApplicationsSpec(ITestOutputHelper output)
         foreach (var seed in RandomDeploymentsSpec.Seeds)
         {
             var application = Application.Draw(new(seed));
-            var (on, off) = (await ApplicationRun.Of(application, seed), await ApplicationRun.Of(application, seed, isOn: false));
+            var on = await ApplicationRun.Of(application, seed, isOn: true, RandomOrder.Applies(seed));
+            var off = await ApplicationRun.Of(application, seed, isOn: false, RandomOrder.Applies(seed));
             output.WriteLine($"seed {seed}: guaranteed {application.IsGuaranteed}, successors {application.Successors} of "
                 + $"{application.Stages.Length}; unfinished {on.Unfinished} ({off.Unfinished} without), half done {on.HalfDone} "
                 + $"({off.HalfDone}), {on.Duration:0.0} s ({off.Duration:0.0} s)");

@@ -1,4 +1,5 @@
 using System.Globalization;
+using ActorUdp.Specs.TestKit.Support;
 using Xunit.Abstractions;
 
 namespace ActorUdp.Specs.TestKit.Deployments;
@@ -21,7 +22,7 @@ public sealed class RandomDeploymentsSpec(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public Task Each_command_is_processed_once_and_in_order(int seed) => FaultSearch.Run(Deploy, seeds: 1, seed);
+    public Task Each_command_is_processed_once_and_in_order(int seed) => RandomOrder.Search(Deploy, seed);
 
     private async Task Deploy(SimulatedNetwork network)
     {

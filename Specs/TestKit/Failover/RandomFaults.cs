@@ -1,4 +1,5 @@
 using ActorUdp.Remote;
+using ActorUdp.Specs.TestKit.Support;
 using ActorUdp.TestKit.Search;
 using Akka.Cluster;
 
@@ -39,7 +40,7 @@ internal sealed class RandomFaults
             : "");
         _margin = TimeSpan.FromSeconds(hasOtherTimes ? 10 : 20);
         _names = [.. "abcdef"[.._random.Next(3, 7)].Select(letter => $"{letter}")];
-        _shop = new ShopCluster(seed + (variant * 1_000_000), AkkasTimes.Settings + own + settings);
+        _shop = new ShopCluster(seed + (variant * 1_000_000), AkkasTimes.Settings + own + settings, RandomOrder.Applies(variant));
         log($"{_names.Count} nodes, variant {variant}\n{own}{settings}".Trim());
     }
 

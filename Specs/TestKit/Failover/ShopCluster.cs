@@ -10,7 +10,7 @@ namespace ActorUdp.Specs.TestKit.Failover;
 /// <summary>
 /// A cluster in virtual time whose nodes keep asking sharded entities and a singleton. It notes where these exist.
 /// </summary>
-internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
+internal sealed class ShopCluster(int seed, string settings, bool isThorough = false) : IAsyncDisposable
 {
     public const string On = "actor-udp.fast-failover = on\n";
     public const string Off = "actor-udp { fast-failover = off, lossless-hand-off = off, busy-node-patience = off }\n";
@@ -26,7 +26,7 @@ internal sealed class ShopCluster(int seed, string settings) : IAsyncDisposable
     private readonly ConcurrentDictionary<string, Action> _askers = [];
     private readonly ConcurrentQueue<(string Node, TimeSpan At, object Event)> _events = [];
 
-    public SimulatedNetwork Network { get; } = new(seed, SimulatedTime.Virtual, TimeSpan.FromMinutes(2));
+    public SimulatedNetwork Network { get; } = new(seed, SimulatedTime.Virtual, TimeSpan.FromMinutes(2)) { IsThorough = isThorough };
 
     public IEnumerable<SimulatedNode> Running => Network.Nodes.Where(node => node.IsRunning);
 

@@ -5,14 +5,14 @@ using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace ActorUdp.Specs.Applications.Shop;
+namespace ActorUdp.Specs.VirtualClock.Shop;
 
 [Trait("Category", "Slow")]
 // <example>
 public sealed class ShopSpec
 {
     [Fact]
-    public Task No_confirmed_order_is_lost() => FaultSearch.Run(PlaceOrders, seeds: 2);
+    public Task No_confirmed_order_is_lost() => FaultSearch.RunThorough(PlaceOrders, seeds: 2);
 
     private static async Task PlaceOrders(SimulatedNetwork network)
     {
@@ -29,7 +29,7 @@ public sealed class ShopSpec
         var customers = network["c"].Services.GetRequiredService<IRequiredActor<Customer>>();
         var client = network["c"].Run(async () =>
         {
-            for (var number = 0; number < 100; await Task.Delay(TimeSpan.FromSeconds(1), network.Clock))
+            for (var number = 0; number < 100; await Task.Delay(TimeSpan.FromSeconds(1)))
             {
                 try
                 {

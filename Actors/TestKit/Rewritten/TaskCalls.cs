@@ -1,0 +1,101 @@
+using ActorUdp.TestKit.Time;
+
+namespace ActorUdp.TestKit.Rewritten;
+
+[Replaces(typeof(Task))]
+[Replaces(typeof(Task<>))]
+internal static class TaskCalls
+{
+    private static TimeProvider Clock => AmbientClock.Simulated ?? TimeProvider.System;
+
+    public static Task Delay(int milliseconds) => Delay(milliseconds, CancellationToken.None);
+
+    public static Task Delay(int milliseconds, CancellationToken token) =>
+        AmbientClock.Simulated is null ? Task.Delay(milliseconds, token) : Delay(TimeSpan.FromMilliseconds(milliseconds), token);
+
+    public static Task Delay(TimeSpan delay) => Task.Delay(delay, Clock);
+
+    public static Task Delay(TimeSpan delay, CancellationToken token) => Task.Delay(delay, Clock, token);
+
+    public static Task WaitAsync(Task task, TimeSpan timeout) => task.WaitAsync(timeout, Clock);
+
+    public static Task WaitAsync(Task task, TimeSpan timeout, CancellationToken token) => task.WaitAsync(timeout, Clock, token);
+
+    public static Task<T> WaitAsync<T>(Task<T> task, TimeSpan timeout) => task.WaitAsync(timeout, Clock);
+
+    public static Task<T> WaitAsync<T>(Task<T> task, TimeSpan timeout, CancellationToken token) =>
+        task.WaitAsync(timeout, Clock, token);
+}
+
+[Replaces(typeof(CancellationTokenSource))]
+internal static class TokenCalls
+{
+    public static CancellationTokenSource New(int milliseconds) =>
+        AmbientClock.Simulated is null ? new(milliseconds) : New(TimeSpan.FromMilliseconds(milliseconds));
+
+    public static CancellationTokenSource New(TimeSpan delay) => new(delay, AmbientClock.Simulated ?? TimeProvider.System);
+
+    public static void CancelAfter(CancellationTokenSource source, int milliseconds)
+    {
+        Prepare(source);
+        source.CancelAfter(milliseconds);
+    }
+
+    public static void CancelAfter(CancellationTokenSource source, TimeSpan delay)
+    {
+        Prepare(source);
+        source.CancelAfter(delay);
+    }
+
+    // CancelAfter only creates a real timer if the source has none.
+    private static void Prepare(CancellationTokenSource source)
+    {
+        if (AmbientClock.Simulated is { } clock && TaskInternals.TimerOf(source) is null)
+            TaskInternals.SetTimer(source, clock.CreateTimer(Cancel, source, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan));
+    }
+
+    private static void Cancel(object? source)
+    {
+        try
+        {
+            ((CancellationTokenSource)source!).Cancel();
+        }
+        catch (ObjectDisposedException)
+        {
+            // It was disposed while the timer waited for its turn.
+        }
+    }
+}
+
+[Replaces(typeof(SemaphoreSlim))]
+internal static class SemaphoreCalls
+{
+    public static Task<bool> WaitAsync(SemaphoreSlim semaphore, int milliseconds) =>
+        WaitAsync(semaphore, milliseconds, CancellationToken.None);
+
+    public static Task<bool> WaitAsync(SemaphoreSlim semaphore, int milliseconds, CancellationToken token) =>
+        WaitAsync(semaphore, TimeSpan.FromMilliseconds(milliseconds), token);
+
+    public static Task<bool> WaitAsync(SemaphoreSlim semaphore, TimeSpan timeout) => WaitAsync(semaphore, timeout, CancellationToken.None);
+
+    public static Task<bool> WaitAsync(SemaphoreSlim semaphore, TimeSpan timeout, CancellationToken token) =>
+        timeout > TimeSpan.Zero && AmbientClock.Simulated is { } clock
+            ? Enter(semaphore, new(timeout, clock), token)
+            : semaphore.WaitAsync(timeout, token);
+
+    private static async Task<bool> Enter(SemaphoreSlim semaphore, CancellationTokenSource timeout, CancellationToken token)
+    {
+        using var timer = timeout;
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, token);
+        try
+        {
+            await semaphore.WaitAsync(either.Token).ConfigureAwait(false);
+            return true;
+        }
+        catch (OperationCanceledException)
+        {
+            token.ThrowIfCancellationRequested();
+            return false;
+        }
+    }
+}

@@ -1,0 +1,77 @@
+using ActorUdp.TestKit.Processes;
+
+namespace ActorUdp.TestKit.Rewritten;
+
+/// <summary>Threads stay real. A node that uses them is reported.</summary>
+[Replaces(typeof(Thread))]
+internal static class ThreadCalls
+{
+    private const string Sleeps = "sleeps in real time", Starts = "starts a real thread";
+
+    public static void Sleep(int milliseconds)
+    {
+        if (milliseconds != 0)
+            Escapes.Report(Sleeps);
+        Thread.Sleep(milliseconds);
+    }
+
+    public static void Sleep(TimeSpan time)
+    {
+        if (time != TimeSpan.Zero)
+            Escapes.Report(Sleeps);
+        Thread.Sleep(time);
+    }
+
+    public static void Start(Thread thread)
+    {
+        Escapes.Report(Starts);
+        thread.Start();
+    }
+
+    public static void Start(Thread thread, object? argument)
+    {
+        Escapes.Report(Starts);
+        thread.Start(argument);
+    }
+}
+
+/// <summary>Work that keeps its execution context belongs to the node. Other work may be that of a real actor system.</summary>
+[Replaces(typeof(ThreadPool))]
+internal static class ThreadPoolCalls
+{
+    private const string Queues = "puts work on the real thread pool";
+
+    public static bool QueueUserWorkItem(WaitCallback work) => QueueUserWorkItem(work, null);
+
+    public static bool QueueUserWorkItem(WaitCallback work, object? state) =>
+        TryPost(() => work(state)) || ThreadPool.QueueUserWorkItem(work, state);
+
+    public static bool QueueUserWorkItem<T>(Action<T> work, T state, bool preferLocal) =>
+        TryPost(() => work(state)) || ThreadPool.QueueUserWorkItem(work, state, preferLocal);
+
+    public static bool UnsafeQueueUserWorkItem(WaitCallback work, object? state)
+    {
+        Escapes.Report(Queues);
+        return ThreadPool.UnsafeQueueUserWorkItem(work, state);
+    }
+
+    public static bool UnsafeQueueUserWorkItem(IThreadPoolWorkItem work, bool preferLocal)
+    {
+        Escapes.Report(Queues);
+        return ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal);
+    }
+
+    public static bool UnsafeQueueUserWorkItem<T>(Action<T> work, T state, bool preferLocal)
+    {
+        Escapes.Report(Queues);
+        return ThreadPool.UnsafeQueueUserWorkItem(work, state, preferLocal);
+    }
+
+    private static bool TryPost(Action work)
+    {
+        if (NodeProcess.Current is not { } process)
+            return false;
+        process.Post(process.WithContext(work));
+        return true;
+    }
+}

@@ -1,0 +1,53 @@
+namespace ActorUdp.TestKit.Search;
+
+/// <summary>The result of one seed. It doesn't keep the network in memory.</summary>
+/// <param name="Seed">The seed.</param>
+/// <param name="Failure">Null if the seed has passed.</param>
+/// <param name="Warnings">Those of the network.</param>
+/// <param name="Course">The events until the end of the test.</param>
+internal sealed record SeedRun(int Seed, SeedFailure? Failure, string[] Warnings, Course Course)
+{
+    // Each seed starts many nodes, and other tests may use the same cores.
+    private static readonly TimeSpan _patience = TimeSpan.FromMinutes(2);
+
+    public static async Task<SeedRun> Of(Func<SimulatedNetwork, Task> test, int seed, bool isThorough)
+    {
+        var network = new SimulatedNetwork(seed, SimulatedTime.Virtual, _patience) { IsThorough = isThorough };
+        var time = network.Virtual(nameof(FaultSearch));
+        var failure = await Try(network, () => test(network)).ConfigureAwait(false);
+        var course = time.Course.Copy();
+        string[] warnings = [.. network.Warnings];
+
+        // A node that doesn't end must not hide the first failure.
+        var lateFailure = await Try(network, () => network.DisposeAsync().AsTask()).ConfigureAwait(false);
+        return new(seed, failure ?? lateFailure, warnings, course);
+    }
+
+    /// <summary>Returns a warning if another run of the seed went differently. Null: it didn't.</summary>
+    public string? CompareWith(SeedRun other)
+    {
+        const string Causes = "Look for static state, GUIDs, files, or code outside the simulation.";
+        if (Course.FirstDifference(other.Course) is { } second)
+            return $"Seed {Seed} doesn't repeat: two runs differ after {second} s of virtual time. {Causes}";
+        return Failure is null == other.Failure is null ? null : $"Seed {Seed} doesn't repeat: only one of two runs fails. {Causes}";
+    }
+
+    private static async Task<SeedFailure?> Try(SimulatedNetwork network, Func<Task> step)
+    {
+        Exception? cause = null;
+        try
+        {
+            await step().ConfigureAwait(false);
+            network.ThrowIfFailed();
+        }
+        catch (Exception e)
+        {
+            cause = e;
+        }
+        var problem = network.Lives.Duplicates.FirstOrDefault(twice => !twice.IsDueToPause)?.ToString() ?? cause?.Message;
+        return problem is null ? null : new(problem, cause, network.Story.ToString());
+    }
+}
+
+/// <summary>Why a seed has failed, and what has happened before.</summary>
+internal sealed record SeedFailure(string Problem, Exception? Cause, string Story);

@@ -1,0 +1,24 @@
+namespace ActorUdp.TestKit.Rewriter;
+
+/// <summary>The assemblies that stay as they are.</summary>
+internal static class Exclusions
+{
+    // The simulation itself needs the real clock. The transport gets its clock from the network.
+    private static readonly string[] _own =
+        ["ActorUdp", "ActorUdp.Protocol", "ActorUdp.Simulation", "ActorUdp.TestKit", "ActorUdp.TestKit.Hosting"];
+
+    // Test frameworks wait in real time. Other processes load some of them, and don't have the TestKit.
+    private static readonly string[] _testTools =
+    [
+        "Akka.TestKit", "coverlet", "Microsoft.CodeCoverage", "Microsoft.DiaSymReader", "Microsoft.Testing", "Microsoft.TestPlatform",
+        "Microsoft.VisualStudio", "Mono.Cecil", "MSTest", "nunit", "NUnit3", "testcentric", "testhost", "TUnit", "xunit",
+    ];
+
+    public static bool Allows(string path)
+    {
+        var name = Path.GetFileNameWithoutExtension(path);
+        if (_own.Contains(name) || name.EndsWith(".resources", StringComparison.Ordinal))
+            return false;
+        return !_testTools.Any(tool => $"{name}.".StartsWith($"{tool}.", StringComparison.OrdinalIgnoreCase));
+    }
+}
