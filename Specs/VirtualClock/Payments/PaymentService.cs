@@ -38,7 +38,8 @@ internal static class PaymentService
 
     private static HashCodeMessageExtractor Extractor() => HashCodeMessageExtractor.Create(10, message => (message as Request)?.Customer);
 
-    private static ShardOptions Options() => new() { StateStoreMode = StateStoreMode.DData };
+    // A wallet that moves to another node must start there by itself, or its outbox would wait for the next request.
+    private static ShardOptions Options() => new() { StateStoreMode = StateStoreMode.DData, RememberEntities = true };
 }
 
 internal abstract record Request(string Customer);
