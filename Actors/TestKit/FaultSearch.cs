@@ -29,44 +29,50 @@ public static class FaultSearch
     public static Task Run(
         Func<SimulatedNetwork, Task> test, int seeds, int firstSeed = 1,
         [CallerArgumentExpression(nameof(test))] string? testName = null) =>
-        Search(test, seeds, firstSeed, testName, isThorough: false);
+        Search(test, seeds, firstSeed, testName, new(IsThorough: false));
 
     /// <summary>
     /// Like <see cref="Run"/>, but each network is <see cref="SimulatedNetwork.IsThorough"/>. The first seed and a failing one
     /// run twice, to check that they repeat.
     /// </summary>
+    /// <param name="test">As for <see cref="Run"/>.</param>
+    /// <param name="seeds">The number of runs.</param>
+    /// <param name="firstSeed">The seed of the first run. Each further run adds 1.</param>
+    /// <param name="akkaAlone">Runs the test without ActorUdp: see <see cref="SimulatedNetwork.IsAkkaAlone"/>.</param>
+    /// <param name="testName">For the report. The compiler provides it.</param>
     /// <returns>The <see cref="SimulatedNetwork.Warnings"/> of all seeds, and one if two runs of a seed differ.</returns>
-    /// <inheritdoc cref="Run" path="/*[self::param or self::exception]"/>
+    /// <inheritdoc cref="Run" path="/exception"/>
     public static Task<IReadOnlyList<string>> RunThorough(
-        Func<SimulatedNetwork, Task> test, int seeds, int firstSeed = 1,
+        Func<SimulatedNetwork, Task> test, int seeds, int firstSeed = 1, bool akkaAlone = false,
         [CallerArgumentExpression(nameof(test))] string? testName = null) =>
-        Search(test, seeds, firstSeed, testName, isThorough: true);
+        Search(test, seeds, firstSeed, testName, new(IsThorough: true, akkaAlone));
 
     /// <summary>Runs one seed, without checking that it repeats.</summary>
     internal static async Task RunOnce(Func<SimulatedNetwork, Task> test, int seed, bool isThorough)
     {
-        var run = await SeedRun.Of(test, seed, isThorough).ConfigureAwait(false);
+        var mode = new SearchMode(isThorough);
+        var run = await SeedRun.Of(test, seed, mode).ConfigureAwait(false);
         if (run.Failure is { } failure)
-            throw Report(run, failure, nameof(test), isThorough);
+            throw Report(run, failure, nameof(test), mode);
     }
 
     private static async Task<IReadOnlyList<string>> Search(
-        Func<SimulatedNetwork, Task> test, int seeds, int firstSeed, string? testName, bool isThorough)
+        Func<SimulatedNetwork, Task> test, int seeds, int firstSeed, string? testName, SearchMode mode)
     {
         ArgumentNullException.ThrowIfNull(test);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(seeds);
         var name = testName is null || testName.Contains('\n', StringComparison.Ordinal) ? nameof(test) : testName;
 
         // A test of an earlier release may count its calls.
-        var mayRepeat = isThorough || Rewriting.IsOn;
+        var mayRepeat = mode.IsThorough || Rewriting.IsOn;
         SortedSet<string> all = new(StringComparer.Ordinal);
         foreach (var seed in Enumerable.Range(firstSeed, seeds))
         {
-            var run = await SeedRun.Of(test, seed, isThorough).ConfigureAwait(false);
+            var run = await SeedRun.Of(test, seed, mode).ConfigureAwait(false);
             if (mayRepeat && (seed == firstSeed || run.Failure is not null))
-                run = Merge(run, await SeedRun.Of(test, seed, isThorough).ConfigureAwait(false));
+                run = Merge(run, await SeedRun.Of(test, seed, mode).ConfigureAwait(false));
             if (run.Failure is { } failure)
-                throw Report(run, failure, name, isThorough);
+                throw Report(run, failure, name, mode);
             all.UnionWith(run.Warnings);
         }
         foreach (var warning in all)
@@ -82,16 +88,18 @@ public static class FaultSearch
         return first with { Failure = first.Failure ?? second.Failure, Warnings = [.. warnings] };
     }
 
-    private static FaultSearchException Report(SeedRun run, SeedFailure failure, string name, bool isThorough)
+    private static FaultSearchException Report(SeedRun run, SeedFailure failure, string name, SearchMode mode)
     {
         // The message of a timeout has the warnings already.
         var warnings = run.Warnings.Where(warning => !failure.Problem.Contains(warning, StringComparison.Ordinal));
+        var method = mode.IsThorough ? nameof(RunThorough) : nameof(Run);
+        var further = mode.IsAkkaAlone ? ", akkaAlone: true" : "";
         string[] lines =
         [
             $"Seed {run.Seed} fails: {failure.Problem}",
             failure.Story,
             .. warnings.Select(warning => $"Warning: {warning}"),
-            $"Repeat it with: await FaultSearch.{(isThorough ? nameof(RunThorough) : nameof(Run))}({name}, seeds: 1, firstSeed: {run.Seed});",
+            $"Repeat it with: await FaultSearch.{method}({name}, seeds: 1, firstSeed: {run.Seed}{further});",
         ];
         return new(run.Seed, failure.Cause, string.Join('\n', lines));
     }

@@ -11,6 +11,31 @@ internal sealed record RemotingConfig(string SystemName, string NodeName, bool I
 {
     private static string Resolver => typeof(Akka.Cluster.SBR.SplitBrainResolverProvider).FullName!;
 
+    private string WithActorUdp => $$"""
+        akka {
+          actor.provider = "ActorUdp.Remote.Udp{{(IsClustered ? "Cluster" : "Remote")}}ActorRefProvider, ActorUdp.Remote"
+          remote {
+            enabled-transports = ["akka.remote.actor-udp"]
+            actor-udp {
+              transport-class = "ActorUdp.Remote.UdpAddressTransport, ActorUdp.Remote"
+              hostname = "{{NodeName}}"
+              port = {{SimulatedNetwork.DefaultPort}}
+            }
+          }
+        }
+        """;
+
+    // DotNetty's section stays, because it has the application's limit for frames and its timeout for connecting.
+    private string AkkaAlone => $$"""
+        akka {
+          actor.provider = "{{TestKitInternals.ClassOf(IsClustered ? ProviderSelection.Cluster.Instance : ProviderSelection.Remote.Instance)}}"
+          remote {
+            enabled-transports = ["akka.remote.dot-netty.tcp"]
+            dot-netty.tcp.transport-class = "{{ConfigSections.NameOf<Tcp.SimulatedTcpTransport>()}}"
+          }
+        }
+        """;
+
     /// <summary>Returns null if the node has neither.</summary>
     public static RemotingConfig? Of(Config config, string name)
     {
@@ -42,21 +67,10 @@ internal sealed record RemotingConfig(string SystemName, string NodeName, bool I
 
     /// <param name="config">The application's configuration.</param>
     /// <param name="time">The network's time.</param>
-    public Config Apply(Config config, NetworkTime time)
+    /// <param name="isAkkaAlone">Whether the node uses Akka's own provider and remoting.</param>
+    public Config Apply(Config config, NetworkTime time, bool isAkkaAlone)
     {
-        var remoting = ConfigurationFactory.ParseString($$"""
-            akka {
-              actor.provider = "ActorUdp.Remote.Udp{{(IsClustered ? "Cluster" : "Remote")}}ActorRefProvider, ActorUdp.Remote"
-              remote {
-                enabled-transports = ["akka.remote.actor-udp"]
-                actor-udp {
-                  transport-class = "ActorUdp.Remote.UdpAddressTransport, ActorUdp.Remote"
-                  hostname = "{{NodeName}}"
-                  port = {{SimulatedNetwork.DefaultPort}}
-                }
-              }
-            }
-            """);
+        var remoting = ConfigurationFactory.ParseString(isAkkaAlone ? AkkaAlone : WithActorUdp);
 
         // Only Akka's own resolver has a counterpart in virtual time.
         var downing = config.GetString("akka.cluster.downing-provider-class", Resolver);

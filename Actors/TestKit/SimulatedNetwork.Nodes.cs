@@ -134,7 +134,7 @@ public sealed partial class SimulatedNetwork
     internal Config Complete(Config config, string name, RemotingConfig? remoting)
     {
         config = Database is null ? config : DatabaseConfig.Apply(config);
-        return remoting?.Apply(config, _time) ?? config.WithFallback(ConfigFor(name));
+        return remoting?.Apply(config, _time, IsAkkaAlone) ?? config.WithFallback(ConfigFor(name));
     }
 
     /// <summary>With rewritten code, a node without a host needs a process, too. Its timers and tasks belong to that.</summary>
@@ -170,7 +170,8 @@ public sealed partial class SimulatedNetwork
         try
         {
             var node = Add(new(name, system, network!, () => CreateNode(name, setup)));
-            node.Open();
+            if (!IsAkkaAlone)
+                node.Open();
             if (remoting is null && config.GetStringList("akka.cluster.seed-nodes", []).Count > 0)
                 TransportLog.Of(system).Warning("This node has seed nodes, but no cluster. Set akka.actor.provider, or use CreateHost.");
             return node;
@@ -236,7 +237,8 @@ public sealed partial class SimulatedNetwork
             return;
         }
 
-        // A shutdown that has begun may wait for virtual time. The rest of it can't be seen, because the node is cut off.
+        // A shutdown that has begun may wait for virtual time, and so may Akka's remoting. The rest of it can't be seen, because
+        // the node is cut off.
         var isEnding = Time == SimulatedTime.Virtual && CoordinatedShutdown.Get(node.System).ShutdownReason is not null;
         _time.Alone(() =>
         {
@@ -246,7 +248,7 @@ public sealed partial class SimulatedNetwork
             Continue(node);
             crashed();
         });
-        await (isEnding ? Advance(TimeSpan.Zero) : node.System.WhenTerminated.WaitAsync(_patience)).ConfigureAwait(false);
+        await (isEnding || IsAkkaAlone ? Advance(TimeSpan.Zero) : node.System.WhenTerminated.WaitAsync(_patience)).ConfigureAwait(false);
     }
 
     /// <summary>

@@ -89,8 +89,11 @@ public sealed partial class SimulatedNetwork
 
     /// <summary>Like <see cref="Pause"/>, but the transport continues, as if the thread pool were blocked.</summary>
     /// <inheritdoc cref="Pause"/>
-    public void Block(string name) =>
-        Hold(Virtual(nameof(Block)), Running(name), UdpTransport.Dispatcher, $"the thread pool of {name} is blocked");
+    public void Block(string name)
+    {
+        var withOwnThreads = IsAkkaAlone ? "akka.remote.default-remote-dispatcher" : UdpTransport.Dispatcher;
+        Hold(Virtual(nameof(Block)), Running(name), withOwnThreads, $"the thread pool of {name} is blocked");
+    }
 
     /// <summary>Ends <see cref="Pause"/> and <see cref="Block"/>. For other nodes, it does nothing.</summary>
     /// <param name="name">The node's name.</param>

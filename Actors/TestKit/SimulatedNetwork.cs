@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using ActorUdp.Protocol;
 using ActorUdp.Sockets;
 using ActorUdp.TestKit.Network;
+using ActorUdp.TestKit.Rewritten;
 using ActorUdp.TestKit.Search;
 using ActorUdp.TestKit.Time;
 
@@ -70,6 +71,26 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
         {
             if (value)
                 Virtual(nameof(IsThorough)).DrawOrder();
+        }
+    }
+
+    /// <summary>
+    /// Whether all nodes run without ActorUdp, also if their set-up asks for it. They then use Akka's own provider and remoting,
+    /// over simulated TCP. So a test shows what ActorUdp changes for an application. The default is false.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">
+    /// The network uses real time, or the test project doesn't set <c>ActorUdpVirtualClock</c>.
+    /// </exception>
+    public bool IsAkkaAlone
+    {
+        get;
+        init
+        {
+            if (value)
+                _ = Virtual(nameof(IsAkkaAlone));
+            field = value && !Rewriting.IsOn
+                ? throw new InvalidOperationException($"Akka's own remoting reads the real clock. {Rewriting.Advice}")
+                : value;
         }
     }
 

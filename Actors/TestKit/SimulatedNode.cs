@@ -54,7 +54,7 @@ public sealed class SimulatedNode
 
     internal HostedNode? Host { get; init; }
 
-    internal bool HasCluster => System.Settings.ProviderClass.Contains("UdpClusterActorRefProvider", StringComparison.Ordinal);
+    internal bool HasCluster => System.Settings.ProviderClass.Contains("ClusterActorRefProvider", StringComparison.Ordinal);
 
     internal volatile bool HasCrashed;
 

@@ -344,7 +344,7 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
         lock (_lock)
         {
             var host = _byAddress[flight.To.Address];
-            socket = host.Find(flight.To.Port, flight.From ?? flight.Sender.LocalEndPoint);
+            socket = host.Find(flight.Sender.IsTcp, flight.To.Port, flight.From ?? flight.Sender.LocalEndPoint);
             Trace.Add(clock(), flight.Sender.Name, NameOf(flight.To), datagram, socket is null ? DatagramFate.Refused : DatagramFate.Delivered);
             if (socket is null && flight.Sender.Remote is not null)
             {

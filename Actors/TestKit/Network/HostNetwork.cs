@@ -14,7 +14,13 @@ internal sealed class HostNetwork(Fabric fabric, SimulatedHost host) : IDatagram
     private readonly HashSet<SimulatedSocket> _sockets = [];
     private bool _severed;
 
+    /// <summary>The node's process has ended.</summary>
+    public event Action? Severed;
+
     public SimulatedHost Host => host;
+
+    /// <summary>Whether its sockets carry the segments of TCP, which has its own ports.</summary>
+    public bool IsTcp { get; init; }
 
     public bool IsSimulated => true;
 
@@ -38,14 +44,16 @@ internal sealed class HostNetwork(Fabric fabric, SimulatedHost host) : IDatagram
         return Add(port: 0, IPAddress.IsLoopback(remote.Address) ? new IPEndPoint(host.Address, remote.Port) : remote, buffers);
     }
 
-    public Task<IPAddress[]> Resolve(string name)
-    {
-        var itself = name.Equals("localhost", StringComparison.OrdinalIgnoreCase);
-        var found = itself ? host : fabric.Resolve(name);
-        return found is not null
-            ? Task.FromResult<IPAddress[]>([found.Address])
-            : Task.FromException<IPAddress[]>(new SocketException((int)SocketError.HostNotFound));
-    }
+    public Task<IPAddress[]> Resolve(string name) => Find(name) is { } address
+        ? Task.FromResult<IPAddress[]>([address])
+        : Task.FromException<IPAddress[]>(new SocketException((int)SocketError.HostNotFound));
+
+    /// <summary>Returns null if the name is unknown.</summary>
+    public IPAddress? Find(string name) =>
+        name.Equals("localhost", StringComparison.OrdinalIgnoreCase) ? host.Address : fabric.Resolve(name)?.Address;
+
+    /// <summary>Returns the TCP of the node's machine. Only one node at a time starts, so this needs no lock.</summary>
+    public Tcp.TcpMachine TcpMachine(TimeProvider clock) => host.Tcp ??= new(fabric, host, clock);
 
     public bool IsOfThisMachine(IPAddress address) => IPAddress.IsLoopback(address) || address.Equals(host.Address);
 
@@ -61,6 +69,7 @@ internal sealed class HostNetwork(Fabric fabric, SimulatedHost host) : IDatagram
         foreach (var socket in sockets)
             socket.Sever();
         fabric.IdleConnections.OnKilled(this);
+        Severed?.Invoke();
     }
 
     public void Remove(SimulatedSocket socket)

@@ -11,7 +11,7 @@ internal sealed class SimulatedHost(int index, string name, IPAddress address)
 {
     private const int FirstEphemeral = 49152;
 
-    private readonly Dictionary<int, SimulatedSocket> _ports = [];
+    private readonly Dictionary<(bool IsTcp, int Port), SimulatedSocket> _ports = [];
     private int _nextEphemeral = FirstEphemeral;
 
     /// <summary>The position in the order of creation, from 0.</summary>
@@ -30,33 +30,37 @@ internal sealed class SimulatedHost(int index, string name, IPAddress address)
     /// <summary>Gives its connected sockets the address of another host. It can still be dialed at its own.</summary>
     public FlowTable? Masquerade { get; set; }
 
+    /// <summary>Null until a node uses TCP.</summary>
+    public Tcp.TcpMachine? Tcp { get; set; }
+
     /// <summary>Reserves a port for a socket. 0: any free port.</summary>
     /// <exception cref="SocketException">The port is taken, or there is no free one.</exception>
     public IPEndPoint Take(int port, SimulatedSocket socket)
     {
-        var taken = port == 0 ? FreePort() : port;
-        if (!_ports.TryAdd(taken, socket))
+        var taken = port == 0 ? FreePort(socket.IsTcp) : port;
+        if (!_ports.TryAdd((socket.IsTcp, taken), socket))
             throw new SocketException((int)SocketError.AddressAlreadyInUse);
         return new IPEndPoint(Address, taken);
     }
 
     public void Release(SimulatedSocket socket)
     {
-        if (_ports.TryGetValue(socket.LocalEndPoint.Port, out var holder) && ReferenceEquals(holder, socket))
-            _ports.Remove(socket.LocalEndPoint.Port);
+        var key = (socket.IsTcp, socket.LocalEndPoint.Port);
+        if (_ports.TryGetValue(key, out var holder) && ReferenceEquals(holder, socket))
+            _ports.Remove(key);
     }
 
     /// <summary>Returns the socket that receives a datagram. Connected sockets only receive those of their peer.</summary>
-    public SimulatedSocket? Find(int port, IPEndPoint from) =>
-        _ports.TryGetValue(port, out var socket) && (socket.Remote is null || socket.Remote.Equals(from)) ? socket : null;
+    public SimulatedSocket? Find(bool isTcp, int port, IPEndPoint from) =>
+        _ports.TryGetValue((isTcp, port), out var socket) && (socket.Remote is null || socket.Remote.Equals(from)) ? socket : null;
 
-    private int FreePort()
+    private int FreePort(bool isTcp)
     {
         for (var tries = FirstEphemeral; tries <= IPEndPoint.MaxPort; tries++)
         {
             var port = _nextEphemeral;
             _nextEphemeral = port == IPEndPoint.MaxPort ? FirstEphemeral : port + 1;
-            if (!_ports.ContainsKey(port))
+            if (!_ports.ContainsKey((isTcp, port)))
                 return port;
         }
         throw new SocketException((int)SocketError.NoBufferSpaceAvailable);

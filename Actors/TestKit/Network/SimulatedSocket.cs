@@ -25,6 +25,8 @@ internal sealed class SimulatedSocket(Fabric fabric, HostNetwork network, IPEndP
 
     public SimulatedHost Host => network.Host;
 
+    public bool IsTcp => network.IsTcp;
+
     public string Name => $"{Host.Name}:{LocalEndPoint.Port}";
 
     /// <exception cref="SocketException">The port is taken.</exception>

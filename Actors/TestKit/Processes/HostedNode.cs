@@ -52,8 +52,11 @@ internal sealed class HostedNode
                 TestKitInternals.Hosts.Require("Use CreateNode, or upgrade ActorUdp.");
                 NoSockets.Install(system);
                 node = _network.Add(new(Name, system, _sockets!, () => _network.StartHost(Name, build)) { Host = this });
-                node.Open();
-                node.Udp.Core.Tls?.Simulated = new HandshakeTurns(Process);
+                if (!_network.IsAkkaAlone)
+                {
+                    node.Open();
+                    node.Udp.Core.Tls?.Simulated = new HandshakeTurns(Process);
+                }
                 Process.Asks = new(Process, _time.Clock, _network.Patience);
                 Process.Post(() => _ = RunAsync(_application));
             }));

@@ -10,9 +10,13 @@ internal sealed record SeedRun(int Seed, SeedFailure? Failure, string[] Warnings
     // Each seed starts many nodes, and other tests may use the same cores.
     private static readonly TimeSpan _patience = TimeSpan.FromMinutes(2);
 
-    public static async Task<SeedRun> Of(Func<SimulatedNetwork, Task> test, int seed, bool isThorough)
+    public static async Task<SeedRun> Of(Func<SimulatedNetwork, Task> test, int seed, SearchMode mode)
     {
-        var network = new SimulatedNetwork(seed, SimulatedTime.Virtual, _patience) { IsThorough = isThorough };
+        var network = new SimulatedNetwork(seed, SimulatedTime.Virtual, _patience)
+        {
+            IsThorough = mode.IsThorough,
+            IsAkkaAlone = mode.IsAkkaAlone,
+        };
         var time = network.Virtual(nameof(FaultSearch));
         var failure = await Try(network, () => test(network)).ConfigureAwait(false);
         var course = time.Course.Copy();
@@ -48,6 +52,9 @@ internal sealed record SeedRun(int Seed, SeedFailure? Failure, string[] Warnings
         return problem is null ? null : new(problem, cause, network.Story.ToString());
     }
 }
+
+/// <summary>The properties of the networks of a search.</summary>
+internal readonly record struct SearchMode(bool IsThorough, bool IsAkkaAlone = false);
 
 /// <summary>Why a seed has failed, and what has happened before.</summary>
 internal sealed record SeedFailure(string Problem, Exception? Cause, string Story);

@@ -42,9 +42,16 @@ public sealed class PaymentSpec(ITestOutputHelper output)
             Assert.ThrowsAsync<FaultSearchException>(() => FaultSearch.RunThorough(network => Work(network, mistake), seeds, first));
     }
 
-    [Fact]
-    public async Task The_search_finds_nothing_without_a_mistake() => Assert.Empty(await FaultSearch.RunThorough(
-        network => Work(network, Mistake.None), Setting("ACTORUDP_SEARCH_SEEDS", usual: 3), Setting("ACTORUDP_SEARCH_FIRST", usual: 1)));
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_search_finds_nothing_without_a_mistake(bool akkaAlone)
+    {
+        var seeds = Setting("ACTORUDP_SEARCH_SEEDS", usual: 3);
+        var first = Setting("ACTORUDP_SEARCH_FIRST", usual: 1);
+
+        Assert.Empty(await FaultSearch.RunThorough(network => Work(network, Mistake.None), seeds, first, akkaAlone));
+    }
 
     private static int Setting(string name, int usual) =>
         Environment.GetEnvironmentVariable(name) is { } value ? int.Parse(value, CultureInfo.InvariantCulture) : usual;

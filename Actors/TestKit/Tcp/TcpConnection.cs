@@ -1,0 +1,154 @@
+using System.Buffers;
+using System.Net;
+using System.Net.Sockets;
+
+namespace ActorUdp.TestKit.Tcp;
+
+/// <summary>What a process learns about its connection. The lock of the machine is held.</summary>
+internal interface ITcpUser
+{
+    void OnOpened();
+
+    void OnFrame(ReadOnlySpan<byte> frame);
+
+    /// <summary>The last call. <see cref="SocketError.Success"/>: the peer has closed the connection in order.</summary>
+    void OnEnded(SocketError error);
+}
+
+/// <summary>One end of a simulated TCP connection. It carries whole frames, in order. The lock of its machine guards it.</summary>
+internal sealed class TcpConnection
+{
+    private readonly Dictionary<int, Segment> _early = [];
+    private readonly ArrayBufferWriter<byte> _frame = new();
+    private readonly TcpSender _sender;
+    private readonly Action<Segment> _transmit;
+    private readonly Action _forget;
+    private int _expected;
+    private bool _isOpen;
+    private bool _isClosed;
+    private bool _peerHasClosed;
+    private bool _isOver;
+
+    /// <param name="machine">The machine of this end.</param>
+    /// <param name="remote">The other end, as this one sees it.</param>
+    /// <param name="transmit">Sends a segment to it.</param>
+    /// <param name="forget">Called once, when the connection is over.</param>
+    public TcpConnection(TcpMachine machine, IPEndPoint remote, Action<Segment> transmit, Action forget)
+    {
+        Remote = remote;
+        _transmit = transmit;
+        _forget = forget;
+        _sender = new(machine, segment => transmit(segment with { Expected = _expected }), () => End(SocketError.TimedOut));
+    }
+
+    public IPEndPoint Remote { get; }
+
+    /// <summary>Null after its process has ended.</summary>
+    public ITcpUser? User { get; set; }
+
+    /// <summary>Whether it accepts frames to send.</summary>
+    public bool IsWritable => !_isClosed && !_isOver;
+
+    /// <summary>Sends the first segment of a dialer.</summary>
+    public void Dial() => _sender.Send(SegmentKind.Open);
+
+    /// <summary>Answers the first segment of a dialer.</summary>
+    public void Accept()
+    {
+        _expected = 1;
+        _sender.Send(SegmentKind.Open);
+    }
+
+    public void Write(ReadOnlyMemory<byte> frame)
+    {
+        for (; frame.Length > Segment.MaximumPayload; frame = frame[Segment.MaximumPayload..])
+            _sender.Send(SegmentKind.Part, frame[..Segment.MaximumPayload]);
+        _sender.Send(SegmentKind.End, frame);
+    }
+
+    /// <summary>Ends this direction after all frames that were written.</summary>
+    public void Close()
+    {
+        if (!IsWritable)
+            return;
+        _isClosed = true;
+        _sender.Send(SegmentKind.Close);
+    }
+
+    /// <summary>The process has ended. The machine still sends what it has written, but refuses further frames.</summary>
+    public void Abandon()
+    {
+        User = null;
+        if (_isOpen)
+            Close();
+        else
+            End(SocketError.OperationAborted);
+    }
+
+    /// <summary>Ends the connection without telling the peer.</summary>
+    public void End(SocketError error)
+    {
+        if (_isOver)
+            return;
+        _isOver = true;
+        _sender.Dispose();
+        _forget();
+        if (!_peerHasClosed)
+            User?.OnEnded(error);
+    }
+
+    public void OnSegment(Segment segment)
+    {
+        if (segment.Kind == SegmentKind.Reset)
+        {
+            End(_isOpen ? SocketError.ConnectionReset : SocketError.ConnectionRefused);
+            return;
+        }
+        if (User is null && segment.Kind is SegmentKind.Part or SegmentKind.End)
+        {
+            _transmit(new(SegmentKind.Reset, 0, 0));
+            End(SocketError.ConnectionReset);
+            return;
+        }
+
+        // Both ends are open when the peer has their first segment.
+        _sender.OnSegment(segment);
+        if (!_isOpen && _sender.Acknowledged > 0)
+        {
+            _isOpen = true;
+            User?.OnOpened();
+        }
+        if (segment.Kind != SegmentKind.Ack)
+            Receive(segment);
+        if (_peerHasClosed && _sender.IsIdle)
+            End(SocketError.Success);
+    }
+
+    private void Receive(Segment segment)
+    {
+        if (segment.Number >= _expected)
+            _early[segment.Number] = segment;
+        while (_early.Remove(_expected, out var next))
+        {
+            _expected++;
+            Consume(next);
+        }
+        _transmit(new(SegmentKind.Ack, 0, _expected));
+    }
+
+    private void Consume(Segment segment)
+    {
+        _frame.Write(segment.Payload.Span);
+        if (segment.Kind == SegmentKind.End)
+        {
+            User?.OnFrame(_frame.WrittenSpan);
+            _frame.ResetWrittenCount();
+        }
+        else if (segment.Kind == SegmentKind.Close)
+        {
+            _peerHasClosed = true;
+            Close();
+            User?.OnEnded(SocketError.Success);
+        }
+    }
+}
