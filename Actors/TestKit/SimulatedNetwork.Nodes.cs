@@ -243,6 +243,7 @@ public sealed partial class SimulatedNetwork
         _time.Alone(() =>
         {
             node.HasCrashed = true;
+            ProcessOf(node.System)?.IsReleased = true;
             node.Network.Sever();
             Abort(node.System);
             Continue(node);
@@ -395,7 +396,20 @@ public sealed partial class SimulatedNetwork
         Continue(node);
         if (node.IsRunning && node.Host?.IsStopping != true)
             Story.Add($"{node.Name} begins to shut down");
-        return node.Host?.Stop() ?? (node.System.WhenTerminated.IsCompleted ? Task.CompletedTask : node.System.Terminate());
+        return node.Host?.Stop() ?? Terminate(node.System);
+    }
+
+    private NodeProcess? ProcessOf(ActorSystem system) => (_time as VirtualTime)?.Processes.GetValueOrDefault(system);
+
+    // The tasks of the shutdown belong to whoever begins it.
+    private Task Terminate(ActorSystem system)
+    {
+        if (system.WhenTerminated.IsCompleted)
+            return Task.CompletedTask;
+        if (ProcessOf(system) is not { } process)
+            return system.Terminate();
+        process.Run(() => { system.Terminate(); });
+        return system.WhenTerminated;
     }
 
     private async Task ReleaseHosts()

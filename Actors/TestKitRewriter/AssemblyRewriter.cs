@@ -2,12 +2,15 @@ using System.Reflection.PortableExecutable;
 using System.Runtime.InteropServices;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
+using Mono.Cecil.Rocks;
 
 namespace ActorUdp.TestKit.Rewriter;
 
 /// <summary>Redirects the calls of one assembly to their <see cref="Replacements"/>.</summary>
 internal sealed class AssemblyRewriter(ModuleDefinition module, Replacements replacements)
 {
+    private static readonly string[] _inputNamespaces = ["System.IO", "System.Net", "System.Data"];
+
     private bool _hasChanged;
 
     /// <summary>Writes the changed assembly and its symbols. It writes nothing if the file needs no change.</summary>
@@ -73,9 +76,32 @@ internal sealed class AssemblyRewriter(ModuleDefinition module, Replacements rep
         };
     }
 
+    private static bool IsAsyncInput(Instruction instruction)
+    {
+        // Nothing may come between a prefix and its instruction.
+        if (instruction.OpCode.Code is not (Code.Call or Code.Callvirt) || instruction.Previous?.OpCode.OpCodeType == OpCodeType.Prefix)
+            return false;
+        var called = (MethodReference)instruction.Operand;
+        return called.ReturnType.Namespace == "System.Threading.Tasks"
+            && _inputNamespaces.Any(space => called.DeclaringType.Namespace.StartsWith(space, StringComparison.Ordinal));
+    }
+
     private void Rewrite(MethodDefinition method)
     {
-        foreach (var instruction in method.Body.Instructions)
+        Redirect(method.Body);
+        MarkInput(method.Body);
+
+        // Whatever an async method has awaited, it continues here.
+        if (IsAsync(method))
+        {
+            method.Body.Instructions.Insert(0, CallOf(replacements.EscapeCheck));
+            _hasChanged = true;
+        }
+    }
+
+    private void Redirect(MethodBody body)
+    {
+        foreach (var instruction in body.Instructions)
         {
             if (instruction.Operand is not MethodReference called || replacements.Find(called, module) is not { } replacement)
                 continue;
@@ -88,14 +114,31 @@ internal sealed class AssemblyRewriter(ModuleDefinition module, Replacements rep
             instruction.Operand = replacement;
             _hasChanged = true;
         }
-
-        // Whatever an async method has awaited, it continues here.
-        if (IsAsync(method))
-        {
-            method.Body.Instructions.Insert(0, Instruction.Create(OpCodes.Call, module.ImportReference(replacements.EscapeCheck)));
-            _hasChanged = true;
-        }
     }
+
+    private void MarkInput(MethodBody body)
+    {
+        Instruction[] calls = [.. body.Instructions.Where(IsAsyncInput)];
+        if (calls is [])
+            return;
+
+        // Short branches may no longer reach their targets.
+        body.SimplifyMacros();
+        var code = body.GetILProcessor();
+        foreach (var instruction in calls)
+        {
+            // Branches and line numbers refer to this instruction, so it stays the first of the three.
+            var original = Instruction.Create(instruction.OpCode, (MethodReference)instruction.Operand);
+            instruction.OpCode = OpCodes.Call;
+            instruction.Operand = module.ImportReference(replacements.BeginInput);
+            code.InsertAfter(instruction, original);
+            code.InsertAfter(original, CallOf(replacements.EndInput));
+        }
+        body.OptimizeMacros();
+        _hasChanged = true;
+    }
+
+    private Instruction CallOf(MethodDefinition method) => Instruction.Create(OpCodes.Call, module.ImportReference(method));
 
     private void Write(string target)
     {

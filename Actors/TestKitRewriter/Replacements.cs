@@ -19,13 +19,21 @@ internal sealed class Replacements
             foreach (var attribute in type.CustomAttributes.Where(attribute => attribute.AttributeType.Name == "ReplacesAttribute"))
                 Add(((TypeReference)attribute.ConstructorArguments[0].Value).FullName, type);
         }
-        EscapeCheck = testKit.GetType($"{Namespace}.Escapes").Methods.Single(method => method.Name == "Check");
+        var escapes = testKit.GetType($"{Namespace}.Escapes").Methods;
+        EscapeCheck = escapes.Single(method => method.Name == "Check");
+        BeginInput = escapes.Single(method => method.Name == nameof(BeginInput));
+        EndInput = escapes.Single(method => method.Name == nameof(EndInput));
         AccessAttribute = testKit.GetType("System.Runtime.CompilerServices.IgnoresAccessChecksToAttribute").Methods
             .Single(method => method.IsConstructor);
     }
 
     /// <summary>Reports a caller that runs outside the simulation.</summary>
     public MethodDefinition EscapeCheck { get; }
+
+    /// <summary>Notes the place of a call of asynchronous I/O, until <see cref="EndInput"/>.</summary>
+    public MethodDefinition BeginInput { get; }
+
+    public MethodDefinition EndInput { get; }
 
     /// <summary>The constructor of the attribute that lets an assembly call the replacements, which are internal.</summary>
     public MethodDefinition AccessAttribute { get; }

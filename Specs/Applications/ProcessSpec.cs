@@ -99,6 +99,26 @@ public sealed class ProcessSpec : NetworkSpec
         Assert.Equal((1, true), (_log.Count, answer.IsCompleted));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_callback_for_the_end_of_the_system_does_not_block_the_disposal(bool crashes)
+    {
+        var node = StartWorker();
+        await node.Run(() =>
+        {
+            node.System.RegisterOnTermination(() => _log.Enqueue("first"));
+            node.System.RegisterOnTermination(() => _log.Enqueue("second"));
+            return Task.CompletedTask;
+        });
+        if (crashes)
+            await Network.Crash("a");
+
+        await Network.DisposeAsync();
+
+        Assert.Equal(["PostStop", "second", "first"], _log);
+    }
+
     [Fact]
     public async Task Ask_times_out_on_the_virtual_clock()
     {

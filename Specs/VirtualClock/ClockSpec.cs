@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Threading.Channels;
 using ActorUdp.Specs.Applications.Support;
 using ActorUdp.TestKit;
+using Akka.Actor;
 
 namespace ActorUdp.Specs.VirtualClock;
 
@@ -166,6 +167,43 @@ public sealed class ClockSpec : NetworkSpec
         await Network.Advance(S(10));
 
         Assert.Equal(["ann", "ann"], seen);
+    }
+
+    [Fact]
+    public async Task The_tasks_of_a_shutdown_stay_inside_their_node()
+    {
+        DateTimeOffset? ended = null;
+        var system = Network.CreateNode("a").System;
+        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseServiceStop, "flush", async () =>
+        {
+            await Task.Delay(S(2));
+            ended = DateTimeOffset.UtcNow;
+            return Akka.Done.Instance;
+        });
+        var began = Network.Clock.GetUtcNow();
+
+        await Network.Stop("a");
+
+        Assert.Equal(began + S(2), ended);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_node_without_a_host_runs_all_callbacks_for_its_end(bool crashes)
+    {
+        var calls = 0;
+        var node = Network.CreateNode("a");
+        await InActor(node, () =>
+        {
+            node.System.RegisterOnTermination(() => calls++);
+            node.System.RegisterOnTermination(() => calls++);
+        });
+
+        await (crashes ? Network.Crash("a") : Network.Stop("a"));
+        await Network.Advance(TimeSpan.Zero);
+
+        Assert.Equal(2, calls);
     }
 
     [Fact]

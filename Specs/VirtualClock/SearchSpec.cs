@@ -15,6 +15,7 @@ public sealed class SearchSpec : NetworkSpec
     [InlineData(nameof(Sleep), "sleeps in real time")]
     [InlineData(nameof(StartThread), "starts a real thread")]
     [InlineData(nameof(AwaitRealWork), "runs on a real thread")]
+    [InlineData(nameof(ReadFile), "waits for real I/O")]
     public async Task Code_that_escapes_is_named_in_the_report(string method, string what)
     {
         var found = await Assert.ThrowsAsync<FaultSearchException>(() => FaultSearch.Run(Test, seeds: 1));
@@ -30,6 +31,7 @@ public sealed class SearchSpec : NetworkSpec
             {
                 nameof(Sleep) => Sleep(),
                 nameof(StartThread) => StartThread(),
+                nameof(ReadFile) => ReadFile(),
                 _ => AwaitRealWork(),
             })));
             await work.WaitAsync(Limit);
@@ -135,6 +137,9 @@ public sealed class SearchSpec : NetworkSpec
         new Thread(() => { }).Start();
         return Task.CompletedTask;
     }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static Task<byte[]> ReadFile() => File.ReadAllBytesAsync(typeof(SearchSpec).Assembly.Location);
 
     private static async Task AwaitRealWork() => await Task.Yield();
 

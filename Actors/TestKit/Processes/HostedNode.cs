@@ -125,6 +125,7 @@ internal sealed class HostedNode
 
         // Its warnings about this clean-up would mislead.
         system.EventStream.SetLogLevel(LogLevel.ErrorLevel);
+        Process.IsReleased = true;
         SimulatedNetwork.Abort(system);
         return system.WhenTerminated;
     }

@@ -51,7 +51,14 @@ internal sealed class NodeProcess
     /// <summary>Completes at <see cref="End"/>.</summary>
     public Task Ended => _ended.Task;
 
-    public bool HasEnded => Ended.IsCompleted || (EndsWithSystem && System?.WhenTerminated.IsCompleted == true);
+    public bool HasEnded => Ended.IsCompleted || IsReleased;
+
+    /// <summary>Whether the process has ended, but its actor system may still have to terminate.</summary>
+    public bool IsReleased
+    {
+        get => field || (EndsWithSystem && System?.WhenTerminated.IsCompleted == true);
+        set;
+    }
 
     public static NodeProcess? Of(ExecutionContext? context)
     {

@@ -10,11 +10,13 @@ namespace ActorUdp.TestKit.Rewritten;
 /// <summary>Finds the code of a node that runs outside the simulation's control, and names its place. Thread-safe.</summary>
 internal static partial class Escapes
 {
+    private static readonly AsyncLocal<StackFrame?> _input = new();
+
     /// <summary>Reports the caller if it belongs to a node, but doesn't have the turn. Each async method calls it when it continues.</summary>
     public static void Check()
     {
         if (!Turns.HasThread && NodeProcess.Current is { } process && !IsHelperThread())
-            process.Warnings.AddEscape("runs on a real thread", PlaceOf(CallingFrames().FirstOrDefault(IsOfApplication)));
+            process.Warnings.AddEscape("runs on a real thread", MethodOf(CallingFrames().FirstOrDefault(IsOfApplication)));
     }
 
     /// <summary>Reports a call that leaves the simulation, if the application of a node makes it.</summary>
@@ -25,10 +27,27 @@ internal static partial class Escapes
             process.Warnings.AddEscape(what, PlaceOf(caller));
     }
 
-    /// <summary>Call when a thread begins to run the code of a process. Its place isn't known yet.</summary>
+    /// <summary>
+    /// Precedes each call of asynchronous I/O. If that needs a real thread, it takes the caller's place along in its context.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public static void BeginInput()
+    {
+        if (NodeProcess.Current is not null)
+            _input.Value = new StackFrame(1, needFileInfo: true);
+    }
+
+    /// <summary>Follows such a call.</summary>
+    public static void EndInput() => _input.Value = null;
+
+    /// <summary>Call when a thread begins to run the code of a process.</summary>
     public static void OnThread(NodeProcess process)
     {
-        if (!Turns.HasThread && !IsHelperThread())
+        if (Turns.HasThread || IsHelperThread())
+            return;
+        if (_input.Value is { } caller)
+            process.Warnings.AddEscape("waits for real I/O", PlaceOf(caller));
+        else
             process.Warnings.AddEscape($"runs on the real thread '{Thread.CurrentThread.Name}'", place: null);
     }
 
@@ -40,7 +59,11 @@ internal static partial class Escapes
 
     private static bool IsOfApplication(StackFrame frame) => !Platform().IsMatch(frame.GetMethod()!.Module.Assembly.GetName().Name!);
 
-    private static string? PlaceOf(StackFrame? frame)
+    private static string? PlaceOf(StackFrame frame) => frame.GetFileName() is { } path
+        ? $"{MethodOf(frame)} ({Path.GetFileName(path)}:{frame.GetFileLineNumber()})"
+        : MethodOf(frame);
+
+    private static string? MethodOf(StackFrame? frame)
     {
         if (frame?.GetMethod() is not { DeclaringType: { } type } method)
             return null;
@@ -49,8 +72,7 @@ internal static partial class Escapes
         var name = WrittenName().Match(method.Name + type.Name) is { Success: true } written ? written.Groups[1].Value : method.Name;
         while (type.DeclaringType is { } outer && (type.IsDefined(typeof(CompilerGeneratedAttribute)) || type.Name.StartsWith('<')))
             type = outer;
-        var file = frame.GetFileName() is { } path ? $" ({Path.GetFileName(path)}:{frame.GetFileLineNumber()})" : "";
-        return $"{type.FullName}.{name}{file}";
+        return $"{type.FullName}.{name}";
     }
 
     [GeneratedRegex(@"^(System(\..*)?|Akka|Akka\.(Remote|Cluster|Persistence|Streams|Hosting)|ActorUdp(\.Remote|\.TestKit\.Hosting)?|Microsoft\.Extensions\..*)$")]

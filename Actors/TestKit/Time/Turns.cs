@@ -410,11 +410,19 @@ internal sealed class Turns : IDisposable
         {
             var isOfLibrary = LocalWork.IsOfLibrary(work);
             if (NodeProcess.Of(TaskInternals.ContextOf(work)) is { } process)
+            {
+                // Akka runs the callbacks for its termination as a chain of plain tasks, so none of them may be left out.
+                isOfLibrary |= process.IsReleased && work.GetType() == typeof(Task);
                 _continuations.Enqueue(() => process.Dispatch(() => LocalWork.Run(work), isOfLibrary));
+            }
             else if (isOfLibrary)
+            {
                 _continuations.Enqueue(() => LocalWork.Run(work));
+            }
             else
+            {
                 ThreadPool.UnsafeQueueUserWorkItem(LocalWork.Run, work, preferLocal: false);
+            }
         }
     }
 

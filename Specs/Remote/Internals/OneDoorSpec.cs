@@ -8,6 +8,7 @@ public sealed partial class OneDoorSpec
     // These lines look like such a use, but aren't about Akka's internals.
     private static readonly (string File, string Text)[] _others =
     [
+        ("Exclusions.cs", "\"Akka.TestKit\""),
         ("NodeStatus.cs", "Path = \"Akka.Remote\""),
         ("RelayActivity.cs", "typeof(Activity).GetField"),
         ("StartupHook.cs", "UnsafeAccessor"),
