@@ -27,7 +27,12 @@ internal enum PartKind : byte
 /// </remarks>
 internal sealed class EnvelopePart
 {
+    private const int NumberBits = 16;
+
     private byte[]? _bytes;
+
+    // The first number and its table's stamp, once it is announced. With many recipients, reading the number's object is slow.
+    private long _announced;
 
     // Its first number, and those on other channels.
     private AssignedNumber? _number;
@@ -77,11 +82,24 @@ internal sealed class EnvelopePart
     /// <param name="hasShortForm">Whether the name and the container's number can be sent instead.</param>
     public AssignedNumber? NumberIn(NumberTable table, bool hasShortForm = false)
     {
+        var stamp = table.Stamp;
         if (_number is { } first && first.TryUse(table))
+        {
+            // Many cores read this object, so it is seldom written.
+            if (first.IsAnnounced && QuickNumberIn(table) == 0)
+                Volatile.Write(ref _announced, (stamp << NumberBits) + first.Number);
             return first;
+        }
         if (_numberOn?[table.Slot] is { } other && other.TryUse(table))
             return other;
         return hasShortForm && Kind == PartKind.Caller ? null : LookUp(table, hasShortForm);
+    }
+
+    /// <summary>Returns the part's number if it is announced, and was already used since the last sweep; otherwise 0.</summary>
+    public int QuickNumberIn(NumberTable table)
+    {
+        var announced = Volatile.Read(ref _announced);
+        return announced >> NumberBits == table.Stamp ? (ushort)announced : 0;
     }
 
     private static int HashOf(byte[] bytes)

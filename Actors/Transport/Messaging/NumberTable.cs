@@ -44,6 +44,7 @@ internal sealed class NumberTable(ByteLog queue, ulong epoch, NumberBudget budge
     private readonly PriorityQueue<int, int> _free = new();
     private List<KeyValuePair<Content, AssignedNumber>>? _retired;
     private long _retiredAt;
+    private long _stamp = Interlocked.Increment(ref _lastKey);
     private int _highest;
     private int _paths;
     private int _winsUntilSweep = FirstPaths;
@@ -51,6 +52,9 @@ internal sealed class NumberTable(ByteLog queue, ulong epoch, NumberBudget budge
 
     /// <summary>Identifies the table in this process. Newer tables have higher keys.</summary>
     public long Key { get; } = Interlocked.Increment(ref _lastKey);
+
+    /// <summary>Identifies the table and its last sweep in this process. While it stays the same, no number is retired.</summary>
+    public long Stamp => Volatile.Read(ref _stamp);
 
     /// <summary>Where a part remembers its number in this table. It differs between the usual lanes of a connection.</summary>
     public int Slot { get; } = lane % Slots;
@@ -102,6 +106,9 @@ internal sealed class NumberTable(ByteLog queue, ulong epoch, NumberBudget budge
             (_retired ??= []).Add(entry);
             _paths--;
         }
+
+        // Before the revision, so that whoever sees the new revision also sees the new stamp.
+        Volatile.Write(ref _stamp, Interlocked.Increment(ref _lastKey));
         if (_paths < before)
             _retiredAt = queue.Revise();
         budget.Add(_paths - before);

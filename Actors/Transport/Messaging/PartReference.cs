@@ -39,6 +39,9 @@ internal readonly struct OutboundReference
     /// <returns>The number of bytes; 0 if the part needs more.</returns>
     public static int TryWriteKnown(EnvelopePart part, NumberTable table, bool allowsSiblings, Span<byte> target)
     {
+        var quick = part.QuickNumberIn(table);
+        if (quick != 0)
+            return VarInt.Write(target, 2 * (ulong)quick);
         var container = allowsSiblings ? part.Container : null;
         if (part.NumberIn(table, hasShortForm: container is not null) is { } own)
             return own.IsAnnounced ? VarInt.Write(target, 2 * (ulong)own.Number) : 0;

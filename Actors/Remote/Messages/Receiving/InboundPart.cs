@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Google.Protobuf;
 
@@ -68,7 +69,15 @@ internal sealed class InboundPart
     public bool IsBytes { get; }
 
     /// <summary>The actor, if it is known, runs at this node, and gets all messages in its mailbox.</summary>
-    public IInternalActorRef? LocalActor => _isLocal ? Known : null;
+    public ActorRefWithCell? LocalActor
+    {
+        get
+        {
+            // A cast, or a call through the interface, showed in the profile of each message.
+            var actor = _isLocal ? Unsafe.As<ActorRefWithCell>(Remembered) : null;
+            return actor is null || HasStopped(actor) ? null : actor;
+        }
+    }
 
     /// <summary>Whether this may be the path of an <c>Ask</c>'s caller. Those beside it are used only once.</summary>
     public bool IsCaller => _isCaller ??= Container.EndsWith(RemotingInternals.TemporaryInPath);
@@ -86,15 +95,9 @@ internal sealed class InboundPart
     private Details More => _details ??= new();
 
     /// <summary>The last result of <see cref="Actor"/>, unless it has stopped or was collected.</summary>
-    private IInternalActorRef? Known
-    {
-        get
-        {
-            var actor = _actor;
-            _weakActor?.TryGetTarget(out actor);
-            return _isLocal && actor is not null && HasStopped(actor) ? null : actor;
-        }
-    }
+    private IInternalActorRef? Known => _isLocal ? LocalActor : Remembered;
+
+    private IInternalActorRef? Remembered => _weakActor is not null && _weakActor.TryGetTarget(out var actor) ? actor : _actor;
 
     /// <summary>Whether this is a plain name with a UID.</summary>
     private static bool IsChildName(ReadOnlySpan<byte> name) =>
@@ -208,7 +211,7 @@ internal sealed class InboundPart
         More.ParentPath ??= ActorPath.TryParse(Encoding.UTF8.GetString(Container), out var path) ? path : null;
 
 #pragma warning disable CS0618 // Watching every recipient would cost a message for each.
-    private static bool HasStopped(IInternalActorRef actor) => actor.IsTerminated;
+    private static bool HasStopped(ActorRefWithCell actor) => actor.IsTerminated;
 #pragma warning restore CS0618
 
     /// <summary>What only lasting parts need. Each request has two parts of its own, which must be small.</summary>
