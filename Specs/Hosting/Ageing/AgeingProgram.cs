@@ -8,7 +8,9 @@ namespace ActorUdp.Specs.Hosting.Ageing;
 /// <summary>The processes of <see cref="AgeingSpec"/>: the node that stays, or all its peers.</summary>
 internal sealed class AgeingProgram(string provider)
 {
-    private const int Staying = 8, UnderWay = 25, MessagesOfEachActor = 3;
+    public const int Staying = 8;
+
+    private const int UnderWay = 25, MessagesOfEachActor = 3;
 
     private static readonly TimeSpan _timeout = TimeSpan.FromMinutes(2);
 

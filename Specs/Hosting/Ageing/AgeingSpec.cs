@@ -36,6 +36,8 @@ public sealed class AgeingSpec(ITestOutputHelper output)
         var address = (string)(await home.AskAsync("stay", _limit, default))["address"]!;
         var visitors = (_isFull ? 200 : 24) / Rounds;
         var actors = (_isFull ? 500_000 : 48_000) / Rounds;
+        await peers.AskAsync("visit", _limit, default, ("home", address), ("peers", 2));
+        var alone = (double)(await home.AskAsync("measure", _limit, default))["bytes"]! / (1 << 20);
         List<(double MiB, int Series)> figures = [];
         while (figures.Count < Rounds)
         {
@@ -45,6 +47,7 @@ public sealed class AgeingSpec(ITestOutputHelper output)
             figures.Add(((double)measured["bytes"]! / (1 << 20), (int)measured["series"]!));
             output.WriteLine($"{name}, round {figures.Count}: {figures[^1].MiB:0.0} MiB, {figures[^1].Series} series");
         }
+        output.WriteLine($"{name}: {(figures[^1].MiB - alone) / AgeingProgram.Staying:0.0} MiB for each peer that stays");
         return figures;
     }
 }
