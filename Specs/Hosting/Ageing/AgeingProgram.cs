@@ -22,6 +22,8 @@ internal sealed class AgeingProgram(string provider)
 
     public static async Task Main(string[] arguments)
     {
+        // DotNetty's pool grows in steps of 16 MiB, whenever a busy machine makes a node try TCP. That would hide or fake a leak.
+        Environment.SetEnvironmentVariable("io.netty.allocator.maxOrder", "4");
         var program = new AgeingProgram(arguments[0]);
         await new ProcessCommands()
             .On("stay", _ => program.Stay())
