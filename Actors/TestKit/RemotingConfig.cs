@@ -11,6 +11,9 @@ internal sealed record RemotingConfig(string SystemName, string NodeName, bool I
 {
     private static string Resolver => typeof(Akka.Cluster.SBR.SplitBrainResolverProvider).FullName!;
 
+    private ProviderSelection AkkasProvider =>
+        IsClustered ? ProviderSelection.Cluster.Instance : ProviderSelection.Remote.Instance;
+
     private string WithActorUdp => $$"""
         akka {
           actor.provider = "ActorUdp.Remote.Udp{{(IsClustered ? "Cluster" : "Remote")}}ActorRefProvider, ActorUdp.Remote"
@@ -28,7 +31,7 @@ internal sealed record RemotingConfig(string SystemName, string NodeName, bool I
     // DotNetty's section stays, because it has the application's limit for frames and its timeout for connecting.
     private string AkkaAlone => $$"""
         akka {
-          actor.provider = "{{TestKitInternals.ClassOf(IsClustered ? ProviderSelection.Cluster.Instance : ProviderSelection.Remote.Instance)}}"
+          actor.provider = "{{TestKitInternals.ClassOf(AkkasProvider)}}"
           remote {
             enabled-transports = ["akka.remote.dot-netty.tcp"]
             dot-netty.tcp.transport-class = "{{ConfigSections.NameOf<Tcp.SimulatedTcpTransport>()}}"

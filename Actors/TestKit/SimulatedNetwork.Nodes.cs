@@ -249,7 +249,8 @@ public sealed partial class SimulatedNetwork
             Continue(node);
             crashed();
         });
-        await (isEnding || IsAkkaAlone ? Advance(TimeSpan.Zero) : node.System.WhenTerminated.WaitAsync(_patience)).ConfigureAwait(false);
+        var mayWait = isEnding || IsAkkaAlone;
+        await (mayWait ? Advance(TimeSpan.Zero) : node.System.WhenTerminated.WaitAsync(_patience)).ConfigureAwait(false);
     }
 
     /// <summary>

@@ -71,15 +71,21 @@ internal sealed class AssemblyRewriter(ModuleDefinition module, Replacements rep
             Code.Newobj or Code.Callvirt or Code.Ldftn => true,
 
             // The call of a base class must not become a virtual one, or create another object.
-            Code.Call => !called.HasThis || called.Resolve() is { IsConstructor: false } and ({ IsVirtual: false } or { IsFinal: true }),
+            Code.Call => !called.HasThis || HasOneTarget(called.Resolve()),
             _ => false,
         };
     }
 
+    private static bool HasOneTarget(MethodDefinition? method) =>
+        method is { IsConstructor: false } && (method.IsFinal || !method.IsVirtual);
+
     private static bool IsAsyncInput(Instruction instruction)
     {
+        if (instruction.OpCode.Code is not (Code.Call or Code.Callvirt))
+            return false;
+
         // Nothing may come between a prefix and its instruction.
-        if (instruction.OpCode.Code is not (Code.Call or Code.Callvirt) || instruction.Previous?.OpCode.OpCodeType == OpCodeType.Prefix)
+        if (instruction.Previous?.OpCode.OpCodeType == OpCodeType.Prefix)
             return false;
         var called = (MethodReference)instruction.Operand;
         return called.ReturnType.Namespace == "System.Threading.Tasks"

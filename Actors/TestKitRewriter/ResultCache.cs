@@ -53,7 +53,8 @@ internal sealed class ResultCache(string folder, string[] tools)
 
     private string KeyOf(string path)
     {
-        byte[] inputs = [.. _version, .. System.Text.Encoding.UTF8.GetBytes(path), .. HashOf(path), .. HashOf(Path.ChangeExtension(path, "pdb"))];
+        var symbols = Path.ChangeExtension(path, "pdb");
+        byte[] inputs = [.. _version, .. System.Text.Encoding.UTF8.GetBytes(path), .. HashOf(path), .. HashOf(symbols)];
         return Convert.ToHexStringLower(SHA256.HashData(inputs), 0, 10);
     }
 }

@@ -9,7 +9,9 @@ internal static class DatabaseConfig
     /// <summary>Has the plugin's <c>call-timeout</c>, which Akka's circuit breaker would measure in real time.</summary>
     public const string CallTimeout = "simulated-call-timeout";
 
-    /// <summary>Has the <c>serializer</c> of the plugin's own section. Plugins differ in whether they use Akka's default for it.</summary>
+    /// <summary>
+    /// Has the <c>serializer</c> of the plugin's own section. Plugins differ in whether they use Akka's default for it.
+    /// </summary>
     public const string Serializer = "simulated-serializer";
 
     /// <summary>Is on if the real plugin only keeps its data in memory.</summary>

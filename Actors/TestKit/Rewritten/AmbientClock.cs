@@ -25,15 +25,18 @@ internal sealed class AmbientClock : TimeProvider
         }
     }
 
-    public static long ToStopwatchTicks(TimeSpan time) => (long)((Int128)time.Ticks * Stopwatch.Frequency / TimeSpan.TicksPerSecond);
+    public static long ToStopwatchTicks(TimeSpan time) =>
+        (long)((Int128)time.Ticks * Stopwatch.Frequency / TimeSpan.TicksPerSecond);
 
     public static long TickCount() => Simulated is { } clock
         ? (_uptime + clock.Read()).Ticks / TimeSpan.TicksPerMillisecond
         : Environment.TickCount64;
 
-    public override DateTimeOffset GetUtcNow() => Simulated is { } clock ? SimulatedClock.Beginning + clock.Read() : DateTimeOffset.UtcNow;
+    public override DateTimeOffset GetUtcNow() =>
+        Simulated is { } clock ? SimulatedClock.Beginning + clock.Read() : DateTimeOffset.UtcNow;
 
-    public override long GetTimestamp() => Simulated is { } clock ? ToStopwatchTicks(_uptime + clock.Read()) : Stopwatch.GetTimestamp();
+    public override long GetTimestamp() =>
+        Simulated is { } clock ? ToStopwatchTicks(_uptime + clock.Read()) : Stopwatch.GetTimestamp();
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
         (Simulated ?? System).CreateTimer(callback, state, dueTime, period);

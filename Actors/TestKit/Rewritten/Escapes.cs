@@ -12,7 +12,9 @@ internal static partial class Escapes
 {
     private static readonly AsyncLocal<StackFrame?> _input = new();
 
-    /// <summary>Reports the caller if it belongs to a node, but doesn't have the turn. Each async method calls it when it continues.</summary>
+    /// <summary>
+    /// Reports the caller if it belongs to a node, but doesn't have the turn. Each async method calls it when it continues.
+    /// </summary>
     public static void Check()
     {
         if (!Turns.HasThread && NodeProcess.Current is { } process && !IsHelperThread())
@@ -52,12 +54,14 @@ internal static partial class Escapes
     }
 
     // It only prints.
-    private static bool IsHelperThread() => Thread.CurrentThread.Name?.StartsWith("Console logger", StringComparison.Ordinal) == true;
+    private static bool IsHelperThread() =>
+        Thread.CurrentThread.Name?.StartsWith("Console logger", StringComparison.Ordinal) == true;
 
     private static IEnumerable<StackFrame> CallingFrames() => new StackTrace(fNeedFileInfo: true).GetFrames()
         .Where(frame => frame.GetMethod()?.DeclaringType is { } type && type.Assembly != typeof(Escapes).Assembly);
 
-    private static bool IsOfApplication(StackFrame frame) => !Platform().IsMatch(frame.GetMethod()!.Module.Assembly.GetName().Name!);
+    private static bool IsOfApplication(StackFrame frame) =>
+        !Platform().IsMatch(frame.GetMethod()!.Module.Assembly.GetName().Name!);
 
     private static string? PlaceOf(StackFrame frame) => frame.GetFileName() is { } path
         ? $"{MethodOf(frame)} ({Path.GetFileName(path)}:{frame.GetFileLineNumber()})"

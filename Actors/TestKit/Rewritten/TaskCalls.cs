@@ -76,7 +76,8 @@ internal static class SemaphoreCalls
     public static Task<bool> WaitAsync(SemaphoreSlim semaphore, int milliseconds, CancellationToken token) =>
         WaitAsync(semaphore, TimeSpan.FromMilliseconds(milliseconds), token);
 
-    public static Task<bool> WaitAsync(SemaphoreSlim semaphore, TimeSpan timeout) => WaitAsync(semaphore, timeout, CancellationToken.None);
+    public static Task<bool> WaitAsync(SemaphoreSlim semaphore, TimeSpan timeout) =>
+        WaitAsync(semaphore, timeout, CancellationToken.None);
 
     public static Task<bool> WaitAsync(SemaphoreSlim semaphore, TimeSpan timeout, CancellationToken token) =>
         timeout > TimeSpan.Zero && AmbientClock.Simulated is { } clock

@@ -58,7 +58,8 @@ internal static class TimerCalls
 
     private static TimeSpan ToTime(int milliseconds) => TimeSpan.FromMilliseconds(milliseconds);
 
-    private static TimeSpan ToTime(uint milliseconds) => milliseconds == uint.MaxValue ? _never : TimeSpan.FromMilliseconds(milliseconds);
+    private static TimeSpan ToTime(uint milliseconds) =>
+        milliseconds == uint.MaxValue ? _never : TimeSpan.FromMilliseconds(milliseconds);
 
     // Dispose can't be redirected, because it is called through an interface, and by .NET itself.
     private static bool IsDisposed(ITimer real) => !real.Change(_never, _never);

@@ -1,6 +1,8 @@
 namespace ActorUdp.TestKit.Search;
 
-/// <summary>On a thorough network, lets single writes of the database fail beside the other faults, until it is disposed.</summary>
+/// <summary>
+/// On a thorough network, lets single writes of the database fail beside the other faults, until it is disposed.
+/// </summary>
 internal sealed class FailingWrites : IDisposable
 {
     // Rare failures leave the application time to reach unusual states. Frequent ones also hit one that writes little.

@@ -157,7 +157,8 @@ internal sealed class RandomFaults
         if (isSlow)
             SetDelay(usual + Draw((0, 5)));
         database.IsAvailable = isSlow;
-        await Last(duration, victim, FaultKinds.Crash | FaultKinds.Restart | FaultKinds.Pause | FaultKinds.Partition).ConfigureAwait(false);
+        const FaultKinds OfOneNode = FaultKinds.Crash | FaultKinds.Restart | FaultKinds.Pause | FaultKinds.Partition;
+        await Last(duration, victim, OfOneNode).ConfigureAwait(false);
         database.IsAvailable = true;
         if (isSlow)
             SetDelay(usual);
@@ -169,7 +170,9 @@ internal sealed class RandomFaults
         }
     }
 
-    /// <summary>Begins a fault. On a thorough network, it first waits until the victim's application is between two steps.</summary>
+    /// <summary>
+    /// Begins a fault. On a thorough network, it first waits until the victim's application is between two steps.
+    /// </summary>
     private async Task Hit(string victim, Func<Task> begin)
     {
         if (!_network.IsThorough)

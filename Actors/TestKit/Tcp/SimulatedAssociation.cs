@@ -4,7 +4,9 @@ using Google.Protobuf;
 
 namespace ActorUdp.TestKit.Tcp;
 
-/// <summary>A simulated TCP connection, as Akka's remoting sees it. It reports the same events as DotNetty. Thread-safe.</summary>
+/// <summary>
+/// A simulated TCP connection, as Akka's remoting sees it. It reports the same events as DotNetty. Thread-safe.
+/// </summary>
 internal sealed class SimulatedAssociation : AssociationHandle, ITcpUser
 {
     private readonly TaskCompletionSource<AssociationHandle> _opened = new();

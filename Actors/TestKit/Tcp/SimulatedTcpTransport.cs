@@ -6,7 +6,9 @@ using Akka.Remote.Transport;
 
 namespace ActorUdp.TestKit.Tcp;
 
-/// <summary>Takes the place of DotNetty below Akka's own remoting. Akka creates it, because the configuration names it. Thread-safe.</summary>
+/// <summary>
+/// Takes the place of DotNetty below Akka's own remoting. Akka creates it, because the configuration names it. Thread-safe.
+/// </summary>
 internal sealed class SimulatedTcpTransport : Transport
 {
     private const int Port = SimulatedNetwork.DefaultPort;
@@ -85,7 +87,8 @@ internal sealed class SimulatedTcpTransport : Transport
     {
         var remote = _address.WithHost($"{connection.Remote.Address}").WithPort(connection.Remote.Port);
         var association = new SimulatedAssociation(_machine, connection, _address, remote);
-        const TaskContinuationOptions AtOnce = TaskContinuationOptions.ExecuteSynchronously | TaskContinuationOptions.OnlyOnRanToCompletion;
+        const TaskContinuationOptions AtOnce =
+            TaskContinuationOptions.ExecuteSynchronously | TaskContinuationOptions.OnlyOnRanToCompletion;
         Task.WhenAll(association.Opened, _akka.Task).ContinueWith(
             _ => _akka.Task.Result.Notify(new InboundAssociation(association)), default, AtOnce, TaskScheduler.Default);
         return association;

@@ -15,7 +15,9 @@ internal interface ITcpUser
     void OnEnded(SocketError error);
 }
 
-/// <summary>One end of a simulated TCP connection. It carries whole frames, in order. The lock of its machine guards it.</summary>
+/// <summary>
+/// One end of a simulated TCP connection. It carries whole frames, in order. The lock of its machine guards it.
+/// </summary>
 internal sealed class TcpConnection
 {
     private readonly Dictionary<int, Segment> _early = [];

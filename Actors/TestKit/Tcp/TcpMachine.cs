@@ -49,7 +49,9 @@ internal sealed class TcpMachine(Fabric fabric, SimulatedHost host, TimeProvider
         return connection;
     }
 
-    /// <summary>The machine's process has ended. If the machine is cut off, it counts as failed, and forgets its connections.</summary>
+    /// <summary>
+    /// The machine's process has ended. If the machine is cut off, it counts as failed, and forgets its connections.
+    /// </summary>
     public void OnProcessEnded()
     {
         foreach (var port in _listening.Values)

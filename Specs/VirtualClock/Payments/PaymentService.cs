@@ -36,7 +36,8 @@ internal static class PaymentService
         .WithShardRegion<Wallet>(
             "wallets", (_, actors) => id => Props.Create<Wallet>(id, actors.Get<Mailer>(), mistake), Extractor(), Options()));
 
-    private static HashCodeMessageExtractor Extractor() => HashCodeMessageExtractor.Create(10, message => (message as Request)?.Customer);
+    private static HashCodeMessageExtractor Extractor() =>
+        HashCodeMessageExtractor.Create(10, message => (message as Request)?.Customer);
 
     // A wallet that moves to another node must start there by itself, or its outbox would wait for the next request.
     private static ShardOptions Options() => new() { StateStoreMode = StateStoreMode.DData, RememberEntities = true };
