@@ -1,8 +1,10 @@
 using ActorUdp.Specs.Applications.Support;
+using ActorUdp.TestKit;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
+using Akka.DistributedData;
 using Akka.Hosting;
 using Akka.Pattern;
 using Akka.Persistence;
@@ -108,6 +110,22 @@ public sealed class AkkaClockSpec : NetworkSpec
         await MembersUp(1);
 
         Assert.InRange(Network.Elapsed, S(5), S(30));
+    }
+
+    [Fact]
+    public async Task The_versions_of_Distributed_Data_repeat()
+    {
+        var node = new UniqueAddress(new("akka.tcp", "shop", "a", 9000), 1);
+
+        Assert.Equal(await TwoChanges(), await TwoChanges());
+
+        async Task<long> TwoChanges()
+        {
+            await using var network = new SimulatedNetwork(seed: 1, SimulatedTime.Virtual);
+            var version = 0L;
+            await network.AtOnce(() => version = VersionVector.Empty.Increment(node).Increment(node).VersionAt(node));
+            return version;
+        }
     }
 
     private void Count() => _count++;

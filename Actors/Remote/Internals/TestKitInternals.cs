@@ -9,6 +9,7 @@ namespace ActorUdp.Remote.Internals;
 /// </summary>
 internal static class TestKitInternals
 {
+    private const string Data = "Akka.DistributedData";
     private const string Shard = $"{AkkaEntry.Sharding}.Shard";
     private const string SingletonManager = $"{AkkaEntry.Tools}.Singleton.ClusterSingletonManager";
     private const string Callers = "_children", Answer = "_result", AskTimer = "timeoutCancellation", AskTimeout = "timeout";
@@ -28,9 +29,13 @@ internal static class TestKitInternals
     public static ThreadLocal<Random>? Randoms { get; } = typeof(Akka.Util.ThreadLocalRandom)
         .GetField("_rng", BindingFlags.Static | BindingFlags.NonPublic)?.GetValue(null) as ThreadLocal<Random>;
 
+    /// <summary>The counter from which Distributed Data takes its versions. Null: the application lacks that package.</summary>
+    public static Lazy<object?> VersionCounter { get; } = new(() => AkkaEntry.FindType($"{Data}.VersionVector", Data)
+        ?.GetField("Counter", BindingFlags.Static | BindingFlags.NonPublic)?.GetValue(null));
+
     /// <summary>Whether the continuations of an assembly's tasks can run in turn with the actors.</summary>
     public static bool HasShortTasks(string? assembly) => assembly is AkkaEntry.Core or AkkaEntry.Remote or AkkaEntry.Cluster
-        or AkkaEntry.Sharding or AkkaEntry.Tools or AkkaEntry.Persistence or "Akka.DistributedData";
+        or AkkaEntry.Sharding or AkkaEntry.Tools or AkkaEntry.Persistence or Data;
 
     /// <summary>The temporary actors of a system, by name. They include those that wait for the answer to an Ask.</summary>
     public static ConcurrentDictionary<string, IInternalActorRef> CallersOf(ActorSystem system) =>
@@ -113,6 +118,9 @@ internal static class TestKitInternals
             Section("akka.remote.backoff-remote-dispatcher", "fork-join-executor", hasRemoting),
             Section("akka.remote.watch-failure-detector", "heartbeat-interval", hasRemoting),
             Section("akka.cluster.failure-detector", "heartbeat-interval", hasCluster),
+
+            // The_versions_of_Distributed_Data_repeat in Specs/VirtualClock.
+            AkkaEntry.Later($"the field {Data}.VersionVector.Counter", Data),
 
             // A_finished_seed_leaves_no_network_in_memory in Specs/VirtualClock.
             AkkaEntry.Later($"the field {References} of the provider, and its field {OfThreads}", AkkaEntry.Remote),

@@ -1,4 +1,5 @@
 using ActorUdp.TestKit.Processes;
+using ActorUdp.TestKit.Rewritten;
 
 namespace ActorUdp.TestKit.Time;
 
@@ -72,6 +73,9 @@ internal sealed class Turns : IDisposable
 
     /// <summary>The random numbers of rewritten code.</summary>
     public required Random ApplicationRandom { get; init; }
+
+    /// <summary>The versions of Distributed Data, if that is rewritten.</summary>
+    public VersionCounter Versions { get; } = new();
 
     /// <summary>The number of turns so far.</summary>
     public long Taken => Volatile.Read(ref _taken);

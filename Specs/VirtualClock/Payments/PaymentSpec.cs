@@ -8,9 +8,12 @@ using Xunit.Abstractions;
 namespace ActorUdp.Specs.VirtualClock.Payments;
 
 /// <summary>
-/// The thorough search finds seven ordinary mistakes, and nothing else. For a long run, set ACTORUDP_SEARCH_SEEDS to the number of
-/// seeds without a mistake, ACTORUDP_SEARCH_FIRST to the first seed, and ACTORUDP_SEARCH_REPEATS to the repetitions of a failing one.
+/// The thorough search finds seven ordinary mistakes, and nothing else. ACTORUDP_SEARCH_SEEDS sets the number of seeds without a
+/// mistake, and ACTORUDP_SEARCH_FIRST the first seed. ACTORUDP_SEARCH_REPEATS says how often a failing seed runs again.
 /// </summary>
+/// <remarks>Other specs could hold a lock of the process for so long that an actor counts as blocked.</remarks>
+[CollectionDefinition(nameof(PaymentSpec), DisableParallelization = true)]
+[Collection(nameof(PaymentSpec))]
 [Trait("Category", "Slow")]
 public sealed class PaymentSpec(ITestOutputHelper output)
 {
