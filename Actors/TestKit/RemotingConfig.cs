@@ -1,4 +1,5 @@
 using ActorUdp.Remote.Internals;
+using ActorUdp.TestKit.Rewritten;
 using ActorUdp.TestKit.Time;
 
 namespace ActorUdp.TestKit;
@@ -9,35 +10,16 @@ namespace ActorUdp.TestKit;
 /// <param name="IsClustered">Whether the node has Akka.Cluster.</param>
 internal sealed record RemotingConfig(string SystemName, string NodeName, bool IsClustered)
 {
+    private const string Udp = "akka.remote.actor-udp";
+    private const string DotNetty = "akka.remote.dot-netty.tcp";
+    private const string Legacy = "akka.remote.helios.tcp";
+
     private static string Resolver => typeof(Akka.Cluster.SBR.SplitBrainResolverProvider).FullName!;
 
     private ProviderSelection AkkasProvider =>
         IsClustered ? ProviderSelection.Cluster.Instance : ProviderSelection.Remote.Instance;
 
-    private string WithActorUdp => $$"""
-        akka {
-          actor.provider = "ActorUdp.Remote.Udp{{(IsClustered ? "Cluster" : "Remote")}}ActorRefProvider, ActorUdp.Remote"
-          remote {
-            enabled-transports = ["akka.remote.actor-udp"]
-            actor-udp {
-              transport-class = "ActorUdp.Remote.UdpAddressTransport, ActorUdp.Remote"
-              hostname = "{{NodeName}}"
-              port = {{SimulatedNetwork.DefaultPort}}
-            }
-          }
-        }
-        """;
-
-    // DotNetty's section stays, because it has the application's limit for frames and its timeout for connecting.
-    private string AkkaAlone => $$"""
-        akka {
-          actor.provider = "{{TestKitInternals.ClassOf(AkkasProvider)}}"
-          remote {
-            enabled-transports = ["akka.remote.dot-netty.tcp"]
-            dot-netty.tcp.transport-class = "{{ConfigSections.NameOf<Tcp.SimulatedTcpTransport>()}}"
-          }
-        }
-        """;
+    private string OwnProvider => $"ActorUdp.Remote.Udp{(IsClustered ? "Cluster" : "Remote")}ActorRefProvider, ActorUdp.Remote";
 
     /// <summary>Returns null if the node has neither.</summary>
     public static RemotingConfig? Of(Config config, string name)
@@ -73,7 +55,17 @@ internal sealed record RemotingConfig(string SystemName, string NodeName, bool I
     /// <param name="isAkkaAlone">Whether the node uses Akka's own provider and remoting.</param>
     public Config Apply(Config config, NetworkTime time, bool isAkkaAlone)
     {
-        var remoting = ConfigurationFactory.ParseString(isAkkaAlone ? AkkaAlone : WithActorUdp);
+        var hasTcp = isAkkaAlone || (time is VirtualTime && Rewriting.IsOn && UsesPlainTcp(config));
+        var remoting = ConfigurationFactory.ParseString($$"""
+            akka.actor.provider = "{{(isAkkaAlone ? TestKitInternals.ClassOf(AkkasProvider) : OwnProvider)}}"
+            {{Udp}} {
+              transport-class = "ActorUdp.Remote.UdpAddressTransport, ActorUdp.Remote"
+              hostname = "{{NodeName}}"
+              port = {{SimulatedNetwork.DefaultPort}}
+            }
+            akka.remote.enabled-transports = ["{{(hasTcp ? DotNetty : Udp)}}"]
+            {{(hasTcp ? WithTcp(config) : "")}}
+            """);
 
         // Only Akka's own resolver has a counterpart in virtual time.
         var downing = config.GetString("akka.cluster.downing-provider-class", Resolver);
@@ -82,6 +74,28 @@ internal sealed record RemotingConfig(string SystemName, string NodeName, bool I
             .WithFallback(hasResolver ? time.RemotingConfig.WithFallback(config) : config.WithFallback(time.RemotingConfig))
             .WithFallback(ConfigurationFactory.ParseString("akka { loglevel = WARNING, stdout-loglevel = OFF }"))
             .WithFallback(time.Config);
+    }
+
+    // DotNetty's own TLS isn't simulated.
+    private static bool UsesPlainTcp(Config config) => !config.GetStringList("akka.remote.enabled-transports", []).Contains(Udp)
+        && !config.GetBoolean($"{DotNetty}.enable-ssl")
+        && !config.GetBoolean($"{Legacy}.enable-ssl");
+
+    // DotNetty's section stays, because it has the application's limit for frames and its timeout for connecting.
+    private string WithTcp(Config config)
+    {
+        var values = $$"""
+            hostname = "0.0.0.0"
+            public-hostname = "{{config.GetString($"{Udp}.public-hostname", NodeName)}}"
+            port = {{SimulatedNetwork.DefaultPort}}
+            public-port = 0
+            byte-order = little-endian
+            """;
+        return $$"""
+            {{DotNetty}}.transport-class = "{{ConfigSections.NameOf<Tcp.SimulatedTcpTransport>()}}"
+            {{DotNetty}} { {{values}} }
+            {{(config.HasPath(Legacy) ? $"{Legacy} {{ {values} }}" : "")}}
+            """;
     }
 
     // Akka would try to join a node without a host forever, and no virtual time would pass.

@@ -11,6 +11,9 @@ public sealed partial class SimulatedNetwork
     /// <summary>Datagrams sent to an address that no node has. They are lost without an error, as in a real network.</summary>
     public long Unroutable => _fabric.Unroutable;
 
+    /// <summary>Resolves the names of nodes. It can be slow, or wrong.</summary>
+    public SimulatedNameServer NameServer => _fabric.Names;
+
     /// <summary>Controls the link between two nodes, in both directions.</summary>
     /// <param name="one">A node's name.</param>
     /// <param name="other">Another node's name.</param>
@@ -83,6 +86,20 @@ public sealed partial class SimulatedNetwork
     public SimulatedNat CreateNat(params string[] names) => Hide(names, translates: true);
 
     /// <summary>
+    /// Drops all UDP from and to a node, like a firewall. With <c>ActorUdpVirtualClock</c>, Akka's messages then use simulated TCP.
+    /// <see cref="HealAll"/> doesn't end it.
+    /// </summary>
+    /// <param name="name">The node's name. The node may be created later.</param>
+    /// <param name="isBlocked">False lets UDP pass again.</param>
+    /// <exception cref="ArgumentException">The name can't be used as a host name.</exception>
+    public void BlockUdp(string name, bool isBlocked = true)
+    {
+        ThrowIfBadName(name);
+        _fabric.HostOf(name).BlocksUdp = isBlocked;
+        Story.Add(isBlocked ? $"UDP is blocked at {name}" : $"UDP passes at {name}");
+    }
+
+    /// <summary>
     /// Ends all black holes, partitions and isolations. Other conditions, such as loss and delay, remain until
     /// <c>Everywhere().Reset()</c>.
     /// </summary>
@@ -131,8 +148,15 @@ public sealed partial class SimulatedNetwork
     /// <summary>Like <see cref="CreateNat"/>, but the nodes keep their addresses.</summary>
     internal SimulatedNat CreateFirewall(params string[] names) => Hide(names, translates: false);
 
-    /// <summary>Lets the name server return the address of a node for a host name. Null: the name has its own address again.</summary>
-    internal void PointName(string hostName, string? node) => _fabric.PointName(hostName, node is null ? null : Known(node));
+    /// <summary>Decides what happens when others dial a node. It doesn't have to exist yet.</summary>
+    internal void Treat(string name, NewFlows dials) => _fabric.HostOf(name).NewFlows = dials;
+
+    /// <summary>Like <see cref="Isolate"/>, but the node's system knows that its interface is down.</summary>
+    internal void Unplug(string name)
+    {
+        Isolate(name);
+        Known(name).IsUnplugged = true;
+    }
 
     /// <summary>The dials of a node come from the address of another one, as on a machine with two addresses.</summary>
     internal void Masquerade(string name, string source) => _fabric.Masquerade(_fabric.HostOf(name), Known(source));

@@ -134,7 +134,7 @@ public sealed partial class SimulatedNetwork
     internal Config Complete(Config config, string name, RemotingConfig? remoting)
     {
         config = Database is null ? config : DatabaseConfig.Apply(config);
-        return remoting?.Apply(config, _time, IsAkkaAlone) ?? config.WithFallback(ConfigFor(name));
+        return remoting?.Apply(config, _time, StartsAkkaAlone(name)) ?? config.WithFallback(ConfigFor(name));
     }
 
     /// <summary>With rewritten code, a node without a host needs a process, too. Its timers and tasks belong to that.</summary>
@@ -170,8 +170,8 @@ public sealed partial class SimulatedNetwork
         try
         {
             var node = Add(new(name, system, network!, () => CreateNode(name, setup)));
-            if (!IsAkkaAlone)
-                node.Open();
+            if (!StartsAkkaAlone(name))
+                node.Open(ProcessOf(system));
             if (remoting is null && config.GetStringList("akka.cluster.seed-nodes", []).Count > 0)
                 TransportLog.Of(system).Warning("This node has seed nodes, but no cluster. Set akka.actor.provider, or use CreateHost.");
             return node;
@@ -249,7 +249,7 @@ public sealed partial class SimulatedNetwork
             Continue(node);
             crashed();
         });
-        var mayWait = isEnding || IsAkkaAlone;
+        var mayWait = isEnding || node.Network.HasTcp;
         await (mayWait ? Advance(TimeSpan.Zero) : node.System.WhenTerminated.WaitAsync(_patience)).ConfigureAwait(false);
     }
 

@@ -91,8 +91,10 @@ public sealed partial class SimulatedNetwork
     /// <inheritdoc cref="Pause"/>
     public void Block(string name)
     {
-        var withOwnThreads = IsAkkaAlone ? "akka.remote.default-remote-dispatcher" : UdpTransport.Dispatcher;
-        Hold(Virtual(nameof(Block)), Running(name), withOwnThreads, $"the thread pool of {name} is blocked");
+        var time = Virtual(nameof(Block));
+        var node = Running(name);
+        var withOwnThreads = node.IsAkkaAlone ? "akka.remote.default-remote-dispatcher" : UdpTransport.Dispatcher;
+        Hold(time, node, withOwnThreads, $"the thread pool of {name} is blocked");
     }
 
     /// <summary>Ends <see cref="Pause"/> and <see cref="Block"/>. For other nodes, it does nothing.</summary>

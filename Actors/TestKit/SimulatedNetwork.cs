@@ -20,6 +20,7 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
     public const int DefaultPort = 9000;
 
     private readonly Lock _lock = new();
+    private readonly Dictionary<string, bool> _akkaAlone = new(StringComparer.OrdinalIgnoreCase);
     private readonly NetworkTime _time;
     private readonly Fabric _fabric;
     private readonly TimeSpan _patience;
@@ -40,7 +41,7 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
         Time = time;
         _time = time == SimulatedTime.Virtual ? new VirtualTime(_patience, seed) : new RealTime();
         _beginning = _time.Now;
-        _fabric = new Fabric(seed, () => _time.Now, _time.Arriving);
+        _fabric = new Fabric(seed, () => _time.Now, _time.Arriving) { Timers = _time.Provider };
         _time.Fabric = _fabric;
         Clock = (_time as VirtualTime)?.Turns.Clock ?? _time.Provider;
         (Story, Lives) = (new(this), new(this));
@@ -87,10 +88,8 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
         init
         {
             if (value)
-                _ = Virtual(nameof(IsAkkaAlone));
-            field = value && !Rewriting.IsOn
-                ? throw new InvalidOperationException($"Akka's own remoting reads the real clock. {Rewriting.Advice}")
-                : value;
+                RequireTcp(nameof(IsAkkaAlone));
+            field = value;
         }
     }
 
@@ -109,6 +108,22 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
     internal Lives Lives { get; }
 
     internal SimulatedDatabase? Database { get; private set; }
+
+    /// <summary>
+    /// Overrides <see cref="IsAkkaAlone"/> for one node, from its next start. So a test can have a mixed cluster, or switch one
+    /// node after the other.
+    /// </summary>
+    /// <param name="name">The node's name.</param>
+    /// <param name="isAkkaAlone">False: the node uses ActorUdp.</param>
+    /// <exception cref="ArgumentException">The name can't be used as a host name.</exception>
+    /// <inheritdoc cref="IsAkkaAlone" path="/exception"/>
+    public void UseAkkaAlone(string name, bool isAkkaAlone = true)
+    {
+        ThrowIfBadName(name);
+        RequireTcp(nameof(UseAkkaAlone));
+        lock (_lock)
+            _akkaAlone[name] = isAkkaAlone;
+    }
 
     /// <summary>
     /// Gives all nodes one database for Akka.Persistence. It replaces their default journal and snapshot store, and their other
@@ -165,6 +180,20 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
         {
             throw new InvalidOperationException($"Port {port} of {name} is taken already.", e);
         }
+    }
+
+    /// <summary>Whether a node that starts now runs without ActorUdp.</summary>
+    internal bool StartsAkkaAlone(string name)
+    {
+        lock (_lock)
+            return _akkaAlone.GetValueOrDefault(name, IsAkkaAlone);
+    }
+
+    private void RequireTcp(string caller)
+    {
+        _ = Virtual(caller);
+        if (!Rewriting.IsOn)
+            throw new InvalidOperationException($"Akka's own remoting reads the real clock. {Rewriting.Advice}");
     }
 
     private static void ThrowIfBadName(string name)

@@ -56,6 +56,8 @@ public sealed class SimulatedNode
 
     internal bool HasCluster => System.Settings.ProviderClass.Contains("ClusterActorRefProvider", StringComparison.Ordinal);
 
+    internal bool IsAkkaAlone => Network.HasTcp && !System.HasExtension<UdpTransport>();
+
     internal volatile bool HasCrashed;
 
     internal volatile bool IsPaused;
@@ -85,10 +87,13 @@ public sealed class SimulatedNode
     public override string ToString() => $"{Name} ({HostAddress})";
 
     /// <summary>Starts the transport. Akka.Remote alone would also start if its port is taken.</summary>
-    internal void Open()
+    /// <param name="process">Its process, if it has one.</param>
+    internal void Open(NodeProcess? process)
     {
         _ = Address;
-        if (!Udp.Core.Listener.IsOpen)
+        if (process is not null)
+            Udp.Core.Tls?.Simulated = new HandshakeTurns(process);
+        if (Udp.Core.Listener is { IsOpen: false, IsDisabled: false })
             throw new BindException($"Port {SimulatedNetwork.DefaultPort} of {Name} is taken.");
     }
 }

@@ -41,9 +41,10 @@ internal static class PduInternals
         static byte[] Field(uint tag, byte[] value) => [(byte)tag, checked((byte)(sbyte)value.Length), .. value];
     }
 
-    /// <summary>Whether <c>transport-class</c> names the transport that uses these frames.</summary>
+    /// <summary>Whether <c>transport-class</c> names the transport that uses these frames, or its stand-in.</summary>
     public static bool IsDotNetty(string? transport) =>
-        transport?.Split(',')[0].Trim() == "Akka.Remote.Transport.DotNetty.TcpTransport";
+        transport?.Split(',')[0].Trim()
+            is "Akka.Remote.Transport.DotNetty.TcpTransport" or "ActorUdp.TestKit.Tcp.SimulatedTcpTransport";
 
     /// <summary>The address that a node claims in its first frame; null if there is none. Any bytes are allowed.</summary>
     public static (PeerAddress Address, string System)? NodeIn(ByteString payload)

@@ -56,7 +56,7 @@ internal sealed class LocalNode
 
     public string Section => Provider.RemoteSettings.TransportNames[0];
 
-    public TcpSettings Tcp => new(Provider.RemoteSettings.Transports[0].Config);
+    public TcpSettings Tcp => new(Provider.RemoteSettings.Transports[0].Config, TransportEnvironment.Of(System).Network);
 
     /// <summary>Null until the transport is about to start.</summary>
     public TransportCore Core { get; private set; } = null!;

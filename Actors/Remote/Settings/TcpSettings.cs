@@ -6,7 +6,7 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Remote.Settings;
 
 /// <summary>The settings of <c>akka.remote.dot-netty.tcp</c>, with the meaning that they have for DotNetty.</summary>
-internal sealed class TcpSettings(Config config)
+internal sealed class TcpSettings(Config config, IDatagramNetwork network)
 {
     /// <summary>Akka's lower limit for <c>maximum-frame-size</c>.</summary>
     public const int SmallestFrameLimit = 32_000;
@@ -38,7 +38,7 @@ internal sealed class TcpSettings(Config config)
                     + "transport. Remove it from akka.remote.enabled-transports.");
             }
             AkkaTls.RequireNotWeaker(mode, transport, section);
-            new TcpSettings(transport).Validate(section);
+            new TcpSettings(transport, SystemNetwork.Instance).Validate(section);
         }
         if (RemoteSettingsValidator.ProtocolsOf(config) is { } protocols)
             UdpSettings.ThrowIfAny([.. RemoteSettingsValidator.CheckSeedNodes(config, protocols)]);
@@ -61,10 +61,10 @@ internal sealed class TcpSettings(Config config)
         address.AddressFamily == AddressFamily.InterNetworkV6 ? $"[{address}]" : $"{address}";
 
     /// <summary>The address that other nodes dial.</summary>
-    public Address AddressOf(ActorSystem system, Socket listener)
+    public Address AddressOf(ActorSystem system, ITcpListener listener)
     {
         var host = config.GetString("public-hostname", "") is [_, ..] name ? name : Hostname;
-        var port = config.GetInt("public-port") is > 0 and var mapped ? mapped : ((IPEndPoint)listener.LocalEndPoint!).Port;
+        var port = config.GetInt("public-port") is > 0 and var mapped ? mapped : listener.Port;
         return new(Scheme, system.Name, IPAddress.TryParse(host, out var literal) ? HostOf(literal) : host, port);
     }
 
@@ -85,44 +85,42 @@ internal sealed class TcpSettings(Config config)
     }
 
     /// <exception cref="RemoteTransportException">The port can't be opened.</exception>
-    public async Task<Socket> ListenAsync()
+    public async Task<ITcpListener> ListenAsync()
     {
-        Socket? socket = null;
         var port = config.GetInt("port", 2552);
         try
         {
             var address = (await ResolveAsync(Hostname).ConfigureAwait(false))[0];
-            socket = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            if (address.AddressFamily == AddressFamily.InterNetworkV6)
-                socket.DualMode = !config.GetBoolean("enforce-ip-family");
-            Apply(socket);
-            socket.Bind(new IPEndPoint(address, port));
-            socket.Listen(config.GetInt("backlog", 4096));
-            return socket;
+            return network.Tcp.Listen(new(address, port), config.GetInt("backlog", 4096), Prepare);
         }
         catch (Exception e) when (e is SocketException or ArgumentException)
         {
-            socket?.Dispose();
             throw new RemoteTransportException($"Failed to bind to TCP port {port} of {Hostname}: {e.Message}", e);
+        }
+
+        void Prepare(Socket socket)
+        {
+            if (socket.AddressFamily == AddressFamily.InterNetworkV6)
+                socket.DualMode = !config.GetBoolean("enforce-ip-family");
+            Apply(socket);
         }
     }
 
     /// <exception cref="SocketException">No address of the peer accepts the connection.</exception>
-    public async Task<NetworkStream> ConnectAsync(PeerAddress peer, CancellationToken cancellationToken)
+    public async Task<ITcpConnection> ConnectAsync(PeerAddress peer, CancellationToken cancellationToken)
     {
         var addresses = Array.ConvertAll(
             await ResolveAsync(peer.Host).WaitAsync(cancellationToken).ConfigureAwait(false),
             one => one.Equals(IPAddress.Any) ? IPAddress.Loopback : one.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback : one);
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        var connection = await network.Tcp.ConnectAsync(addresses, peer.Port, cancellationToken).ConfigureAwait(false);
         try
         {
-            await socket.ConnectAsync(addresses, peer.Port, cancellationToken).ConfigureAwait(false);
-            Apply(socket);
-            return new(socket, ownsSocket: true);
+            connection.Configure(Apply);
+            return connection;
         }
         catch (Exception)
         {
-            socket.Dispose();
+            connection.Dispose();
             throw;
         }
     }
@@ -146,7 +144,7 @@ internal sealed class TcpSettings(Config config)
         if (IPAddress.TryParse(host, out var literal))
             return [literal];
         var family = config.GetBoolean("dns-use-ipv6") ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork;
-        var all = await SystemNetwork.Instance.Resolve(host).ConfigureAwait(false);
+        var all = await network.Resolve(host).ConfigureAwait(false);
         return all is []
             ? throw new SocketException((int)SocketError.HostNotFound)
             : [.. all.OrderBy(one =>

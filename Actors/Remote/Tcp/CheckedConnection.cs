@@ -1,4 +1,4 @@
-using System.Net.Sockets;
+using ActorUdp.Sockets;
 
 namespace ActorUdp.Remote.Tcp;
 
@@ -6,10 +6,10 @@ namespace ActorUdp.Remote.Tcp;
 /// A connection on which the <see cref="PortCheck"/> has agreed with a node that has a mode. Akka's next association uses it, which
 /// saves three round trips and a TLS handshake.
 /// </summary>
-internal sealed record CheckedConnection(NetworkStream Network, TcpHandshake Handshake) : IDisposable
+internal sealed record CheckedConnection(ITcpConnection Network, TcpHandshake Handshake) : IDisposable
 {
     /// <summary>The other node sends nothing before the first frame, unless it closes the connection.</summary>
-    public bool IsOpen => !Network.Socket.Poll(0, SelectMode.SelectRead);
+    public bool IsOpen => Network.IsSilent;
 
     public void Dispose()
     {

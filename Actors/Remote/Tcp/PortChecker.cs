@@ -15,41 +15,41 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
 
     public async Task<PortCheck> RunAsync(PeerAddress peer, Action accepted, Action<string>? mismatch, Action<IDisposable>? keep)
     {
-        Socket? socket = null;
         try
         {
-            // .NET would look up the name on a thread of the pool, which a silent name server blocks.
-            using var patience = NewTimeout();
-            var addresses = IPAddress.TryParse(peer.Host, out var literal)
-                ? [literal]
-                : await SystemNetwork.Instance.Resolve(peer.Host).WaitAsync(patience.Token).ConfigureAwait(false);
-            using var timeout = new CancellationTokenSource(_connectTimeout);
-            socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-            await socket.ConnectAsync(addresses, peer.Port, timeout.Token).ConfigureAwait(false);
+            var connection = await ConnectAsync(peer).ConfigureAwait(false);
             accepted();
-            if (local.Tls is not { Node.DialsTls: true } tls)
+            if (local.Tls is { Node.DialsTls: true } tls)
             {
-                if (mismatch is not null)
-                    (_, socket) = (AskForTlsAsync(new NetworkStream(socket, ownsSocket: true), peer, mismatch), null);
-                return new(Runs: true);
+                return tls.Node.HasMode
+                    ? await CheckWithModeAsync(tls, connection, peer, keep).ConfigureAwait(false)
+                    : await HandshakeAsync(tls, new SslStream(connection.Stream), peer).ConfigureAwait(false);
             }
-            var network = new NetworkStream(socket, ownsSocket: true);
-            socket = null;
-            return await (!tls.Node.HasMode
-                ? HandshakeAsync(tls, new SslStream(network), peer)
-                : CheckWithModeAsync(tls, network, peer, keep)).ConfigureAwait(false);
+            if (mismatch is null)
+                connection.Dispose();
+            else
+                _ = AskForTlsAsync(connection.Stream, peer, mismatch);
+            return new(Runs: true);
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException or ArgumentException)
         {
             return new(IsClosed: e is SocketException, IsLate: e is OperationCanceledException);
         }
-        finally
-        {
-            socket?.Dispose();
-        }
     }
 
     public Task<ulong?> AskForOtherAsync(Address seed, PeerAddress peer) => SeedQuestion.AskAsync(local.Tcp, seed, peer);
+
+    private async Task<ITcpConnection> ConnectAsync(PeerAddress peer)
+    {
+        // .NET would look up the name on a thread of the pool, which a silent name server blocks.
+        var network = local.Core.Environment.Network;
+        using var patience = NewTimeout();
+        var addresses = IPAddress.TryParse(peer.Host, out var literal)
+            ? [literal]
+            : await network.Resolve(peer.Host).WaitAsync(patience.Token).ConfigureAwait(false);
+        using var timeout = new CancellationTokenSource(_connectTimeout);
+        return await network.Tcp.ConnectAsync(addresses, peer.Port, timeout.Token).ConfigureAwait(false);
+    }
 
     private async Task AskForTlsAsync(Stream stream, PeerAddress peer, Action<string> mismatch)
     {
@@ -60,10 +60,10 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
     }
 
     private async Task<PortCheck> CheckWithModeAsync(
-        TlsContext tls, NetworkStream network, PeerAddress peer, Action<IDisposable>? keep)
+        TlsContext tls, ITcpConnection network, PeerAddress peer, Action<IDisposable>? keep)
     {
         using var timeout = NewTimeout();
-        var carrier = new TlsCarrier(network);
+        var carrier = new TlsCarrier(network.Stream);
         var handshake = new TcpHandshake(tls, carrier, peer, isDial: true);
         var connection = new CheckedConnection(network, handshake);
         await handshake.RunAsync(timeout.Token).ConfigureAwait(false);
@@ -92,7 +92,7 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
         var (question, answer) = (settings.Frames.Of(PduInternals.Heartbeat), settings.Frames.Of(PduInternals.Disassociate));
         using var again = new CancellationTokenSource(_connectTimeout);
         var plain = await settings.ConnectAsync(peer, again.Token).ConfigureAwait(false);
-        return await AnswersAsync(plain, question, answer).ConfigureAwait(false)
+        return await AnswersAsync(plain.Stream, question, answer).ConfigureAwait(false)
             ? new(
                 TlsProblem: $"{peer.HostAndPort} answers only without TLS. It needs at least actor-udp.tls.mode = accept.",
                 IsNode: true)

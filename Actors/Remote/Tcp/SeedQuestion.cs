@@ -20,7 +20,8 @@ internal static class SeedQuestion
         try
         {
             using var timeout = new CancellationTokenSource(settings.Timeout);
-            using var stream = await settings.ConnectAsync(peer, timeout.Token).ConfigureAwait(false);
+            using var connection = await settings.ConnectAsync(peer, timeout.Token).ConfigureAwait(false);
+            var stream = connection.Stream;
             await stream.WriteAsync(settings.Frames.Of(PduInternals.Associate(nobody)), timeout.Token).ConfigureAwait(false);
             var head = new byte[ClassicFrames.HeadSize];
             await stream.ReadExactlyAsync(head, timeout.Token).ConfigureAwait(false);

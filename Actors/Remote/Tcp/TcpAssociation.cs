@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Threading.Channels;
 using ActorUdp.Security;
+using ActorUdp.Sockets;
 using Akka.Remote.Transport;
 using Google.Protobuf;
 
@@ -15,7 +16,7 @@ namespace ActorUdp.Remote.Tcp;
 /// <param name="handshake">Its successful handshake; null without TLS.</param>
 /// <param name="first">The frame that a dialer has sent; null if this node has dialed.</param>
 internal sealed class TcpAssociation(
-    TcpTransport owner, Address remote, NetworkStream network, TcpHandshake? handshake, ByteString? first)
+    TcpTransport owner, Address remote, ITcpConnection network, TcpHandshake? handshake, ByteString? first)
     : AssociationHandle(owner.Address, remote), IPeerStream
 {
     private const int BatchSize = 64 << 10;
@@ -35,7 +36,7 @@ internal sealed class TcpAssociation(
 
     public PeerCredentials? Credentials => _handshake?.Credentials;
 
-    private Stream Stream => (Stream?)_handshake?.Stream ?? network;
+    private Stream Stream => (Stream?)_handshake?.Stream ?? network.Stream;
 
     private bool IsDial => first is null;
 
@@ -202,7 +203,7 @@ internal sealed class TcpAssociation(
                     await UnlessEndedAsync(pause.Over.Task).WaitAsync(owner.Settings.Timeout).ConfigureAwait(false);
                 }
             }
-            network.Socket.Shutdown(SocketShutdown.Send);
+            network.EndSending();
         }
         catch (Exception)
         {

@@ -33,7 +33,7 @@ internal sealed class TcpHandshake(TlsContext tls, TlsCarrier carrier, PeerAddre
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var turns = new HandshakeScheduler.Handshake(tls.Scheduler, isDial);
-        carrier.BeginHandshake(turns);
+        carrier.BeginHandshake(tls.Simulated ?? turns);
         try
         {
             await AuthenticateAsync(cancellationToken).ConfigureAwait(false);

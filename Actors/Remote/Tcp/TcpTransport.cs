@@ -1,7 +1,7 @@
-using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using ActorUdp.Diagnostics;
+using ActorUdp.Endpoints;
 using ActorUdp.Security;
 using ActorUdp.Sockets;
 using Akka.Remote.Transport;
@@ -23,12 +23,14 @@ internal sealed class TcpTransport : Transport, IDisposable
     private readonly TcpDialers _dialers = new();
     private readonly HostCounts _inbound = new();
     private readonly LogLimiter<bool> _logged = new(new(TimeProvider.System));
-    private Socket? _listener;
+    private ITcpListener? _listener;
 
     /// <summary>Called by Akka.</summary>
     public TcpTransport(ActorSystem system, Config config)
     {
-        (System, Config, Settings) = (system, config, new(config));
+        System = system;
+        Config = config;
+        Settings = new(config, TransportEnvironment.Of(system).Network);
         (SchemeIdentifier, MaximumPayloadBytes) = (Settings.Scheme, Settings.Frames.Maximum);
         _replacement = TcpReplacement.Of(system)!;
         _local = _replacement.Local;
@@ -58,7 +60,7 @@ internal sealed class TcpTransport : Transport, IDisposable
 
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
-        NetworkStream? network = null;
+        ITcpConnection? network = null;
         TcpHandshake? handshake = null;
         using var limit = NewLimit();
         try
@@ -68,12 +70,12 @@ internal sealed class TcpTransport : Transport, IDisposable
             if (_replacement.TakeChecked(peer) is { } ready)
             {
                 (network, handshake) = ready;
-                Settings.Apply(network.Socket);
+                network.Configure(Settings.Apply);
             }
             network ??= await Settings.ConnectAsync(peer, limit.Token).ConfigureAwait(false);
             if (_tls.Node.DialsTls && handshake is null)
             {
-                handshake = new(_tls, new(network), peer, isDial: true);
+                handshake = new(_tls, new(network.Stream), peer, isDial: true);
                 await handshake.RunAsync(limit.Token).ConfigureAwait(false);
                 if (handshake.Failure is { } failure)
                     throw new AuthenticationException(failure.Text);
@@ -120,14 +122,14 @@ internal sealed class TcpTransport : Transport, IDisposable
         return limit;
     }
 
-    private async Task AcceptAsync(Socket listener, Task<IAssociationEventListener> started)
+    private async Task AcceptAsync(ITcpListener listener, Task<IAssociationEventListener> started)
     {
         var akka = await started.ConfigureAwait(false);
         while (!_end.IsCancellationRequested)
         {
             try
             {
-                _ = AdmitAsync(await Accepting.NextAsync(listener).ConfigureAwait(false), akka);
+                _ = AdmitAsync(await listener.AcceptAsync().ConfigureAwait(false), akka);
             }
             catch (Exception e) when (e is SocketException or ObjectDisposedException)
             {
@@ -137,17 +139,16 @@ internal sealed class TcpTransport : Transport, IDisposable
         }
     }
 
-    private async Task AdmitAsync(Socket socket, IAssociationEventListener akka)
+    private async Task AdmitAsync(ITcpConnection network, IAssociationEventListener akka)
     {
-        using var owned = socket;
+        using var owned = network;
         try
         {
-            Settings.Apply(socket);
-            var from = (IPEndPoint)socket.RemoteEndPoint!;
+            network.Configure(Settings.Apply);
+            var from = network.Remote;
             var address = from.Address.IsIPv4MappedToIPv6 ? from.Address.MapToIPv4() : from.Address;
             var (host, source) = (HostCounts.HostOf(from.Serialize()), new PeerAddress($"{address}", from.Port));
-            using var network = new NetworkStream(socket, ownsSocket: true);
-            var (first, handshake, refusal, isNode, claimed) = await GreetAsync(network, host, source).ConfigureAwait(false);
+            var (first, handshake, refusal, isNode, claimed) = await GreetAsync(network.Stream, host, source).ConfigureAwait(false);
             using var encryption = handshake;
             if (refusal is not null && !_end.IsCancellationRequested)
                 _local.Core?.Reports.OnFailedHandshake(source, refusal);
@@ -173,7 +174,7 @@ internal sealed class TcpTransport : Transport, IDisposable
         }
     }
 
-    private async Task<TcpGreeting> GreetAsync(NetworkStream network, ulong host, PeerAddress source)
+    private async Task<TcpGreeting> GreetAsync(Stream network, ulong host, PeerAddress source)
     {
         using var limit = NewLimit();
         var displaced = new TaskCompletionSource();

@@ -21,7 +21,6 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
     private readonly Lock _lock = new();
     private readonly Dictionary<string, SimulatedHost> _byName = new(StringComparer.OrdinalIgnoreCase);
     private readonly Dictionary<IPAddress, SimulatedHost> _byAddress = [];
-    private readonly Dictionary<string, SimulatedHost> _pointed = new(StringComparer.OrdinalIgnoreCase);
     private readonly Dictionary<IPAddress, FlowTable> _nats = [];
     private readonly Dictionary<(SimulatedHost From, SimulatedHost To), DirectedLink> _links = [];
 
@@ -35,6 +34,10 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
     public DatagramTrace Trace { get; } = new(clock());
 
     public int Seed => seed;
+
+    public required TimeProvider Timers { get; init; }
+
+    public SimulatedNameServer Names => LazyInitializer.EnsureInitialized(ref field, () => new(this));
 
     public SimulatedIdleConnections IdleConnections => LazyInitializer.EnsureInitialized(ref field, () => new(this));
 
@@ -64,24 +67,6 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
     {
         lock (_lock)
             return _byName.GetValueOrDefault(name);
-    }
-
-    /// <summary>The answer of the name server.</summary>
-    public SimulatedHost? Resolve(string name)
-    {
-        lock (_lock)
-            return _pointed.GetValueOrDefault(name) ?? _byName.GetValueOrDefault(name);
-    }
-
-    public void PointName(string name, SimulatedHost? host)
-    {
-        lock (_lock)
-        {
-            if (host is null)
-                _pointed.Remove(name);
-            else
-                _pointed[name] = host;
-        }
     }
 
     /// <summary>Puts hosts behind a new NAT, or behind a stateful firewall.</summary>
@@ -157,7 +142,9 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
                 Trace.Add(clock(), sender.Name, to.ToString(), datagram, DatagramFate.Unroutable);
                 return;
             }
-            if (!LinkOf(sender.Host, host).Rejects)
+            if (!sender.IsTcp && host != sender.Host && (host.BlocksUdp || sender.Host.BlocksUdp))
+                Trace.Add(clock(), sender.Name, NameOf(to), datagram, DatagramFate.CutOff);
+            else if (!LinkOf(sender.Host, host).Rejects)
                 Carry(LinkOf(sender.Host, host), datagram, new Flight(sender, to, IsRefusal: false) { From = from == sender.LocalEndPoint ? null : from });
             else if (sender.Remote is not null)
                 Carry(LinkOf(sender.Host, sender.Host), [], new Flight(sender, sender.LocalEndPoint, IsRefusal: true));
@@ -243,7 +230,7 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
         lock (_lock)
         {
             foreach (var host in _byName.Values)
-                host.IsIsolated = false;
+                host.Heal();
             foreach (var link in _links.Values)
                 link.Rejects = false;
             ChangeAll(c => c with { IsCut = false });
@@ -345,6 +332,14 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
         {
             var host = _byAddress[flight.To.Address];
             socket = host.Find(flight.Sender.IsTcp, flight.To.Port, flight.From ?? flight.Sender.LocalEndPoint);
+            var isDial = !flight.Sender.IsTcp && socket?.Remote is null && host != flight.Sender.Host;
+            if (isDial && host.NewFlows == NewFlows.Drop)
+            {
+                Trace.Add(clock(), flight.Sender.Name, NameOf(flight.To), datagram, DatagramFate.CutOff);
+                return;
+            }
+            if (isDial && host.NewFlows == NewFlows.Refuse)
+                socket = null;
             Trace.Add(clock(), flight.Sender.Name, NameOf(flight.To), datagram, socket is null ? DatagramFate.Refused : DatagramFate.Delivered);
             if (socket is null && flight.Sender.Remote is not null)
             {

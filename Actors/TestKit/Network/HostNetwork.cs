@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Sockets;
+using ActorUdp.TestKit.Tcp;
 
 namespace ActorUdp.TestKit.Network;
 
@@ -12,10 +13,9 @@ internal sealed class HostNetwork(Fabric fabric, SimulatedHost host) : IDatagram
 {
     private readonly Lock _lock = new();
     private readonly HashSet<SimulatedSocket> _sockets = [];
+    private readonly NameLookups _lookups = new((name, report) => fabric.Names.Begin(name, host, report), fabric.Timers);
+    private ProcessTcp? _tcp;
     private bool _severed;
-
-    /// <summary>The node's process has ended.</summary>
-    public event Action? Severed;
 
     public SimulatedHost Host => host;
 
@@ -25,6 +25,14 @@ internal sealed class HostNetwork(Fabric fabric, SimulatedHost host) : IDatagram
     public bool IsSimulated => true;
 
     public IIdleConnections IdleConnections => fabric.IdleConnections.Of(this);
+
+    /// <summary>Whether the process has used TCP.</summary>
+    public bool HasTcp => _tcp is not null;
+
+    public ITcpNetwork Tcp => ProcessTcp;
+
+    /// <summary>The start of a node uses it first. Only one node at a time starts, so this needs no lock.</summary>
+    public ProcessTcp ProcessTcp => _tcp ??= new(host.Tcp ??= new(fabric, host));
 
     public IDatagramSocket Bind(IPEndPoint local, SocketBuffers buffers, int maximumDatagram)
     {
@@ -39,21 +47,27 @@ internal sealed class HostNetwork(Fabric fabric, SimulatedHost host) : IDatagram
 
     public IDatagramSocket Connect(IPEndPoint remote, SocketBuffers buffers, int maximumDatagram)
     {
-        if (remote.AddressFamily != AddressFamily.InterNetwork)
+        if (remote.AddressFamily != AddressFamily.InterNetwork || host.IsUnplugged)
             throw new SocketException((int)SocketError.NetworkUnreachable);
         return Add(port: 0, IPAddress.IsLoopback(remote.Address) ? new IPEndPoint(host.Address, remote.Port) : remote, buffers);
     }
 
-    public Task<IPAddress[]> Resolve(string name) => Find(name) is { } address
-        ? Task.FromResult<IPAddress[]>([address])
-        : Task.FromException<IPAddress[]>(new SocketException((int)SocketError.HostNotFound));
+    public Task<IPAddress[]> Resolve(string name) => _lookups.Resolve(name);
 
-    /// <summary>Returns null if the name is unknown.</summary>
-    public IPAddress? Find(string name) =>
-        name.Equals("localhost", StringComparison.OrdinalIgnoreCase) ? host.Address : fabric.Resolve(name)?.Address;
-
-    /// <summary>Returns the TCP of the node's machine. Only one node at a time starts, so this needs no lock.</summary>
-    public Tcp.TcpMachine TcpMachine(TimeProvider clock) => host.Tcp ??= new(fabric, host, clock);
+    /// <summary>Looks a name up as DotNetty does: each time anew.</summary>
+    /// <exception cref="SocketException">The name is unknown (from the task).</exception>
+    public Task<IPAddress> AskNameServer(string name)
+    {
+        var answer = new TaskCompletionSource<IPAddress>(TaskCreationOptions.RunContinuationsAsynchronously);
+        fabric.Names.Begin(name, host, (addresses, failure) =>
+        {
+            if (failure is null)
+                answer.SetResult(addresses[0]);
+            else
+                answer.SetException(failure);
+        });
+        return answer.Task;
+    }
 
     public bool IsOfThisMachine(IPAddress address) => IPAddress.IsLoopback(address) || address.Equals(host.Address);
 
@@ -69,7 +83,7 @@ internal sealed class HostNetwork(Fabric fabric, SimulatedHost host) : IDatagram
         foreach (var socket in sockets)
             socket.Sever();
         fabric.IdleConnections.OnKilled(this);
-        Severed?.Invoke();
+        _tcp?.End();
     }
 
     public void Remove(SimulatedSocket socket)

@@ -24,6 +24,14 @@ internal sealed class SimulatedHost(int index, string name, IPAddress address)
     /// <summary>Whether the host is disconnected from all others, including hosts that are created later.</summary>
     public bool IsIsolated { get; set; }
 
+    public NewFlows NewFlows { get; set; }
+
+    /// <summary>Whether a firewall drops all UDP from and to other hosts.</summary>
+    public bool BlocksUdp { get; set; }
+
+    /// <summary>Whether its interface is down. Unlike in an isolation, its system knows that it has no route.</summary>
+    public bool IsUnplugged { get; set; }
+
     /// <summary>The NAT or firewall in front of the host; null if there is none.</summary>
     public FlowTable? Flows { get; set; }
 
@@ -32,6 +40,12 @@ internal sealed class SimulatedHost(int index, string name, IPAddress address)
 
     /// <summary>Null until a node uses TCP.</summary>
     public Tcp.TcpMachine? Tcp { get; set; }
+
+    public void Heal()
+    {
+        IsIsolated = false;
+        IsUnplugged = false;
+    }
 
     /// <summary>Reserves a port for a socket. 0: any free port.</summary>
     /// <exception cref="SocketException">The port is taken, or there is no free one.</exception>

@@ -74,7 +74,8 @@ internal sealed class SimulatedIdleConnections(Fabric fabric)
             var to = fabric.Hosts.FirstOrDefault(host => host.Address.Equals(remote.Address));
             var port = _ports.Find(port => port.Owner.Host == to && port.Number == remote.Port);
             var state = to is null || (to.Flows is not null && to.Flows != from.Flows) ? IdleState.Broken
-                : fabric.Rejects(from, to) ? IdleState.Refused
+                : to.NewFlows == NewFlows.Drop ? IdleState.Broken
+                : fabric.Rejects(from, to) || to.NewFlows == NewFlows.Refuse ? IdleState.Refused
                 : !Passes(from, to) || !Passes(to, from) ? IdleState.Broken
                 : port is null ? IdleState.Refused
                 : port.Ticket == ticket ? IdleState.Opened

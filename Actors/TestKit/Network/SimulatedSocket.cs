@@ -55,7 +55,7 @@ internal sealed class SimulatedSocket(Fabric fabric, HostNetwork network, IPEndP
             return SocketError.Success;
         if (_closed)
             return SocketError.OperationAborted;
-        if (remote is null && to.Family != AddressFamily.InterNetwork)
+        if (Host.IsUnplugged || (remote is null && to.Family != AddressFamily.InterNetwork))
             return SocketError.NetworkUnreachable;
         fabric.Send(this, remote ?? EndPointOf(to.Buffer.Span), datagram);
         return SocketError.Success;

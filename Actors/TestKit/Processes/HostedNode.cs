@@ -52,11 +52,8 @@ internal sealed class HostedNode
                 TestKitInternals.Hosts.Require("Use CreateNode, or upgrade ActorUdp.");
                 NoSockets.Install(system);
                 node = _network.Add(new(Name, system, _sockets!, () => _network.StartHost(Name, build)) { Host = this });
-                if (!_network.IsAkkaAlone)
-                {
-                    node.Open();
-                    node.Udp.Core.Tls?.Simulated = new HandshakeTurns(Process);
-                }
+                if (!_network.StartsAkkaAlone(Name))
+                    node.Open(Process);
                 Process.Asks = new(Process, _time.Clock, _network.Patience);
                 Process.Post(() => _ = RunAsync(_application));
             }));

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using System.Numerics;
+using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.TestKit.Tcp;
 
@@ -8,11 +8,8 @@ internal enum SegmentKind : byte
     /// <summary>The first segment in each direction, like SYN.</summary>
     Open,
 
-    /// <summary>A part of a frame, but not its last one.</summary>
-    Part,
-
-    /// <summary>The last part of a frame.</summary>
-    End,
+    /// <summary>Bytes of the stream.</summary>
+    Data,
 
     /// <summary>The last segment in a direction, like FIN.</summary>
     Close,
@@ -28,7 +25,7 @@ internal enum SegmentKind : byte
 /// <param name="Kind">What it means.</param>
 /// <param name="Number">Its position in its direction, from 0.</param>
 /// <param name="Expected">The acknowledgement: its sender has all segments before this number.</param>
-/// <param name="Payload">A part of a frame.</param>
+/// <param name="Payload">Its bytes of the stream.</param>
 internal readonly record struct Segment(SegmentKind Kind, int Number, int Expected, ReadOnlyMemory<byte> Payload = default)
 {
     /// <summary>With the header, that fits the smallest path that ActorUdp supports.</summary>
@@ -39,7 +36,7 @@ internal readonly record struct Segment(SegmentKind Kind, int Number, int Expect
     /// <summary>Returns null if the link has damaged it.</summary>
     public static Segment? Read(ReadOnlySpan<byte> packet)
     {
-        if (packet.Length < PayloadAt || BinaryPrimitives.ReadUInt32LittleEndian(packet) != ChecksumOf(packet[KindAt..]))
+        if (packet.Length < PayloadAt || BinaryPrimitives.ReadUInt32LittleEndian(packet) != Crc32C.Compute(packet[KindAt..]))
             return null;
         return new(
             (SegmentKind)packet[KindAt],
@@ -55,15 +52,7 @@ internal readonly record struct Segment(SegmentKind Kind, int Number, int Expect
         BinaryPrimitives.WriteInt32LittleEndian(packet.AsSpan(NumberAt), Number);
         BinaryPrimitives.WriteInt32LittleEndian(packet.AsSpan(ExpectedAt), Expected);
         Payload.CopyTo(packet.AsMemory(PayloadAt));
-        BinaryPrimitives.WriteUInt32LittleEndian(packet, ChecksumOf(packet.AsSpan(KindAt)));
+        BinaryPrimitives.WriteUInt32LittleEndian(packet, Crc32C.Compute(packet.AsSpan(KindAt)));
         return packet;
-    }
-
-    private static uint ChecksumOf(ReadOnlySpan<byte> bytes)
-    {
-        var checksum = uint.MaxValue;
-        foreach (var value in bytes)
-            checksum = BitOperations.Crc32C(checksum, value);
-        return checksum;
     }
 }

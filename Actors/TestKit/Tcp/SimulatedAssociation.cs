@@ -1,25 +1,32 @@
+using System.Buffers.Binary;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using Akka.Remote.Transport;
 using Google.Protobuf;
 
 namespace ActorUdp.TestKit.Tcp;
 
 /// <summary>
-/// A simulated TCP connection, as Akka's remoting sees it. It reports the same events as DotNetty. Thread-safe.
+/// A simulated TCP connection, as Akka's remoting sees it. It has the frames and the events of DotNetty. Thread-safe.
 /// </summary>
 internal sealed class SimulatedAssociation : AssociationHandle, ITcpUser
 {
+    private const int HeadSize = sizeof(int);
+
+    private readonly List<byte> _received = [];
     private readonly TaskCompletionSource<AssociationHandle> _opened = new();
     private readonly Queue<IHandleEvent> _unread = [];
     private readonly TcpMachine _machine;
     private readonly TcpConnection _connection;
+    private readonly long _maximumFrame;
     private IHandleEventListener? _listener;
 
-    public SimulatedAssociation(TcpMachine machine, TcpConnection connection, Address local, Address remote)
+    public SimulatedAssociation(TcpMachine machine, TcpConnection connection, Address local, Address remote, long maximumFrame)
         : base(local, remote)
     {
         _machine = machine;
         _connection = connection;
+        _maximumFrame = maximumFrame;
         ReadHandlerSource.Task.ContinueWith(
             listener => BeginToRead(listener.Result), default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
@@ -29,10 +36,13 @@ internal sealed class SimulatedAssociation : AssociationHandle, ITcpUser
 
     public override bool Write(ByteString payload)
     {
+        var frame = new byte[HeadSize + payload.Length];
+        BinaryPrimitives.WriteInt32LittleEndian(frame, payload.Length);
+        payload.CopyTo(frame, HeadSize);
         lock (_machine.Lock)
         {
             if (_connection.IsWritable)
-                _connection.Write(payload.Memory);
+                _connection.Write(frame);
             return _connection.IsWritable;
         }
     }
@@ -46,14 +56,25 @@ internal sealed class SimulatedAssociation : AssociationHandle, ITcpUser
 
     public void OnOpened() => _opened.TrySetResult(this);
 
-    public void OnFrame(ReadOnlySpan<byte> frame)
+    public void OnBytes(ReadOnlyMemory<byte> bytes)
     {
-        if (_connection.IsWritable)
-            Notify(new InboundPayload(ByteString.CopyFrom(frame)));
+        _received.AddRange(bytes.Span);
+        while (_connection.IsWritable && _received.Count >= HeadSize)
+        {
+            var received = CollectionsMarshal.AsSpan(_received);
+            var length = BinaryPrimitives.ReadUInt32LittleEndian(received);
+            if (length > _maximumFrame)
+                _connection.Close();
+            if (length > received.Length - HeadSize)
+                return;
+            Notify(new InboundPayload(ByteString.CopyFrom(received.Slice(HeadSize, (int)length))));
+            _received.RemoveRange(0, HeadSize + (int)length);
+        }
     }
 
     public void OnEnded(SocketError error)
     {
+        _connection.Close();
         if (Opened.IsCompleted)
             Notify(new Disassociated(error == SocketError.ConnectionReset ? DisassociateInfo.Shutdown : DisassociateInfo.Unknown));
         else

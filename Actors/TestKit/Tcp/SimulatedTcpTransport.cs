@@ -14,11 +14,11 @@ internal sealed class SimulatedTcpTransport : Transport
     private const int Port = SimulatedNetwork.DefaultPort;
 
     private readonly TaskCompletionSource<IAssociationEventListener> _akka = new();
+    private readonly List<TcpConnection> _connections = [];
     private readonly HostNetwork _network;
-    private readonly TcpMachine _machine;
     private readonly Address _address;
     private readonly TimeSpan _connectionTimeout;
-    private bool _hasEnded;
+    private bool _isShutDown;
 
     public SimulatedTcpTransport(ActorSystem system, Config config)
     {
@@ -28,33 +28,47 @@ internal sealed class SimulatedTcpTransport : Transport
         MaximumPayloadBytes = config.GetByteSize("maximum-frame-size")!.Value;
         _connectionTimeout = config.GetTimeSpan("connection-timeout");
         _network = (HostNetwork)TransportEnvironment.Of(system).Network;
-        _machine = _network.TcpMachine(Time.VirtualTime.Of(system.Settings.Config).Clock);
-        _address = new(SchemeIdentifier, system.Name, _network.Host.Name, Port);
-        _network.Severed += End;
+        _address = new(SchemeIdentifier, system.Name, config.GetString("public-hostname"), Port);
     }
+
+    private TcpMachine Machine => _network.ProcessTcp.Machine;
 
     public override bool IsResponsibleFor(Address remote) => true;
 
     public override Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
-        lock (_machine.Lock)
-            _machine.Listen(Port, Accept);
+        _network.ProcessTcp.Listen(Port, Accept);
         return Task.FromResult((_address, _akka));
     }
 
-    public override Task<AssociationHandle> Associate(Address remoteAddress)
+    public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
-        var found = IPAddress.TryParse(remoteAddress.Host, out var literal) ? literal : _network.Find(remoteAddress.Host!);
-        if (found is null)
-            return Task.FromException<AssociationHandle>(new SocketException((int)SocketError.HostNotFound));
-        lock (_machine.Lock)
+        var host = IPAddress.TryParse(remoteAddress.Host, out var literal)
+            ? literal
+            : await _network.AskNameServer(remoteAddress.Host!).ConfigureAwait(false);
+        return await Dial(new(host, remoteAddress.Port ?? 0), remoteAddress).ConfigureAwait(false);
+    }
+
+    public override Task<bool> Shutdown()
+    {
+        lock (Machine.Lock)
         {
-            if (_hasEnded)
-                return Task.FromException<AssociationHandle>(new InvalidAssociationException("The transport has shut down."));
-            var connection = _machine.Dial(
-                new(found, remoteAddress.Port ?? 0), dialed => new SimulatedAssociation(_machine, dialed, _address, remoteAddress));
+            _isShutDown = true;
+            _network.ProcessTcp.Listen(Port, accept: null);
+            _connections.ForEach(connection => connection.Abandon());
+        }
+        return Task.FromResult(true);
+    }
+
+    private Task<AssociationHandle> Dial(IPEndPoint remote, Address address)
+    {
+        lock (Machine.Lock)
+        {
+            if (_isShutDown)
+                throw new InvalidAssociationException("The transport has shut down.");
+            var connection = _network.ProcessTcp.Dial(remote, dialed => Add(dialed, address));
             var opened = ((SimulatedAssociation)connection.User!).Opened;
-            _machine.CreateTimer(GiveUp).Change(_connectionTimeout, Timeout.InfiniteTimeSpan);
+            Machine.CreateTimer(GiveUp).Change(_connectionTimeout, Timeout.InfiniteTimeSpan);
             return opened;
 
             void GiveUp()
@@ -65,32 +79,20 @@ internal sealed class SimulatedTcpTransport : Transport
         }
     }
 
-    public override Task<bool> Shutdown()
-    {
-        End();
-        return Task.FromResult(true);
-    }
-
-    // Only once, because the next process may have the machine when the actors of a crashed one stop.
-    private void End()
-    {
-        lock (_machine.Lock)
-        {
-            if (_hasEnded)
-                return;
-            _hasEnded = true;
-            _machine.OnProcessEnded();
-        }
-    }
-
     private SimulatedAssociation Accept(TcpConnection connection)
     {
-        var remote = _address.WithHost($"{connection.Remote.Address}").WithPort(connection.Remote.Port);
-        var association = new SimulatedAssociation(_machine, connection, _address, remote);
+        var association = Add(connection, _address.WithHost($"{connection.Remote.Address}").WithPort(connection.Remote.Port));
         const TaskContinuationOptions AtOnce =
             TaskContinuationOptions.ExecuteSynchronously | TaskContinuationOptions.OnlyOnRanToCompletion;
         Task.WhenAll(association.Opened, _akka.Task).ContinueWith(
             _ => _akka.Task.Result.Notify(new InboundAssociation(association)), default, AtOnce, TaskScheduler.Default);
         return association;
+    }
+
+    private SimulatedAssociation Add(TcpConnection connection, Address remote)
+    {
+        _connections.RemoveAll(earlier => !earlier.IsWritable);
+        _connections.Add(connection);
+        return new(Machine, connection, _address, remote, MaximumPayloadBytes);
     }
 }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
 
@@ -9,19 +8,18 @@ internal interface ITcpUser
 {
     void OnOpened();
 
-    void OnFrame(ReadOnlySpan<byte> frame);
+    void OnBytes(ReadOnlyMemory<byte> bytes);
 
     /// <summary>The last call. <see cref="SocketError.Success"/>: the peer has closed the connection in order.</summary>
     void OnEnded(SocketError error);
 }
 
 /// <summary>
-/// One end of a simulated TCP connection. It carries whole frames, in order. The lock of its machine guards it.
+/// One end of a simulated TCP connection. The lock of its machine guards it.
 /// </summary>
 internal sealed class TcpConnection
 {
     private readonly Dictionary<int, Segment> _early = [];
-    private readonly ArrayBufferWriter<byte> _frame = new();
     private readonly TcpSender _sender;
     private readonly Action<Segment> _transmit;
     private readonly Action _forget;
@@ -48,7 +46,7 @@ internal sealed class TcpConnection
     /// <summary>Null after its process has ended.</summary>
     public ITcpUser? User { get; set; }
 
-    /// <summary>Whether it accepts frames to send.</summary>
+    /// <summary>Whether it accepts bytes to send.</summary>
     public bool IsWritable => !_isClosed && !_isOver;
 
     /// <summary>Sends the first segment of a dialer.</summary>
@@ -61,14 +59,13 @@ internal sealed class TcpConnection
         _sender.Send(SegmentKind.Open);
     }
 
-    public void Write(ReadOnlyMemory<byte> frame)
+    public void Write(ReadOnlyMemory<byte> bytes)
     {
-        for (; frame.Length > Segment.MaximumPayload; frame = frame[Segment.MaximumPayload..])
-            _sender.Send(SegmentKind.Part, frame[..Segment.MaximumPayload]);
-        _sender.Send(SegmentKind.End, frame);
+        for (var start = 0; start < bytes.Length; start += Segment.MaximumPayload)
+            _sender.Send(SegmentKind.Data, bytes.Slice(start, Math.Min(Segment.MaximumPayload, bytes.Length - start)));
     }
 
-    /// <summary>Ends this direction after all frames that were written.</summary>
+    /// <summary>Ends this direction after all bytes that were written.</summary>
     public void Close()
     {
         if (!IsWritable)
@@ -77,7 +74,7 @@ internal sealed class TcpConnection
         _sender.Send(SegmentKind.Close);
     }
 
-    /// <summary>The process has ended. The machine still sends what it has written, but refuses further frames.</summary>
+    /// <summary>The process has ended. The machine still sends what it has written, but refuses further bytes.</summary>
     public void Abandon()
     {
         User = null;
@@ -106,7 +103,7 @@ internal sealed class TcpConnection
             End(_isOpen ? SocketError.ConnectionReset : SocketError.ConnectionRefused);
             return;
         }
-        if (User is null && segment.Kind is SegmentKind.Part or SegmentKind.End)
+        if (User is null && segment.Kind == SegmentKind.Data)
         {
             _transmit(new(SegmentKind.Reset, 0, 0));
             End(SocketError.ConnectionReset);
@@ -122,7 +119,7 @@ internal sealed class TcpConnection
         }
         if (segment.Kind != SegmentKind.Ack)
             Receive(segment);
-        if (_peerHasClosed && _sender.IsIdle)
+        if (_peerHasClosed && _isClosed && _sender.IsIdle)
             End(SocketError.Success);
     }
 
@@ -140,16 +137,13 @@ internal sealed class TcpConnection
 
     private void Consume(Segment segment)
     {
-        _frame.Write(segment.Payload.Span);
-        if (segment.Kind == SegmentKind.End)
+        if (segment.Kind == SegmentKind.Data)
         {
-            User?.OnFrame(_frame.WrittenSpan);
-            _frame.ResetWrittenCount();
+            User?.OnBytes(segment.Payload);
         }
         else if (segment.Kind == SegmentKind.Close)
         {
             _peerHasClosed = true;
-            Close();
             User?.OnEnded(SocketError.Success);
         }
     }

@@ -9,7 +9,7 @@ namespace ActorUdp.TestKit.Tcp;
 /// The TCP of one machine. Like an operating system, it works while its process is paused, and outlives it. Its segments travel as
 /// datagrams with ports of their own, so all faults of links, NATs and firewalls apply. Hold <see cref="Lock"/> for all calls.
 /// </summary>
-internal sealed class TcpMachine(Fabric fabric, SimulatedHost host, TimeProvider clock)
+internal sealed class TcpMachine(Fabric fabric, SimulatedHost host)
 {
     private readonly HostNetwork _network = new(fabric, host) { IsTcp = true };
     private readonly Dictionary<int, Port> _listening = [];
@@ -17,10 +17,12 @@ internal sealed class TcpMachine(Fabric fabric, SimulatedHost host, TimeProvider
 
     public Lock Lock { get; } = new();
 
-    public TimeProvider Clock => clock;
+    public NewFlows NewFlows => host.NewFlows;
+
+    public TimeProvider Clock => fabric.Timers;
 
     /// <summary>Returns a timer that isn't set. It takes the lock when it fires.</summary>
-    public ITimer CreateTimer(Action fire) => clock.CreateTimer(
+    public ITimer CreateTimer(Action fire) => Clock.CreateTimer(
         _ =>
         {
             lock (Lock)
@@ -104,13 +106,13 @@ internal sealed class TcpMachine(Fabric fabric, SimulatedHost host, TimeProvider
                 {
                     connection.OnSegment(segment);
                 }
-                else if (segment.Kind == SegmentKind.Open && Accept is not null)
+                else if (segment.Kind == SegmentKind.Open && Accept is not null && machine.NewFlows == NewFlows.Pass)
                 {
                     connection = Add(remote);
                     connection.User = Accept(connection);
                     connection.Accept();
                 }
-                else if (segment.Kind != SegmentKind.Reset)
+                else if (segment.Kind != SegmentKind.Reset && machine.NewFlows != NewFlows.Drop)
                 {
                     socket.SendTo(new Segment(SegmentKind.Reset, 0, 0).ToPacket(), source);
                 }

@@ -10,6 +10,8 @@ internal interface IDatagramNetwork
 
     IIdleConnections IdleConnections => Sockets.IdleConnections.Instance;
 
+    ITcpNetwork Tcp => SystemTcp.Instance;
+
     /// <summary>Creates a socket that is bound to an address and receives from all peers.</summary>
     /// <exception cref="System.Net.Sockets.SocketException">The address can't be bound.</exception>
     IDatagramSocket Bind(IPEndPoint local, SocketBuffers buffers, int maximumDatagram);

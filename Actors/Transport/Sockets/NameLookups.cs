@@ -2,21 +2,18 @@ using System.Net;
 
 namespace ActorUdp.Sockets;
 
-/// <summary>
-/// Runs the system's resolver, which blocks its thread for many seconds if no name server answers. The thread pool must not wait
-/// for it, so each lookup has a thread. Callers with the same name share one, and further names wait. Thread-safe.
-/// </summary>
+/// <summary>Takes the addresses of a name, or the reason why there are none.</summary>
+internal delegate void LookupResult(IPAddress[] addresses, Exception? failure);
+
+/// <summary>Looks up host names. Callers with the same name share one lookup. Thread-safe.</summary>
 /// <remarks>
 /// Reaching a peer takes several steps that each need its address, and only the first may wait for a slow name server. So a slow
 /// result serves the next callers at once, while their own lookup renews it.
 /// </remarks>
-/// <param name="resolve">The resolver.</param>
+/// <param name="begin">Asks the name server, without waiting for it.</param>
 /// <param name="time">Measures the lookups.</param>
-internal sealed class NameLookups(Func<string, IPAddress[]> resolve, TimeProvider time)
+internal sealed class NameLookups(Action<string, LookupResult> begin, TimeProvider time)
 {
-    /// <summary>The maximum number of lookups at once.</summary>
-    public const int Maximum = 16;
-
     // A slow result lasts for so many times its lookup, so that the next one can end before.
     private const int LifeFactor = 2;
 
@@ -25,8 +22,6 @@ internal sealed class NameLookups(Func<string, IPAddress[]> resolve, TimeProvide
 
     private readonly Dictionary<string, TaskCompletionSource<IPAddress[]>> _open = [];
     private readonly Dictionary<string, (IPAddress[] Addresses, TimeSpan Until)> _slowResults = [];
-    private readonly Queue<(string Host, TaskCompletionSource<IPAddress[]> Result)> _waiting = new();
-    private int _threads;
 
     private TimeSpan Now => time.GetElapsedTime(0);
 
@@ -42,35 +37,19 @@ internal sealed class NameLookups(Func<string, IPAddress[]> resolve, TimeProvide
     private TaskCompletionSource<IPAddress[]> Begin(string host)
     {
         var result = _open[host] = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        _waiting.Enqueue((host, result));
-        if (_threads < Maximum)
+        var began = Now;
+        begin(host, (addresses, failure) =>
         {
-            new Thread(Run) { IsBackground = true, Name = "actor-udp-names" }.UnsafeStart();
-            _threads++;
-        }
-        return result;
-    }
-
-    private void Run()
-    {
-        while (TryTake() is var (host, result))
-        {
-            var began = Now;
-            try
-            {
-                var addresses = resolve(host);
-                End(host, addresses, Now - began);
+            End(host, failure is null ? addresses : null, Now - began);
+            if (failure is null)
                 result.SetResult(addresses);
-            }
-            catch (Exception e)
-            {
-                End(host, addresses: null, Now - began);
-                result.SetException(e);
+            else
+                result.SetException(failure);
 
-                // Nobody waits for a renewal, so .NET would report its exception as unobserved.
-                _ = result.Task.Exception;
-            }
-        }
+            // Nobody waits for a renewal, so .NET would report its exception as unobserved.
+            _ = result.Task.Exception;
+        });
+        return result;
     }
 
     // Before the callers continue, so that their next call begins a new lookup.
@@ -84,17 +63,6 @@ internal sealed class NameLookups(Func<string, IPAddress[]> resolve, TimeProvide
                 _slowResults.Remove(name);
             if (addresses is not null && duration >= _slow)
                 _slowResults[host] = (addresses, now + (LifeFactor * duration));
-        }
-    }
-
-    private (string Host, TaskCompletionSource<IPAddress[]> Result)? TryTake()
-    {
-        lock (_open)
-        {
-            if (_waiting.TryDequeue(out var next))
-                return next;
-            _threads--;
-            return null;
         }
     }
 }

@@ -73,7 +73,7 @@ public sealed class ClaimSpec : NetworkSpec
         await Network.Crash(Start("gone").Node.Name);
         Network.Isolate("gone");
         var member = Start("member", settings: Seed);
-        Network.PointName("member", oldAddress);
+        Network.NameServer.Point("member", oldAddress);
         var unreachable = CreateTestProbe(seed.System);
         Cluster.Get(seed.System).Subscribe(unreachable, typeof(ClusterEvent.UnreachableMember));
 
@@ -107,11 +107,11 @@ public sealed class ClaimSpec : NetworkSpec
     public async Task Messages_wait_while_a_name_leads_to_another_node()
     {
         Party client = Start("client"), real = Start("real"), neighbour = Start("neighbour");
-        Network.PointName("real", "neighbour");
+        Network.NameServer.Point("real", "neighbour");
 
         var answer = client.Ask(real);
         await Network.Advance(S(5));
-        Network.PointName("real", null);
+        Network.NameServer.Correct("real");
 
         Assert.Equal("real answers client", await Network.Until(answer, S(3)));
         Assert.Empty(neighbour.Strays);
@@ -123,7 +123,7 @@ public sealed class ClaimSpec : NetworkSpec
         Party client = Start("client"), real = Start("real"), neighbour = Start("neighbour");
         await Network.Until(client.Ask(real), S(1));
         Network.Isolate("real");
-        Network.PointName("real", "neighbour");
+        Network.NameServer.Point("real", "neighbour");
 
         var answer = client.Ask(real);
         await Network.Advance(S(10));
@@ -139,7 +139,7 @@ public sealed class ClaimSpec : NetworkSpec
         Party server = Start("server"), real = Start("real");
         Start("neighbour");
         Network.Everywhere().Delay(Ms(20)).Lose(0.05);
-        Network.PointName("real", "neighbour");
+        Network.NameServer.Point("real", "neighbour");
         var sender = await real.Introduce(server, Network);
 
         for (var i = 0; i < 500; i++)
@@ -147,7 +147,7 @@ public sealed class ClaimSpec : NetworkSpec
             if (i == 100)
             {
                 server.Select(real.Address).Tell("keeps the dial going");
-                Network.PointName("real", null);
+                Network.NameServer.Correct("real");
             }
             sender.Tell(i);
             await Network.Advance(Ms(10));

@@ -53,10 +53,10 @@ public sealed class RandomReachSpec
                     break;
                 case 9 or 10:
                     // The name server has an old address, which another node has got, or it is up to date again.
-                    network.PointName(name, random.Next(2) == 0 ? "neighbour" : null);
+                    network.NameServer.Point(name, random.Next(2) == 0 ? "neighbour" : name);
                     break;
                 case 11:
-                    network.PointName("second-name", "server");
+                    network.NameServer.Point("second-name", "server");
                     client.Select(server.Address.WithHost("second-name")).Tell("for nobody");
                     break;
                 case 12 when healsAt < round:

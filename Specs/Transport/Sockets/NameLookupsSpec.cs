@@ -16,12 +16,12 @@ public sealed class NameLookupsSpec
     {
         using var answers = new SemaphoreSlim(1);
         var calls = 0;
-        var lookups = new NameLookups(_ =>
+        var lookups = Create(_ =>
         {
             answers.Wait();
             _time.Advance(TimeSpan.FromSeconds(5));
             return [new IPAddress(++calls)];
-        }, _time);
+        });
         var first = await lookups.Resolve("node");
 
         var second = lookups.Resolve("node");
@@ -39,12 +39,12 @@ public sealed class NameLookupsSpec
     {
         using var answers = new ManualResetEventSlim();
         var calls = new ConcurrentBag<(string Host, Thread Thread)>();
-        var lookups = new NameLookups(host =>
+        var lookups = Create(host =>
         {
             calls.Add((host, Thread.CurrentThread));
             answers.Wait();
             throw new SocketException((int)SocketError.TryAgain);
-        }, _time);
+        });
 
         Task<IPAddress[]>[] results = [.. Enumerable.Range(0, 1_000).Select(i => lookups.Resolve($"node{i % 200}"))];
         answers.Set();
@@ -52,16 +52,18 @@ public sealed class NameLookupsSpec
         foreach (var result in results)
             await Assert.ThrowsAsync<SocketException>(() => result);
         Assert.Equal(200, calls.Count);
-        Assert.InRange(calls.DistinctBy(call => call.Thread).Count(), 1, NameLookups.Maximum);
+        Assert.InRange(calls.DistinctBy(call => call.Thread).Count(), 1, ResolverThreads.Maximum);
     }
 
     [Fact]
     public async Task A_name_is_looked_up_again_after_each_result()
     {
         var calls = 0;
-        var lookups = new NameLookups(_ => [new IPAddress(++calls)], _time);
+        var lookups = Create(_ => [new IPAddress(++calls)]);
 
         for (var i = 1; i <= 100; i++)
             Assert.Equal([new IPAddress(i)], await lookups.Resolve("node"));
     }
+
+    private NameLookups Create(Func<string, IPAddress[]> resolve) => new(new ResolverThreads(resolve).Begin, _time);
 }

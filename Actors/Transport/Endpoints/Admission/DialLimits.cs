@@ -145,7 +145,7 @@ internal sealed class Introducer(ulong host, PeerAddress dialer, TransportCore c
 
     // A lookup of a host name lasts until the name server answers. Half of them remain for the application's peers.
     private const int MaximumLookupsPerHost = 2;
-    private const int MaximumLookups = NameLookups.Maximum / 2;
+    private const int MaximumLookups = ResolverThreads.Maximum / 2;
 
     // The handshake takes two Hellos, but a replayed one with a valid cookie is enough.
     private long _bytesReceived = Datagram.HelloMinimumSize;
