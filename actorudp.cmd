@@ -23,6 +23,7 @@ if /i "%~1"=="install" set program=Install
 set mutations=false
 rem Verbs for contributors: Hosts\Workbench\VERB\VERBCommand.cs.
 if exist "%root%Hosts\Workbench\%~1\%~1Command.cs" set program=Workbench
+if /i "%~1"=="parity" echo %* | findstr /c:"--simulated" >nul && set "program=Judge"
 set folder=%program%
 set sample=
 if /i "%~1"=="raft" set sample=Raft

@@ -400,6 +400,9 @@ public sealed partial class SimulatedNetwork
         return node.Host?.Stop() ?? Terminate(node.System);
     }
 
+    /// <summary>Runs code in the process of a node, while no actor runs. It needs <c>ActorUdpVirtualClock</c>.</summary>
+    internal void RunIn(SimulatedNode node, Action action) => _time.Alone(() => ProcessOf(node.System)!.Run(action));
+
     private NodeProcess? ProcessOf(ActorSystem system) => (_time as VirtualTime)?.Processes.GetValueOrDefault(system);
 
     // The tasks of the shutdown belong to whoever begins it.

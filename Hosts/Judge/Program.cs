@@ -1,0 +1,7 @@
+using ActorUdp.Judge;
+using ActorUdp.Judge.Verdicts;
+
+if (args is not [Workers.Argument])
+    return await JudgeCommand.RunAsync(args);
+await Workers.ServeAsync();
+return 0;

@@ -1,0 +1,30 @@
+using System.Text;
+using Akka.Serialization;
+
+namespace ActorUdp.Judge.Programs;
+
+/// <summary>A piece of work that the <see cref="Book"/> follows. Jobs with the same key must begin in order.</summary>
+/// <param name="Key">The ID of its entity, if it has one. The last character names the shard.</param>
+/// <param name="Number">Unique within a run.</param>
+internal sealed record Job(string Key, int Number);
+
+/// <summary>Each new actor system would spend more time on preparing JSON than on a whole run.</summary>
+internal sealed class JobSerializer(ExtendedActorSystem system) : Serializer(system)
+{
+    public const string Settings = """
+        akka.actor {
+          serializers.job = "ActorUdp.Judge.Programs.JobSerializer, ActorUdp.Judge"
+          serialization-bindings { "ActorUdp.Judge.Programs.Job, ActorUdp.Judge" = job }
+        }
+        """;
+
+    public override int Identifier => 4711;
+
+    public override bool IncludeManifest => false;
+
+    public override byte[] ToBinary(object obj) =>
+        [.. BitConverter.GetBytes(((Job)obj).Number), .. Encoding.UTF8.GetBytes(((Job)obj).Key)];
+
+    public override object FromBinary(byte[] bytes, Type type) =>
+        new Job(Encoding.UTF8.GetString(bytes.AsSpan(sizeof(int))), BitConverter.ToInt32(bytes));
+}

@@ -1,0 +1,49 @@
+using ActorUdp.TestKit;
+
+namespace ActorUdp.Judge.Runs;
+
+/// <summary>One cell with one seed, on ActorUdp or on Akka alone.</summary>
+internal sealed record Run(Cell Cell, int Seed, bool IsAkkaAlone)
+{
+    // In seconds. Akka needs about 50 to replace a node that has failed.
+    private const int LongestRecovery = 75;
+
+    private static readonly TimeSpan _patience = TimeSpan.FromMinutes(2);
+
+    // Longer than a request waits, and than Akka needs to repeat one.
+    private static readonly TimeSpan _quiet = TimeSpan.FromSeconds(6);
+
+    /// <param name="log">Gets each line of the nodes' logs, from level INFO; null: nobody.</param>
+    public async Task<(Figures Figures, string Story)> PerformAsync(Action<string>? log = null)
+    {
+        await using var network = new SimulatedNetwork(Seed, SimulatedTime.Virtual, _patience)
+        {
+            IsAkkaAlone = IsAkkaAlone,
+            IsThorough = Cell.Has(Circumstance.Shuffled),
+        };
+        var ledger = Book.Current = new(network);
+        var stage = new Stage(this, network, ledger, log);
+        await stage.OpenAsync();
+        foreach (var happening in Cell.Events)
+        {
+            stage.Begin(happening);
+            await happening.Happen(stage);
+            await stage.Until(() => stage.HasRecovered, LongestRecovery, checksEachSecond: true);
+        }
+        await stage.Pass(1);
+        stage.CountOutsiders();
+
+        ledger.IsOpen = false;
+        var closedAt = network.Elapsed;
+        await stage.Until(IsOver, LongestRecovery, checksEachSecond: true);
+        network.ThrowIfFailed();
+        var figures = ledger.Close();
+        return (figures, string.Join("\nWarning: ", network.Warnings.Prepend($"{network.Story}")));
+
+        bool IsOver()
+        {
+            var isQuiet = network.Elapsed - closedAt >= _quiet && network.Elapsed - ledger.ProgressAt >= _quiet;
+            return isQuiet || (ledger.IsComplete && ledger.Callers.Open == 0);
+        }
+    }
+}

@@ -1,0 +1,188 @@
+using ActorUdp.Judge.Events;
+using ActorUdp.TestKit;
+using Akka.Cluster;
+
+namespace ActorUdp.Judge.Runs;
+
+/// <summary>The cluster of a run, as events use it: workers, and a front node with the callers. Times are seconds.</summary>
+internal sealed class Stage(Run run, SimulatedNetwork network, Ledger ledger, Action<string>? log)
+{
+    public const string FrontName = "front";
+
+    private const int LongestJoin = 60;
+
+    private readonly Random _random = new(run.Seed);
+    private readonly Watch _watch = new(network, ledger, log);
+    private readonly List<SimulatedNode> _workers = [];
+    private string[] _seeds = [];
+    private char _nextName = 'a';
+    private Node _front = null!;
+
+    public SimulatedNetwork Network => network;
+
+    public Cell Cell => run.Cell;
+
+    public Watch Watch => _watch;
+
+    public Node Front => _front;
+
+    /// <summary>The workers that run, the oldest first.</summary>
+    public string[] Workers => [.. _workers.Where(worker => worker.IsRunning).Select(worker => worker.Name)];
+
+    /// <summary>The worker with the singletons. If all have ended, it is the last one.</summary>
+    public string Oldest => Workers.FirstOrDefault() ?? _workers[^1].Name;
+
+    /// <summary>Whether all nodes that run are reachable members, and the bystanders answer.</summary>
+    public bool HasRecovered => Members.All(node => Membership.IsWhole(network, node)) && ledger.Callers.AreAnswered(Bystanders.Includes);
+
+    private IEnumerable<SimulatedNode> Members => network.Nodes.Where(node => node.IsRunning && node.HasCluster);
+
+    private int GracePeriod => Cell.Has(Circumstance.Docker) ? 10 : 30;
+
+    /// <summary>Forms the cluster, and begins the work.</summary>
+    /// <exception cref="TimeoutException">The cluster doesn't work even without trouble.</exception>
+    public async Task OpenAsync()
+    {
+        network.CreateDatabase().Delay = TimeSpan.FromMilliseconds(Cell.Application.WriteTime);
+        network.Everywhere()
+            .Delay(TimeSpan.FromMilliseconds(Cell.Has(Circumstance.Far) ? 80 : 0.5))
+            .Lose(Cell.Has(Circumstance.Lossy) ? 0.01 : 0);
+        if (Cell.Has(Circumstance.Mixed))
+            network.UseAkkaAlone("b");
+        foreach (var happening in Cell.Events)
+            happening.Prepare?.Invoke(this);
+
+        // The first seed node would wait for the others in vain.
+        _seeds = ["a"];
+        await Join(NewName());
+        _seeds = ["a", "b", FrontName];
+        for (var count = 1; count < (Cell.Has(Circumstance.Large) ? 4 : 2); count++)
+            await Start(NewName());
+        await Start(FrontName);
+        await Require(() => HasRecovered, "The cluster doesn't form.");
+
+        // Until all regions have registered, so that each gets shards.
+        await Pass(2.5);
+        Task? woken = null;
+        _front.Run(() => woken = Bystanders.Wake(_front));
+        await Require(() => woken?.IsCompleted == true, "The bystanders don't answer.");
+        ledger.IsOpen = true;
+        _front.Run(() => Bystanders.Work(_front));
+        _front.Run(() => Cell.Application.Work(_front));
+        await Pass(1);
+    }
+
+    public void Begin(Event happening)
+    {
+        network.Story.Add($"event {happening.Name}: {happening.Description}");
+        _watch.IsCalm = happening.IsCalm && Cell.Events.Length == 1 && !Cell.Has(Circumstance.Lossy);
+    }
+
+    public string NewName() => $"{_nextName++}";
+
+    /// <summary>Starts a member, after a moment that the seed draws. The timers of real nodes aren't in step either.</summary>
+    public async Task Start(string name)
+    {
+        await Pass(_random.NextDouble() / 2);
+        var isWorker = name != FrontName;
+        var started = network.CreateNode(name, NodeConfig.OfMember(Cell, isWorker, _seeds, logsAll: log is not null));
+        _watch.Add(started);
+        Node node = null!;
+        network.RunIn(started, () =>
+        {
+            node = new(started.System, isWorker);
+            Cell.Application.SetUp(node);
+            Bystanders.SetUp(node);
+        });
+        if (isWorker)
+            _workers.Add(started);
+        else
+            _front = node;
+    }
+
+    /// <summary>Starts a worker, and waits until it is a member, for a limited time.</summary>
+    public async Task Join(string name, double atMost = LongestJoin)
+    {
+        await Start(name);
+        var cluster = Cluster.Get(network[name].System);
+        await Until(() => cluster.SelfMember.Status == MemberStatus.Up, atMost);
+    }
+
+    /// <summary>Starts a node without a cluster.</summary>
+    public SimulatedNode StartClient(string name, string hostName)
+    {
+        var client = network.CreateNode(name, NodeConfig.OfClient(Cell, hostName, logsAll: log is not null));
+        _watch.Add(client);
+        return client;
+    }
+
+    /// <summary>Lets the application send its burst to a worker, and waits for the moment of the trouble.</summary>
+    public async Task Peak(string worker)
+    {
+        await Pass(_random.NextDouble());
+        var region = $"/{_front.Regions[^1]}/";
+        var shards =
+            from life in network.Lives.Living
+            where life.Node == network[worker] && $"{life.Path}".Contains(region, StringComparison.Ordinal)
+            select life.Path.Parent.Name[0] - '0';
+        var key = Node.Key(shards.DefaultIfEmpty().Min());
+        _front.Run(() => Cell.Application.Peak(_front, key));
+        await Pass(Cell.Application.Lead / 1000.0);
+    }
+
+    /// <summary>Sends SIGTERM to workers, and kills those that still run after the grace period.</summary>
+    public async Task Stop(params string[] names)
+    {
+        var nodes = names.Select(name => network[name]).Where(node => node.IsRunning).ToList();
+        nodes.ForEach(_watch.ExpectEnd);
+        var began = network.Elapsed;
+        network.Alone(() => nodes.ForEach(node => network.BeginShutdown(node)));
+        await Until(() => !nodes.Exists(node => node.IsRunning), GracePeriod);
+        ledger.Measure(Outcome.Ending, network.Elapsed - began);
+        network.Story.Add($"the shutdown of {string.Join(" and ", names)} is over");
+        foreach (var node in nodes.Where(node => node.IsRunning))
+        {
+            ledger.Count(Outcome.Killed, $"{node.Name} still runs after {GracePeriod} s");
+            await network.Crash(node.Name);
+        }
+    }
+
+    public async Task Crash(string name)
+    {
+        if (!network[name].IsRunning)
+            return;
+        _watch.ExpectEnd(network[name]);
+        await network.Crash(name);
+    }
+
+    public Task Pass(double seconds) => Until(() => false, seconds);
+
+    /// <summary>Advances the time until a condition holds, or for some seconds. It looks at the nodes each second.</summary>
+    public async Task Until(Func<bool> condition, double atMost, bool checksEachSecond = false)
+    {
+        var time = network.Virtual(nameof(Until));
+        var end = network.Elapsed + TimeSpan.FromSeconds(atMost);
+        do
+        {
+            var step = TimeSpan.FromTicks(Math.Min(TimeSpan.TicksPerSecond, (end - network.Elapsed).Ticks));
+            await time.Advance(step, checksEachSecond ? () => false : condition);
+            _watch.Look();
+        }
+        while (network.Elapsed < end && !condition());
+    }
+
+    public void CountOutsiders()
+    {
+        var seen = Cluster.Get(_front.System).State;
+        var reachable = seen.Members.Except(seen.Unreachable).Where(member => member.Status == MemberStatus.Up);
+        foreach (var node in Members.ExceptBy(reachable.Select(member => member.Address.Host), node => node.Name))
+            ledger.Count(Outcome.Outside, Membership.Describe(node));
+    }
+
+    private async Task Require(Func<bool> condition, string problem)
+    {
+        await Until(condition, LongestJoin, checksEachSecond: true);
+        if (!condition())
+            throw new TimeoutException($"{problem}\n{network.Story}");
+    }
+}

@@ -1,0 +1,86 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using ActorUdp.Cli.Console;
+using ActorUdp.Cli.Processes;
+using ActorUdp.Judge.Events;
+using ActorUdp.Judge.Runs;
+
+namespace ActorUdp.Judge.Verdicts;
+
+/// <summary>Judges many cells, and prints the results.</summary>
+internal sealed class Hearing(Court court, int jobs)
+{
+    private readonly ConcurrentQueue<Verdict> _verdicts = [];
+    private readonly Stopwatch _watch = Stopwatch.StartNew();
+    private int _errors;
+
+    public IReadOnlyCollection<Verdict> Verdicts => _verdicts;
+
+    /// <summary>Prints each cell as soon as it is judged.</summary>
+    public Task JudgeAsync(IEnumerable<(Cell Cell, int FirstSeed)> cells, int seeds) => EachAsync(cells, async one =>
+    {
+        var verdict = await court.JudgeAsync(one.Cell, one.FirstSeed, seeds);
+        _verdicts.Enqueue(verdict);
+        Console.WriteLine(verdict);
+    });
+
+    /// <summary>Prints the tolerance with which Akka alone would pass against itself in 95 of 100 cells that have the outcome.</summary>
+    public async Task CalibrateAsync(IEnumerable<Cell> cells)
+    {
+        ConcurrentQueue<Figures> all = [];
+        await EachAsync(cells, async cell => all.Enqueue(await court.CalibrateAsync(cell)));
+        foreach (var outcome in Outcomes.All)
+        {
+            double[] sorted = [.. all.Select(cell => cell[outcome]).Order()];
+            var needed = Outcomes.Format(sorted.ElementAtOrDefault(sorted.Length * 95 / 100));
+            Console.WriteLine($"{outcome.Name(),-15} needs {needed,4}, and has {Outcomes.Format(Tolerance.Of(outcome))}");
+        }
+    }
+
+    /// <summary>Prints the grid and the known cells.</summary>
+    /// <returns>The exit code.</returns>
+    public int Conclude()
+    {
+        PrintGrid();
+        foreach (var (line, count) in _verdicts.SelectMany(verdict => verdict.Known).CountBy(line => line))
+            Console.WriteLine($"known, in {count} cells: {line.Pattern}: {line.Reason}");
+        var worse = _verdicts.Count(verdict => verdict.Sign == '!');
+        Console.WriteLine($"{_verdicts.Count} cells in {Human.Duration(_watch.Elapsed)}: {Count('+')} better (+), {Count('=')} the same (=), "
+            + $"{Count('k')} known (k), {worse} worse (!){(_errors > 0 ? $"; {_errors} more didn't finish" : "")}.");
+        return worse + _errors == 0 ? ExitCode.Success : ExitCode.Failure;
+
+        int Count(char sign) => _verdicts.Count(verdict => verdict.Sign == sign);
+    }
+
+    private void PrintGrid()
+    {
+        var signs = _verdicts.DistinctBy(verdict => verdict.Cell.Name).ToDictionary(verdict => verdict.Cell.Name, verdict => verdict.Sign);
+        var columns = Array.FindAll(Event.All, happening => happening.IsColumn);
+        var rows = Application.All.Where(application => columns.All(column => signs.ContainsKey(NameOf(application, column)))).ToList();
+        if (rows is [])
+            return;
+        Console.WriteLine();
+        foreach (var (index, column) in columns.Index())
+            Console.WriteLine($"{"",-14}{string.Concat(Enumerable.Repeat("| ", index))}{column.Name}");
+        foreach (var row in rows)
+            Console.WriteLine($"{row.Name,-14}{string.Join(' ', columns.Select(column => signs[NameOf(row, column)]))}");
+        Console.WriteLine();
+
+        static string NameOf(Application application, Event column) => new Cell(application, [column], []).Name;
+    }
+
+    // One cell more than processes, so that none waits for the last run of a cell.
+    private Task EachAsync<T>(IEnumerable<T> cells, Func<T, Task> work) =>
+        Parallel.ForEachAsync(cells, new ParallelOptions { MaxDegreeOfParallelism = jobs + 1 }, async (cell, _) =>
+        {
+            try
+            {
+                await work(cell);
+            }
+            catch (NodeProcessException e)
+            {
+                Interlocked.Increment(ref _errors);
+                Console.WriteLine($"! {e.Message}");
+            }
+        });
+}

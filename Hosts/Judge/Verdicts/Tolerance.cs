@@ -1,0 +1,25 @@
+using ActorUdp.Judge.Runs;
+
+namespace ActorUdp.Judge.Verdicts;
+
+/// <summary>
+/// By how much an outcome may exceed another by chance. The spread of such figures grows with their square root, so that is the
+/// unit. <c>--calibrate</c> takes the values from Akka alone against itself.
+/// </summary>
+internal static class Tolerance
+{
+    public static double Of(Outcome outcome) => outcome switch
+    {
+        Outcome.Timeouts => 2,
+        Outcome.Wait => 1,
+        Outcome.Lost => 2,
+        Outcome.HalfDone => 1,
+        Outcome.Unwanted => 1,
+        Outcome.Ending => 1,
+        _ => 0,
+    };
+
+    public static double Excess(double value, double reference) => (value - reference) / Math.Sqrt(reference + 1);
+
+    public static bool IsExceeded(Outcome outcome, double value, double reference) => Excess(value, reference) > Of(outcome);
+}
