@@ -116,20 +116,24 @@ internal sealed class NodeStatus(ActorSystem system)
         var outbound = core.Peers;
         var issuers = core.Security.Issuers();
         string TlsOf(PeerAddress peer) => core.Tls is null ? "" : PeerSecurity.Describe(issuers[peer]);
-        foreach (var link in outbound.Where(link => !plain.Contains(link.Peer)))
+
+        // A process that is reached over its own flow has a further link. The one that works stands for the address.
+        var shown = outbound.GroupBy(link => link.Name)
+            .Select(links => links.MinBy(link => (link.Connection.State != OutboundState.Established, link.Peer != link.Name))!);
+        foreach (var link in shown.Where(link => !plain.Contains(link.Name)))
         {
             var stats = link.Connection.Stats;
-            InboundLink[] dialed = [.. inbound[link.Peer]];
-            yield return Of(link.Peer, dialed) with
+            InboundLink[] dialed = [.. inbound[link.Name]];
+            yield return Of(link.Name, dialed) with
             {
                 Name = link.NodeName.Length > 0 ? link.NodeName : dialed.FirstOrDefault()?.Connection.Peer.NodeName ?? "",
                 State = stats.State == OutboundState.Established ? "connected"
-                    : Events.HasLeft(link.Peer) ? "left"
+                    : Events.HasLeft(link.Name) ? "left"
                     : link.Waits.Unavailable is null ? "connecting"
                     : "unreachable",
                 Problem = stats.State == OutboundState.Established ? "" : link.Waits.Unavailable is { } why ? why.Message : "",
                 Path = link.Peer.IsUnadvertised && dialed.Length > 0 ? PathOf(dialed[0]) : PathTo(link),
-                Tls = TlsOf(link.Peer),
+                Tls = TlsOf(link.Name),
                 RoundTrip = stats.Rtt,
                 PacketsSent = stats.PacketsSent,
                 PacketsLost = stats.PacketsLost - stats.PacketsSpuriouslyLost,
@@ -139,7 +143,7 @@ internal sealed class NodeStatus(ActorSystem system)
         }
 
         // These send to this node, which doesn't send to them.
-        HashSet<PeerAddress> known = [.. outbound.Select(link => link.Peer), .. plain];
+        HashSet<PeerAddress> known = [.. outbound.Select(link => link.Name), .. plain];
         foreach (var links in inbound.Where(links => !known.Contains(links.Key)))
         {
             var first = links.First();

@@ -322,7 +322,7 @@ public sealed class UdpTransport : IExtension
     /// <summary>The peers that this node sends to.</summary>
     public IReadOnlyList<PeerStatus> Peers() =>
         [.. _core.Peers.Where(p => !p.IsResting).Select(p =>
-            new PeerStatus(p.Peer, p.Connection.State, p.Connection.RemoteUid, p.Connection.Stats) { UsesTcp = p.UsesTcp })];
+            new PeerStatus(p.Name, p.Connection.State, p.Connection.RemoteUid, p.Connection.Stats) { UsesTcp = p.UsesTcp })];
 
     private void Publish(string name, Recipient recipient)
     {

@@ -4,7 +4,7 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote.HandOff;
 
 /// <summary>
-/// Reports each entity, singleton or descendant that a hand-off stops with messages left. Akka calls it after an actor's
+/// Reports each entity, singleton or descendant that a hand-off stops with work left. Akka calls it after an actor's
 /// <c>PostStop</c>, before the mailbox becomes dead letters. Thread-safe.
 /// </summary>
 internal sealed class Leftovers(HandOffContext handOff) : ActorProducerPluginBase
@@ -23,12 +23,18 @@ internal sealed class Leftovers(HandOffContext handOff) : ActorProducerPluginBas
             return;
         var family = ActorInternals.AncestorsOf(own.Self).Prepend(own.Self);
         var shard = family.Select(MailboxFilter.Of).OfType<ShardFilter>().FirstOrDefault();
-        if ((shard?.Self.Path.Parent ?? handOff.Singletons.ManagerOf(own.Self)?.Path) is { } host
-            && (shard?.IsStopping == true || handOff.Membership.Leaves || family.Any(one => _passivated.TryGetValue(one, out _)))
-            && ActorInternals.DropMessages(own, actor) is var (messages, writes) && messages + writes > 0)
-        {
-            handOff.Report(HandOffWait.Drain, host, shard?.Id, $"{own.Self.Path.ToStringWithoutAddress()} was stopped before it "
-                + $"had finished (unread messages: {messages}, open writes: {writes})");
-        }
+        if ((shard?.Self.Path.Parent ?? handOff.Singletons.ManagerOf(own.Self)?.Path) is not { } host)
+            return;
+        var moves = shard?.IsStopping == true || handOff.Membership.Leaves;
+        var wasAwaited = family.Any(one => _passivated.TryGetValue(one, out _)) && ActorInternals.DelaysPassivation(own.Self);
+        if (!moves && !wasAwaited)
+            return;
+        var isInterrupted = ActorInternals.IsInterrupted(own);
+        var (messages, writes) = ActorInternals.DropMessages(own, actor);
+        if (messages + writes == 0 && !isInterrupted)
+            return;
+        var when = isInterrupted ? "in the middle of a handler" : "before it had finished";
+        var problem = $"{own.Self.Path.ToStringWithoutAddress()} was stopped {when} (unread messages: {messages}, open writes: {writes})";
+        handOff.Report(HandOffWait.Drain, host, shard?.Id, problem);
     }
 }

@@ -69,7 +69,7 @@ internal sealed class RegionFilter : MailboxFilter, IShardRegion<Envelope, IActo
         PollSoon();
     }
 
-    public bool MayDelayEnd(long since) => !Context.Membership.Leaves || Context.Budget.TryUse(since);
+    public bool MayDelayEnd() => !Context.Membership.Leaves || Context.Budget.AllowsFences;
 
     public void BeginRelay()
     {

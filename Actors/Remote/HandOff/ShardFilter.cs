@@ -3,7 +3,7 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote.HandOff;
 
 /// <summary>
-/// Keeps <c>HandOff</c> from a shard until the <see cref="FamilyDrain{TActor}"/> of each entity is over. The stop message would
+/// Keeps <c>HandOff</c> from a shard until the <see cref="FamilyDrain"/> of each entity is over. The stop message would
 /// overtake what an entity has stashed, and the shard would forget its own buffers. An entity that passivates gets its
 /// <c>PoisonPill</c> in the same way.
 /// </summary>
@@ -12,12 +12,11 @@ internal sealed class ShardFilter(HandOffContext context, IActorRef shard) : Mai
     private const string Passivation = "actor-udp-passivation";
 
     private readonly List<Envelope> _handOffs = [];
-    private readonly List<(IActorRef Entity, FamilyDrain<IActorRef> Drain, MonotonicNanos Since)> _passivating = [];
+    private readonly List<(IActorRef Entity, Families<IActorRef> Families, FamilyDrain Drain)> _passivating = [];
 
     // Null: the entity has finished. Timers and replies may keep it busy later, but those aren't requests.
-    private readonly Dictionary<IActorRef, FamilyDrain<IActorRef>?> _drains = [];
-    private (int Count, long Since) _kept = (int.MaxValue, 0);
-    private long _hinderedAt = long.MinValue;
+    private readonly Dictionary<IActorRef, FamilyDrain?> _drains = [];
+    private Families<IActorRef>? _families;
     private long? _since;
     private Type? _ordinary;
     private bool _hasTimedOut;
@@ -59,7 +58,7 @@ internal sealed class ShardFilter(HandOffContext context, IActorRef shard) : Mai
                 if (identity is not { MessageId: Passivation, Subject: var entity })
                     return true;
                 if (Self.Path.Equals(entity?.Path.Parent))
-                    _passivating.Add((entity!, ActorInternals.Drain(Context.Now, passivates: true), Context.Now));
+                    _passivating.Add((entity!, ActorInternals.WatchPassivation(), new(Context.Now.Value, HandOffLimits.Passivation)));
                 break;
             default:
                 _ordinary = type;
@@ -71,10 +70,10 @@ internal sealed class ShardFilter(HandOffContext context, IActorRef shard) : Mai
 
     protected override void Poll()
     {
-        var now = Context.Now;
+        var now = Context.Now.Value;
         _passivating.RemoveAll(one =>
         {
-            if (!one.Drain.IsOver([one.Entity], now) && now.Value - one.Since.Value < HandOffLimits.LongestDrain)
+            if (!one.Drain.IsOver(one.Families.Look([one.Entity], now), now))
                 return false;
             Context.Leftovers.Expect(one.Entity);
             one.Entity.Tell(PoisonPill.Instance, Self);
@@ -82,8 +81,9 @@ internal sealed class ShardFilter(HandOffContext context, IActorRef shard) : Mai
         });
         if (_handOffs.Count == 0)
             return;
-        var (kept, waited) = (HandOffInternals.KeptBy(Cell), now.Value - _since!.Value);
-        if (Context.Departure.MayDrain(HandOffInternals.RoleOf(Cell.Props), waited) && Waits(kept, now))
+        var kept = HandOffInternals.KeptBy(Cell);
+        var waited = now - _since!.Value;
+        if (waited < HandOffLimits.Close && Context.Departure.MayDrain(HandOffInternals.RoleOf(Cell.Props)) && Waits(kept, now))
             return;
         _hasTimedOut = kept > 0;
         var problem = $"Shard {Id} must move, but hasn't passed all messages to its entities";
@@ -94,20 +94,19 @@ internal sealed class ShardFilter(HandOffContext context, IActorRef shard) : Mai
         (_isStopping, _isDraining) = (true, false);
     }
 
-    private bool Waits(int kept, MonotonicNanos now)
+    /// <param name="kept">The messages that the shard itself still has, for entities that start or passivate.</param>
+    /// <param name="now">The current time.</param>
+    private bool Waits(int kept, long now)
     {
-        if (Context.IsProxyHolding)
-            _hinderedAt = now.Value;
-        if (kept < _kept.Count)
-            _kept = (kept, now.Value);
-        var waits = kept > 0 && now.Value - _kept.Since < HandOffWait.Drain.Limit();
+        _families ??= Context.Departure.Families ?? ActorInternals.Watch();
+        var waits = kept > 0;
         foreach (var entity in Cell.GetChildren())
         {
             if (!_drains.TryGetValue(entity, out var drain) || (drain is null && kept > 0))
-                _drains[entity] = drain = ActorInternals.Drain(now);
-            if (drain?.IsOver([entity], now, _hinderedAt) == false)
+                _drains[entity] = drain = new(now);
+            if (drain?.IsOver(_families.Look([entity], now), now) == false)
                 waits = true;
-            else if (drain is { HasMessages: false } && kept == 0)
+            else if (kept == 0)
                 _drains[entity] = null;
         }
         return waits;

@@ -20,8 +20,9 @@ internal static class ActorInternals
     private const string Handlers = "_pendingInvocations";
     private const string Timers = "Akka.Actor.Scheduler.TimerScheduler", Repeats = "<Repeat>k__BackingField";
 
-    // The status of a mailbox that is neither scheduled nor suspended, and that of an actor that has stopped.
-    private const int Open = 0, Closed = 1;
+    // The status of a mailbox that is neither scheduled nor suspended, that of an actor that has stopped, and the least of a
+    // suspended one.
+    private const int Open = 0, Closed = 1, Suspended = 4;
 
     private static readonly ConcurrentDictionary<Assembly, bool> _assemblies = new();
     private static readonly ConcurrentDictionary<Type, FieldInfo[]> _keeping = new(), _timerFields = new();
@@ -38,7 +39,7 @@ internal static class ActorInternals
         .. FieldsOfPersistent(),
 
         // HandOffSpec fails without them.
-        AkkaEntry.Later($"the values {Open} and {Closed} for the status of a mailbox"),
+        AkkaEntry.Later($"the values {Open}, {Closed} and {Suspended} for the status of a mailbox"),
     ];
 
     public static IEnumerable<IActorRef> ChildrenOf(IActorRef actor) => (actor as ActorRefWithCell)?.Children ?? [];
@@ -53,15 +54,32 @@ internal static class ActorInternals
         actor is ActorRefWithCell { Path.Depth: > 1, Parent: var parent } ? AncestorsOf(parent).Prepend(parent) : [];
 
     /// <summary>Whether an actor is persistent or has children. Otherwise, a stop message waits behind its work.</summary>
-    public static bool CanBeOvertaken(IActorRef? actor) => actor is ActorRefWithCell { Underlying.Props.Type: var type } own
-        && (Array.Exists(FieldsOf(type), field => field.FieldType.IsAssignableTo(typeof(ICollection))) || own.Children.Any());
+    public static bool CanBeOvertaken(IActorRef? actor) => actor is not null && (IsPersistent(actor) || ChildrenOf(actor).Any());
+
+    /// <summary>
+    /// Whether a passivation waits for an actor: for the entity, for persistent actors, and for the parents that pass messages
+    /// to them. It cancels the work of all others, as in Akka.
+    /// </summary>
+    public static bool DelaysPassivation(IActorRef actor)
+    {
+        return HasPersistent(actor) || (AncestorsOf(actor).FirstOrDefault() is { } parent && LoadOf(parent).IsWrapper);
+
+        static bool HasPersistent(IActorRef actor) => IsPersistent(actor) || ChildrenOf(actor).Any(HasPersistent);
+    }
 
     /// <summary>Whether an actor has work that a stop message would overtake.</summary>
     public static bool HasWorkOutsideMailbox(IActorRef? actor) => actor is not null
         && (LoadOf(actor).Kept > 0 || ChildrenOf(actor).Any(child => LoadOf(child).Work > 0 || HasWorkOutsideMailbox(child)));
 
-    /// <summary>Whether <see cref="DropMessages"/> would find anything.</summary>
-    public static bool MayHaveLeft(ActorCell stopped, ActorBase instance) => stopped.HasMessages || WritesOf(instance) > 0;
+    /// <summary>Whether <see cref="DropMessages"/> would find anything, or the actor was interrupted.</summary>
+    public static bool MayHaveLeft(ActorCell stopped, ActorBase instance) =>
+        stopped.HasMessages || WritesOf(instance) > 0 || IsInterrupted(stopped);
+
+    /// <summary>Whether the end of its parent has stopped an actor while it awaited in the handler of a request.</summary>
+    public static bool IsInterrupted(ActorCell stopped) => StatusOf(stopped.Mailbox!) >= Suspended
+        && stopped.Parent is ActorRefWithCell { Underlying.ChildrenContainer.IsTerminating: true }
+        && stopped.TaskScheduler.CurrentMessage is not null
+        && !stopped.Self.Equals(stopped.Sender);
 
     /// <summary>
     /// Makes dead letters of the mailbox of an actor that has stopped, as Akka would do next. It doesn't count Akka's messages,
@@ -78,11 +96,12 @@ internal static class ActorInternals
         return (left is [var one] && IsOwn(one, stopped.Self) ? 0 : left.Length, WritesOf(instance));
     }
 
-    /// <summary>Begins to watch entities or singletons.</summary>
-    /// <param name="now">The current time.</param>
-    /// <param name="passivates">Whether the entity has asked to stop, so that its timers and its stash don't count.</param>
-    public static FamilyDrain<IActorRef> Drain(MonotonicNanos now, bool passivates = false) =>
-        new(ChildrenOf, actor => LoadOf(actor, skipsIdle: passivates), now);
+    /// <summary>Begins to watch entities or singletons that move.</summary>
+    public static Families<IActorRef> Watch() => new(ChildrenOf, actor => LoadOf(actor));
+
+    /// <summary>Begins to watch an entity that has asked to stop, so that its timers and its stash don't count.</summary>
+    public static Families<IActorRef> WatchPassivation() =>
+        new(actor => ChildrenOf(actor).Where(DelaysPassivation), actor => LoadOf(actor, skipsIdle: true));
 
     /// <param name="actor">The actor.</param>
     /// <param name="skipsIdle">Whether to ignore the stash and the timers of an actor that has no other work.</param>
@@ -119,8 +138,14 @@ internal static class ActorInternals
         Interlocked.MemoryBarrier();
         var runs = status != Open || StatusOf(mailbox) != Open || cell.CurrentEnvelopeId != turns;
         var isWrapper = instance is BackoffSupervisorBase || FilteredQueueOf(actor) is not null;
-        return skipsIdle && isIdle && !runs ? new(turns, IsWrapper: isWrapper)
-            : new(turns, runs, queued, stashed + writes, hasOwnWork, isOwn, isWrapper, stashed > 0 && IsRecovering(instance));
+        var isRecovering = stashed > 0 && IsRecovering(instance);
+        if (skipsIdle && isIdle && !runs && !isRecovering)
+            return new(turns, IsWrapper: isWrapper);
+        return new(turns, runs, queued, stashed + writes, hasOwnWork, isOwn, isWrapper, isRecovering)
+        {
+            IsPlain = !CanBeOvertaken(actor),
+            MayBeTimer = MayBeTimer(cell, instance),
+        };
     }
 
     /// <summary>What <see cref="KeepingFieldsOf"/> must find in a persistent actor.</summary>
@@ -150,6 +175,12 @@ internal static class ActorInternals
         () => KeepingFieldsOf(AkkaEntry.FindType(Persistent, AkkaEntry.Persistence))
             .Any(field => field.FieldType.IsAssignableTo(type)),
         AkkaEntry.Persistence);
+
+    private static bool IsPersistent(IActorRef actor) => actor is ActorRefWithCell { Underlying.Props.Type: var type }
+        && Array.Exists(FieldsOf(type), field => field.FieldType.IsAssignableTo(typeof(ICollection)));
+
+    private static bool MayBeTimer(ActorCell cell, ActorBase instance) =>
+        instance is IWithTimers && (cell.Sender is null || cell.Sender.Equals(cell.System.DeadLetters));
 
     // A public property of Akka.Persistence, which ActorUdp doesn't reference.
     private static bool IsRecovering(ActorBase instance) =>

@@ -46,12 +46,13 @@ internal sealed class WatchedSeed(
         using var locked = _lock.EnterScope();
 
         // Open connections raise no events.
-        var recently = Now - (ClaimRouter.IdleIntervals * MonotonicNanos.ToNanos(local.Core.Settings.HeartbeatInterval));
+        var recently = ClaimRouter.Recently(local.Core, Now);
         if (isConnectedPlain(address))
             OnLife(0, "is connected over TCP");
         foreach (var dialer in local.Core.Peers.DialersAt(name))
         {
-            if (dialer.Connection.HeardAt.Value > recently && IsHost(dialer.Path.Host))
+            // If the name doesn't resolve, the dialer gets this node's questions.
+            if (dialer.Connection.HeardAt.Value > recently && (_host is null || IsHost(dialer.Path.Host)))
                 OnLife(dialer.Connection.Peer.Uid, "is connected to this node");
         }
         return _rule.OwesRound(timeout, JoinInternals.TickInterval) || _rule.Holds;

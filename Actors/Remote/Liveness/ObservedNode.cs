@@ -81,7 +81,7 @@ internal sealed class ObservedNode(
             IsLate = _detectors.Exists(detector => detector.IsLate(now)),
             IsUnreachable = Member is { IsUnreachable: true },
             HeardAt = heard is var (uid, at) && Uid.IsKnown && AkkaUid.In(uid) == Uid ? at.Value : null,
-            HasEnded = HasLeft || IsReplaced || link is { NeedsTcp: false, Waits.Unavailable.Reason: UnavailableReason.Refused },
+            HasEnded = HasLeft || IsReplaced || link is { HasEnded: true },
         };
     }
 

@@ -77,8 +77,7 @@ public sealed record RemotePeerStatus(Address Address, RemotePath Path)
                 null or { Snapshot.IsPlain: true } => isUnreachable ? RemotePeerState.Silent : RemotePeerState.Responsive,
                 { Snapshot: { IsConnected: true, IsSilent: false } } => RemotePeerState.Responsive,
                 { } peer when remoting.Departed.LeftAt(peer.Name) is not null => RemotePeerState.Ended,
-                { Snapshot.Link: { NeedsTcp: false, Waits.Unavailable.Reason: UnavailableReason.Refused } } =>
-                    RemotePeerState.Ended,
+                { Snapshot.Link.HasEnded: true } => RemotePeerState.Ended,
                 { Snapshot: { IsSilent: false, Link: null or { Waits.Unavailable: null } } } => RemotePeerState.Responsive,
                 _ => RemotePeerState.Silent,
             },

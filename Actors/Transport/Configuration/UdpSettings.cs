@@ -135,11 +135,11 @@ public sealed record UdpSettings : ProtocolSettings
     public TimeSpan BusyNodePatience { get; init; }
 
     /// <summary>
-    /// How long the platform lets a node live after SIGTERM. The waits of <see cref="LosslessHandOff"/> use at most a third
-    /// of it.
+    /// How long the platform lets a node live after SIGTERM. <see cref="LosslessHandOff"/> only waits while the rest of it is
+    /// enough for Akka's own steps.
     /// </summary>
     [Setting("grace-period", "1 s", "1 h")]
-    public TimeSpan GracePeriod { get; init; } = TimeSpan.FromSeconds(90);
+    public TimeSpan GracePeriod { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Whether Akka.Cluster.Sharding loses no message when a shard moves.</summary>
     [Setting("lossless-hand-off")]

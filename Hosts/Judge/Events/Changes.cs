@@ -10,11 +10,12 @@ internal static class Changes
     [
         new("nothing", "only a peak of work", stage => stage.Peak(stage.Oldest)) { IsColumn = true, IsOrderly = true, IsCalm = true },
         new("passivation", "all entities passivate", Passivate) { IsColumn = true, IsOrderly = true },
-        new("rebalance", "a worker joins, and gets shards", Rebalance)
+        new("rebalance", "a worker joins, and gets a shard", Rebalance)
         {
             IsColumn = true,
             IsOrderly = true,
-            Settings = "akka.cluster.sharding.rebalance-interval = 1 s",
+            Settings = "akka.cluster.sharding.rebalance-interval = 100 ms",
+            Prepare = stage => stage.Moves = new(),
         },
         new("deployment", "each worker stops after its successor has joined", Deploy) { IsColumn = true, IsOrderly = true },
         new("restarts", "each worker stops, and then starts at the same address", RestartAll) { IsOrderly = true },
@@ -44,11 +45,13 @@ internal static class Changes
 
     private static async Task Rebalance(Stage stage)
     {
-        // Akka takes a shard from any worker, about a second after the new one has joined.
-        await stage.Start(stage.NewName());
-        foreach (var worker in stage.Workers[..^1])
-            await stage.Peak(worker);
-        await stage.Pass(5);
+        // Until its regions have registered.
+        await stage.Join(stage.NewName());
+        await stage.Pass(2);
+        var key = await stage.Peak(stage.Oldest);
+        stage.Moves!.Move(key[^1..]);
+        await stage.Pass(1);
+        stage.Moves.Move(null);
     }
 
     private static async Task Deploy(Stage stage)

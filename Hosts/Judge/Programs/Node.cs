@@ -18,6 +18,9 @@ internal sealed class Node(ActorSystem system, bool isWorker)
 
     public bool IsWorker => isWorker;
 
+    /// <summary>Null: Akka's default.</summary>
+    public Func<IShardAllocationStrategy>? NewAllocation { get; init; }
+
     /// <summary>The names of its regions. Each shard also has an idle entity.</summary>
     public List<string> Regions { get; } = [];
 
@@ -45,7 +48,7 @@ internal sealed class Node(ActorSystem system, bool isWorker)
             id => id.StartsWith(Idle, StringComparison.Ordinal) ? Props.Create<Echo>() : entity,
             settings.WithRememberEntities(remembers || settings.RememberEntities),
             new Extractor(),
-            sharding.DefaultShardAllocationStrategy(settings),
+            NewAllocation?.Invoke() ?? sharding.DefaultShardAllocationStrategy(settings),
             stopMessage ?? PoisonPill.Instance);
     }
 

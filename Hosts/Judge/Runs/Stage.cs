@@ -26,6 +26,9 @@ internal sealed class Stage(Run run, SimulatedNetwork network, Ledger ledger, Ac
 
     public Node Front => _front;
 
+    /// <summary>Null: Akka decides which shards move.</summary>
+    public ChosenMoves? Moves { get; set; }
+
     /// <summary>The workers that run, the oldest first.</summary>
     public string[] Workers => [.. _workers.Where(worker => worker.IsRunning).Select(worker => worker.Name)];
 
@@ -90,7 +93,7 @@ internal sealed class Stage(Run run, SimulatedNetwork network, Ledger ledger, Ac
         Node node = null!;
         network.RunIn(started, () =>
         {
-            node = new(started.System, isWorker);
+            node = new(started.System, isWorker) { NewAllocation = Moves is null ? null : Moves.NewStrategy };
             Cell.Application.SetUp(node);
             Bystanders.SetUp(node);
         });
@@ -117,7 +120,8 @@ internal sealed class Stage(Run run, SimulatedNetwork network, Ledger ledger, Ac
     }
 
     /// <summary>Lets the application send its burst to a worker, and waits for the moment of the trouble.</summary>
-    public async Task Peak(string worker)
+    /// <returns>The entity that has got it.</returns>
+    public async Task<string> Peak(string worker)
     {
         await Pass(_random.NextDouble());
         var region = $"/{_front.Regions[^1]}/";
@@ -128,6 +132,7 @@ internal sealed class Stage(Run run, SimulatedNetwork network, Ledger ledger, Ac
         var key = Node.Key(shards.DefaultIfEmpty().Min());
         _front.Run(() => Cell.Application.Peak(_front, key));
         await Pass(Cell.Application.Lead / 1000.0);
+        return key;
     }
 
     /// <summary>Sends SIGTERM to workers, and kills those that still run after the grace period.</summary>

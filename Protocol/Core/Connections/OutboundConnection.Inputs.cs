@@ -106,6 +106,10 @@ internal sealed partial class OutboundConnection
             _dialer.ProveReplacement(retry, now);
             return Verdict.Ok;
         }
+
+        // The probe timeout has grown on the last path, which says nothing about this one.
+        if (_dialer.IsPathUnproven)
+            session.RequestPing();
         _dialer.End();
         if (retry.Uid != session.Terms.Uid)
             Fire(OutboundInput.PeerReplaced, now);

@@ -1,21 +1,5 @@
 namespace ActorUdp.Protocol;
 
-/// <summary>Which process the link to an address reaches, compared with a process that claims the address.</summary>
-internal enum Holder
-{
-    /// <summary>That isn't known: nobody has answered yet, or the last process may have been replaced.</summary>
-    Unknown,
-
-    /// <summary>The same process has answered, but there is no connection yet.</summary>
-    Answering,
-
-    /// <summary>The same process.</summary>
-    Same,
-
-    /// <summary>Another process.</summary>
-    Other,
-}
-
 /// <summary>How messages for one process travel.</summary>
 internal enum ClaimWay
 {
@@ -51,22 +35,29 @@ internal readonly struct ClaimRule(long silence)
     /// <summary>After so long without any answer, dialing has failed. UDP and TCP have both been tried by then.</summary>
     public const long DialPatience = 2 * PeerRoute.DialGrace;
 
-    /// <summary>Decides about the messages for a process.</summary>
+    /// <summary>
+    /// Whether a process may get the messages that only name its address, before those that have connected later. That isn't known
+    /// until it is heard again, because one of them may be its successor.
+    /// </summary>
+    /// <param name="first">The process.</param>
+    /// <param name="newestSince">When the last of them has first connected.</param>
+    public static bool KeepsPlace(in Claim first, long newestSince) => first.HeardAt >= newestSince;
+
+    /// <summary>How the messages for a process travel if another one answers at its address.</summary>
     /// <param name="claim">The process.</param>
-    /// <param name="holder">Who is at its address.</param>
-    /// <param name="since">When another process has first answered there. Otherwise, since when the messages wait.</param>
-    /// <param name="isOverdue">Whether they have waited long enough for the dial.</param>
+    /// <param name="since">When the other one has first answered.</param>
     /// <param name="now">The current time.</param>
-    public ClaimWay Decide(in Claim claim, Holder holder, long since, bool isOverdue, long now)
+    public ClaimWay BesideOther(in Claim claim, long since, long now)
     {
-        // A process that had the address has probably ended if the address no longer leads to it. It must show that it runs.
-        var runs = claim.HeardAt is { } heard && (claim.HadFlow || heard > (claim.WasDialed ? since : now - silence));
-        return holder switch
-        {
-            Holder.Same => ClaimWay.Address,
-            Holder.Other => runs ? ClaimWay.Flow : claim.HadFlow ? ClaimWay.Nowhere : ClaimWay.Address,
-            Holder.Unknown when runs && isOverdue => ClaimWay.Flow,
-            _ => ClaimWay.Wait,
-        };
+        if (Runs(claim, since, now))
+            return ClaimWay.Flow;
+        return claim.HadFlow ? ClaimWay.Nowhere : ClaimWay.Address;
     }
+
+    /// <summary>A process that had the address has probably ended if the address no longer leads to it. It must show that it runs.</summary>
+    /// <param name="claim">The process.</param>
+    /// <param name="since">Since when the address hasn't led to it.</param>
+    /// <param name="now">The current time.</param>
+    public bool Runs(in Claim claim, long since, long now) =>
+        claim.HeardAt is { } heard && (claim.HadFlow || heard > (claim.WasDialed ? since : now - silence));
 }

@@ -19,6 +19,9 @@ internal interface IPeerUse
     /// <summary>Whether the application has requested the peer. Others are known only from received messages.</summary>
     bool IsRequested { get; }
 
+    /// <summary>Whether the peer has answered over the flow of this connection. It may send more at any time.</summary>
+    bool CarriesAnswers => false;
+
     /// <summary>Whether the application has a channel to the peer, so that it should be connected as soon as it returns.</summary>
     bool IsKept { get; }
 
@@ -47,7 +50,7 @@ internal sealed class PeerInterest(long idleTimeout, MonotonicNanos now)
     public Interest Poll(OutboundConnection connection, IPeerUse use, MonotonicNanos now)
     {
         var isDrained = connection.IsDrained;
-        if (use.IsRequested || !isDrained || connection.State != OutboundState.Established)
+        if (use.IsRequested || use.CarriesAnswers || !isDrained || connection.State != OutboundState.Established)
             _usedAt = now.Value;
         _disconnectedAt = connection.RemoteConnectionId != 0 ? long.MaxValue : Math.Min(_disconnectedAt, now.Value);
         var isGone = connection.State switch

@@ -260,6 +260,14 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         return SecondPathUse.Now;
     }
 
+    /// <summary>The peer is heard on a flow that it has opened. That serves as the second path.</summary>
+    /// <returns>Whether datagrams must use it from now on.</returns>
+    public bool OnFlowFound(MonotonicNanos now)
+    {
+        OnSecondPathNotNeeded();
+        return Fire(SecondPathFound, now);
+    }
+
     /// <summary>The attempt to find the second path ends without a result, because the peer has answered over UDP.</summary>
     public void OnSecondPathNotNeeded() => (_isTrying, _holdsRefusal) = (false, false);
 

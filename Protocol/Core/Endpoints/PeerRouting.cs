@@ -82,6 +82,17 @@ internal sealed class PeerRouting(PeerRoute route, ISecondPath second)
         return use == SecondPathUse.Now;
     }
 
+    /// <inheritdoc cref="PeerRoute.OnFlowFound"/>
+    public bool OnFlowFound(OutboundConnection connection, MonotonicNanos now)
+    {
+        if (!route.OnFlowFound(now))
+            return false;
+        connection.Verify(now);
+        connection.OnPathFound(now);
+        _usesSecondPath = true;
+        return true;
+    }
+
     /// <summary>The peer can't be reached on the second path.</summary>
     /// <param name="connection">The connection.</param>
     /// <param name="isRefused">Whether the path was refused, and there is no other.</param>

@@ -2,85 +2,108 @@ using ActorUdp.Protocol;
 
 namespace ActorUdp.Specs.Core.HandOff;
 
-/// <summary>How long a drain waits for an entity and its child. Times are milliseconds.</summary>
+/// <summary>
+/// How long a node waits for an entity and its child: first while it still serves, then after the shard has closed. Times are
+/// milliseconds.
+/// </summary>
 public sealed class FamilyDrainSpec
 {
-    [Fact]
-    public void An_idle_entity_is_not_awaited() => Assert.Equal((0, true), Drain(_ => default));
+    private const int Endless = 100_000;
 
     [Fact]
-    public void The_answer_of_a_child_is_new_work() => Assert.Equal(
-        (2_000, true), Drain(at => new(at / 400, Kept: at is >= 400 and < 2_000 ? 1 : 0), at => new(0, at < 400)));
+    public void An_idle_entity_is_not_awaited() => Assert.Equal((0, 0), Leave(_ => default));
+
+    [Fact]
+    public void The_answer_of_a_child_is_new_work() =>
+        Assert.Equal(2_000, Drain(at => new(at / 400, Kept: at is >= 400 and < 2_000 ? 1 : 0), at => new(0, at < 400)));
 
     [Theory]
-    [InlineData(2_500, 2_500, true)]
-    [InlineData(60_000, 3_000, false)]
-    public void An_entity_that_awaits_has_three_seconds(int needs, int waited, bool finishes) =>
-        Assert.Equal((waited, finishes), Drain(at => new(0, at < needs)));
+    [InlineData(2_500, 2_500)]
+    [InlineData(60_000, 3_000)]
+    public void A_handler_has_three_seconds(int needs, int waited)
+    {
+        Assert.Equal(waited, Drain(at => new(0, at < needs)));
+        Assert.Equal(waited, Drain(_ => default, at => new(0, at < needs)));
+    }
 
     [Fact]
-    public void So_has_the_child_of_a_wrapper() =>
-        Assert.Equal((2_500, true), Drain(_ => new(0, IsWrapper: true), at => new(0, at < 2_500)));
+    public void A_stop_message_waits_behind_the_work_of_a_plain_entity() =>
+        Assert.Equal(500, Drain(at => new(at / 100, IsRunning: true, Queued: 50, IsPlain: true)));
 
     [Fact]
-    public void A_loop_is_not_awaited() => Assert.Equal((500, true), Drain(at => new(at / 100, IsRunning: true, IsOwn: true)));
+    public void A_loop_is_not_awaited() => Assert.Equal((0, 500), Leave(at => new(at / 100, IsRunning: true, IsOwn: true)));
 
     [Fact]
-    public void A_long_poll_of_a_child_is_not_awaited() => Assert.Equal((500, true), Drain(_ => default, _ => new(0, true)));
+    public void A_loop_does_not_hide_the_work_of_a_child() =>
+        Assert.InRange(Drain(at => new(at / 100, true, IsOwn: true), at => new(0, at < 2_000)), 2_490, 2_500);
 
     [Fact]
-    public void A_loop_does_not_hide_the_work_of_a_child() => Assert.Equal(
-        (2_500, true), Drain(at => new(at / 100, true, IsOwn: true), at => new(0, at < 2_000, Queued: at < 1_000 ? 1 : 0)));
-
-    [Fact]
-    public void The_backlog_of_a_child_is_not_a_loop() => Assert.Equal(
-        (5_000, true), Drain(_ => default, at => new(at / 100, at < 5_000, Queued: Math.Max(0, 49 - (at / 100)))));
-
-    [Fact]
-    public void An_entity_makes_progress_while_it_gives_its_child_more_work_than_it_had() => Assert.Equal(
-        (6_000, true),
-        Drain(at => new(0, Kept: Math.Max(0, 50 - (at / 100))), at => new(0, Queued: at < 6_000 ? at / 10 : 0)));
+    public void Callers_do_not_wait_for_a_long_poll_of_a_leaving_node() => Assert.Equal((3_000, 0), Leave(_ => default, _ => new(0, true)));
 
     [Theory]
     [InlineData(200, 200)]
     [InlineData(60_000, 500)]
-    public void Only_a_short_timer_is_awaited(int due, int waited) =>
-        Assert.Equal((waited, true), Drain(at => new(0, HasOwnWork: at < due)));
-
-    [Theory]
-    [InlineData(100, 5_000, true)]
-    [InlineData(1_000, 50_000, true)]
-    [InlineData(60_000, 3_000, false)]
-    public void A_stash_is_awaited_while_it_shrinks(int each, int waited, bool finishes) =>
-        Assert.Equal((waited, finishes), Drain(at => new(at / each, Kept: 50 - (at / each))));
+    public void Only_a_short_timer_is_awaited(int due, int waited) => Assert.Equal(waited, Drain(at => new(0, HasOwnWork: at < due)));
 
     [Fact]
-    public void Children_that_poll_in_turns_make_no_progress()
+    public void A_child_that_answers_its_timers_has_no_requests() =>
+        Assert.Equal((0, 500), Leave(_ => default, at => new(at / 100, IsRunning: true, MayBeTimer: true)));
+
+    [Fact]
+    public void The_child_of_a_wrapper_may_get_requests_without_a_sender() =>
+        Assert.Equal(2_500, Drain(_ => new(0, IsWrapper: true), at => new(0, at < 2_500, MayBeTimer: true)));
+
+    [Theory]
+    [InlineData(100, 5_000)]
+    [InlineData(1_000, 50_000)]
+    public void A_backlog_is_worked_off_before_the_shard_closes(int each, int served)
     {
-        const int Entity = -1, Children = 100;
-        var at = 0;
-        var drain = new FamilyDrain<int>(
-            actor => actor == Entity ? Enumerable.Range(0, Children) : [],
-            actor => new(0, IsRunning: actor == at / 100, HasOwnWork: actor != Entity),
-            default);
+        Assert.Equal((served, 0), Leave(Backlog));
+        Assert.Equal((served, 0), Leave(_ => default, Backlog));
+        Assert.Equal(3_000, Drain(Backlog));
 
-        while (!drain.IsOver([Entity], new(at * MonotonicNanos.PerMillisecond)))
-            at += 10;
-
-        Assert.Equal(500, at);
+        ActorLoad Backlog(int at) => new(at / each, Kept: Math.Max(0, 50 - (at / each)));
     }
 
     [Fact]
-    public void A_recovery_is_progress() =>
-        Assert.Equal((7_000, true), Drain(at => at < 7_000 ? new(0, Kept: 5, IsRecovering: true) : default));
+    public void An_entity_may_give_its_child_more_work_than_it_had() => Assert.Equal(
+        (6_000, 0),
+        Leave(at => new(at / 100, Kept: Math.Max(0, 50 - (at / 100))), at => new(at / 100, Queued: at < 6_000 ? at / 10 : 0)));
 
-    private static (int Waited, bool HasFinished) Drain(Func<int, ActorLoad> entity, Func<int, ActorLoad>? child = null)
+    [Fact]
+    public void An_overloaded_entity_is_not_served_on() => Assert.Equal((2_000, 3_000), Leave(at => new(at / 100, Kept: 10 + (at / 100))));
+
+    [Fact]
+    public void Steady_work_without_a_backlog_is_left_to_the_drain() =>
+        Assert.Equal((1_500, 3_000), Leave(_ => default, at => new(at / 1_500, IsRunning: true)));
+
+    [Fact]
+    public void A_stash_that_nothing_empties_is_stuck() => Assert.InRange(Leave(_ => new(0, Kept: 5)).Served, 3_000, 3_010);
+
+    [Fact]
+    public void A_recovery_is_not_stuck() =>
+        Assert.Equal((7_000, 0), Leave(at => at < 7_000 ? new(0, Kept: 5, IsRecovering: true) : default));
+
+    private static int Drain(Func<int, ActorLoad> entity, Func<int, ActorLoad>? child = null) => Wait(entity, child, serves: false).Closed;
+
+    private static (int Served, int Closed) Leave(Func<int, ActorLoad> entity, Func<int, ActorLoad>? child = null) =>
+        Wait(entity, child, serves: true);
+
+    private static (int Served, int Closed) Wait(Func<int, ActorLoad> entity, Func<int, ActorLoad>? child, bool serves)
     {
         var at = 0;
-        var drain = new FamilyDrain<bool>(
-            isChild => isChild || child is null ? [] : [true], isChild => (isChild ? child! : entity)(at), default);
-        while (!drain.IsOver([false], new(at * MonotonicNanos.PerMillisecond)))
+        var families = new Families<bool>(isChild => isChild || child is null ? [] : [true], isChild => (isChild ? child! : entity)(at));
+        var backlogs = new Backlogs<bool>(families, () => [false]);
+
+        // The last round only confirms that nothing is left.
+        while (serves && at < Endless && !backlogs.AreWorkedOff(Now()) && !backlogs.AreWorkedOff(Now()))
             at += 10;
-        return (at, !drain.HasMessages);
+        var served = at;
+        var drain = new FamilyDrain(Now());
+        while (!drain.IsOver(families.Look([false], Now()), Now()))
+            at += 10;
+        return (served, at - served);
+
+        long Now() => at * MonotonicNanos.PerMillisecond;
     }
 }

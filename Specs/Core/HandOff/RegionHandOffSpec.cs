@@ -141,7 +141,7 @@ public sealed class RegionHandOffSpec
 
         public long LatestEnd => 9 * MonotonicNanos.PerSecond;
 
-        public bool MayDelayEnd(long since) => true;
+        public bool MayDelayEnd() => true;
 
         public bool Stops { get; set; }
 

@@ -39,18 +39,41 @@ public sealed class ClaimSpec : NetworkSpec
         Assert.Equal("real answers server", await Network.Until(server.Ask(real), Ms(1)));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_claim_gets_no_message_for_a_member_or_a_seed_node(bool isMember)
+    [Fact]
+    public async Task A_seed_node_that_cant_be_dialed_is_joined_over_its_own_connection()
+    {
+        Network.CreateFirewall("real");
+        Party seed = Start("real", settings: Seed), server = Start("server", settings: Seed);
+
+        await seed.Introduce(server, Network);
+
+        await Network.Until(() => Cluster.Get(server.System).SelfMember.Status == MemberStatus.Up, S(30));
+    }
+
+    [Fact]
+    public async Task A_later_claim_gets_no_message_for_an_address_whose_first_process_is_still_heard()
+    {
+        Network.CreateFirewall("first", "second");
+        Party server = Start("server"), first = Start("first", claims: "shared");
+        await first.Introduce(server, Network);
+        Assert.Equal("first answers server", await Network.Until(server.Ask(first), S(3)));
+
+        await Start("second", claims: "shared").Introduce(server, Network);
+
+        for (var round = 0; round < 20; round++)
+        {
+            Assert.Equal("first answers server", await Network.Until(server.Ask(first), S(3)));
+            await Network.Advance(Ms(300));
+        }
+    }
+
+    [Fact]
+    public async Task A_claim_gets_no_message_for_a_silent_member()
     {
         var server = Start("server", settings: $"{Seed}\nakka.cluster.downing-provider-class = \"\"");
-        if (isMember)
-        {
-            Start("real", settings: Seed);
-            await Network.Until(() => Cluster.Get(server.System).SelfMember.Status == MemberStatus.Up, S(30));
-            Network.Isolate("real");
-        }
+        Start("real", settings: Seed);
+        await Network.Until(() => Cluster.Get(server.System).SelfMember.Status == MemberStatus.Up, S(30));
+        Network.Isolate("real");
         var other = Start("other", claims: "real");
         var quarantines = Events(server.Node, typeof(Akka.Remote.QuarantinedEvent));
 

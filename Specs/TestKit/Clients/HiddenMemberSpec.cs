@@ -32,6 +32,22 @@ public sealed class HiddenMemberSpec : NetworkSpec
     }
 
     [Fact]
+    public async Task It_gets_one_warning_after_a_minute_and_no_event_has_an_alias()
+    {
+        var seed = await Join("seed", Seed);
+        var warnings = Events(seed.Node, typeof(Akka.Event.Warning));
+        var events = Events(seed.Node, typeof(PeerConnected));
+        await Join("hidden", Seed);
+
+        await Network.Advance(S(50));
+        Assert.Empty(All(warnings));
+        await Network.Advance(S(100));
+
+        Assert.Contains("hidden:9000 couldn't be dialed for a minute", $"{Assert.Single(All(warnings))}", StringComparison.Ordinal);
+        Assert.Equal(["hidden:9000"], All<PeerConnected>(events).Select(connected => connected.Peer.HostAndPort).Distinct());
+    }
+
+    [Fact]
     public async Task Its_next_process_joins_after_a_crash()
     {
         var seed = await Join("seed", Seed);

@@ -36,8 +36,8 @@ internal sealed class Departure(HandOffContext context)
     /// <summary>Whether this node no longer waits for any other one before it becomes Leaving.</summary>
     public bool IsReadyToExit => _isReadyToExit;
 
-    /// <summary>Whether Akka waits for the leader to make this node Exiting. Other waits cost no time meanwhile.</summary>
-    public bool IsAkkaWaiting => _isReadyToExit && Members.Find(Members.Cluster.SelfAddress) is not null && Members.MayWait;
+    /// <summary>Knows which actors have been stuck since the shutdown began; null before that.</summary>
+    public Families<IActorRef>? Families { get; private set; }
 
     /// <summary>Whether Akka alone would have stopped the regions by now, and others may be waiting for that.</summary>
     public bool IsOverdue => context.Now.Value >= Volatile.Read(ref _deadline) && !Members.MayWait;
@@ -45,6 +45,9 @@ internal sealed class Departure(HandOffContext context)
     /// <summary>For how many nanoseconds Akka lets a region hand its shards off.</summary>
     public long RegionTime =>
         MonotonicNanos.ToNanos(Shutdown.Timeout(CoordinatedShutdown.PhaseClusterShardingShutdownRegion)) - Second;
+
+    // For how long Akka lets singletons stop.
+    private long ExitTime => MonotonicNanos.ToNanos(Shutdown.Timeout(CoordinatedShutdown.PhaseClusterExiting)) - Second;
 
     private CoordinatedShutdown Shutdown => CoordinatedShutdown.Get(context.Local.System);
 
@@ -61,9 +64,8 @@ internal sealed class Departure(HandOffContext context)
 
     private IEnumerable<Member> LeavingHosts => context.Filters<NodeFilter>().SelectMany(node => node.Hosts);
 
-    /// <summary>Whether a shard with a role may still wait for its entities, after some nanoseconds.</summary>
-    public bool MayDrain(string? role, long waited) => Members.MayWait
-        && (_regionRoles is null ? waited < HandOffLimits.LongestDrain : !_hasMovedShards && Neighbours.AnyStays(role));
+    /// <summary>Whether a shard with a role may still wait for its entities.</summary>
+    public bool MayDrain(string? role) => Members.MayWait && (_regionRoles is null || (!_hasMovedShards && Neighbours.AnyStays(role)));
 
     /// <summary>This node uses sharding or singletons.</summary>
     public void Prepare()
@@ -73,6 +75,11 @@ internal sealed class Departure(HandOffContext context)
         ShutdownInternals.AddPhase(Shutdown, Shards, CoordinatedShutdown.PhaseClusterShardingShutdownRegion, Budget.Total);
         ShutdownInternals.AddPhase(Shutdown, Singletons, CoordinatedShutdown.PhaseClusterLeave, Budget.Total);
         ShutdownInternals.AddPhase(Shutdown, Relays, CoordinatedShutdown.PhaseActorSystemTerminate, RelayLimit);
+        AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, _ =>
+        {
+            Budget.Begin();
+            return Task.CompletedTask;
+        });
         AddTask(Shards, MoveShardsAsync);
         AddTask(Singletons, DrainSingletonsAsync);
         AddTask(CoordinatedShutdown.PhaseClusterExiting, ExitAsync);
@@ -99,6 +106,7 @@ internal sealed class Departure(HandOffContext context)
     private async Task MoveShardsAsync(long _)
     {
         var (start, progressAt, unmoved) = (context.Now.Value, context.Now.Value, 0);
+        var families = Families = ActorInternals.Watch();
         Volatile.Write(ref _deadline, RegionTime > 0 ? context.Now.Value + RegionTime : long.MaxValue);
         var regions = context.Filters<RegionFilter>().ToList();
         _regionRoles = [.. regions.Where(region => region.ShardActors.Any()).Select(region => region.Relay.Role)];
@@ -107,6 +115,8 @@ internal sealed class Departure(HandOffContext context)
             regions.ForEach(region => Arm(region.Relay));
             context.Filters<ProxyFilter>().ToList().ForEach(proxy => Arm(proxy.Relay));
             await UntilAsync(() => Roles.Count() < 2 || Neighbours.HaveAnswered, Neighbours.Interval);
+            await WorkOffEntitiesAsync(regions, families).ConfigureAwait(false);
+            progressAt = context.Now.Value;
 
             // An entity may need the singleton to finish.
             await UntilAsync(() => IsLate() || !context.IsProxyHolding || !Members.IsUp || !MayFinishWork);
@@ -116,9 +126,8 @@ internal sealed class Departure(HandOffContext context)
             await UntilAsync(() => IsLate() || moving.TrueForAll(region => region.HasMovedShards || !HasSuccessor(region)));
 
             // Actors without a successor have run so far. They finish together, while they can still send to each other.
-            var drain = ActorInternals.Drain(context.Now);
-            await UntilAsync(() => !Members.IsUp || !MayFinishWork || Roles.All(Neighbours.AnyStays)
-                || drain.IsOver(last.Select(region => region.Self).Concat(OwnSingletons), context.Now));
+            if (!Roles.All(Neighbours.AnyStays))
+                await FinishAsync(() => EntitiesOf(last).Concat(OwnSingletons), families).ConfigureAwait(false);
             last.ForEach(region => region.MoveShards());
         }
         _hasMovedShards = true;
@@ -131,9 +140,42 @@ internal sealed class Departure(HandOffContext context)
             var (now, left) = (context.Now.Value, regions.Sum(region => region.Unmoved.Count()));
             if (left != unmoved || context.IsDraining)
                 (progressAt, unmoved) = (now, left);
-            return !Budget.AllowsWork || (!Members.IsUp && now - start >= ShortLimit)
+            var hasTime = OwnSingletons.Any() ? Budget.AllowsWorkBeforeSingletons : Budget.AllowsWork;
+            return !hasTime || (!Members.IsUp && now - start >= ShortLimit)
                 || now - progressAt >= (Members.AreAllReachable ? MovePatience : ShortLimit);
         }
+    }
+
+    private static IEnumerable<IActorRef> EntitiesOf(IEnumerable<RegionFilter> regions) =>
+        regions.SelectMany(region => region.ShardActors).SelectMany(ActorInternals.ChildrenOf);
+
+    /// <summary>No shard has closed yet, so callers notice nothing.</summary>
+    private async Task WorkOffEntitiesAsync(List<RegionFilter> regions, Families<IActorRef> families)
+    {
+        // A singleton without an end of its backlog needs Akka's wait, too.
+        var singletons = new Backlogs<IActorRef>(families, () => OwnSingletons);
+        var entities = new Backlogs<IActorRef>(families, () => EntitiesOf(regions));
+        await WhileUpAsync(() =>
+        {
+            var isSingletonBusy = !singletons.AreWorkedOff(context.Now.Value) && OwnSingletons.Any(HasFullMailbox);
+            return !MayFinishWork || entities.AreWorkedOff(context.Now.Value)
+                || !Budget.AllowsBacklog(RegionTime + (isSingletonBusy ? ExitTime : 0));
+        });
+
+        static bool HasFullMailbox(IActorRef singleton) => ActorInternals.LoadOf(singleton).Queued > 0;
+    }
+
+    private ConfiguredTaskAwaitable WorkOffAsync(Func<IEnumerable<IActorRef>> heads, Families<IActorRef> families)
+    {
+        var backlogs = new Backlogs<IActorRef>(families, heads);
+        return WhileUpAsync(() => !MayFinishWork || backlogs.AreWorkedOff(context.Now.Value) || !Budget.AllowsBacklog(ExitTime));
+    }
+
+    private async Task FinishAsync(Func<IEnumerable<IActorRef>> heads, Families<IActorRef> families)
+    {
+        await WorkOffAsync(heads, families);
+        var drain = new FamilyDrain(context.Now.Value);
+        await WhileUpAsync(() => !MayFinishWork || drain.IsOver(families.Look(heads(), context.Now.Value), context.Now.Value));
     }
 
     /// <summary>
@@ -148,6 +190,8 @@ internal sealed class Departure(HandOffContext context)
         await WhileUpAsync(() => !moving.Any(manager => manager.Singleton is null && IsOnItsWay(manager.Role)), MovePatience);
         moving = moving.Where(manager => manager.Singleton is not null);
         await WhileUpAsync(() => !moving.Any() || !context.Filters<CoordinatorFilter>().Any(filter => filter.IsBusy), MovePatience);
+        if (moving.Any())
+            await WorkOffAsync(() => OwnSingletons, Families!);
         if (moving.Any() && Members is { IsUp: true, IsStuck: false })
             await HoldProxiesAsync(moving).ConfigureAwait(false);
         _isReadyToExit = true;
@@ -161,10 +205,7 @@ internal sealed class Departure(HandOffContext context)
             .Select(member => (member.Address, Answer: Neighbours.Ask(member.Address, NodeFilter.Hold))).ToArray();
         var silent = holds.Where(hold => !hold.Answer.IsCompleted && Members.Find(hold.Address) is not null);
 
-        // As one family, because they may give each other work. A handler may await a message that a proxy holds, so only those
-        // get patience whose work a stop message could overtake.
-        var drain = ActorInternals.Drain(context.Now);
-        drain.NeedsPatience = actor => !OwnSingletons.Contains(actor) || ActorInternals.CanBeOvertaken(actor);
+        var drain = new FamilyDrain(context.Now.Value, HandOffLimits.SingletonClose);
         await WhileUpAsync(() => !moving.Any() || IsOver(context.Now.Value));
         var problem = $"The singleton must move, but {silent.FirstOrDefault().Address} hasn't confirmed its last messages";
         foreach (var manager in context.Singletons.Own.Intersect(moving).Where(_ => IsUnconfirmed()))
@@ -176,7 +217,8 @@ internal sealed class Departure(HandOffContext context)
 
         bool IsOver(long now)
         {
-            var works = !drain.IsOver(OwnSingletons, context.Now) && MayFinishWork;
+            // As one family, because they may give each other work.
+            var works = !drain.IsOver(Families!.Look(OwnSingletons, now), now) && MayFinishWork;
             workedAt = works ? now : workedAt;
             return !works && (!IsUnconfirmed() || now - workedAt >= HoldLimit);
         }
@@ -210,7 +252,7 @@ internal sealed class Departure(HandOffContext context)
                     gossipAt = now + GossipInterval + ((now - start) / 4);
                     Members.Gossip();
                 }
-                return isExiting && !context.IsProxyHolding && (now >= Members.UnhurriedExit || !Budget.AllowsWork);
+                return isExiting && !context.IsProxyHolding && (now >= Members.UnhurriedExit || !Budget.AllowsFences);
             },
             limit).ConfigureAwait(false);
     }
@@ -230,7 +272,7 @@ internal sealed class Departure(HandOffContext context)
         Budget.UntilAsync(
             () =>
             {
-                if (!Members.MayWait)
+                if (!Members.MayWait || !Budget.AllowsFences)
                     return true;
                 Neighbours.Refresh();
                 return isOver();

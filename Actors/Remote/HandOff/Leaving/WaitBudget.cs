@@ -3,43 +3,64 @@ using ActorUdp.Protocol;
 
 namespace ActorUdp.Remote.HandOff;
 
-/// <summary>The time for all waits that ActorUdp adds to a shutdown: a third of <c>grace-period</c>. Thread-safe.</summary>
+/// <summary>
+/// Decides how long a node that shuts down may still wait: only while the rest of <c>grace-period</c> is enough for the steps
+/// that follow. So ActorUdp gets no node killed. Nanoseconds. Thread-safe.
+/// </summary>
 internal sealed class WaitBudget(HandOffContext context)
 {
-    private readonly Lock _lock = new();
-    private long _used = HandOffLimits.Interval, _countedUntil = long.MinValue;
+    // Akka's leave and exit usually take 2 to 4 s.
+    private const long UsualExit = 5 * MonotonicNanos.PerSecond;
 
-    /// <summary>In nanoseconds.</summary>
-    public long Total => MonotonicNanos.ToNanos(context.Local.Core.Settings.GracePeriod) / 3;
+    private long _beganAt = long.MinValue;
+    private volatile bool _hasCutWork;
 
-    /// <summary>Whether actors may still get time. The last quarter is for fences, holds and relays.</summary>
-    public bool AllowsWork => Volatile.Read(ref _used) < Total / 4 * 3;
+    /// <summary>The grace period.</summary>
+    public long Total => MonotonicNanos.ToNanos(context.Local.Core.Settings.GracePeriod);
+
+    /// <summary>Whether actors may still get time.</summary>
+    public bool AllowsWork => Left > Exit;
+
+    /// <summary>Whether the shards may still get time, if singletons need theirs afterwards.</summary>
+    public bool AllowsWorkBeforeSingletons => Left > Exit + Math.Min(HandOffLimits.SingletonClose, (Total - Exit) / 2);
+
+    /// <summary>Whether the node may wait for the last messages before it leaves.</summary>
+    public bool AllowsFences => Left > Exit / 10 * 9;
 
     /// <summary>A sentence for warnings; empty while time is left.</summary>
-    public string Remark => AllowsWork ? "" : " This node has used the time that actor-udp.grace-period = "
-        + $"{SettingUnits.Format(context.Local.Core.Settings.GracePeriod)} allows for its actors.";
+    public string Remark => _hasCutWork || (Volatile.Read(ref _beganAt) != long.MinValue && !AllowsWork)
+        ? $" This node has used the time that actor-udp.grace-period = {SettingUnits.Format(context.Local.Core.Settings.GracePeriod)} "
+            + "allows for its actors."
+        : "";
 
-    /// <summary>Counts the time since a wait began, and returns whether it may go on. Waits that overlap count once.</summary>
-    public bool TryUse(long since)
+    private long Exit => Math.Min(UsualExit, Total / 4 * 3);
+
+    private long Left
     {
-        lock (_lock)
+        get
         {
-            var now = context.Now.Value;
-            (_used, _countedUntil) = (_used + now - Math.Max(since, _countedUntil), now);
-            return _used < Total;
+            Begin();
+            return Volatile.Read(ref _beganAt) + Total - context.Now.Value;
         }
     }
 
-    /// <summary>Polls until a condition holds, or the budget ends, or a limit in nanoseconds.</summary>
+    /// <summary>The shutdown has begun. Only the first call counts.</summary>
+    public void Begin() => Interlocked.CompareExchange(ref _beganAt, context.Now.Value, long.MinValue);
+
+    /// <summary>Whether a backlog may still be worked off. Some never end, so they get at most half of the grace period.</summary>
+    /// <param name="akkasWait">How long Akka may wait for the actors after their stop message.</param>
+    public bool AllowsBacklog(long akkasWait)
+    {
+        var allows = Left > Math.Max(HandOffLimits.Close + akkasWait + Exit, Total / 2);
+        _hasCutWork |= !allows;
+        return allows;
+    }
+
+    /// <summary>Polls until a condition holds, or only the time for the end of the actor system is left, or until a limit.</summary>
     public async Task UntilAsync(Func<bool> holds, long limit = long.MaxValue)
     {
         var start = context.Now.Value;
-        for (var last = start; ; await Task.Delay(MailboxFilter.Interval, context.Time).ConfigureAwait(false))
-        {
-            var hasTime = context.Departure.IsAkkaWaiting || TryUse(last);
-            last = context.Now.Value;
-            if (holds() || !hasTime || last - start >= limit)
-                return;
-        }
+        while (!holds() && Left > Exit / 5 * 3 && context.Now.Value - start < limit)
+            await Task.Delay(MailboxFilter.Interval, context.Time).ConfigureAwait(false);
     }
 }

@@ -10,8 +10,8 @@ namespace ActorUdp.Remote.Messages;
 /// </summary>
 internal sealed class ClaimRouter(DirectRemoting remoting, PeerLink link)
 {
-    /// <summary>How many heartbeat intervals a connection that works may be silent. An idle one sends after two.</summary>
-    public const int IdleIntervals = 3;
+    // How many heartbeat intervals a connection that works may be silent. An idle one sends after two.
+    private const int IdleIntervals = 3;
 
     private readonly ClaimRule _rule = new(silence: 2 * MonotonicNanos.ToNanos(link.Core.Settings.UnreachableTimeout));
 
@@ -35,6 +35,10 @@ internal sealed class ClaimRouter(DirectRemoting remoting, PeerLink link)
     // A flow may only work towards this node. Until it has answered, the address may still be the only way.
     private bool AwaitsFlow =>
         Claimant.At(remoting, link.Peer).Any(claimant => claimant.Flow is { IsHolding: true, Snapshot.IsConnected: false });
+
+    /// <summary>A connection that works has been heard after this time.</summary>
+    public static long Recently(TransportCore core, long now) =>
+        now - (IdleIntervals * MonotonicNanos.ToNanos(core.Settings.HeartbeatInterval));
 
     /// <summary>Takes note of the route. Called in each turn, before <see cref="Route"/>.</summary>
     public void OnTurn(RouteWork work, MonotonicNanos now)
@@ -82,17 +86,18 @@ internal sealed class ClaimRouter(DirectRemoting remoting, PeerLink link)
     /// <summary>How the waiting messages for a process travel.</summary>
     public ClaimWay WayOf(RemotePeer peer, Claimant claimant)
     {
-        var now = _now;
         if (_holder.Uid == claimant.Uid)
             return ClaimWay.Address;
+        if (_holder.Uid == 0 && peer.OverflowQueue.Claims.SharesLaneWithAddress(claimant))
+            return ClaimWay.Wait;
         if (claimant.Flow is not null)
             return ClaimWay.Flow;
         if (link.Route.State == RouteState.Plain || (link.Route.Responds && link.Connection.Epoch != 0))
-            return _rule.Decide(claimant.Claim, Holder.Other, _holder.Since, isOverdue: false, now);
-        var since = peer.OverflowQueue.Claims.SinceOf(claimant) ?? now;
-        var isOverdue = HasFailedFor(claimant) || now - since >= ClaimRule.DialPatience
-            || (now - since >= ClaimRule.Grace && !PrefersAddress(peer, claimant));
-        return _rule.Decide(claimant.Claim, HolderFor(claimant), since, isOverdue, now);
+            return _rule.BesideOther(claimant.Claim, _holder.Since, _now);
+        var since = peer.OverflowQueue.Claims.SinceOf(claimant) ?? _now;
+        var patience = PrefersAddress(claimant) ? ClaimRule.DialPatience : ClaimRule.Grace;
+        var isOverdue = HasFailedFor(claimant) || _now - since >= patience;
+        return isOverdue && MayUseFlow(claimant, since) ? ClaimWay.Flow : ClaimWay.Wait;
     }
 
     /// <summary>Lets the messages of peers continue that have waited for a flow.</summary>
@@ -105,7 +110,9 @@ internal sealed class ClaimRouter(DirectRemoting remoting, PeerLink link)
         return hasEnded || all;
     });
 
-    private Holder HolderFor(Claimant claimant) => link.Connection.AnsweredUid == claimant.Uid ? Holder.Answering : Holder.Unknown;
+    // A process that has answered the dial is about to be connected.
+    private bool MayUseFlow(Claimant claimant, long since) =>
+        link.Connection.AnsweredUid != claimant.Uid && _rule.Runs(claimant.Claim, since, _now);
 
     // An earlier failure may be from before the process started. Its connection has caused another dial.
     private bool HasFailedFor(Claimant claimant) => _givesUp || (_hasFailed && _now - claimant.Connection?.AcceptedAt >= ClaimRule.Grace);
@@ -115,37 +122,31 @@ internal sealed class ClaimRouter(DirectRemoting remoting, PeerLink link)
         && (waited >= (link.SecondPath.Problem is null ? 1 : 2) * ClaimRule.DialPatience
             || (link.Waits.Unavailable is { IsRefusal: true } && link.SecondPath.Problem is null && (link.Route.WasMissing || !remoting.Local.HasTcp)));
 
-    /// <summary>Whether the dial is likely to succeed late, or earlier messages to the same actors need its result.</summary>
-    private bool PrefersAddress(RemotePeer peer, Claimant claimant) =>
-        link.Route.State == RouteState.Settling || claimant.Connection?.Path.IsTcp == true
-        || remoting.Cluster?.Reserves(link.Peer) == true || peer.OverflowQueue.Claims.SharesLaneWithAddress(claimant);
+    /// <summary>Whether the dial is likely to succeed late.</summary>
+    private bool PrefersAddress(Claimant claimant) =>
+        link.Route.State == RouteState.Settling || claimant.Connection?.Path.IsTcp == true || remoting.Cluster?.Reserves(link.Peer) == true;
 
-    /// <summary>The process that gets the messages that only name the address.</summary>
+    /// <summary>The process that gets the messages that only name the address: the first one, for as long as it is heard.</summary>
     private Claimant? ChooseStandIn(RemotePeer peer, long now)
     {
         var current = peer.StandIn?.Claimant;
         if (current is null && (!peer.OverflowQueue.Claims.HasAddress || link.Core.Peers.DialersAt(link.Peer) is []))
             return null;
-        if (current is not null && !peer.AllowsStandIn(current))
-            current = null;
         if (current is null)
             NextTimeout = Math.Min(NextTimeout, now + ClaimRule.Grace);
-        var recently = now - (IdleIntervals * MonotonicNanos.ToNanos(link.Core.Settings.HeartbeatInterval));
-        Claimant[] newestFirst = [.. Claimant.At(remoting, link.Peer).Where(peer.AllowsStandIn).Where(MayUseFlow)];
 
-        // As with Akka's own remoting, the newest client wins.
-        if (newestFirst is not [{ IsMember: true }, ..])
-            return newestFirst.FirstOrDefault() ?? current;
-
-        // Anybody can learn the UID of a member, so a later claim doesn't displace one that is still heard.
-        return newestFirst.Contains(current) ? current : newestFirst[^1];
-
-        bool MayUseFlow(Claimant claimant)
-        {
-            var claim = claimant.Claim;
-            var isOverdue = current is not null || HasFailedFor(claimant);
-            return claim.HeardAt > recently && _rule.Decide(claim, HolderFor(claimant), _holder.Since, isOverdue, now) == ClaimWay.Flow;
-        }
+        // The link itself is about to reach the node.
+        if (remoting.Passive.Reaches(peer) || AkkaLink.Of(link).Flow.Exists || link.SecondPath.Flow is not null)
+            return null;
+        var heard = Claimant.At(remoting, link.Peer)
+            .Where(claimant => claimant.MayBe(peer.Address) && claimant.Claim.HeardAt > Recently(link.Core, now))
+            .OrderBy(claimant => claimant == current ? long.MinValue : claimant.Since)
+            .ToList();
+        if (heard is not [var first, ..])
+            return current;
+        var isOverdue = current is not null || HasFailedFor(first);
+        var keepsPlace = ClaimRule.KeepsPlace(first.Claim, heard.Skip(1).Select(other => other.Since).DefaultIfEmpty(long.MinValue).Max());
+        return isOverdue && keepsPlace && MayUseFlow(first, _holder.Since) ? first : null;
     }
 
     /// <summary>The dial has reached a process. From now on, it gets all its messages on this link, after those on its flow.</summary>

@@ -17,10 +17,20 @@ internal sealed class Claimant(DirectRemoting remoting, PeerAddress name, PeerAd
     private volatile RemotePeer? _flow;
     private volatile bool _wasDialed;
     private volatile bool _hadFlow;
+    private volatile bool _isHeld;
+
+    // Only references name the actor system. Null: none has arrived yet.
+    private string? _system;
 
     public PeerAddress Alias => alias;
 
     public ulong Uid => uid;
+
+    /// <summary>When it has first sent a message, in nanoseconds on the transport's clock.</summary>
+    public long Since { get; } = remoting.Core.Clock.Now.Value;
+
+    /// <summary>Whether its messages wait at the peer of the address, although it has a flow.</summary>
+    public bool IsHeld => _isHeld;
 
     /// <summary>The peer whose link uses its flow; null while its messages go to the peer of the address.</summary>
     public RemotePeer? Flow => _flow is { IsRetired: false } flow ? flow : null;
@@ -38,15 +48,41 @@ internal sealed class Claimant(DirectRemoting remoting, PeerAddress name, PeerAd
     public static IEnumerable<Claimant> At(DirectRemoting remoting, PeerAddress name) =>
         remoting.Core.Peers.DialersAt(name).Select(link => (link.RemotingState as InboundPeer)?.Claimant).OfType<Claimant>().Distinct();
 
-    /// <summary>Whether it claims the host and port of an address.</summary>
-    public bool Claims(Address address) =>
-        address.Port == name.Port && address.Host.AsSpan().Trim("[]").Equals(name.Host, StringComparison.OrdinalIgnoreCase);
+    /// <summary>Whether a reference in one of its messages is to its own actor. The first such one names its actor system.</summary>
+    public bool Claims(Address address)
+    {
+        if (address.Port != name.Port || !address.Host.AsSpan().Trim("[]").Equals(name.Host, StringComparison.OrdinalIgnoreCase))
+            return false;
+        _system ??= address.System;
+        return MayBe(address);
+    }
+
+    /// <summary>Whether it may be the actor system with an address at its host and port.</summary>
+    public bool MayBe(Address address) => _system is null || _system == address.System;
+
+    /// <summary>
+    /// The peer for its next message in a lane; null: that of the address. A message must not overtake one that only names the
+    /// address, because both may be for the same actor.
+    /// </summary>
+    public RemotePeer? FlowFor(int lane)
+    {
+        if (Flow is not { } flow)
+            return null;
+        if (remoting.Peers.Find(flow.Address)?.AwaitsHolder(lane) == true)
+            _isHeld = true;
+        return _isHeld ? null : flow;
+    }
 
     /// <summary>It has answered at the address.</summary>
     public void OnDialed() => (_wasDialed, _hadFlow) = (true, false);
 
     /// <summary>Its messages use its flow from now on. Called by the sender of the address.</summary>
-    public void UseFlow(RemotePeer flow) => (_flow, _hadFlow) = (flow, true);
+    public void UseFlow(RemotePeer flow)
+    {
+        _flow = flow;
+        _hadFlow = true;
+        _isHeld = false;
+    }
 
     /// <summary>Its new messages go to the peer of the address again. References then no longer keep the flow's queues.</summary>
     public void LeaveFlow(RemotePeer flow) => Interlocked.CompareExchange(ref _flow, null, flow);

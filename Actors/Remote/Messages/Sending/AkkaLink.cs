@@ -34,9 +34,11 @@ internal sealed class AkkaLink(DirectRemoting remoting, PeerLink link) : IAkkaLi
 
     public bool IsUsed => _peers is [_, ..];
 
-    public long NextTimeout => Router.NextTimeout;
+    public long NextTimeout => Math.Min(Router.NextTimeout, Flow.NextTimeout);
 
     public ClaimRouter Router { get; } = new(remoting, link);
+
+    public HolderFlow Flow { get; } = new(remoting, link);
 
     /// <summary>Any thread.</summary>
     public IPeerObserver? Observer => remoting.Cluster?.ObserverOf(link.Peer);
@@ -159,6 +161,8 @@ internal sealed class AkkaLink(DirectRemoting remoting, PeerLink link) : IAkkaLi
         if (!remoting.Local.HasTcp && link.Connection.State == OutboundState.BackingOff && link.Waits.Unavailable is { IsRefusal: true })
             OnVacant(now);
         Observer?.OnTurn(link, now);
+        if (IsUsed)
+            Flow.OnTurn(now);
         Router.OnTurn(work, now);
         foreach (var peer in _peers)
         {

@@ -110,8 +110,11 @@ internal sealed class AkkaSecondPath(
         Keep(null);
     }
 
-    protected override void OnProbed(bool responds) =>
-        Array.ForEach(Node.Peers, peer => peer.Report.OnProbed(responds, HasSmallMtu));
+    protected override void OnProbed(bool responds)
+    {
+        if (Link.UsesTcp)
+            Array.ForEach(Node.Peers, peer => peer.Report.OnProbed(responds, HasSmallMtu));
+    }
 
     private void AskPassively(RemotePeer[] peers, bool wasOpen, MonotonicNanos now)
     {
@@ -147,8 +150,9 @@ internal sealed class AkkaSecondPath(
     private void OnChecked(PortCheck result, MonotonicNanos began, MonotonicNanos now)
     {
         // The question would open a connection of Akka, which stays until one of the nodes ends.
-        if (result.Runs && (Link.Route.State == RouteState.Udp
-            || (Link.Route.State == RouteState.Asked && Link.Connection.State == OutboundState.Proving && Link.AnsweredAt >= began)))
+        var isProving = Link.Route.State == RouteState.Asked && Link.Connection.State == OutboundState.Proving;
+        var hasAnswered = Link.Route.State == RouteState.Udp || (isProving && Link.AnsweredAt >= began);
+        if (Flow is not null || (result.Runs && hasAnswered))
         {
             Link.Route.OnSecondPathNotNeeded();
             (Problem, _expectedSince) = (null, null);

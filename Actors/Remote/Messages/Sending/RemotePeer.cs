@@ -155,20 +155,21 @@ internal sealed class RemotePeer
         _remoting.Core.Peers.Find(Name)?.Request(keeps: false);
     }
 
-    /// <summary>Whether a process that claims the address may get the messages that only name the address.</summary>
-    public bool AllowsStandIn(Claimant claimant)
-    {
-        // A node without ActorUdp may still be asked.
-        if (_remoting.Passive.Reaches(this))
-            return false;
-        return claimant.IsMember || _remoting.Cluster?.Reserves(Name) != true;
-    }
+    /// <summary>Whether a message of the application may wait in a lane until it is known who has the address.</summary>
+    public bool AwaitsHolder(int lane) =>
+        _snapshot is { IsConnected: false, IsPlain: false } && lane != LaneIds.Control && OverflowQueue.CountOf(lane) > 0;
 
     /// <summary>The peer that gets the messages for a process, or for the address, instead of this one; null if none does.</summary>
-    public RemotePeer? FlowFor(Claimant? claimant) => Claimant is not null ? null
-        : claimant is not null ? claimant.Flow
-        : StandIn is { } flow && AllowsStandIn(flow.Claimant!) ? flow
-        : null;
+    public RemotePeer? FlowFor(Claimant? claimant)
+    {
+        if (Claimant is not null)
+            return null;
+        if (claimant is not null)
+            return claimant.IsHeld ? null : claimant.Flow;
+
+        // A node without ActorUdp may still be asked.
+        return StandIn is { } flow && !_remoting.Passive.Reaches(this) ? flow : null;
+    }
 
     /// <summary>Lets messages use flows, first the waiting ones. Only the sender's turn may call it.</summary>
     /// <param name="claimants">The processes whose messages use their flows from now on.</param>
@@ -180,6 +181,9 @@ internal sealed class RemotePeer
         var flows = claimants.Append(standIn).OfType<Claimant>().Distinct()
             .ToDictionary(claimant => claimant, claimant => claimant.Flow ?? _remoting.Peers.AddFlow(Address, claimant));
         OverflowQueue.Collect(now);
+
+        // The lanes mustn't look empty before their messages have arrived at the flows.
+        OverflowQueue.PauseAll();
         foreach (var (record, lane, _, _) in OverflowQueue.Take(claimant => (claimant ?? standIn) is { } to && flows.ContainsKey(to)))
         {
             if (flows[record.Claimant ?? standIn!].Hold(record, lane) is { } why && record.HasMessage)
@@ -190,6 +194,7 @@ internal sealed class RemotePeer
         foreach (var (claimant, flow) in flows)
             claimant.UseFlow(flow);
         _standIn = standIn is null ? null : flows[standIn];
+        OverflowQueue.ResumeAll([]);
         if (!IsHolding)
             Snapshot = _snapshot with { HeldAt = PeerSnapshot.Never };
     }

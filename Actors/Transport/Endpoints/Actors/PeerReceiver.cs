@@ -42,7 +42,9 @@ internal sealed class PeerReceiver(InboundLink link) : EndpointActor(link, Endpo
         {
             // Messages over the dialer's flow follow it.
             _link.Path = (ArrivalPath)connection.ValidatedPath!;
-            Core.Peers.Find(_link.Alias ?? _link.Peer)?.Wake();
+            Core.Peers.Find(_link.Peer)?.Wake();
+            if (_link.Alias is { } alias)
+                Core.Peers.Find(alias)?.Wake();
         }
         _link.Introducer.BytesReceived = connection.BytesReceived;
         _link.OnReceiveCompleted();

@@ -39,8 +39,13 @@ internal sealed class PeerSender : EndpointActor, ISender
 
     bool IPeerUse.IsExpected => _link.Node?.IsExpected == true;
 
-    bool IPeerUse.IsOnlyWay => _link is { IsRequested: true, Node.IsUsed: true, Peer.IsUnadvertised: false, Waits.Unavailable.IsRefusal: false }
-        && Array.TrueForAll(Core.Peers.DialersAt(_link.Peer), dialer => dialer.Connection.Peer.IsOverFlow);
+    bool IPeerUse.CarriesAnswers => _link.CarriesAnswers;
+
+    // A missing route may be an outage of this machine's own interface.
+    bool IPeerUse.IsOnlyWay => _link.CarriesAnswers
+        ? _link.Waits.Unavailable?.Reason != UnavailableReason.Refused
+        : _link is { IsRequested: true, Node.IsUsed: true, Peer.IsUnadvertised: false, Waits.Unavailable.IsRefusal: false }
+            && Core.Peers.DialersAt(_link.Peer) is [];
 
     bool IPeerUse.IsAwaited => _link.Waits.IsAwaited;
 
@@ -139,7 +144,7 @@ internal sealed class PeerSender : EndpointActor, ISender
                 e,
                 "The state of the connection to {Node} is inconsistent; please report this bug. An unknown number of "
                     + "messages is lost.",
-                _link.Peer);
+                _link.Name);
         }
     }
 

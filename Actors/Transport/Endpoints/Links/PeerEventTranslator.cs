@@ -12,7 +12,7 @@ internal sealed class PeerEventTranslator(PeerLink link)
     // The same failure repeats with each dial.
     private string? _lastFailure;
 
-    private PeerAddress Peer => link.Peer;
+    private PeerAddress Peer => link.Name;
 
     /// <param name="happened">The event.</param>
     /// <param name="refusal">Why datagrams can't be sent, if that is known.</param>
@@ -25,7 +25,7 @@ internal sealed class PeerEventTranslator(PeerLink link)
         {
             case ConnectionEventKind.Connected:
                 link.NodeName = happened.Text;
-                link.Core.Peers.Refused.OnConnected(Peer, isInbound: false);
+                link.Core.Peers.Refused.OnConnected(link.Peer, isInbound: false);
                 Publish(new PeerConnected(Peer, happened.PeerUid, happened.Text));
                 link.Waits.SetUnavailable(null);
                 _lastFailure = null;
@@ -47,7 +47,7 @@ internal sealed class PeerEventTranslator(PeerLink link)
 
                 // A client that can't be dialed may claim any address. Then no message waits for long.
                 if (happened.Reject == RejectReason.TlsMismatch
-                    || (happened.Reject == RejectReason.WrongAddress && link.Node is not null && link.Core.Peers.DialersAt(Peer) is []))
+                    || (happened.Reject == RejectReason.WrongAddress && link.Node is not null && link.Core.Peers.DialersAt(link.Peer) is []))
                 {
                     WarnOnce(happened.Text, "{Problem} Messages wait, and the next attempt follows soon.", rejection + ".");
                 }
@@ -80,7 +80,7 @@ internal sealed class PeerEventTranslator(PeerLink link)
     public void NoteRejection()
     {
         if (link.Connection.PollRejection(out var rejected) && rejected.Reject != RejectReason.ShuttingDown)
-            link.Core.Peers.Refused.OnRejected(Peer, rejected.Reject, TextOf(rejected));
+            link.Core.Peers.Refused.OnRejected(link.Peer, rejected.Reject, TextOf(rejected));
     }
 
     /// <param name="refusal">Why datagrams are refused; null: nobody listens.</param>
@@ -104,7 +104,7 @@ internal sealed class PeerEventTranslator(PeerLink link)
         // The peer itself may still answer: anyone can begin a handshake in its place.
         if (link.Connection.State != OutboundState.Established)
         {
-            link.Core.Peers.Refused.OnTlsFailed(Peer, failure.Text);
+            link.Core.Peers.Refused.OnTlsFailed(link.Peer, failure.Text);
             SetUnavailable(UnavailableReason.TlsFailed, $": {failure.Text}");
         }
     }

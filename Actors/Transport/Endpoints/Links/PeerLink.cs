@@ -25,6 +25,7 @@ internal sealed class PeerLink : EndpointLink
     public PeerLink(TransportCore core, PeerAddress peer)
         : base(core, peer, core.Threads?.Take(EndpointKind.Sender))
     {
+        Name = peer.IsUnadvertised && core.Peers.DialersAt(peer) is [var dialer, ..] ? dialer.Peer : peer;
         _numbered = NewConnection();
         DialLimits = new DialLimits(peer);
         Waits = new PeerWaits(this);
@@ -35,6 +36,9 @@ internal sealed class PeerLink : EndpointLink
         var routing = new PeerRouting(new PeerRoute(remoting?.Patience, core.Clock.Now), _secondPath);
         Turn = new PeerTurn(Owner, routing, core.Protocol, core.Clock.Now);
     }
+
+    /// <summary>The address that users see. For an alias, it is the one that the process claims.</summary>
+    public PeerAddress Name { get; }
 
     /// <summary>The connection. Any thread may use its thread-safe members; all others belong to the sender actor.</summary>
     public OutboundConnection Connection => _numbered.Connection;
@@ -99,6 +103,15 @@ internal sealed class PeerLink : EndpointLink
 
     /// <summary>Whether the peer has last answered over TCP. Its closed UDP port then doesn't show that it has ended.</summary>
     public bool NeedsTcp { get; set; }
+
+    /// <inheritdoc cref="FlowRule.MayRun"/>
+    public bool MayRun { get; set; }
+
+    /// <inheritdoc cref="IPeerUse.CarriesAnswers"/>
+    public bool CarriesAnswers { get; set; }
+
+    /// <summary>Whether the peer's closed UDP port shows that its process has ended.</summary>
+    public bool HasEnded => Waits.Unavailable?.Reason == UnavailableReason.Refused && !NeedsTcp && !MayRun;
 
     /// <summary>The last turn in which the connection has accepted a datagram of any type. Owned by the sender actor.</summary>
     public MonotonicNanos? AnsweredAt { get; set; }

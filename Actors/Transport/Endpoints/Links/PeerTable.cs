@@ -121,6 +121,8 @@ internal sealed class PeerTable(TransportCore core) : IReadOnlyCollection<PeerLi
             Array.ForEach(NamesOf(link), name => _dialers[name] = [link, .. DialersAt(name)]);
         core.Connections.Add(link);
         Refused.OnConnected(link.Peer, isInbound: true);
+        if (link.Connection.Peer.IsOverFlow)
+            Find(link.Peer)?.CarriesAnswers = true;
         if (Find(link.Peer) is { } peer && peer.Connection.IsInDoubt(link.Connection.Peer.Uid))
         {
             peer.DialLimits.TryAdd(link.Introducer);

@@ -215,8 +215,15 @@ internal sealed class PeerSocket(PeerLink link) : IDisposable
     }
 
     // Akka's messages name the address of their node, and no other node delivers them. A channel may use any name of its peer.
-    private void SetAddressee(OutboundConnection connection) =>
-        connection.Addressee = new(link is { Node.IsUsed: true, IsKept: false } ? _name : null, _hint?.Uid ?? 0);
+    private void SetAddressee(OutboundConnection connection)
+    {
+        var name = link is { Node.IsUsed: true, IsKept: false } ? _name : null;
+
+        // A NAT may have given the port of a flow to another process.
+        connection.Addressee = link.SecondPath.Flow is { } alias && _core.Peers.FlowOf(alias) is { } flow
+            ? new(name, flow.Connection.Peer.Uid, IsOverFlow: true)
+            : new(name, _hint?.Uid ?? 0);
+    }
 
     private void Resolve(bool avoidsCurrent)
     {

@@ -17,7 +17,14 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
     private bool _isBusy;
 
     /// <summary>Where datagrams travel instead of UDP, or null. Any thread may read it.</summary>
-    public ArrivalPath? Detour { get; protected set; }
+    public ArrivalPath? Detour
+    {
+        get => Flow is { } alias ? Core.Peers.PathTo(alias) : field;
+        protected set;
+    }
+
+    /// <summary>The alias of the peer's process while its own flow is the second path; otherwise null.</summary>
+    public PeerAddress? Flow { get; private set; }
 
     /// <summary>Whether the system refused to send even the smallest Hello over UDP, because of its size.</summary>
     public bool HasSmallMtu { get; set; }
@@ -35,7 +42,7 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
 
     public virtual bool AllowsUdp => !Core.Listener.IsDisabled;
 
-    public virtual bool IsClosed => false;
+    public virtual bool IsClosed => Flow is not null && Detour is null;
 
     protected PeerLink Link => link;
 
@@ -43,7 +50,22 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
 
     public abstract void Try();
 
-    public virtual void Leave() => Detour = null;
+    public virtual void Leave()
+    {
+        Flow = null;
+        Detour = null;
+    }
+
+    /// <summary>Datagrams use the flow of the peer's process, until its address answers again.</summary>
+    public void UseFlow(PeerAddress alias, MonotonicNanos now)
+    {
+        if (!link.Turn.Routing.OnFlowFound(link.Connection, now))
+            return;
+        link.DialLimits.OnAnswered();
+        Flow = alias;
+        Problem = null;
+        link.NeedsTcp |= link.UsesTcp;
+    }
 
     public void ProbeUdp() => Run(() => RespondsOverUdpAsync(addresses: 4, link.Connection.RemoteUid), (responds, now) =>
     {

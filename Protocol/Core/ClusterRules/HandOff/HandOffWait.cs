@@ -24,17 +24,23 @@ internal static class HandOffLimits
     /// <summary>How often a relay checks that its target stays, in nanoseconds.</summary>
     public const long RelayInterval = 10 * Interval;
 
-    /// <summary>The limit of a drain that keeps making progress outside a shutdown, in nanoseconds.</summary>
-    public const long LongestDrain = 8 * MonotonicNanos.PerSecond;
+    /// <summary>How long a shard drains, in nanoseconds. With the move, that fits into the usual 5 s of a request.</summary>
+    public const long Close = 3 * MonotonicNanos.PerSecond;
+
+    /// <summary>The same for singletons, whose move takes longer.</summary>
+    public const long SingletonClose = 2_500 * MonotonicNanos.PerMillisecond;
+
+    /// <summary>How long a persistent entity may delay its own passivation, in nanoseconds.</summary>
+    public const long Passivation = 8 * MonotonicNanos.PerSecond;
 
     /// <summary>How many messages a relay or a singleton's proxy holds back. It is Akka's default for a region.</summary>
     public const int Held = 100_000;
 
-    /// <summary>The limit in nanoseconds. Those of drains and fences begin again with each progress.</summary>
-    public static long Limit(this HandOffWait wait) => MonotonicNanos.PerSecond * wait switch
+    /// <summary>The limit in nanoseconds. That of a fence begins again with each progress.</summary>
+    public static long Limit(this HandOffWait wait) => wait switch
     {
-        HandOffWait.Fence or HandOffWait.Start => 2,
-        HandOffWait.Drain => 3,
-        _ => 1,
+        HandOffWait.Fence or HandOffWait.Start => 2 * MonotonicNanos.PerSecond,
+        HandOffWait.Drain => Close,
+        _ => MonotonicNanos.PerSecond,
     };
 }

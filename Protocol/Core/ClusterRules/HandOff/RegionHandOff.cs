@@ -37,8 +37,8 @@ internal interface IShardRegion<TMessage, TRegion>
     /// <summary>Until when it may delay its end, before Akka would stop it anyway. In nanoseconds.</summary>
     long LatestEnd { get; }
 
-    /// <summary>Whether its node has time left to delay the region's end, which it has done since a time.</summary>
-    bool MayDelayEnd(long since);
+    /// <summary>Whether its node has time left to delay the region's end.</summary>
+    bool MayDelayEnd();
 
     /// <summary>Where it sends the messages for a shard; null if it doesn't know.</summary>
     TRegion? HomeOf(string shard);
@@ -297,7 +297,7 @@ internal sealed class RegionHandOff<TMessage, TRegion>(IShardRegion<TMessage, TR
     /// <returns>Whether the farewell is over.</returns>
     private bool SayFarewell(MonotonicNanos now)
     {
-        var mayWait = region.MayDelayEnd(_farewellSince);
+        var mayWait = region.MayDelayEnd();
         if (!_isFenced)
         {
             // Until then, other regions may send here. Their later messages would overtake those that take the relay.

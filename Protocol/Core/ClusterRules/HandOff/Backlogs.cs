@@ -1,0 +1,74 @@
+namespace ActorUdp.Protocol;
+
+/// <summary>
+/// Decides when a leaving node has worked off its backlogs. It still serves meanwhile, so callers notice nothing, and a busy
+/// node is never idle as a whole. So each family only has to be without a backlog once. Pure. Nanoseconds.
+/// </summary>
+/// <param name="families">Looks at the actors.</param>
+/// <param name="list">The entities or singletons that exist now.</param>
+internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerable<TActor>> list)
+    where TActor : notnull
+{
+    // A backlog that lasts so long may have caused others.
+    private const long Long = MonotonicNanos.PerSecond / 2;
+
+    // The families of this round that aren't done.
+    private readonly Dictionary<TActor, Backlog> _open = [];
+    private readonly HashSet<TActor> _overloaded = [];
+    private long _roundAt;
+    private bool _needsRound = true;
+
+    public bool AreWorkedOff(long now)
+    {
+        if (_open.Count == 0 && _needsRound)
+            BeginRound(now);
+        foreach (var (head, backlog) in _open)
+        {
+            var work = families.Look([head], now);
+            backlog.Observe(work, now);
+            _needsRound |= work.Backlog > 0 && now - _roundAt >= Long;
+            if (backlog.KeepsGrowing)
+                _overloaded.Add(head);
+            if (backlog.KeepsGrowing || backlog.IsOver(work))
+                _open.Remove(head);
+        }
+        return _open.Count == 0 && !_needsRound;
+    }
+
+    private void BeginRound(long now)
+    {
+        _roundAt = now;
+        _needsRound = false;
+        foreach (var head in list().Except(_overloaded))
+            _open[head] = new(now);
+    }
+
+    private sealed class Backlog(long beganAt)
+    {
+        private long _seenAt = beganAt;
+        private (FamilyWork Work, long At)? _sample;
+        private int _growths;
+
+        /// <summary>Whether requests arrive faster than they are handled. Serving on would only add to what is lost.</summary>
+        public bool KeepsGrowing => _growths >= 2;
+
+        public void Observe(in FamilyWork work, long now)
+        {
+            if (work.Backlog > 0)
+                _seenAt = now;
+            if (_sample is var (earlier, at))
+            {
+                if (now - at < MonotonicNanos.PerSecond)
+                    return;
+
+                // A request may also become many messages for a child.
+                var hasGrown = work.Backlog > earlier.Backlog && work.OfHeads >= earlier.OfHeads;
+                _growths = hasGrown ? _growths + 1 : 0;
+            }
+            _sample = (work, now);
+        }
+
+        /// <summary>Handlers that have begun after the backlog are ordinary work, for which the drain has time.</summary>
+        public bool IsOver(in FamilyWork work) => work.Backlog == 0 && !(work.HandlerSince <= _seenAt + HandOffLimits.Interval);
+    }
+}

@@ -1,0 +1,112 @@
+using System.Collections.Concurrent;
+
+namespace ActorUdp.Protocol;
+
+/// <summary>The work of an actor at one moment.</summary>
+/// <param name="Turns">How many messages it has begun so far.</param>
+/// <param name="IsRunning">Whether a handler runs, awaits, or is about to run.</param>
+/// <param name="Queued">The messages in its mailbox.</param>
+/// <param name="Kept">The messages in its stashes, and the events that its journal hasn't confirmed.</param>
+/// <param name="HasOwnWork">Whether a timer, or a message to itself, will follow. The counts leave that out.</param>
+/// <param name="IsOwn">Whether it has sent its latest message to itself.</param>
+/// <param name="IsWrapper">Whether it only passes messages on, so that its children count as entities.</param>
+/// <param name="IsRecovering">Whether it reads its journal. That has a timeout of its own.</param>
+/// <param name="IsPlain">Whether it is neither persistent nor a parent, so that a stop message waits behind its work.</param>
+/// <param name="MayBeTimer">Whether it has timers, and its latest message had no sender, like theirs.</param>
+internal readonly record struct ActorLoad(
+    int Turns, bool IsRunning = false, int Queued = 0, int Kept = 0, bool HasOwnWork = false, bool IsOwn = false,
+    bool IsWrapper = false, bool IsRecovering = false, bool IsPlain = false, bool MayBeTimer = false)
+{
+    public int Work => Queued + Kept + (IsRunning ? 1 : 0);
+}
+
+/// <summary>What entities or singletons have left to do, together with their descendants.</summary>
+/// <param name="Backlog">How many messages wait.</param>
+/// <param name="OfHeads">How many of those wait for the entities or singletons themselves.</param>
+/// <param name="HandlerSince">When the oldest running handler of a request was first seen; null: none runs.</param>
+/// <param name="HasRequests">Whether a stop message would overtake a request.</param>
+/// <param name="IsBusy">Whether there is any work, also that of timers and loops.</param>
+internal readonly record struct FamilyWork(int Backlog, int OfHeads, long? HandlerSince, bool HasRequests, bool IsBusy);
+
+/// <summary>
+/// Looks at actors and their descendants. An actor that hasn't begun a message for <see cref="HandOffLimits.Close"/> is stuck, for
+/// example in a long poll, and its work no longer counts. Pure, and thread-safe. Nanoseconds.
+/// </summary>
+/// <param name="childrenOf">The children of an actor.</param>
+/// <param name="loadOf">Looks at an actor, which may be running on another thread.</param>
+internal sealed class Families<TActor>(Func<TActor, IEnumerable<TActor>> childrenOf, Func<TActor, ActorLoad> loadOf)
+    where TActor : notnull
+{
+    // Since when each actor with work has been seen in the same state.
+    private readonly ConcurrentDictionary<TActor, (int Turns, bool IsRunning, long Since)> _seen = [];
+
+    /// <param name="heads">The entities or singletons.</param>
+    /// <param name="now">The current time.</param>
+    public FamilyWork Look(IEnumerable<TActor> heads, long now)
+    {
+        var members = heads.SelectMany(head => FamilyOf(head, isHead: true, isEntity: true)).ToList();
+        var work = default(FamilyWork);
+        foreach (var (actor, isHead, _, load) in members)
+        {
+            var since = SinceOf(actor, load, now);
+            if (now - since < HandOffLimits.Close || load.IsRecovering)
+                work = Add(work, load, isHead, since);
+        }
+
+        // A second look, because a child may have answered its parent during the first.
+        if (!work.HasRequests && members.Exists(IsHidden))
+            return work with { HasRequests = true, IsBusy = true };
+        return work;
+    }
+
+    private static FamilyWork Add(FamilyWork work, in ActorLoad load, bool isHead, long since)
+    {
+        var backlog = load.Queued + load.Kept;
+        var isHandling = load is { IsRunning: true, IsOwn: false };
+        return new(
+            work.Backlog + backlog,
+            work.OfHeads + (isHead ? backlog : 0),
+            isHandling ? Math.Min(work.HandlerSince ?? since, since) : work.HandlerSince,
+            work.HasRequests || ((backlog > 0 || isHandling) && CanBeOvertaken(load, isHead)),
+            work.IsBusy || load.Work > 0 || load.HasOwnWork);
+    }
+
+    private static bool CanBeOvertaken(in ActorLoad load, bool isHead) => !isHead || !load.IsPlain || load.Kept > 0;
+
+    /// <summary>Whether an actor has got a request since the first look.</summary>
+    private bool IsHidden(Member member)
+    {
+        var second = LoadOf(member.Actor, member.IsEntity);
+        var hasBegun = second.Turns != member.Load.Turns && !second.IsOwn;
+        return (hasBegun || second.Queued > member.Load.Queued) && CanBeOvertaken(second, member.IsHead);
+    }
+
+    private IEnumerable<Member> FamilyOf(TActor actor, bool isHead, bool isEntity)
+    {
+        var load = LoadOf(actor, isEntity);
+        return childrenOf(actor)
+            .SelectMany(child => FamilyOf(child, isHead: false, isEntity && load.IsWrapper))
+            .Prepend(new(actor, isHead, isEntity, load));
+    }
+
+    // An entity's requests may have no sender either, but those of a child come from its parent.
+    private ActorLoad LoadOf(TActor actor, bool isEntity)
+    {
+        var load = loadOf(actor);
+        return load.MayBeTimer && !isEntity ? load with { IsOwn = true } : load;
+    }
+
+    private long SinceOf(TActor actor, in ActorLoad load, long now)
+    {
+        if (load.Work == 0)
+        {
+            _seen.TryRemove(actor, out _);
+            return now;
+        }
+        if (!_seen.TryGetValue(actor, out var seen) || seen.Turns != load.Turns || seen.IsRunning != load.IsRunning)
+            _seen[actor] = seen = (load.Turns, load.IsRunning, now);
+        return seen.Since;
+    }
+
+    private readonly record struct Member(TActor Actor, bool IsHead, bool IsEntity, ActorLoad Load);
+}

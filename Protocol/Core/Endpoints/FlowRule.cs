@@ -1,0 +1,30 @@
+namespace ActorUdp.Protocol;
+
+/// <summary>
+/// Decides when a connection takes the flow that its peer has opened, because the peer's address doesn't answer. Pure. Nanoseconds.
+/// </summary>
+internal sealed class FlowRule
+{
+    // The last datagrams of a process that has ended may be read after its closed port is reported.
+    private const long InFlight = 250 * MonotonicNanos.PerMillisecond;
+
+    private long? _since;
+
+    /// <summary>
+    /// Whether the process has been heard after its address has failed, or its next heartbeat isn't due yet. A closed port then
+    /// proves nothing.
+    /// </summary>
+    public bool MayRun { get; private set; }
+
+    /// <summary>Call it in each turn.</summary>
+    /// <param name="heardAt">When the flow's last datagram arrived. Null: there is no flow, or the address answers.</param>
+    /// <param name="isPortOpen">Whether the TCP port has accepted a connection. It may be a proxy's, so that only doubles the time.</param>
+    /// <param name="now">The current time.</param>
+    public bool IsDue(long? heardAt, bool isPortOpen, long now)
+    {
+        _since = heardAt is null ? null : _since ?? now;
+        var isHeard = heardAt > _since + InFlight;
+        MayRun = isHeard || now - _since < PeerRoute.DialGrace + InFlight;
+        return isHeard && now - _since >= (isPortOpen ? 2 : 1) * PeerRoute.DialGrace;
+    }
+}
