@@ -32,7 +32,8 @@ internal static class ParityCommand
         var json = Verb.Json();
         var command = new Command(
             "parity", "Runs the same random scenarios over ActorUdp and over DotNetty, Akka's TCP transport, and compares what programs see. "
-                + "The exit code is 1 if ActorUdp differs repeatedly, and DotNetty always does the same, or if a scenario doesn't finish.")
+                + "The exit code is 1 if ActorUdp differs repeatedly, and DotNetty always does the same, or if a scenario doesn't finish. "
+                + "`parity --simulated --help` explains the comparison in virtual time.")
         {
             minutes, seeds, seed, isFixed, secret, jobs, json,
         };

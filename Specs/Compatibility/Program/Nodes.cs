@@ -55,6 +55,10 @@ internal static class Nodes
             case "start cluster":
                 _nodes[name] = await ClusterNode.StartAsync(new NodeOptions(arguments));
                 return _nodes[name].Address;
+            case "serve hidden client":
+                return HiddenClient.Serve();
+            case "visit hidden":
+                return await HiddenClient.VisitAsync(arguments[0]);
             case "use":
                 await _nodes[name].UseAsync(arguments[0], arguments[1]);
                 return "";

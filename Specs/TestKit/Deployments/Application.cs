@@ -153,38 +153,6 @@ internal sealed record Application(string[] Nodes, int[] Leaving, params Stage[]
     /// <summary>Whether the guide promises that all orders are finished. Akka's moves get 5 s of the time for work.</summary>
     public bool IsGuaranteed => Successors == Stages.Length && Stages.Sum(WorkOf) + 5 <= GracePeriod / 4.0;
 
-    public static Application Draw(Random random)
-    {
-        var nodes = Enumerable.Range(0, Pick(1, 2, 3, 3, 4, 4, 5, 6)).Select(_ => Pick("", "x", "y", "xy", "xy", "xy")).ToArray();
-        nodes[random.Next(nodes.Length)] = Pick("x", "xy");
-        var share = Pick(0, 0, 0.2, 0.2, 0.4, 0.4, 1);
-        int[] leaving =
-            [.. Enumerable.Range(0, nodes.Length).Where(node => random.NextDouble() < share + (node == 0 ? 0.5 : 0))];
-        var stages = Enumerable.Range(0, random.Next(1, 4)).Select(_ => new Stage($"{Pick([.. string.Concat(nodes)])}")
-        {
-            IsSingleton = random.Next(5) == 0,
-            IsPersistent = random.Next(2) == 0,
-            Await = Pick(0, 0, 20, 20, 100, 100, 2_000),
-            Child = Pick(0, 0, 30, 130, 130, 400),
-            IsSupervised = random.Next(4) == 0,
-            Loop = Pick(0, 0, 0, 300, 60_000),
-        });
-        return new(nodes, leaving is [] ? [random.Next(nodes.Length)] : leaving, [.. stages])
-        {
-            Orders = Pick(1, 3, 10, 10, 20, 20, 50),
-            Entities = Pick(1, 3),
-            Write = Pick(5, 50, 100),
-            Lead = Pick(0, 20, 150, 500),
-            GracePeriod = Pick(10, 30, 90, 90, 90, 90),
-            IsOnOldest = random.Next(2) == 0,
-        };
-
-        T Pick<T>(params T[] choices) => choices[random.Next(choices.Length)];
-    }
-
-    public string Describe() => $"{this}\nnodes [{string.Join('|', Nodes)}], leaving [{string.Join(' ', Leaving)}]\n"
-        + string.Join('\n', Stages.AsEnumerable());
-
     // In seconds. A singleton gets the orders of all entities.
     private double WorkOf(Stage stage) => (stage.IsSingleton ? Entities : 1) * (Orders + 1)
         * ((stage.IsPersistent ? Write : stage.Await) + stage.Child) / 1000.0;

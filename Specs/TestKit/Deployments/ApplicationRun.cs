@@ -49,16 +49,11 @@ internal sealed class ApplicationRun
     public bool HasRepeated =>
         _steps.Where(step => step.Step == OrderStep.Passed).CountBy(step => step).Any(step => step.Value > 1);
 
-    /// <summary>The stages that have lost an order which was waiting in a mailbox, a stash or a write.</summary>
-    public IEnumerable<string> LosingStages => _steps.GroupBy(step => (step.Order, step.Stage))
-        .Where(order => order.Last().Step is OrderStep.Received or OrderStep.Accepted)
-        .Select(order => NameOf(order.Key.Stage)).Distinct();
-
     private int Finished => Count(_application.Stages.Length - 1, OrderStep.Passed);
 
-    public static async Task<ApplicationRun> Of(Application application, int seed = 1, bool isOn = true, bool isThorough = false)
+    public static async Task<ApplicationRun> Of(Application application, bool isOn = true)
     {
-        await using var network = new SimulatedNetwork(seed, SimulatedTime.Virtual, TimeSpan.FromMinutes(2)) { IsThorough = isThorough };
+        await using var network = new SimulatedNetwork(seed: 1, SimulatedTime.Virtual, TimeSpan.FromMinutes(2));
         var run = new ApplicationRun(application, network);
         await run.Deploy($"lossless-hand-off = {(isOn ? "on" : "off")}, grace-period = {application.GracePeriod} s");
         return run;

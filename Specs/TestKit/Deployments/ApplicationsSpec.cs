@@ -32,6 +32,14 @@ public sealed class ApplicationsSpec
         Assert.InRange(run.Waited(phases: 2), 1, 1.3);
     }
 
+    [Fact]
+    public async Task A_child_that_is_stopped_in_the_middle_of_a_request_is_named()
+    {
+        var run = await ApplicationRun.Of(new(["x", "x"], [0], new Stage("x") { Child = 20_000 }) { Orders = 1 });
+
+        Assert.Contains("/worker was stopped in the middle of a handler", Assert.Single(run.Warnings), StringComparison.Ordinal);
+    }
+
     [Theory]
     [Trait("Category", "Slow")]
     [InlineData("", "x", "x")]

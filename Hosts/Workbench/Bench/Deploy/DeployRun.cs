@@ -42,6 +42,9 @@ internal sealed record Replacement(long Began, bool IsPair, TimeSpan Taken);
 internal sealed record DeployResult(
     IDictionary<Traffic, TrafficVerdict> Kinds, TimeSpan Sending, List<Replacement> Replacements, Timeline Timeline)
 {
+    /// <summary>The usual timeout of a request.</summary>
+    public static TimeSpan Timeout { get; } = TimeSpan.FromSeconds(5);
+
     /// <summary>The commands to persistent entities.</summary>
     public TrafficVerdict Verdict => Kinds[Traffic.Orders];
 
@@ -52,6 +55,11 @@ internal sealed record DeployResult(
     public double Rate => Verdict.Sent / Sending.TotalSeconds;
 
     public int LongWaits => Timed(Verdict).Count(entry => entry.Wait > Timeline.LongWait);
+
+    /// <summary>The requests of any kind that were handled after a caller would have given up.</summary>
+    public int Late => Kinds.Values.Sum(LateOf);
+
+    public int LateOf(TrafficVerdict kind) => Timed(kind).Count(entry => entry.Wait > Timeout);
 
     public IEnumerable<Entry> Timed(TrafficVerdict kind) => kind.Handled.Where(entry => entry.SentAt >= Replacements[0].Began);
 

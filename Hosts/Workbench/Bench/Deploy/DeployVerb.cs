@@ -90,11 +90,12 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
             $"{string.Join(" and ", plan.Kinds.Where(TrafficRules.HasRule))} break the rules of docs/guide/deployments.md. "
             + "Their losses don't change the exit code.");
         ResultTable.Print(
-            ["", "sent", .. _actorUdp.Verdict.Harms.Select(harm => harm.Name), "longest wait", "with pairs"],
+            ["", "sent", .. _actorUdp.Verdict.Harms.Select(harm => harm.Name), $"above {DeployResult.Timeout:%s} s", "longest wait", "with pairs"],
             Results.SelectMany(run => run.Result.Kinds, (run, kind) => (string[])
             [
                 $"{run.Name}: {kind.Key}", Human.Count(kind.Value.Sent),
                 .. kind.Value.Harms.Select(harm => Human.Count(harm.Entries.Count)),
+                Human.Count(run.Result.LateOf(kind.Value)),
                 Time(run.Result.LongestWaitSeconds(kind.Value, ofPairs: false)),
                 Time(run.Result.LongestWaitSeconds(kind.Value, ofPairs: true)),
             ]));
@@ -122,6 +123,7 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
         Overtaken = result.Verdict.Overtaken.Count,
         SequenceNumbersWrittenTwice = result.Verdict.Conflicts.Count,
         result.LongWaits,
+        result.Late,
         LongestWaitSeconds = result.LongestWaitSeconds(result.Verdict),
         LongestLeaveSeconds = result.LongestLeaveSeconds(ofPairs: false),
         LongestLeaveOfPairsSeconds = result.LongestLeaveSeconds(ofPairs: true),
@@ -130,6 +132,7 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
             Kind = $"{kind.Key}",
             kind.Value.Sent,
             Harm = kind.Value.Harms.ToDictionary(harm => harm.Name, harm => harm.Entries.Count),
+            Late = result.LateOf(kind.Value),
             LongestWaitSeconds = result.LongestWaitSeconds(kind.Value, ofPairs: false),
             LongestWaitWithPairsSeconds = result.LongestWaitSeconds(kind.Value, ofPairs: true),
         }),

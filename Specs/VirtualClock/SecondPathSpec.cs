@@ -1,0 +1,93 @@
+using ActorUdp.Remote;
+using ActorUdp.TestKit;
+
+namespace ActorUdp.Specs.VirtualClock;
+
+/// <summary>Nodes with ActorUdp use the simulated TCP, too, and the name server.</summary>
+public sealed class SecondPathSpec : IAsyncLifetime
+{
+    private const string Remote = "akka { actor.provider = remote, loggers = [] }\n";
+
+    private readonly SimulatedNetwork _network = new(seed: (int)SpecSeed.Value, SimulatedTime.Virtual);
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _network.DisposeAsync().AsTask();
+
+    [Fact]
+    public async Task Messages_use_TCP_while_UDP_is_blocked()
+    {
+        _network.BlockUdp("b");
+        Start();
+
+        await AskB();
+        Assert.Equal(RemotePath.Tcp, PathToB());
+
+        _network.BlockUdp("b", isBlocked: false);
+        await _network.Until(() => PathToB() == RemotePath.Udp, TimeSpan.FromSeconds(10));
+        Assert.Empty(_network.Warnings);
+    }
+
+    [Fact]
+    public async Task A_node_without_ActorUdp_is_reached_through_Akkas_remoting()
+    {
+        _network.UseAkkaAlone("b");
+        Start();
+
+        await AskB();
+
+        Assert.Equal(RemotePath.AkkaRemote, PathToB());
+        Assert.False(_network["b"].System.HasExtension<UdpTransport>());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_request_waits_once_for_a_slow_name_server(bool isAkkaAlone)
+    {
+        _network.UseAkkaAlone("a", isAkkaAlone);
+        _network.UseAkkaAlone("b", isAkkaAlone);
+        _network.NameServer.Delay = TimeSpan.FromSeconds(3);
+        Start();
+
+        await AskB();
+
+        Assert.InRange(_network.Elapsed.TotalSeconds, 3, 4);
+    }
+
+    [Fact]
+    public async Task A_request_waits_until_a_name_is_known()
+    {
+        _network.NameServer.Forget("b");
+        Start();
+        var answer = await BeginToAskB();
+        await _network.Advance(TimeSpan.FromSeconds(2));
+        Assert.False(answer.IsCompleted);
+
+        _network.NameServer.Correct("b");
+
+        await _network.Until(() => answer.IsCompletedSuccessfully, TimeSpan.FromSeconds(3));
+    }
+
+    private void Start()
+    {
+        _network.CreateNode("a", Remote);
+        _network.CreateNode("b", Remote);
+    }
+
+    private RemotePath PathToB() => Assert.Single(RemotePeerStatus.Of(_network["a"].System)).Path;
+
+    private async Task AskB()
+    {
+        var answer = await BeginToAskB();
+        await _network.Until(() => answer.IsCompleted, TimeSpan.FromSeconds(30));
+        await answer;
+    }
+
+    private async Task<Task> BeginToAskB()
+    {
+        Task answer = null!;
+        await _network.AtOnce(() => answer = _network["a"].System.ActorSelection("akka.tcp://b@b:9000/user").ResolveOne(TimeSpan.FromSeconds(20)));
+        return answer;
+    }
+}
