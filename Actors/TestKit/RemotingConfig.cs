@@ -1,3 +1,4 @@
+using ActorUdp.Configuration;
 using ActorUdp.Remote.Internals;
 using ActorUdp.TestKit.Rewritten;
 using ActorUdp.TestKit.Time;
@@ -76,10 +77,11 @@ internal sealed record RemotingConfig(string SystemName, string NodeName, bool I
             .WithFallback(time.Config);
     }
 
-    // DotNetty's own TLS isn't simulated.
+    // DotNetty's own TLS isn't simulated, and actor-udp.tls.enabled is for clusters without TCP.
     private static bool UsesPlainTcp(Config config) => !config.GetStringList("akka.remote.enabled-transports", []).Contains(Udp)
         && !config.GetBoolean($"{DotNetty}.enable-ssl")
-        && !config.GetBoolean($"{Legacy}.enable-ssl");
+        && !config.GetBoolean($"{Legacy}.enable-ssl")
+        && !SettingsValidator.Read(SettingKeys.SectionOf(config), []).TlsEnabled;
 
     // DotNetty's section stays, because it has the application's limit for frames and its timeout for connecting.
     private string WithTcp(Config config)

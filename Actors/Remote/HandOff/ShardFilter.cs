@@ -9,10 +9,10 @@ namespace ActorUdp.Remote.HandOff;
 /// </summary>
 internal sealed class ShardFilter(HandOffContext context, IActorRef shard) : MailboxFilter(context, shard)
 {
-    private const string Passivation = "actor-udp-passivation";
+    private const string Question = "actor-udp-passivation";
 
     private readonly List<Envelope> _handOffs = [];
-    private readonly List<(IActorRef Entity, Families<IActorRef> Families, FamilyDrain Drain)> _passivating = [];
+    private readonly List<Passivation> _passivating = [];
 
     // Null: the entity has finished. Timers and replies may keep it busy later, but those aren't requests.
     private readonly Dictionary<IActorRef, FamilyDrain?> _drains = [];
@@ -52,13 +52,13 @@ internal sealed class ShardFilter(HandOffContext context, IActorRef shard) : Mai
                 }
 
                 // The shard buffers the entity's messages from now on, and sends this question behind the earlier ones.
-                Release(new(HandOffInternals.Passivate(new Identify(Passivation)), envelope.Sender));
+                Release(new(HandOffInternals.Passivate(new Identify(Question)), envelope.Sender));
                 return false;
             case var _ when envelope.Message is ActorIdentity identity:
-                if (identity is not { MessageId: Passivation, Subject: var entity })
+                if (identity is not { MessageId: Question, Subject: var entity })
                     return true;
                 if (Self.Path.Equals(entity?.Path.Parent))
-                    _passivating.Add((entity!, ActorInternals.WatchPassivation(), new(Context.Now.Value, HandOffLimits.Passivation)));
+                    _passivating.Add(new(entity!, Context.Now.Value));
                 break;
             default:
                 _ordinary = type;
@@ -73,7 +73,7 @@ internal sealed class ShardFilter(HandOffContext context, IActorRef shard) : Mai
         var now = Context.Now.Value;
         _passivating.RemoveAll(one =>
         {
-            if (!one.Drain.IsOver(one.Families.Look([one.Entity], now), now))
+            if (!one.IsOver(now))
                 return false;
             Context.Leftovers.Expect(one.Entity);
             one.Entity.Tell(PoisonPill.Instance, Self);

@@ -57,8 +57,8 @@ internal static class ActorInternals
     public static bool CanBeOvertaken(IActorRef? actor) => actor is not null && (IsPersistent(actor) || ChildrenOf(actor).Any());
 
     /// <summary>
-    /// Whether a passivation waits for an actor: for the entity, for persistent actors, and for the parents that pass messages
-    /// to them. It cancels the work of all others, as in Akka.
+    /// Whether a passivation always waits for an actor: for the entity, for persistent actors, and for the parents that pass
+    /// messages to them.
     /// </summary>
     public static bool DelaysPassivation(IActorRef actor)
     {
@@ -98,10 +98,6 @@ internal static class ActorInternals
 
     /// <summary>Begins to watch entities or singletons that move.</summary>
     public static Families<IActorRef> Watch() => new(ChildrenOf, actor => LoadOf(actor));
-
-    /// <summary>Begins to watch an entity that has asked to stop, so that its timers and its stash don't count.</summary>
-    public static Families<IActorRef> WatchPassivation() =>
-        new(actor => ChildrenOf(actor).Where(DelaysPassivation), actor => LoadOf(actor, skipsIdle: true));
 
     /// <param name="actor">The actor.</param>
     /// <param name="skipsIdle">Whether to ignore the stash and the timers of an actor that has no other work.</param>

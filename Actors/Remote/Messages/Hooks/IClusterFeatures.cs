@@ -18,7 +18,7 @@ internal interface IClusterFeatures
     /// <summary>Who must know about the attempts to reach an address; usually nobody.</summary>
     IPeerObserver? ObserverOf(PeerAddress name);
 
-    /// <summary>Whether an address is that of a member or a seed node. Only dialing it finds that node.</summary>
+    /// <summary>Whether an address is that of a member or a seed node.</summary>
     bool Reserves(PeerAddress name);
 
     /// <summary>All members, for operators.</summary>
