@@ -103,7 +103,7 @@ internal sealed class ShardFilter(HandOffContext context, IActorRef shard) : Mai
         foreach (var entity in Cell.GetChildren())
         {
             if (!_drains.TryGetValue(entity, out var drain) || (drain is null && kept > 0))
-                _drains[entity] = drain = new(now);
+                _drains[entity] = drain = new(now) { IsEndless = Context.Departure.Unfinished.Contains(entity) };
             if (drain?.IsOver(_families.Look([entity], now), now) == false)
                 waits = true;
             else if (kept == 0)

@@ -39,6 +39,9 @@ internal sealed class Departure(HandOffContext context)
     /// <summary>Knows which actors have been stuck since the shutdown began; null before that.</summary>
     public Families<IActorRef>? Families { get; private set; }
 
+    /// <summary>The entities that haven't worked off their backlog before the shards closed.</summary>
+    public IReadOnlySet<IActorRef> Unfinished { get; private set; } = new HashSet<IActorRef>();
+
     /// <summary>Whether Akka alone would have stopped the regions by now, and others may be waiting for that.</summary>
     public bool IsOverdue => context.Now.Value >= Volatile.Read(ref _deadline) && !Members.MayWait;
 
@@ -161,6 +164,7 @@ internal sealed class Departure(HandOffContext context)
             return !MayFinishWork || entities.AreWorkedOff(context.Now.Value)
                 || !Budget.AllowsBacklog(RegionTime + (isSingletonBusy ? ExitTime : 0));
         });
+        Unfinished = entities.Unfinished(context.Now.Value);
 
         static bool HasFullMailbox(IActorRef singleton) => ActorInternals.LoadOf(singleton).Queued > 0;
     }

@@ -35,6 +35,9 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
         return _open.Count == 0 && !_needsRound;
     }
 
+    /// <summary>The families whose backlog has lasted, and is still there.</summary>
+    public HashSet<TActor> Unfinished(long now) => now - _roundAt >= Long ? [.. _overloaded, .. _open.Keys] : [.. _overloaded];
+
     private void BeginRound(long now)
     {
         _roundAt = now;

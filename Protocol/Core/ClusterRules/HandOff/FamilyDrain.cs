@@ -14,10 +14,15 @@ internal sealed class FamilyDrain(long closedAt, long limit = HandOffLimits.Clos
     private readonly long _end = closedAt + limit;
     private long _requestedAt = closedAt;
 
+    /// <summary>Whether the backlog is too long to end now. Then only requests that the stop message would overtake count.</summary>
+    public bool IsEndless { get; init; }
+
     public bool IsOver(in FamilyWork work, long now)
     {
         if (work.HasRequests)
             _requestedAt = now;
+        else if (IsEndless)
+            return true;
         return !work.IsBusy || now - _requestedAt >= ShortTime || now >= _end;
     }
 }
