@@ -30,6 +30,19 @@ internal static class Ledger
         return verdicts;
     }
 
+    /// <summary>
+    /// Takes what persistent actors have handled from their journal, instead of their own notes. An event has the time before its
+    /// write, so it gets that of its note, when the answer was sent.
+    /// </summary>
+    public static IEnumerable<Entry> WithJournal(IReadOnlyCollection<Entry> noted, IEnumerable<Entry> stored)
+    {
+        Dictionary<(string Actor, long Sequence), long> answeredAt = [];
+        foreach (var note in noted.Where(entry => entry.Sequence > 0))
+            answeredAt[(note.Actor, note.Sequence)] = note.At;
+        return noted.Where(entry => entry.Sequence == 0)
+            .Concat(stored.Select(entry => entry with { At = answeredAt.GetValueOrDefault((entry.Actor, entry.Sequence), entry.At) }));
+    }
+
     private static TrafficVerdict JudgeRequests(ILookup<Step, Entry> steps, ILookup<string, long> ends)
     {
         var fates = steps[Step.Sent].ToDictionary(entry => entry.Request!, _ => new Fate());

@@ -60,6 +60,24 @@ public sealed class LedgerSpec
         Finds("1 unanswered", [_asked], Handled(_asked), On("b", Step.NodeEnded), On("a", Step.NodeEnded));
     }
 
+    [Theory]
+    [InlineData(5, 1)]
+    [InlineData(25, 0)]
+    public void An_answer_may_miss_a_node_that_ends_during_a_slow_write(int tenthsOfWrite, int unanswered)
+    {
+        var stored = Handled(_asked, sequence: 1);
+        Entry[] noted =
+        [
+            new(Step.Sent, 0, _asked.Node, _asked.From, _asked),
+            stored with { At = tenthsOfWrite * Stopwatch.Frequency / 10 },
+            On("a", Step.NodeEnded) with { At = 2 * Stopwatch.Frequency },
+        ];
+
+        var verdict = Ledger.Judge(Ledger.WithJournal(noted, [stored]))[Traffic.Orders];
+
+        Assert.Equal(unanswered, verdict.Unanswered.Count);
+    }
+
     [Fact]
     public void What_has_changed_or_reaches_somebody_else_is_wrong()
     {

@@ -155,8 +155,7 @@ internal sealed class DeployRun(ProcessCluster cluster, int share, CancellationT
         sending.Stop();
         var noted = await cluster.SettleAsync(1.5 * Cart.Patience);
 
-        // What an order has handled is read from the journal, not from its own notes.
-        var kinds = Ledger.Judge([.. noted.Where(entry => entry.Sequence == 0), .. await store.ReadAsync(cancelled)]);
+        var kinds = Ledger.Judge(Ledger.WithJournal(noted, await store.ReadAsync(cancelled)));
         var result = new DeployResult(kinds, sending.Elapsed, _replacements, _timeline);
         AddEventsOfNodes();
         foreach (var (kind, verdict) in kinds)
