@@ -31,9 +31,13 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
                 _ = AskForTlsAsync(connection.Stream, peer, mismatch);
             return new(Runs: true);
         }
-        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException or ArgumentException)
+        catch (SocketException e)
         {
-            return new(IsClosed: e is SocketException, IsLate: e is OperationCanceledException);
+            return new(IsClosed: true, Error: e.SocketErrorCode);
+        }
+        catch (Exception e) when (e is IOException or OperationCanceledException or ArgumentException)
+        {
+            return new(IsLate: e is OperationCanceledException);
         }
     }
 

@@ -6,14 +6,20 @@ namespace ActorUdp.Judge.Events;
 /// <summary>Nodes outside the cluster subscribe to the news of the front node, which watches them.</summary>
 internal static class Clients
 {
+    private const string ShortTimeouts = "actor-udp { give-up-timeout = 8 s, idle-timeout = 15 s }";
+
     public static Event[] All { get; } =
     [
         new("hidden-client", "a client behind NAT asks and listens", AskFromBehindNat) { IsColumn = true },
         new("new-client", "a client that can be dialed listens", stage => Listen(stage, "visitor", isHidden: false, seconds: 3)),
         new("client-flap", "the interface of a hidden listener is down for 5 s", Flap),
-        new("idle-client", "a hidden client only listens, for longer than the idle timeout", ListenForLong)
+        new("idle-client", "a client behind NAT only listens, for longer than the idle timeout", ListenBehindNat)
         {
-            Settings = "actor-udp { give-up-timeout = 8 s, idle-timeout = 15 s }",
+            Settings = ShortTimeouts,
+        },
+        new("filtered-client", "the same, but a firewall drops all datagrams for the client's port", ListenBehindFilter)
+        {
+            Settings = ShortTimeouts,
         },
         new("two-clients", "two hidden applications have the same host and port", ShareAddress),
     ];
@@ -41,15 +47,26 @@ internal static class Clients
         await stage.Pass(10);
     }
 
-    // The client gets the reference from another node, so its application never names the front node.
-    private static async Task ListenForLong(Stage stage)
+    private static Task ListenBehindNat(Stage stage)
     {
-        stage.Network.Treat("screen", NewFlows.Drop);
-        var client = stage.StartClient("screen", "screen");
-        var desk = await News.OpenDesk(stage, client.Name);
+        stage.Network.CreateNat("screen");
+        return ListenForLong(stage, "screen");
+    }
+
+    private static Task ListenBehindFilter(Stage stage)
+    {
+        stage.Network.Treat("kiosk", NewFlows.Drop);
+        return ListenForLong(stage, "kiosk");
+    }
+
+    // The client gets the reference from another node, so its application never names the front node.
+    private static async Task ListenForLong(Stage stage, string name)
+    {
+        var client = stage.StartClient(name, $"{name}.local");
+        var desk = await News.OpenDesk(stage, client.Name, watches: false);
         var registry = stage.Network[stage.Oldest];
-        stage.Network.RunIn(registry, () => registry.System.ActorOf(Props.Create<News.Registry>(desk), "registry"));
-        var first = client.System.ActorSelection($"{NodeConfig.AddressOf(registry.Name)}/user/registry");
+        stage.Network.RunIn(registry, () => registry.System.ActorOf(Props.Create<News.Registry>(desk), name));
+        var first = client.System.ActorSelection($"{NodeConfig.AddressOf(registry.Name)}/user/{name}");
         stage.Network.RunIn(client, () => client.System.ActorOf(Props.Create<News.Subscriber>(first, client.Name)));
         await stage.Pass(35);
     }

@@ -6,10 +6,13 @@ namespace ActorUdp.Judge.Events;
 internal static class News
 {
     /// <summary>Starts the publisher for a client on the front node, and returns its path.</summary>
-    public static async Task<string> OpenDesk(Stage stage, string client)
+    /// <param name="stage">The cluster.</param>
+    /// <param name="client">The name of the client.</param>
+    /// <param name="watches">Whether the publisher watches it. The client then answers Akka's heartbeats.</param>
+    public static async Task<string> OpenDesk(Stage stage, string client, bool watches = true)
     {
         var front = stage.Front;
-        front.Run(() => front.System.ActorOf(Props.Create<Desk>(stage.Watch, client), client));
+        front.Run(() => front.System.ActorOf(Props.Create<Desk>(stage.Watch, client, watches), client));
         await stage.Pass(0);
         return $"{NodeConfig.AddressOf(Stage.FrontName)}/user/{client}";
     }
@@ -36,13 +39,14 @@ internal static class News
     {
         private int _sent;
 
-        public Desk(Watch watch, string client)
+        public Desk(Watch watch, string client, bool watches)
         {
             Receive<Job>(request => Sender.Tell(request));
             Receive<Terminated>(_ => watch.OnFalse($"the front node gets Terminated for {client}"));
             Receive<string>(_ =>
             {
-                Context.Watch(Sender);
+                if (watches)
+                    Context.Watch(Sender);
                 Timers.StartPeriodicTimer(client, Sender, TimeSpan.Zero, TimeSpan.FromMilliseconds(100));
             });
             Receive<IActorRef>(subscriber =>

@@ -10,6 +10,7 @@ internal sealed class Stage(Run run, SimulatedNetwork network, Ledger ledger, Ac
     public const string FrontName = "front";
 
     private const int LongestJoin = 60;
+    private const int TimerPeriod = 10;
 
     private readonly Random _random = new(run.Seed);
     private readonly Watch _watch = new(network, ledger, log);
@@ -69,6 +70,9 @@ internal sealed class Stage(Run run, SimulatedNetwork network, Ledger ledger, Ac
         Task? woken = null;
         _front.Run(() => woken = Bystanders.Wake(_front));
         await Require(() => woken?.IsCompleted == true, "The bystanders don't answer.");
+
+        // One side may be ready sooner. The trouble must meet Akka's timers in the same phase on both.
+        await Pass(TimerPeriod - (network.Elapsed.TotalSeconds % TimerPeriod));
         ledger.IsOpen = true;
         _front.Run(() => Bystanders.Work(_front));
         _front.Run(() => Cell.Application.Work(_front));

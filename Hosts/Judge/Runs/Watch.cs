@@ -65,7 +65,9 @@ internal sealed class Watch(SimulatedNetwork network, Ledger ledger, Action<stri
         log?.Invoke(FormattableString.Invariant($"{network.Elapsed.TotalSeconds,8:0.000} s  {node.Name} {line.LogLevel()} {text}"));
         if (line is not (Warning or Error))
             return;
-        if (line is Warning)
+
+        // Each proxy of Akka says this when it starts.
+        if (line is Warning && !text.StartsWith("ClusterSingletonProxy failed to find", StringComparison.Ordinal))
             network.Story.Add($"{node.Name} warns: {text}", "warnings", subject: $"{node.Name} {(line.Message as LogMessage)?.Format ?? text}");
         if (IsCalm)
             OnFalse($"{node.Name} warns, although nothing is wrong");

@@ -24,15 +24,14 @@ internal sealed class Hearing(Court court, int jobs)
         Console.WriteLine(verdict);
     });
 
-    /// <summary>Prints the tolerance with which Akka alone would pass against itself in 95 of 100 cells that have the outcome.</summary>
+    /// <summary>Prints the tolerance with which Akka alone would pass against itself in all cells.</summary>
     public async Task CalibrateAsync(IEnumerable<Cell> cells)
     {
         ConcurrentQueue<Figures> all = [];
         await EachAsync(cells, async cell => all.Enqueue(await court.CalibrateAsync(cell)));
         foreach (var outcome in Outcomes.All)
         {
-            double[] sorted = [.. all.Select(cell => cell[outcome]).Order()];
-            var needed = Outcomes.Format(sorted.ElementAtOrDefault(sorted.Length * 95 / 100));
+            var needed = Outcomes.Format(all.Select(cell => cell[outcome]).DefaultIfEmpty().Max());
             Console.WriteLine($"{outcome.Name(),-15} needs {needed,4}, and has {Outcomes.Format(Tolerance.Of(outcome))}");
         }
     }

@@ -10,12 +10,11 @@ internal static class Tolerance
 {
     public static double Of(Outcome outcome) => outcome switch
     {
-        Outcome.Timeouts => 2,
+        Outcome.Timeouts => 1,
         Outcome.Wait => 1,
         Outcome.Lost => 2,
-        Outcome.HalfDone => 1,
-        Outcome.Unwanted => 1,
-        Outcome.Ending => 1,
+        Outcome.HalfDone => 2,
+        Outcome.Ending => 0.3,
         _ => 0,
     };
 

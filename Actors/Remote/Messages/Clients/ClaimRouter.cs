@@ -119,8 +119,8 @@ internal sealed class ClaimRouter(DirectRemoting remoting, PeerLink link)
 
     // A port that has accepted a connection may be a proxy's, so it only doubles the time.
     private bool HasNoAnswer(long waited) => link.Connection.State != OutboundState.Proving && !link.Route.UsesSecondPath
-        && (waited >= (link.SecondPath.Problem is null ? 1 : 2) * ClaimRule.DialPatience
-            || (link.Waits.Unavailable is { IsRefusal: true } && link.SecondPath.Problem is null && (link.Route.WasMissing || !remoting.Local.HasTcp)));
+        && (waited >= (link.SecondPath.IsPortOpen ? 2 : 1) * ClaimRule.DialPatience
+            || (link.Waits.Unavailable is { IsRefusal: true } && !link.SecondPath.IsPortOpen && (link.Route.WasMissing || !remoting.Local.HasTcp)));
 
     /// <summary>Whether the dial is likely to succeed late.</summary>
     private bool PrefersAddress(Claimant claimant) =>

@@ -100,7 +100,7 @@ internal sealed class Claimants(DirectRemoting remoting)
     /// <returns>Null if this node never answers over the flow of the connection.</returns>
     public Claimant? Of(InboundLink link)
     {
-        if (link.Alias is not { } alias || !remoting.Provider.RemoteSettings.UsePassiveConnections)
+        if (link is not { Alias: { } alias, Connection.Peer.IsOverFlow: false } || !remoting.Provider.RemoteSettings.UsePassiveConnections)
             return null;
         using var locked = _lock.EnterScope();
         if (!_known.TryGetValue(alias, out var weak) || !weak.TryGetTarget(out var claimant))

@@ -33,7 +33,7 @@ internal sealed class HolderFlow(DirectRemoting remoting, PeerLink link)
     {
         var flow = IsUnanswered ? Find(now.Value) : null;
         Exists = flow is not null;
-        var isDue = _rule.IsDue(flow?.Connection.HeardAt.Value, isPortOpen: link.SecondPath.Problem is not null, now.Value);
+        var isDue = _rule.IsDue(flow?.Connection.HeardAt.Value, link.SecondPath.IsPortOpen, now.Value);
         if (isDue)
             link.SecondPath.UseFlow(flow!.Alias!, now);
         link.MayRun = _rule.MayRun || link.SecondPath.Flow is not null;
@@ -53,7 +53,7 @@ internal sealed class HolderFlow(DirectRemoting remoting, PeerLink link)
     private bool HasAddress(InboundLink dialer)
     {
         var uid = dialer.Connection.Peer.Uid;
-        if (dialer.Alias is null || link.Peer.IsUnadvertised)
+        if (!dialer.HasOwnFlow || link.Peer.IsUnadvertised)
             return false;
         return uid == link.Connection.RemoteUid || remoting.Binding.IsMember(link.Peer, uid);
     }

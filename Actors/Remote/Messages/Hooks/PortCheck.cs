@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>What a connection to the TCP port of an Akka node has shown. Without any property: nothing.</summary>
@@ -7,9 +9,10 @@ namespace ActorUdp.Remote.Messages;
 /// <param name="TlsProblem">Why the TLS handshake has failed.</param>
 /// <param name="IsNode">Whether the other end of that handshake has behaved like a node, and not like another server.</param>
 /// <param name="HasTransport">Whether a node with ActorUdp has accepted this one.</param>
+/// <param name="Error">Why the port counts as closed.</param>
 internal readonly record struct PortCheck(
     bool Runs = false, bool IsClosed = false, bool IsLate = false, string? TlsProblem = null, bool IsNode = false,
-    bool HasTransport = false);
+    bool HasTransport = false, SocketError Error = SocketError.ConnectionRefused);
 
 /// <summary>Connects to the TCP ports of other nodes, apart from Akka's own remoting. Thread-safe.</summary>
 internal interface IPortChecker

@@ -37,7 +37,8 @@ internal sealed class AkkaSecondPath(
 
     public override RouteFacts Facts => Node is not { Peers: [_, ..] } node ? default : new()
     {
-        AllowsSecondPath = (node.IsAwaited || node.Router.IsSearching) && remoting.Local.HasTcp && !Link.Peer.IsUnadvertised,
+        AllowsSecondPath = (node.IsAwaited || node.Router.IsSearching || Link.CarriesAnswers)
+            && remoting.Local.HasTcp && !Link.Peer.IsUnadvertised,
         PausedUntil = remoting.Departed.PausedUntil(Link.Peer),
         IsRefused = Link.Waits.Unavailable?.IsRefusal == true && !MayAnswer,
         IsUnknown = Link.Connection.RemoteUid == 0,
@@ -79,6 +80,10 @@ internal sealed class AkkaSecondPath(
     public override void Try()
     {
         var (isSettling, hasDialed, began) = (Link.Route.State == RouteState.Settling, PathOfDialer is not null, Core.Clock.Now);
+
+        // Its datagrams show that the system has ActorUdp, as an answer would.
+        if (PathOfDialer is { Source: ActorAddress dialer })
+            remoting.Passive.OnTransportFound(dialer.Actor.Path.Address);
         if (Link.Route.IsUndecided && !hasDialed && Node.Candidates.Where(remoting.Passive.Reaches).ToArray() is [_, ..] connected)
         {
             // Like the check of the port, it reports its result in a later turn.
@@ -162,7 +167,7 @@ internal sealed class AkkaSecondPath(
         if (result.IsClosed)
         {
             Node.OnTcpFailed(began);
-            Problem = null;
+            Problem = AllowsUdp ? null : Refusal.Of(Link.Peer, result.Error);
         }
         if (!result.Runs)
             _expectedSince = result.IsLate ? _expectedSince ?? began.Value : null;

@@ -65,10 +65,10 @@ internal sealed class Handshakes
     /// A name for the process of a dialer, under which a link reaches it over its own flow. Others can learn a UID, but not the
     /// series, so they can't get the same name.
     /// </summary>
-    /// <returns>Null if the dialer only has version 1, advertises no address, or uses a flow of this node.</returns>
+    /// <returns>Null if the dialer only has version 1, or advertises no address.</returns>
     public PeerAddress? AliasOf(HelloInfo dialer) =>
-        _core.Remoting is not null && dialer is { Series: not 0, IsOverFlow: false, AdvertisedAddress.Length: > 0 }
-            ? PeerAddress.Unadvertised(SecretNumber($"alias {dialer.Uid} {dialer.Series} {dialer.AdvertisedAddress}"))
+        _core.Remoting is not null && dialer is { Series: not 0, AdvertisedAddress.Length: > 0 }
+            ? PeerAddress.Unadvertised(SecretNumber($"alias {dialer.Uid} {dialer.Series} {dialer.IsOverFlow} {dialer.AdvertisedAddress}"))
             : null;
 
     /// <summary>Creates a connection, which dials later.</summary>

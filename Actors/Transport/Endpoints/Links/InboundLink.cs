@@ -42,6 +42,9 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     /// <inheritdoc cref="Handshakes.AliasOf"/>
     public PeerAddress? Alias { get; }
 
+    /// <summary>Whether it arrives on a flow that the peer has opened. One that began on a flow of this node may have moved.</summary>
+    public bool HasOwnFlow => Alias is not null && (!Connection.Peer.IsOverFlow || ReferenceEquals(Path.Socket, Core.Listener));
+
     /// <summary>The thumbprint of the peer's certificate; empty if it has sent none; null without TLS.</summary>
     public string? Certificate { get; init; }
 

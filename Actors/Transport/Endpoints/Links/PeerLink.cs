@@ -85,6 +85,12 @@ internal sealed class PeerLink : EndpointLink
     /// <summary>Whether datagrams to the peer travel over TCP now.</summary>
     public bool UsesTcp => (Peer.IsUnadvertised ? Core.Peers.PathTo(Peer) : _secondPath.Detour)?.IsTcp == true;
 
+    /// <summary>
+    /// Whether it sends from the listener's socket. Other hosts can name any number of peers, which must not use up the file
+    /// descriptors.
+    /// </summary>
+    public bool SharesSocket => Core.Settings.SendSocket == SendSocketKind.Shared || DialLimits.IsForeign;
+
     public bool UsesUnixSocket =>
         Peer.IsUnadvertised ? Core.Peers.PathTo(Peer)?.Source.Family == AddressFamily.Unix : Peer.UnixPath is not null;
 
@@ -111,7 +117,10 @@ internal sealed class PeerLink : EndpointLink
     public bool CarriesAnswers { get; set; }
 
     /// <summary>Whether the peer's closed UDP port shows that its process has ended.</summary>
-    public bool HasEnded => Waits.Unavailable?.Reason == UnavailableReason.Refused && !NeedsTcp && !MayRun;
+    public bool HasEnded => Waits.Unavailable?.Reason == UnavailableReason.Refused && !NeedsTcp && !MayRun && !IsOnlyClaimed;
+
+    // No process has ever answered at the address, but one that claims it is connected.
+    private bool IsOnlyClaimed => Connection.RemoteUid == 0 && Array.Exists(Core.Peers.DialersAt(Peer), dialer => dialer.IsActive);
 
     /// <summary>The last turn in which the connection has accepted a datagram of any type. Owned by the sender actor.</summary>
     public MonotonicNanos? AnsweredAt { get; set; }

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using ActorUdp.Configuration;
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
 using ActorUdp.Sockets;
@@ -326,9 +325,7 @@ internal sealed class PeerSocket(PeerLink link) : IDisposable
             return;
         }
 
-        // Other hosts can name any number of peers, which must not use up the file descriptors.
-        var isShared = _core.Settings.SendSocket == SendSocketKind.Shared || link.DialLimits.IsForeign;
-        if (isShared && endPoint is UnixEndPoint == _core.Listener.LocalEndPoint is UnixEndPoint)
+        if (link.SharesSocket && endPoint is UnixEndPoint == _core.Listener.LocalEndPoint is UnixEndPoint)
         {
             _socket = _core.Listener;
             _to = _core.Listener.AddressOf(endPoint);

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using ActorUdp.Configuration;
 using ActorUdp.Protocol;
 using ActorUdp.Sockets;
 
@@ -37,6 +36,9 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
 
     /// <summary>Why the last attempt has failed, if a refusal over UDP says less; null after a successful one.</summary>
     public Refusal? Problem { get; protected set; }
+
+    /// <summary>Whether the TCP port has accepted a connection, on which no answer has arrived.</summary>
+    public bool IsPortOpen => Problem?.Reason == UnavailableReason.Refused;
 
     public abstract RouteFacts Facts { get; }
 
@@ -155,7 +157,7 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
     /// <summary>Asks with a socket like that of the peer's sender.</summary>
     private async Task<ulong> AskAtAsync(IPEndPoint endPoint)
     {
-        if (Core.Settings.SendSocket == SendSocketKind.Shared)
+        if (link.SharesSocket)
             return await AskAsync(Core.Listener, Core.Listener.AddressOf(endPoint)).ConfigureAwait(false);
         try
         {
