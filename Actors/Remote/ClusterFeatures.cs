@@ -104,6 +104,9 @@ internal sealed class ClusterFeatures(DirectRemoting remoting, LivenessWatch liv
         FailoverInternals.Feature(remoting.System).Require();
         var context = new FailoverContext(remoting.Local, remoting.Peers, liveness, remoting.TestLinks);
         _failover = remoting.System.SystemActorOf(FastFailover.Props(context, _readiness), FastFailover.Name);
+        var calls = AkkaProps.Create(() => new FirstSeedCalls(remoting.Local, remoting.Ports));
+        if (FirstSeedCalls.AreNeeded(cluster))
+            remoting.System.SystemActorOf(OrdinaryDispatcher.For(calls), FirstSeedCalls.Name);
     }
 
     /// <summary>Creates an actor of Akka whose mailbox a feature needs. Null: it isn't such an actor.</summary>

@@ -272,6 +272,10 @@ internal sealed partial class OutboundConnection
     /// <param name="now">The current time.</param>
     public void OnRefused(MonotonicNanos now) => Fire(OutboundInput.Refused, now.Value, UnreachableReason.Refused);
 
+    /// <summary>The peer has said on another connection that it shuts down, and has no way to close this one.</summary>
+    /// <param name="now">The current time.</param>
+    internal void OnPeerShutDown(MonotonicNanos now) => OnClosedByPeer(CloseReason.Shutdown, now.Value);
+
     /// <summary>
     /// The peer may have restarted or returned. Checks whether it is still the same incarnation. If it was unreachable, dials
     /// immediately and accepts messages for as long as a dial may take.

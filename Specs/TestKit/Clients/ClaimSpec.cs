@@ -51,6 +51,21 @@ public sealed class ClaimSpec : NetworkSpec
     }
 
     [Fact]
+    public async Task A_member_that_cant_be_dialed_leaves_without_a_warning()
+    {
+        Network.Treat("member", ActorUdp.TestKit.Network.NewFlows.Drop);
+        Party seed = Start("real", settings: Seed), member = Start("member", settings: Seed);
+        await Network.Until(() => Cluster.Get(member.System).SelfMember.Status == MemberStatus.Up, S(30));
+        await Network.Advance(S(10));
+        var warnings = Events(seed.Node, typeof(Warning));
+
+        await Network.Until(CoordinatedShutdown.Get(member.System).Run(CoordinatedShutdown.ClrExitReason.Instance), S(30));
+        await Network.Advance(S(20));
+
+        Assert.DoesNotContain(All<Warning>(warnings), line => $"{line.Message}".Contains("stopped answering", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_later_claim_gets_no_message_for_an_address_whose_first_process_is_still_heard()
     {
         Network.CreateFirewall("first", "second");

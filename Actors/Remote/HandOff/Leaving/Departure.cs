@@ -155,14 +155,15 @@ internal sealed class Departure(HandOffContext context)
     /// <summary>No shard has closed yet, so callers notice nothing.</summary>
     private async Task WorkOffEntitiesAsync(List<RegionFilter> regions, Families<IActorRef> families)
     {
-        // A singleton without an end of its backlog needs Akka's wait, too.
+        // A singleton works on while the shards stop. For what it has left then, it needs Akka's wait, too.
         var singletons = new Backlogs<IActorRef>(families, () => OwnSingletons);
         var entities = new Backlogs<IActorRef>(families, () => EntitiesOf(regions));
         await WhileUpAsync(() =>
         {
-            var isSingletonBusy = !singletons.AreWorkedOff(context.Now.Value) && OwnSingletons.Any(HasFullMailbox);
-            return !MayFinishWork || entities.AreWorkedOff(context.Now.Value)
-                || !Budget.AllowsBacklog(RegionTime + (isSingletonBusy ? ExitTime : 0));
+            _ = singletons.AreWorkedOff(context.Now.Value);
+            var singletonTime = OwnSingletons.Any(HasFullMailbox) ? singletons.TimeLeft - HandOffLimits.Close : 0;
+            var akkasWait = Math.Max(RegionTime, Math.Min(singletonTime, RegionTime + ExitTime));
+            return !MayFinishWork || entities.AreWorkedOff(context.Now.Value) || !Budget.AllowsBacklog(akkasWait);
         });
         Unfinished = entities.Unfinished(context.Now.Value);
 

@@ -15,6 +15,7 @@ internal sealed class HolderFlow(DirectRemoting remoting, PeerLink link)
     private readonly FlowRule _rule = new();
     private long _warnsAt = Deadline.Never;
     private bool _isChecked;
+    private bool _wasSilent;
 
     /// <summary>When a decision may be due.</summary>
     public long NextTimeout { get; private set; } = Deadline.Never;
@@ -34,26 +35,40 @@ internal sealed class HolderFlow(DirectRemoting remoting, PeerLink link)
         var flow = IsUnanswered ? Find(now.Value) : null;
         Exists = flow is not null;
         var isDue = _rule.IsDue(flow?.Connection.HeardAt.Value, link.SecondPath.IsPortOpen, now.Value);
-        if (isDue)
-            link.SecondPath.UseFlow(flow!.Alias!, now);
+        if (isDue && flow!.HasOwnFlow)
+            link.SecondPath.UseFlow(flow.Alias!, now);
+        ProbeIfSilent();
         link.MayRun = _rule.MayRun || link.SecondPath.Flow is not null;
         NextTimeout = Exists ? now.Value + ClaimRule.Grace : Deadline.Never;
         Report(now.Value);
     }
 
-    /// <summary>Anybody can learn a UID, so a later claim doesn't displace one that is still heard.</summary>
+    // The address may work by now, and the other node may need this one's flow.
+    private void ProbeIfSilent()
+    {
+        var isSilent = link.SecondPath.Flow is not null && link.Route.State == RouteState.SecondPathSilent;
+        if (isSilent && !_wasSilent && link.SecondPath.AllowsUdp)
+            link.SecondPath.ProbeUdp();
+        _wasSilent = isSilent;
+    }
+
+    /// <summary>
+    /// Anybody can learn a UID, so a later claim doesn't displace one that is still heard. A process that uses this node's flow
+    /// may be about to open its own.
+    /// </summary>
     private InboundLink? Find(long now)
     {
         if (!remoting.Provider.RemoteSettings.UsePassiveConnections)
             return null;
         var recently = ClaimRouter.Recently(link.Core, now);
-        return Array.FindLast(link.Core.Peers.DialersAt(link.Peer), dialer => HasAddress(dialer) && dialer.Connection.HeardAt.Value > recently);
+        var heard = Array.FindAll(link.Core.Peers.DialersAt(link.Peer), dialer => HasAddress(dialer) && dialer.Connection.HeardAt.Value > recently);
+        return Array.FindLast(heard, dialer => dialer.HasOwnFlow) ?? heard.LastOrDefault();
     }
 
     private bool HasAddress(InboundLink dialer)
     {
         var uid = dialer.Connection.Peer.Uid;
-        if (!dialer.HasOwnFlow || link.Peer.IsUnadvertised)
+        if (dialer.Alias is null || link.Peer.IsUnadvertised)
             return false;
         return uid == link.Connection.RemoteUid || remoting.Binding.IsMember(link.Peer, uid);
     }

@@ -74,6 +74,20 @@ internal sealed class PeerReceiver(InboundLink link) : EndpointActor(link, Endpo
         End();
     }
 
+    private void OnFarewell()
+    {
+        Core.Remoting?.OnFarewell(_link.Peer);
+
+        // The peer's flow ends with this connection, so it can't close the one that uses that flow.
+        if (_link.Alias is not { } alias || Core.Peers.Find(_link.Peer) is not { } back)
+            return;
+        back.Post(now =>
+        {
+            if (back.SecondPath.Flow == alias)
+                back.Connection.OnPeerShutDown(now);
+        });
+    }
+
     // The peer gets a Reset for its next datagram and reconnects.
     protected override void OnEnded()
     {
@@ -179,7 +193,7 @@ internal sealed class PeerReceiver(InboundLink link) : EndpointActor(link, Endpo
                     DeliverAll(connection);
                     Core.Remoting?.OnEnded(_link);
                     if (happened.Close == CloseReason.Shutdown && !_link.IsWebSocket)
-                        Core.Remoting?.OnFarewell(_link.Peer);
+                        OnFarewell();
                     Core.Publish(new PeerLeft(_link.Peer, happened.Close));
                     break;
                 case InboundEventKind.Violation:

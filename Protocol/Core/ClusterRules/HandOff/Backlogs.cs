@@ -35,6 +35,9 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
         return _open.Count == 0 && !_needsRound;
     }
 
+    /// <summary>How long the longest backlog will last if it keeps its pace; <see cref="long.MaxValue"/> if one doesn't shrink.</summary>
+    public long TimeLeft => _overloaded.Count > 0 ? long.MaxValue : _open.Values.Select(one => one.TimeLeft).DefaultIfEmpty().Max();
+
     /// <summary>The families whose backlog has lasted, and is still there.</summary>
     public HashSet<TActor> Unfinished(long now) => now - _roundAt >= Long ? [.. _overloaded, .. _open.Keys] : [.. _overloaded];
 
@@ -48,15 +51,22 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
 
     private sealed class Backlog(long beganAt)
     {
+        private readonly long _beganAt = beganAt;
         private long _seenAt = beganAt;
         private (FamilyWork Work, long At)? _sample;
+        private int? _first;
         private int _growths;
 
         /// <summary>Whether requests arrive faster than they are handled. Serving on would only add to what is lost.</summary>
         public bool KeepsGrowing => _growths >= 2;
 
+        public long TimeLeft { get; private set; }
+
         public void Observe(in FamilyWork work, long now)
         {
+            _first ??= work.Backlog;
+            var done = _first.Value - work.Backlog;
+            TimeLeft = work.Backlog == 0 ? 0 : done > 0 ? (now - _beganAt) / done * work.Backlog : long.MaxValue;
             if (work.Backlog > 0)
                 _seenAt = now;
             if (_sample is var (earlier, at))
