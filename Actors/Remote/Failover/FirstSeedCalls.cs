@@ -1,5 +1,4 @@
 using Akka.Cluster;
-using Akka.Remote;
 
 namespace ActorUdp.Remote.Failover;
 
