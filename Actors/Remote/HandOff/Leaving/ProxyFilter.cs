@@ -91,7 +91,7 @@ internal sealed class ProxyFilter(HandOffContext context, IActorRef proxy, Relay
         var next = Successor();
         var state = host is null ? SingletonHost.Unknown
             : !_leaving.ContainsKey(host) ? SingletonHost.Stays
-            : next is not null && !members.IsStuck ? SingletonHost.Leaves : SingletonHost.IsStuck;
+            : next is not null && !members.IsStuck && !WaitsForMargin(host) ? SingletonHost.Leaves : SingletonHost.IsStuck;
         _hold.Update(state, _held.Count, isNeeded: state == SingletonHost.Leaves && _leaving[host!] && Context.IsDraining, now);
         (_isStale, _last) = (false, singleton ?? _last);
         var holds = _hold.IsHolding && next is not null;
@@ -167,9 +167,18 @@ internal sealed class ProxyFilter(HandOffContext context, IActorRef proxy, Relay
             _hold.OnStep(Context.Now.Plus(waits ? Context.Budget.Total : 0));
     }
 
-    private Address? Successor() => Context.Membership.Cluster.State.Members
-        .Where(member => member.Status == MemberStatus.Up && !_leaving.ContainsKey(member.Address)
-            && (string.IsNullOrEmpty(relay.Role) || member.HasRole(relay.Role)))
+    /// <summary>
+    /// Whether a host with Akka alone will hand over to a node that leaves, too. The singleton is then gone for long, so each
+    /// request should reach it while it still runs.
+    /// </summary>
+    private bool WaitsForMargin(Address host) => Context.Peers.Find(host) is { Snapshot.IsPlain: true }
+        && Candidates().Where(member => member.Address != host).Min(Member.AgeOrdering) is { } next && _leaving.ContainsKey(next.Address);
+
+    private IEnumerable<Member> Candidates() =>
+        Context.Membership.Cluster.State.Members.Where(member => string.IsNullOrEmpty(relay.Role) || member.HasRole(relay.Role));
+
+    private Address? Successor() => Candidates()
+        .Where(member => member.Status == MemberStatus.Up && !_leaving.ContainsKey(member.Address))
         .Min(Member.AgeOrdering)?.Address;
 
     private void ReleaseHeld(bool hasSingleton)
