@@ -2,7 +2,7 @@ using System.IO.Pipelines;
 
 namespace ActorUdp.TestKit.Processes;
 
-/// <summary>Runs the TLS handshakes of a host in its turns. On the thread pool, virtual time could outrun them.</summary>
+/// <summary>Runs the TLS handshakes and streams of a host in its turns. On the thread pool, virtual time could outrun them.</summary>
 internal sealed class HandshakeTurns(NodeProcess process) : PipeScheduler
 {
     // A task doesn't continue inline while the thread has a synchronization context.

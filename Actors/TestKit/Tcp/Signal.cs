@@ -1,25 +1,31 @@
+using System.IO.Pipelines;
+using ActorUdp.TestKit.Processes;
+
 namespace ActorUdp.TestKit.Tcp;
 
 /// <summary>Lets one task wait for a change of guarded state. It continues as a turn of its process, never within the change.</summary>
 internal sealed class Signal
 {
-    private TaskCompletionSource? _waiter;
+    private Action? _wake;
 
     /// <summary>Call after each change, with the lock held.</summary>
-    public void Set() => _waiter?.TrySetResult();
+    public void Set() => Interlocked.Exchange(ref _wake, null)?.Invoke();
 
     public async Task UntilAsync(Lock guard, Func<bool> condition, CancellationToken cancellationToken)
     {
+        // All callers must continue inline. The streams of .NET would otherwise move to the real thread pool.
+        var turns = NodeProcess.Current is { } process ? new HandshakeTurns(process) : PipeScheduler.ThreadPool;
+        using var cancellation = cancellationToken.Register(Set);
         while (true)
         {
-            TaskCompletionSource waiter;
+            var waiter = new TaskCompletionSource();
             lock (guard)
             {
                 if (condition())
                     return;
-                waiter = _waiter = new(TaskCreationOptions.RunContinuationsAsynchronously);
+                _wake = () => turns.Schedule(_ => waiter.SetResult(), null);
             }
-            using var cancellation = cancellationToken.Register(() => waiter.TrySetCanceled(cancellationToken));
+            cancellationToken.ThrowIfCancellationRequested();
             await waiter.Task.ConfigureAwait(false);
         }
     }
