@@ -21,8 +21,8 @@ internal sealed class WaitBudget(HandOffContext context)
     /// <summary>Whether actors may still get time.</summary>
     public bool AllowsWork => Left > Exit;
 
-    /// <summary>Whether the shards may still get time, if singletons need theirs afterwards.</summary>
-    public bool AllowsWorkBeforeSingletons => Left > Exit + Math.Min(HandOffLimits.SingletonClose, (Total - Exit) / 2);
+    /// <summary>Whether the shards may still get time, if singletons need theirs afterwards. Those work on meanwhile.</summary>
+    public bool AllowsWorkBeforeSingletons => Left > Exit + Math.Min(HandOffLimits.SingletonClose, (Total - Exit) / 4);
 
     /// <summary>Whether the node may wait for the last messages before it leaves.</summary>
     public bool AllowsFences => Left > Exit / 10 * 9;
