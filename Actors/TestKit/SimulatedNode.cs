@@ -1,4 +1,5 @@
 using System.Net;
+using ActorUdp.Configuration;
 using ActorUdp.TestKit.Network;
 using ActorUdp.TestKit.Processes;
 
@@ -93,7 +94,7 @@ public sealed class SimulatedNode
         _ = Address;
         if (process is not null)
             Udp.Core.Tls?.Simulated = new HandshakeTurns(process);
-        if (Udp.Core.Listener is { IsOpen: false, IsDisabled: false })
+        if (!Udp.Core.Listener.IsOpen && Udp.Core.Settings.Path != PathKind.Tcp)
             throw new BindException($"Port {SimulatedNetwork.DefaultPort} of {Name} is taken.");
     }
 }

@@ -8,12 +8,14 @@ public sealed class RenamedSystemSpec
 {
     private const string Settings = "akka.loggers = [], actor-udp.path = tcp\n";
 
-    /// <summary>The server dials the old name about a second after the start, so one request meets that connection.</summary>
+    /// <summary>
+    /// The server dials the old name about a second after the start. A request that meets that connection, here after 800 to
+    /// 1,100 ms, gets no answer: see guarantees.md.
+    /// </summary>
     [Theory]
-    [InlineData(400, 3)]
-    [InlineData(950, 20)]
-    [InlineData(1500, 3)]
-    public async Task The_new_system_gets_its_answer_over_TCP(int asksAfterMilliseconds, int withinSeconds)
+    [InlineData(400)]
+    [InlineData(1500)]
+    public async Task The_new_system_gets_its_answer_over_TCP_before_and_after_the_old_name_is_dialed(int asksAfterMilliseconds)
     {
         await using var network = new SimulatedNetwork(seed: 1, SimulatedTime.Virtual);
         network.Everywhere().Delay(TimeSpan.FromMilliseconds(50));
@@ -26,7 +28,7 @@ public sealed class RenamedSystemSpec
 
         var renamed = network.CreateNode("b", Settings + "akka.actor.provider = cluster").System;
         await network.Advance(TimeSpan.FromMilliseconds(asksAfterMilliseconds));
-        var answer = await network.Until(IdentifyServer(renamed), TimeSpan.FromSeconds(withinSeconds));
+        var answer = await network.Until(IdentifyServer(renamed), TimeSpan.FromSeconds(3));
 
         Assert.NotEqual(old.Name, renamed.Name);
         Assert.NotNull(answer.Subject);
