@@ -144,7 +144,7 @@ internal sealed class TcpSettings(Config config, IDatagramNetwork network)
         if (IPAddress.TryParse(host, out var literal))
             return [literal];
         var family = config.GetBoolean("dns-use-ipv6") ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork;
-        var all = await network.Resolve(host).ConfigureAwait(false);
+        var all = await network.Tcp.Resolve(host).ConfigureAwait(false);
         return all is []
             ? throw new SocketException((int)SocketError.HostNotFound)
             : [.. all.OrderBy(one =>

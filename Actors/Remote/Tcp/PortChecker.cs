@@ -46,13 +46,13 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
     private async Task<ITcpConnection> ConnectAsync(PeerAddress peer)
     {
         // .NET would look up the name on a thread of the pool, which a silent name server blocks.
-        var network = local.Core.Environment.Network;
+        var network = local.Core.Environment.Network.Tcp;
         using var patience = NewTimeout();
         var addresses = IPAddress.TryParse(peer.Host, out var literal)
             ? [literal]
             : await network.Resolve(peer.Host).WaitAsync(patience.Token).ConfigureAwait(false);
         using var timeout = new CancellationTokenSource(_connectTimeout);
-        return await network.Tcp.ConnectAsync(addresses, peer.Port, timeout.Token).ConfigureAwait(false);
+        return await network.ConnectAsync(addresses, peer.Port, timeout.Token).ConfigureAwait(false);
     }
 
     private async Task AskForTlsAsync(Stream stream, PeerAddress peer, Action<string> mismatch)

@@ -32,7 +32,7 @@ internal sealed class HostNetwork(Fabric fabric, SimulatedHost host) : IDatagram
     public ITcpNetwork Tcp => ProcessTcp;
 
     /// <summary>The start of a node uses it first. Only one node at a time starts, so this needs no lock.</summary>
-    public ProcessTcp ProcessTcp => _tcp ??= new(host.Tcp ??= new(fabric, host));
+    public ProcessTcp ProcessTcp => _tcp ??= new(host.Tcp ??= new(fabric, host), Resolve);
 
     public IDatagramSocket Bind(IPEndPoint local, SocketBuffers buffers, int maximumDatagram)
     {

@@ -8,7 +8,7 @@ namespace ActorUdp.TestKit.Tcp;
 /// The TCP ports and connections of one process. The next process may have the machine while the actors of a crashed one stop,
 /// so this one can't touch them after its end. Thread-safe.
 /// </summary>
-internal sealed class ProcessTcp(TcpMachine machine) : ITcpNetwork
+internal sealed class ProcessTcp(TcpMachine machine, Func<string, Task<IPAddress[]>> resolve) : ITcpNetwork
 {
     private bool _hasEnded;
 
@@ -43,6 +43,8 @@ internal sealed class ProcessTcp(TcpMachine machine) : ITcpNetwork
     }
 
     // A simulated name has one address.
+    Task<IPAddress[]> ITcpNetwork.Resolve(string host) => resolve(host);
+
     async Task<ITcpConnection> ITcpNetwork.ConnectAsync(IPAddress[] addresses, int port, CancellationToken cancellationToken)
     {
         SimulatedStream stream = null!;

@@ -6,6 +6,9 @@ namespace ActorUdp.Sockets;
 /// <summary>Opens the TCP connections and ports of an Akka node. Thread-safe.</summary>
 internal interface ITcpNetwork
 {
+    /// <inheritdoc cref="IDatagramNetwork.Resolve"/>
+    Task<IPAddress[]> Resolve(string host);
+
     /// <summary>Tries the addresses in turn.</summary>
     /// <exception cref="SocketException">None of them accepts the connection.</exception>
     Task<ITcpConnection> ConnectAsync(IPAddress[] addresses, int port, CancellationToken cancellationToken);

@@ -8,6 +8,8 @@ internal sealed class SystemTcp : ITcpNetwork
 {
     public static SystemTcp Instance { get; } = new();
 
+    public Task<IPAddress[]> Resolve(string host) => SystemNetwork.Instance.Resolve(host);
+
     public async Task<ITcpConnection> ConnectAsync(IPAddress[] addresses, int port, CancellationToken cancellationToken)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };

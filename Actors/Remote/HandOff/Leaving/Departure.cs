@@ -161,17 +161,13 @@ internal sealed class Departure(HandOffContext context)
         await WhileUpAsync(() =>
         {
             _ = singletons.AreWorkedOff(context.Now.Value);
-            var singletonTime = OwnSingletons.Any(HasLongMailbox) ? singletons.TimeLeft - HandOffLimits.Close : 0;
-            if (!MayFinishWork || entities.AreWorkedOff(context.Now.Value))
-                return true;
-
-            // A stop message only waits behind a mailbox, not behind a stash or children.
-            var regionTime = entities.Busy.Any(HasLongMailbox) ? RegionTime : 0;
-            return !Budget.AllowsBacklog(Math.Max(regionTime, Math.Min(singletonTime, regionTime + ExitTime)));
+            var singletonTime = OwnSingletons.Any(HasFullMailbox) ? singletons.TimeLeft - HandOffLimits.Close : 0;
+            var akkasWait = Math.Max(RegionTime, Math.Min(singletonTime, RegionTime + ExitTime));
+            return !MayFinishWork || entities.AreWorkedOff(context.Now.Value) || !Budget.AllowsBacklog(akkasWait);
         });
         Unfinished = entities.Unfinished(context.Now.Value);
 
-        static bool HasLongMailbox(IActorRef actor) => ActorInternals.LoadOf(actor).Queued > 1;
+        static bool HasFullMailbox(IActorRef singleton) => ActorInternals.LoadOf(singleton).Queued > 0;
     }
 
     private ConfiguredTaskAwaitable WorkOffAsync(Func<IEnumerable<IActorRef>> heads, Families<IActorRef> families)

@@ -35,14 +35,11 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
         return _open.Count == 0 && !_needsRound;
     }
 
-    /// <summary>The families that aren't done, or never will be.</summary>
-    public IEnumerable<TActor> Busy => _open.Keys.Concat(_overloaded);
-
     /// <summary>How long the longest backlog will last if it keeps its pace; <see cref="long.MaxValue"/> if one doesn't shrink.</summary>
     public long TimeLeft => _overloaded.Count > 0 ? long.MaxValue : _open.Values.Select(one => one.TimeLeft).DefaultIfEmpty().Max();
 
     /// <summary>The families whose backlog has lasted, and is still there.</summary>
-    public HashSet<TActor> Unfinished(long now) => now - _roundAt >= Long ? [.. Busy] : [.. _overloaded];
+    public HashSet<TActor> Unfinished(long now) => now - _roundAt >= Long ? [.. _overloaded, .. _open.Keys] : [.. _overloaded];
 
     private void BeginRound(long now)
     {
