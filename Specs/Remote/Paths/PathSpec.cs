@@ -1,5 +1,5 @@
 using System.Net;
-using System.Net.Sockets;
+using System.Net.NetworkInformation;
 using ActorUdp.Remote;
 using ActorUdp.Remote.Messages;
 
@@ -108,8 +108,10 @@ public sealed class PathSpec : TwoPathsSpec
 
         await Task.WhenAll(messages.Select(m => m.Stop()));
         await HavePath(a, b, RemotePath.Udp);
-        using var tcp = new TcpListener(IPAddress.Loopback, a.Address.Port!.Value);
-        tcp.Start();
+
+        // Binding the port would also fail if an outgoing connection of another spec had that number.
+        var listeners = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners();
+        Assert.DoesNotContain(new IPEndPoint(IPAddress.Loopback, a.Address.Port!.Value), listeners);
     }
 
     [Fact]
