@@ -389,7 +389,18 @@ public sealed partial class SimulatedNetwork
         return system.WhenTerminated.WaitAsync(_patience);
     }
 
-    private Task End(IEnumerable<SimulatedNode> nodes) => AwaitEnds(nodes.Select(BeginShutdown));
+    private async Task End(IEnumerable<SimulatedNode> nodes)
+    {
+        SimulatedNode[] all = [.. nodes];
+        try
+        {
+            await AwaitEnds(all.Select(BeginShutdown)).ConfigureAwait(false);
+        }
+        catch (TimeoutException) when (all.All(node => node.HasCrashed || node.System.WhenTerminated.IsCompleted))
+        {
+            // A crash can drop any task that the termination waits for. That only costs memory, and is no fault of the test.
+        }
+    }
 
     /// <summary>Call while no actor runs. The task completes when the node has ended.</summary>
     internal Task BeginShutdown(SimulatedNode node)
