@@ -83,7 +83,8 @@ internal sealed class ShardFilter(HandOffContext context, IActorRef shard) : Mai
             return;
         var kept = HandOffInternals.KeptBy(Cell);
         var waited = now - _since!.Value;
-        if (waited < HandOffLimits.Close && Context.Departure.MayDrain(HandOffInternals.RoleOf(Cell.Props)) && Waits(kept, now))
+        var mayWait = waited < HandOffLimits.Close && Context.Departure.MayDrain(HandOffInternals.RoleOf(Cell.Props));
+        if (mayWait && Waits(kept - KeptBehindEndlessBacklogs(), now))
             return;
         _hasTimedOut = kept > 0;
         var problem = $"Shard {Id} must move, but hasn't passed all messages to its entities";
@@ -93,6 +94,11 @@ internal sealed class ShardFilter(HandOffContext context, IActorRef shard) : Mai
         _handOffs.Clear();
         (_isStopping, _isDraining) = (true, false);
     }
+
+    // No wait can save these messages.
+    private int KeptBehindEndlessBacklogs() =>
+        Context.Departure.Unfinished.Where(entity => Self.Path.Equals(entity.Path.Parent))
+            .Sum(entity => HandOffInternals.KeptFor(Cell, entity));
 
     /// <param name="kept">The messages that the shard itself still has, for entities that start or passivate.</param>
     /// <param name="now">The current time.</param>
