@@ -9,7 +9,7 @@ internal sealed class ActorPaths(ExtendedActorSystem system) : IServiceProvider
     public MessageEncoder? Encoder { get; private set; }
 
     /// <summary>Called before the first message.</summary>
-    public void Start(DirectRemoting remoting) => Encoder = remoting.Encoder;
+    public void Start(MessageEncoder encoder) => Encoder = encoder;
 
     /// <summary>The path as UTF-8; empty for <see cref="Nobody"/>, which has no address.</summary>
     public ReadOnlySpan<byte> PathOf(IActorRef actor) => actor is Nobody ? [] : Encoder!.PathOf(actor);

@@ -24,21 +24,25 @@ internal sealed class Announcer : UntypedActor, IWithTimers
     private static readonly TimeSpan _interval = TimeSpan.FromSeconds(2);
 
     private readonly FastFormats _formats;
-    private readonly DirectRemoting _remoting;
+    private readonly RemoteRefs _refs;
+    private readonly MessageEncoder _encoder;
+    private readonly MessageSender _sender;
     private readonly Dictionary<long, Ask> _open = [];
 
-    public Announcer(FastFormats formats, DirectRemoting remoting)
+    public Announcer(FastFormats formats, RemoteRefs refs, MessageEncoder encoder, MessageSender sender)
     {
         _formats = formats;
-        _remoting = remoting;
+        _refs = refs;
+        _encoder = encoder;
+        _sender = sender;
     }
 
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
     // Other nodes wait for the answers, so they don't depend on a default dispatcher that the application has replaced.
-    public static Props Props(FastFormats formats, DirectRemoting remoting) =>
-        Endpoints.OrdinaryDispatcher.For(Akka.Actor.Props.Create(() => new Announcer(formats, remoting)));
+    public static Props Props(FastFormats formats, RemoteRefs refs, MessageEncoder encoder, MessageSender sender) =>
+        Endpoints.OrdinaryDispatcher.For(Akka.Actor.Props.Create(() => new Announcer(formats, refs, encoder, sender)));
 
     /// <inheritdoc/>
     protected override void PostStop()
@@ -82,7 +86,7 @@ internal sealed class Announcer : UntypedActor, IWithTimers
 
     private void OnUnanswered(long token, Ask ask)
     {
-        var patience = _remoting.Encoder.FormatPatience;
+        var patience = _encoder.FormatPatience;
         if (!ask.Reader.IsCurrent)
         {
             // The same process may be connected again later.
@@ -92,7 +96,7 @@ internal sealed class Announcer : UntypedActor, IWithTimers
         else if (ask.Waited + _interval >= patience && ask.Reader.Peer.Snapshot.Responds)
         {
             Close(token);
-            ask.Reader.GiveUpAnswers(_remoting, $"within {patience.TotalSeconds:0.###} s");
+            ask.Reader.GiveUpAnswers(_refs.Local, $"within {patience.TotalSeconds:0.###} s");
         }
         else
         {
@@ -112,9 +116,10 @@ internal sealed class Announcer : UntypedActor, IWithTimers
     // Not through a reference, which would count as a request of the application for this node.
     private void Send(long token, Ask ask)
     {
-        var node = ask.Reader.Peer.Address;
-        var announcer = new UdpActorRef(_remoting, _remoting.LocalAddressForRemote(node), ActorPath.Parse($"{node}{IMessageFormats.Announcer}"));
-        ask.Reader.Peer.Send(new FormatQuestion(token, ask.Format.Manifest, ask.Format.Schema), Self, announcer);
+        var peer = (RemotePeer)ask.Reader.Peer;
+        var announcer = _refs.ActorAt(peer.Address, LaneChoice.Announcer.Split('/', StringSplitOptions.RemoveEmptyEntries));
+        var question = new FormatQuestion(token, ask.Format.Manifest, ask.Format.Schema);
+        _sender.Continue(peer, new(question, Self, announcer, Sequence: default));
     }
 
     /// <summary>Messages wait until it is known whether a process accepts a format.</summary>

@@ -13,7 +13,7 @@ using MemoryPack;
 namespace ActorUdp.FastMessages;
 
 /// <summary>The formats of an actor system's messages, for <c>actor-udp.fast-messages</c>. Thread-safe.</summary>
-internal sealed class FastFormats : IMessageFormats
+internal sealed class FastFormats : IFormatPackage
 {
     // Each name takes time and memory of the runtime, and other nodes choose the names.
     private const int MaximumFound = 10_000;
@@ -27,7 +27,8 @@ internal sealed class FastFormats : IMessageFormats
     private readonly ConcurrentDictionary<Type, MessageType> _types = new();
     private readonly ConcurrentDictionary<Type, MessageFormat?> _parts = new();
     private readonly ConcurrentDictionary<string, MessageFormat> _accepted = new(StringComparer.Ordinal);
-    private DirectRemoting? _remoting;
+    private LocalNode? _local;
+    private RemotePeers? _peers;
     private IActorRef? _announcer;
     private int _found;
 
@@ -53,15 +54,16 @@ internal sealed class FastFormats : IMessageFormats
         : throw new InvalidOperationException($"{MessageSelection.Key} isn't set");
 
     /// <inheritdoc/>
-    public void Start(DirectRemoting remoting)
+    public void Start(RemoteRefs refs, RemotePeers peers, MessageEncoder encoder, MessageSender sender)
     {
-        _remoting = remoting;
-        _actors.Start(remoting);
-        _announcer = remoting.System.SystemActorOf(Announcer.Props(this, remoting), IMessageFormats.Announcer["/system/".Length..]);
+        _local = refs.Local;
+        _peers = peers;
+        _actors.Start(encoder);
+        _announcer = _system.SystemActorOf(Announcer.Props(this, refs, encoder, sender), LaneChoice.Announcer["/system/".Length..]);
     }
 
     /// <inheritdoc/>
-    public bool TrySerialize(object message, RemotePeer peer, out SerializedMessage serialized)
+    public bool TrySerialize(object message, KnownPeer peer, out SerializedMessage serialized)
     {
         serialized = default;
         var type = TypeOf(message.GetType());
@@ -140,9 +142,9 @@ internal sealed class FastFormats : IMessageFormats
         {
             part.IsExact = problem is null;
             if (problem is not null && part.TryReport())
-                _remoting!.Log.Warning("Messages of type {MessageType} keep Akka's format: {Reason}.", part.Type, problem);
+                _local!.Log.Warning("Messages of type {MessageType} keep Akka's format: {Reason}.", part.Type, problem);
         }
-        foreach (var peer in _remoting!.Peers.Where(peer => peer.IsHolding))
+        foreach (var peer in _peers!.Where(peer => peer.IsHolding))
             peer.Wake();
     }
 

@@ -1,6 +1,6 @@
 using ActorUdp.Configuration;
+using ActorUdp.Remote;
 using ActorUdp.Remote.Internals;
-using ActorUdp.Remote.Messages;
 using ActorUdp.Remote.Settings;
 using ActorUdp.Security;
 using Akka.Actor;
@@ -39,7 +39,7 @@ internal static class TlsHosting
     /// <summary>Ends a node without TLS whose application has a secret in a section that it hasn't passed on.</summary>
     public static void RefuseIgnoredSecret(ActorSystem system)
     {
-        if (DirectRemoting.Of(system) is not { Core.Tls: null } remoting
+        if (NodeWiring.Of(system)?.Local is not { Core.Tls: null } local
             || DependencyResolver.For(system).Resolver.GetService<IConfiguration>() is not { } configuration)
         {
             return;
@@ -54,7 +54,7 @@ internal static class TlsHosting
         {
             if (value is "")
             {
-                remoting.Log.Warning("{Setting} is empty, and this node runs without TLS.", key);
+                local.Log.Warning("{Setting} is empty, and this node runs without TLS.", key);
                 continue;
             }
             _ = system.Terminate();
@@ -67,7 +67,7 @@ internal static class TlsHosting
     // Another provider would ignore a secret or a mode.
     private static void RequireProtection(ActorSystem system)
     {
-        if (DirectRemoting.Of(system) is not null || !((ExtendedActorSystem)system).Provider.DefaultAddress.HasGlobalScope)
+        if (NodeWiring.Of(system) is not null || !((ExtendedActorSystem)system).Provider.DefaultAddress.HasGlobalScope)
             return;
         var options = system.Settings.Setup.Get<TlsSetup>() is { HasValue: true } setup ? setup.Value.Options : new();
         if (ModeRules.ModeOf(SettingsValidator.Read(SettingKeys.SectionOf(system.Settings.Config), []), options) != TlsMode.Auto)

@@ -17,7 +17,7 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
     {
         var peers = RemotePeerStatus.Of(context.ActorSystem);
         (var status, var description) = Check(context.ActorSystem, peers);
-        var tls = DirectRemoting.Of(context.ActorSystem)?.Local.Tls;
+        var tls = NodeWiring.Of(context.ActorSystem)?.Local.Tls;
         if (tls?.Problem is { Text: var problem })
         {
             description = $"{problem.TrimEnd('.')}. Correct the keys before this node restarts. {description}";
@@ -36,37 +36,37 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
 
     private static (HealthStatus Status, string Description) Check(ActorSystem system, IReadOnlyList<RemotePeerStatus> peers)
     {
-        if (DirectRemoting.Of(system) is not { } remoting)
+        if (NodeWiring.Of(system) is not { } wiring)
             return (HealthStatus.Unhealthy, "This node doesn't use ActorUdp. Call WithActorUdp() after WithActorRefProvider().");
-        if (remoting.Local.IsShutDown || system.WhenTerminated.IsCompleted)
+        if (wiring.Local.IsShutDown || system.WhenTerminated.IsCompleted)
             return (HealthStatus.Unhealthy, "The actor system has shut down. Restart this process.");
-        if (remoting.Cluster?.JoinProblem is { } cause)
+        if (wiring.Cluster?.JoinProblem is { } cause)
             return (HealthStatus.Unhealthy, $"This node hasn't joined the cluster: {cause}.");
-        var isTcp = remoting.Core.Settings.Path == PathKind.Tcp;
+        var isTcp = wiring.Local.Settings.Path == PathKind.Tcp;
         var usual = isTcp ? "Messages use TCP (actor-udp.path)." : "Messages use UDP.";
-        if (!remoting.Core.Listener.IsOpen && !isTcp)
+        if (!wiring.Local.Core.Listener.IsOpen && !isTcp)
         {
-            var port = remoting.Core.Listener.LocalEndPoint.Port;
+            var port = wiring.Local.Core.Listener.LocalEndPoint.Port;
             var advice =
-                $"UDP port {port} isn't open. {remoting.Core.Listener.Failure?.Advice} This node tries again each second.";
-            return remoting.Local.AllowsTcp
+                $"UDP port {port} isn't open. {wiring.Local.Core.Listener.Failure?.Advice} This node tries again each second.";
+            return wiring.Local.AllowsTcp
                 ? (HealthStatus.Degraded, $"Messages use TCP. {advice}")
                 : (HealthStatus.Unhealthy, $"This node can't exchange messages. {advice}");
         }
-        if (remoting.OtherProtocols.Problem is { } mismatch && peers.All(peer => peer.Path == RemotePath.None))
+        if (wiring.OtherProtocols.Problem is { } mismatch && peers.All(peer => peer.Path == RemotePath.None))
             return (HealthStatus.Unhealthy, mismatch);
         if (peers.Count == 0)
             return (HealthStatus.Healthy, $"{usual} No other node is connected yet.");
         List<string> problems = [];
 
         // Clients come and go, and their networks aren't this node's problem.
-        RemotePeer[] nodes = [.. remoting.Peers.Where(peer => peer is { IsClient: false, IsBypassed: false })];
-        peers = RemotePeerStatus.Among(nodes);
+        RemotePeer[] nodes = [.. wiring.Peers.Where(peer => !wiring.Statuses.IsClient(peer) && !wiring.Statuses.IsBypassed(peer))];
+        peers = wiring.Statuses.Of(nodes);
 
         // Akka still sends some messages to nodes that have just left.
-        var gate = (long)remoting.Provider.RemoteSettings.RetryGateClosedFor.TotalNanoseconds;
+        var gate = (long)wiring.Local.Provider.RemoteSettings.RetryGateClosedFor.TotalNanoseconds;
         var awaited = nodes.Where(
-            peer => peer is { IsMissing: true, AwaitsTcp: false } && !remoting.Departed.HasLeft(peer.Name, within: gate));
+            peer => peer.IsMissing && !wiring.Statuses.AwaitsTcp(peer) && !wiring.Departed.HasLeft(peer.Name, within: gate));
         HashSet<Address> missing = [.. awaited.Select(peer => peer.Address)];
 
         // Not unhealthy: this node works, and a load balancer must not remove all nodes because one has failed.
@@ -75,10 +75,10 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
         List<RemotePeerStatus> silent = [];
         foreach (var peer in peers)
         {
-            var refused = AkkaAddresses.TryToPeer(peer.Address, out var name) ? remoting.Core.Peers.Refused.Find(name) : null;
+            var refused = AkkaAddresses.TryToPeer(peer.Address, out var name) ? wiring.Local.Links.Refused.Find(name) : null;
             if (refused is not null && (refused.IsInbound || IsMissing(peer)))
                 problems.Add($"A connection with {peer.Address} has failed: {refused.Text}.");
-            else if (IsMissing(peer) && remoting.Peers.Find(peer.Address)?.Snapshot.Link?.Waits.OnSecondPath is { } open)
+            else if (IsMissing(peer) && wiring.Peers.Find(peer.Address)?.Snapshot.Link?.Waits.OnSecondPath is { } open)
                 problems.Add($"{open.Text}. Check that the node is running, its log, and that both nodes use TLS or neither.");
             else if (IsMissing(peer))
                 silent.Add(peer);
@@ -94,7 +94,7 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
             : (HealthStatus.Degraded, string.Join(' ', problems));
 
         bool IsMissing(RemotePeerStatus peer) => peer.State != RemotePeerState.Busy
-            && (missing.Contains(peer.Address) || remoting.Liveness.IsSilent(peer.Address));
+            && (missing.Contains(peer.Address) || wiring.Statuses.IsSilent(peer.Address));
     }
 
     private static string Names(IEnumerable<Address> nodes) => string.Join(", ", nodes);

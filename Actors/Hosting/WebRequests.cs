@@ -1,5 +1,4 @@
 using ActorUdp.Remote;
-using ActorUdp.Remote.Messages;
 using Akka;
 using Akka.Actor;
 using Akka.DependencyInjection;
@@ -25,7 +24,7 @@ internal static class WebRequests
     public static void FinishFirst(AkkaConfigurationBuilder builder, ActorSystem system)
     {
         if ((builder.Configuration.HasValue && builder.Configuration.Value.HasPath(Hook))
-            || DirectRemoting.Of(system) is not { Core.Settings.LosslessHandOff: true } remoting
+            || NodeWiring.Of(system) is not { Local.Settings.LosslessHandOff: true } wiring
             || Type.GetType(Server) is not { } type)
         {
             return;
@@ -43,9 +42,9 @@ internal static class WebRequests
             {
                 // They get a third of the time for all waits, because a WebSocket always uses that up.
                 var phase = shutdown.Timeout(CoordinatedShutdown.PhaseBeforeServiceUnbind) * 0.8;
-                var limit = new[] { _limit, phase, remoting.Core.Settings.GracePeriod / 9 }.Min();
+                var limit = new[] { _limit, phase, wiring.Local.Settings.GracePeriod / 9 }.Min();
                 var stopped = Task.WhenAny(Task.Run(StopAsync), Task.Delay(limit));
-                await ((remoting.Cluster as ClusterFeatures)?.WithinBudget(stopped) ?? stopped).ConfigureAwait(false);
+                await (wiring.Cluster?.WithinBudget(stopped) ?? stopped).ConfigureAwait(false);
             }
             return Done.Instance;
         });

@@ -5,7 +5,6 @@ using ActorUdp.Protocol.Wire;
 using ActorUdp.Remote.Failover;
 using ActorUdp.Remote.HandOff;
 using ActorUdp.Remote.Joining;
-using ActorUdp.Remote.Liveness;
 using ActorUdp.Remote.Members;
 using ActorUdp.Remote.Sharding;
 using Akka.Cluster;
@@ -14,7 +13,7 @@ using Akka.Dispatch.SysMsg;
 namespace ActorUdp.Remote;
 
 /// <summary>Starts the actors of the cluster's features, and passes on to them what happens in this node. Thread-safe.</summary>
-internal sealed class ClusterFeatures(DirectRemoting remoting, LivenessWatch liveness) : IClusterFeatures
+internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
 {
     private readonly Readiness _readiness = new();
     private volatile Cluster? _cluster;
@@ -30,6 +29,7 @@ internal sealed class ClusterFeatures(DirectRemoting remoting, LivenessWatch liv
     // Null if lossless-hand-off is off, or can't work.
     private HandOffContext? _handOff;
 
+    /// <summary>Why seed nodes that run haven't answered. Null if that isn't known, or if this node has joined a cluster.</summary>
     public string? JoinProblem => Members is [] ? _seeds?.Problem : null;
 
     public IReadOnlyList<MemberFacts> Members
@@ -58,13 +58,14 @@ internal sealed class ClusterFeatures(DirectRemoting remoting, LivenessWatch liv
         .Concat(_seeds?.Others ?? []).Concat(_cluster?.Settings.SeedNodes ?? [])
         .Any(address => address.Port == name.Port && AkkaAddresses.TryToPeer(address, out var other) && other == name);
 
+    /// <summary>All members, for operators.</summary>
     public IReadOnlyList<MemberView> Describe()
     {
         if (_cluster is not { IsTerminated: false, State: var state, SelfUniqueAddress: var self })
             return [];
         var states = state.Members.ToDictionary(member => member, member => member.UniqueAddress.Equals(self)
             ? RemotePeerState.Responsive
-            : RemotePeerStatus.StateOf(remoting, member.Address, state.Unreachable.Contains(member)));
+            : node.Statuses.StateOf(member.Address, state.Unreachable.Contains(member)));
         (Member, bool)[] working =
             [.. state.Members.Select(member => (member, states[member] == default && !state.Unreachable.Contains(member)))];
         return [.. state.Members.Select(member => new MemberView(
@@ -74,39 +75,40 @@ internal sealed class ClusterFeatures(DirectRemoting remoting, LivenessWatch liv
             $"{states[member]}", _failover is null ? "off" : _readiness.Of(member, self, working)))];
     }
 
+    /// <summary>The transport is about to start. Returns what other nodes must know about the features.</summary>
     public Features Prepare(UdpSettings settings)
     {
-        if (JoinInternals.Feature().CheckOrWarn(remoting.Log, "A first seed node that is refused starts a second cluster."))
-            _seeds = new SeedCheck(remoting.Local, remoting.Ports, IsConnectedPlain);
+        if (JoinInternals.Feature().CheckOrWarn(node.Local.Log, "A first seed node that is refused starts a second cluster."))
+            _seeds = new SeedCheck(node.Local, node.Ports, IsConnectedPlain);
         const string Consequence = "The feature is off, so messages may be lost when a shard moves.";
-        if (!settings.LosslessHandOff || !HandOffInternals.Feature(remoting.System).CheckOrWarn(remoting.Log, Consequence))
+        if (!settings.LosslessHandOff || !HandOffInternals.Feature(node.Local.System).CheckOrWarn(node.Local.Log, Consequence))
             return Features.None;
-        _handOff = new HandOffContext(remoting.Local, remoting.Peers, remoting.Traces);
+        _handOff = new HandOffContext(node.Local, node.Peers, node.Traces);
         return Features.HandOff;
     }
 
     /// <summary>Called once, when the cluster has started.</summary>
     public void Start()
     {
-        var cluster = _cluster = Cluster.Get(remoting.System);
-        liveness.Start(new(cluster.FailureDetector, cluster.Settings.FailureDetectorConfig, IsOfCluster: true));
+        var cluster = _cluster = Cluster.Get(node.Local.System);
+        node.Liveness.Start(new(cluster.FailureDetector, cluster.Settings.FailureDetectorConfig, IsOfCluster: true));
         var members = AkkaProps.Create(
-            () => new ClusterPeers(remoting.Log, remoting.Peers, remoting.Quarantines, remoting.TestLinks));
-        _members = remoting.System.SystemActorOf(OrdinaryDispatcher.For(members), "actor-udp-cluster");
+            () => new ClusterPeers(node.Local.Log, node.Peers, node.Quarantines, node.TestLinks));
+        _members = node.Local.System.SystemActorOf(OrdinaryDispatcher.For(members), "actor-udp-cluster");
         if (_handOff is not null)
         {
-            remoting.System.SystemActorOf(OrdinaryDispatcher.For(AkkaProps.Create<NodeFilter.Actor>()), NodeFilter.Name);
-            if (GracePeriodNote.For(remoting.System.Settings.Config, GracePeriodNote.IsInContainer) is { } note)
-                remoting.Log.Info(note);
+            node.Local.System.SystemActorOf(OrdinaryDispatcher.For(AkkaProps.Create<NodeFilter.Actor>()), NodeFilter.Name);
+            if (GracePeriodNote.For(node.Local.System.Settings.Config, GracePeriodNote.IsInContainer) is { } note)
+                node.Local.Log.Info(note);
         }
-        if (!remoting.Core.Settings.FastFailover)
+        if (!node.Local.Settings.FastFailover)
             return;
-        FailoverInternals.Feature(remoting.System).Require();
-        var context = new FailoverContext(remoting.Local, remoting.Peers, liveness, remoting.TestLinks);
-        _failover = remoting.System.SystemActorOf(FastFailover.Props(context, _readiness), FastFailover.Name);
-        var calls = AkkaProps.Create(() => new FirstSeedCalls(remoting.Local, remoting.Ports));
+        FailoverInternals.Feature(node.Local.System).Require();
+        var context = new FailoverContext(node.Local, node.Peers, node.Refs, node.ForAkka, node.Liveness, node.TestLinks);
+        _failover = node.Local.System.SystemActorOf(FastFailover.Props(context, _readiness), FastFailover.Name);
+        var calls = AkkaProps.Create(() => new FirstSeedCalls(node.Local, node.Ports));
         if (FirstSeedCalls.AreNeeded(cluster))
-            remoting.System.SystemActorOf(OrdinaryDispatcher.For(calls), FirstSeedCalls.Name);
+            node.Local.System.SystemActorOf(OrdinaryDispatcher.For(calls), FirstSeedCalls.Name);
     }
 
     /// <summary>Creates an actor of Akka whose mailbox a feature needs. Null: it isn't such an actor.</summary>
@@ -117,7 +119,7 @@ internal sealed class ClusterFeatures(DirectRemoting remoting, LivenessWatch liv
     public void OnActorCreated(IActorRef actor, Props props)
     {
         if (FailoverInternals.IsRegion(props))
-            CoordinatorCheck.OnRegionCreated(remoting.Local, actor, props);
+            CoordinatorCheck.OnRegionCreated(node.Local, actor, props);
         if (_failover is not null && FailoverInternals.IsHost(props))
             _failover.Tell(new FastFailover.HostStarted(actor, props), ActorRefs.NoSender);
     }
@@ -125,7 +127,8 @@ internal sealed class ClusterFeatures(DirectRemoting remoting, LivenessWatch liv
     /// <summary>Waits for a task during a shutdown, as long as the hand-off's budget allows.</summary>
     public Task WithinBudget(Task work) => _handOff?.Budget.UntilAsync(() => work.IsCompleted) ?? work;
 
-    public bool Owns(string path) => path == FastFailover.Path && remoting.Core.Settings.FastFailover;
+    /// <summary>Whether a path, without an address, is that of a feature's actor.</summary>
+    public bool Owns(string path) => path == FastFailover.Path && node.Local.Settings.FastFailover;
 
     public bool TryTake(object message, IActorRef? sender, UdpActorRef recipient)
     {
@@ -144,8 +147,8 @@ internal sealed class ClusterFeatures(DirectRemoting remoting, LivenessWatch liv
     public void OnRemovedBy(PeerAddress name, AkkaUid uid) =>
         _members?.Tell(new ClusterPeers.RemovedBy(name, uid), ActorRefs.NoSender);
 
-    private bool IsConnectedPlain(Address node) =>
-        remoting.Passive.IsOpen(node) || remoting.Peers.Find(node) is { Snapshot.IsPlain: true };
+    private bool IsConnectedPlain(Address other) =>
+        node.Passive.IsOpen(other) || node.Peers.Find(other) is { Snapshot.IsPlain: true };
 
     private sealed record KnownMembers(ClusterEvent.CurrentClusterState? State, IReadOnlyList<MemberFacts> Members);
 }

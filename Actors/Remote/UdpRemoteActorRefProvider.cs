@@ -6,9 +6,9 @@ namespace ActorUdp.Remote;
 /// Akka.Remote over ActorUdp, for systems without Akka.Cluster. Enable it with
 /// <c>akka.actor.provider = "ActorUdp.Remote.UdpRemoteActorRefProvider, ActorUdp.Remote"</c>.
 /// </summary>
-public sealed class UdpRemoteActorRefProvider : RemoteActorRefProvider, IRemoteActorRefProvider, IRemotingProvider
+public sealed class UdpRemoteActorRefProvider : RemoteActorRefProvider, IRemoteActorRefProvider, IRemotingProvider, IWiredProvider
 {
-    private UdpRemoting? _remoting;
+    private NodeWiring? _wiring;
 
     /// <summary>Called by Akka when the actor system starts.</summary>
     /// <param name="systemName">The name of the actor system.</param>
@@ -17,54 +17,56 @@ public sealed class UdpRemoteActorRefProvider : RemoteActorRefProvider, IRemoteA
     public UdpRemoteActorRefProvider(string systemName, Akka.Actor.Settings settings, EventStream eventStream)
         : base(systemName, settings, eventStream) => RemoteDefaults.AddTo(settings);
 
-    IRemoting IRemotingProvider.Remoting => _remoting!.Direct.Binding;
+    IRemoting IRemotingProvider.Remoting => _wiring!.ForTransport;
+
+    NodeWiring IWiredProvider.Wiring => _wiring!;
 
     /// <inheritdoc/>
     public override void Init(ActorSystemImpl system)
     {
-        _remoting = new UdpRemoting(system, this);
+        _wiring = new NodeWiring(system, this, hasCluster: false);
         base.Init(system);
-        _remoting.Liveness.Start(cluster: null);
-        _remoting.OnStarted();
+        _wiring.Liveness.Start(cluster: null);
+        _wiring.OnStarted();
     }
 
     // Not virtual in the base class, so the interface is implemented again.
-    RemoteTransport IRemoteActorRefProvider.Transport => _remoting!.Direct;
+    RemoteTransport IRemoteActorRefProvider.Transport => _wiring!.ForAkka;
 
     IInternalActorRef IActorRefProvider.ActorOf(
         ActorSystemImpl system, Props props, IInternalActorRef supervisor, ActorPath path, bool systemService, Deploy deploy,
         bool lookupDeploy, bool async) =>
-        _remoting!.ActorOf(props, supervisor, path, systemService, deploy, lookupDeploy, async, cluster: null);
+        _wiring!.ActorOf(props, supervisor, path, systemService, deploy, lookupDeploy, async);
 
-    FutureActorRef<T> IActorRefProvider.CreateFutureRef<T>(TaskCompletionSource<T> tcs) => _remoting!.CreateCaller(tcs);
+    FutureActorRef<T> IActorRefProvider.CreateFutureRef<T>(TaskCompletionSource<T> tcs) => _wiring!.CreateCaller(tcs);
 
-    void IActorRefProvider.UnregisterTempActor(ActorPath path) => _remoting!.RemoveCaller(path);
+    void IActorRefProvider.UnregisterTempActor(ActorPath path) => _wiring!.RemoveCaller(path);
 
-    ActorPath IActorRefProvider.TempPath() => _remoting!.Direct.Callers.NextPath();
+    ActorPath IActorRefProvider.TempPath() => _wiring!.Callers.NextPath();
 
     IActorRef IActorRefProvider.ResolveActorRef(string path) => UdpActorRef.Dated(ResolveActorRef(path));
 
     IInternalActorRef IRemoteActorRefProvider.ResolveActorRefWithLocalAddress(string path, Address localAddress) =>
         (IInternalActorRef)UdpActorRef.Dated(ResolveActorRefWithLocalAddress(path, localAddress));
 
-    IActorRef IActorRefProvider.RootGuardianAt(Address address) => RootGuardianAt(_remoting!.Direct.OtherProtocols.Check(address));
+    IActorRef IActorRefProvider.RootGuardianAt(Address address) => RootGuardianAt(_wiring!.OtherProtocols.Check(address));
 
-    void IRemoteActorRefProvider.Quarantine(Address address, int? uid) => _remoting!.Direct.Quarantine(address, uid);
+    void IRemoteActorRefProvider.Quarantine(Address address, int? uid) => _wiring!.Quarantines.Begin(address, uid);
 
     /// <inheritdoc/>
     protected override IActorRef CreateRemoteWatcher(ActorSystemImpl system)
     {
         // Akka's own transport has just started.
-        _remoting!.Open();
+        _wiring!.Open();
         return base.CreateRemoteWatcher(system);
     }
 
     /// <inheritdoc/>
     protected override IInternalActorRef CreateRemoteRef(ActorPath actorPath, Address localAddress) =>
-        new UdpActorRef(_remoting!.Opened(), localAddress, actorPath);
+        new UdpActorRef(_wiring!.RefsWhenOpen(), localAddress, actorPath);
 
     /// <inheritdoc/>
     protected override IInternalActorRef CreateRemoteRef(
         Props props, IInternalActorRef supervisor, Address localAddress, ActorPath rpath, Deploy deployment) =>
-        new UdpActorRef(_remoting!.Direct, localAddress, rpath, supervisor, props, deployment);
+        new DeployedActorRef(_wiring!.Refs, _wiring.Peers, localAddress, rpath, supervisor, props, deployment);
 }

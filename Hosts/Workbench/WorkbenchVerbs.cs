@@ -3,7 +3,6 @@ using ActorUdp.Cli.Clusters;
 using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench;
 using ActorUdp.Workbench.Compare;
-using ActorUdp.Workbench.Compare.Network;
 using ActorUdp.Workbench.Fuzz;
 using ActorUdp.Workbench.Lab;
 using ActorUdp.Workbench.Lab.Forwarding;
@@ -52,7 +51,6 @@ internal static class WorkbenchVerbs
     /// <summary>Hidden verbs, which run the processes of the others.</summary>
     public static Command[] CreateHidden() =>
     [
-        ProcessVerb.Create(CompareNode.VerbName, () => new CompareNode().RunAsync()),
         MemberNode.CreateVerb<BenchNode>(),
         TunForwarder.Create(),
         ProcessVerb.Create(NumberNode.VerbName, NumberNode.RunAsync),

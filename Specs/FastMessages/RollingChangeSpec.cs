@@ -1,4 +1,5 @@
 using ActorUdp.FastMessages;
+using ActorUdp.Remote;
 using ActorUdp.Remote.Messages;
 using ActorUdp.Specs.FastMessages.Messages;
 
@@ -38,7 +39,7 @@ public sealed class RollingChangeSpec
         var order = OrderPlaced.Create(1);
         var probe = a.Probe();
         var recipient = (UdpActorRef)a.Resolve(b, "user/echo");
-        var record = DirectRemoting.Of(a.System)!.Encoder.Encode(order, probe, recipient);
+        var record = NodeWiring.Of(a.System)!.Encoder.Encode(order, probe, recipient, recipient.Peer);
 
         // As if an earlier process at this address had accepted the bytes.
         var earlier = new Incarnation(recipient.Peer, 1, Protocol.Wire.Features.Formats);
@@ -61,7 +62,7 @@ public sealed class RollingChangeSpec
         {
             recipient.Tell(order);
             await probe.ExpectMsgAsync(order, Node.Timeout);
-            record = DirectRemoting.Of(a.System)!.Encoder.Encode(order, null, recipient);
+            record = NodeWiring.Of(a.System)!.Encoder.Encode(order, null, recipient, recipient.Peer);
         }
         while (record.Reader is null);
 

@@ -89,7 +89,7 @@ public sealed class UnansweredQuestionSpec : IAsyncLifetime, IDisposable
     }
 
     private Task<IActorRef> AnnouncerIsIdle() =>
-        _sender.System.ActorSelection(IMessageFormats.Announcer).ResolveOne(Node.Timeout);
+        _sender.System.ActorSelection(LaneChoice.Announcer).ResolveOne(Node.Timeout);
 
     private Task PassTimeUntilMessagesArrive() => Eventually.Holds(
         () =>

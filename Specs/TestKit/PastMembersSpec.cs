@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using ActorUdp.Messaging;
-using ActorUdp.Remote.Messages;
+using ActorUdp.Remote;
 using ActorUdp.Specs.TestKit.Support;
 using Akka.Cluster;
 
@@ -65,7 +65,7 @@ public sealed class PastMembersSpec : NetworkSpec
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static WeakReference[] PartsOf(SimulatedNode node, Address member)
     {
-        var peer = DirectRemoting.Of(node.System)!.Peers.Find(member)!;
+        var peer = NodeWiring.Of(node.System)!.Peers.Find(member)!;
         return [new(peer), new(peer.Snapshot.Link), new(node.Udp.Core.Peers.DialersAt(peer.Name)[0])];
     }
 }

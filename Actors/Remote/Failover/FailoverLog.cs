@@ -48,7 +48,7 @@ internal sealed class FailoverLog(FailoverContext context, LocalHosts hosts)
                 "Fast failover can't release a lease. If {Node} held one for {Hosts}, the next host waits until it expires.",
                 address, leased);
         }
-        TransportMetrics.RecordFailover(context.Local.Core.Metered, $"{address.Host}:{address.Port}", proof, duration);
+        TransportMetrics.RecordFailover(context.Local.Metered, $"{address.Host}:{address.Port}", proof, duration);
         context.Local.System.EventStream.Publish(new FailoverCompleted(ended.Id, proof, duration));
     }
 

@@ -83,7 +83,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     {
         try
         {
-            Handle(message, _context.Local.Core.Clock.Now);
+            Handle(message, _context.Local.Clock.Now);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -134,7 +134,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
                 break;
             case HandOverAsked handOver:
                 if (!_succession.TakesHandOver(handOver.Previous.Path.Address, handOver.Manager))
-                    handOver.Previous.SendToPeer(handOver.Message, handOver.Manager);
+                    _context.Entrance.SendUnfiltered(handOver.Message, handOver.Manager, handOver.Previous);
                 break;
             case Tick:
                 _tickAt = Deadline.Never;

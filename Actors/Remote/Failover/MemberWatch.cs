@@ -73,7 +73,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
 
     private PeerSnapshot? Known => context.Peers.Find(member.Address)?.Snapshot;
 
-    private UdpActorRef Actor => context.Peers.ActorAt(member.Address, RemotingInternals.Guardian, FastFailover.Name);
+    private UdpActorRef Actor => context.Refs.ActorAt(member.Address, RemotingInternals.Guardian, FastFailover.Name);
 
     public void Send(FailoverMessage message) => Actor.Tell(message.ToBytes(), ActorRefs.NoSender);
 

@@ -188,5 +188,5 @@ internal sealed class Succession(
     }
 
     private UdpActorRef SenderFor(KnownMember ended, IActorRef manager) =>
-        context.Peers.ActorAt(ended.Id.Address, [.. manager.Path.Elements]);
+        context.Refs.ActorAt(ended.Id.Address, [.. manager.Path.Elements]);
 }

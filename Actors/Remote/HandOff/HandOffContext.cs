@@ -35,9 +35,9 @@ internal sealed class HandOffContext
 
     public LocalSingletons Singletons { get; } = new();
 
-    public TimeProvider Time => Local.Core.Clock.Provider;
+    public TimeProvider Time => Local.Clock.Provider;
 
-    public MonotonicNanos Now => Local.Core.Clock.Now;
+    public MonotonicNanos Now => Local.Clock.Now;
 
     public bool IsDraining => Filters<RegionFilter>().Any(region => region.Unmoved.Any(shard => shard.IsDraining));
 
@@ -103,7 +103,7 @@ internal sealed class HandOffContext
             "{ShardType}: {Problem}.{Budget} The hand-off continues, and messages may be lost "
                 + "(docs/troubleshooting.md#a-deployment-loses-messages).",
             type, problem, Budget.Remark);
-        TransportMetrics.CountHandOffTimeout(Local.Core.Metered, wait, type, shard);
+        TransportMetrics.CountHandOffTimeout(Local.Metered, wait, type, shard);
     }
 
     // Only Akka's provider applies routers and akka.actor.deployment.

@@ -22,7 +22,7 @@ internal sealed class FirstSeedQueue(LocalNode local, SeedCheck check, WatchedSe
 
     public int Count => _queue.Count;
 
-    private long Now => local.Core.Clock.Now.Value;
+    private long Now => local.Clock.Now.Value;
 
     public void Enqueue(IActorRef receiver, Envelope envelope) => _queue.Enqueue(receiver, envelope);
 

@@ -35,9 +35,9 @@ internal sealed class WatchedSeed(
     public bool IsOnlyOpen => Read(() => _rule.IsOnlyOpen);
 
     /// <summary>Why the node hasn't answered, as far as that is known. Null if it shows no life.</summary>
-    public string? Problem => Read(() => _rule.ShowsLife ? local.Core.Peers.Refused.Find(name)?.Text ?? _refusal ?? _sign : null);
+    public string? Problem => Read(() => _rule.ShowsLife ? local.Links.Refused.Find(name)?.Text ?? _refusal ?? _sign : null);
 
-    private long Now => local.Core.Clock.Now.Value;
+    private long Now => local.Clock.Now.Value;
 
     /// <summary>Whether the first seed node must not start a cluster. Call it once in each round.</summary>
     /// <param name="timeout">Akka's <c>seed-node-timeout</c>.</param>
@@ -46,10 +46,10 @@ internal sealed class WatchedSeed(
         using var locked = _lock.EnterScope();
 
         // Open connections raise no events.
-        var recently = ClaimRouter.Recently(local.Core, Now);
+        var recently = Claimant.Recently(local, Now);
         if (isConnectedPlain(address))
             OnLife(0, "is connected over TCP");
-        foreach (var dialer in local.Core.Peers.DialersAt(name))
+        foreach (var dialer in local.Links.DialersAt(name))
         {
             // If the name doesn't resolve, the dialer gets this node's questions.
             if (dialer.Connection.HeardAt.Value > recently && (_host is null || IsHost(dialer.Path.Host)))

@@ -24,8 +24,8 @@ internal sealed class LivenessLog(LocalNode local)
 
     public void OnOwnStall(Stall stall)
     {
-        var now = local.Core.Clock.Now.Value;
-        local.Core.Metered.Stalled.AddOrUpdate(stall.Cause, stall.Length, (_, sum) => sum + stall.Length);
+        var now = local.Clock.Now.Value;
+        local.Metered.Stalled.AddOrUpdate(stall.Cause, stall.Length, (_, sum) => sum + stall.Length);
         if (local.Core.IsShuttingDown || (stall.Length < Harmful && now < _mildAt))
             return;
         _mildAt = now + Minute;
@@ -90,7 +90,7 @@ internal sealed class LivenessLog(LocalNode local)
     /// <param name="delay">For how many nanoseconds the heartbeat is overdue.</param>
     public void OnDecided(ObservedNode node, bool isPatient, bool isDeserved, long delay)
     {
-        var patience = MonotonicNanos.ToNanos(local.Core.Settings.BusyNodePatience);
+        var patience = MonotonicNanos.ToNanos(local.Settings.BusyNodePatience);
         if (node.Life.Sign != LifeSign.Busy || (isPatient && node.IsAwaited))
             return;
         node.IsAwaited = isPatient;

@@ -42,11 +42,11 @@ internal sealed class ClusterPeers(ILoggingAdapter log, RemotePeers peers, Quara
                 if (AkkaAddresses.TryToPeer(removed.Member.Address, out var name))
                     quarantines.Removed.Add(name, removed.Member.UniqueAddress.Uid);
                 if (peers.Find(removed.Member.Address) is { } peer)
-                    peer.Post((node, _) => node.OnMemberRemoved(peer, removed.Member.UniqueAddress.Uid));
+                    AkkaLink.Post(peer, (node, _) => node.OnMemberRemoved(peer, removed.Member.UniqueAddress.Uid));
                 break;
             case ClusterEvent.IMemberEvent { Member: { Status: MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up } member }
                 when !member.Address.Equals(_cluster.SelfAddress):
-                peers.Of(member.Address).Post(static (node, _) => node.ForgetRemoval());
+                AkkaLink.Post(peers.Of(member.Address), static (node, _) => node.ForgetRemoval());
                 break;
             case Tick:
                 foreach (var member in _cluster.State.Members)

@@ -7,22 +7,22 @@ namespace ActorUdp.Remote.Messages;
 /// remotely deployed actors have stopped only when the transport no longer needs the path.
 /// </summary>
 internal sealed class RemotingTerminatorRef(
-    DirectRemoting remoting, ActorSystemImpl system, Props props, MessageDispatcher dispatcher, IInternalActorRef supervisor,
+    Func<IActorRef?> findLifecycle, ActorSystemImpl system, Props props, MessageDispatcher dispatcher, IInternalActorRef supervisor,
     ActorPath path)
     : LocalActorRef(
         system, props, dispatcher, system.Mailboxes.GetMailboxType(props, dispatcher.Configurator.Config), supervisor, path)
 {
     /// <summary>Called for each new actor. Null: it is another one.</summary>
     public static IInternalActorRef? TryCreate(
-        DirectRemoting remoting, ActorSystemImpl system, Props props, IInternalActorRef supervisor, ActorPath path) =>
+        Func<IActorRef?> findLifecycle, ActorSystemImpl system, Props props, IInternalActorRef supervisor, ActorPath path) =>
         RemotingInternals.IsTerminator(path)
-            ? new RemotingTerminatorRef(remoting, system, props, system.Dispatchers.Lookup(props.Dispatcher), supervisor, path)
+            ? new RemotingTerminatorRef(findLifecycle, system, props, system.Dispatchers.Lookup(props.Dispatcher), supervisor, path)
             : null;
 
     protected override void TellInternal(object message, IActorRef sender)
     {
-        if (message is TerminationHookDone && remoting.Lifecycle is { } lifecycle)
-            lifecycle.Tell(new RemotingLifecycle.TcpEnds(() => base.TellInternal(message, sender)), ActorRefs.NoSender);
+        if (message is TerminationHookDone && findLifecycle() is { } lifecycle)
+            lifecycle.Tell(new NodeLifecycle.TcpEnds(() => base.TellInternal(message, sender)), ActorRefs.NoSender);
         else
             base.TellInternal(message, sender);
     }

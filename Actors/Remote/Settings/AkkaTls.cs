@@ -80,14 +80,14 @@ internal static class AkkaTls
     {
         if (local.Tls?.Shared is { } shared)
         {
-            shared.HasConnected = (peer, thumbprint) => local.Core.Peers.DialersAt(peer).Any(link =>
+            shared.HasConnected = (peer, thumbprint) => local.Links.DialersAt(peer).Any(link =>
                 link.Certificate is { } known && (known.Length == 0 || thumbprint is null || known == thumbprint));
             shared.OnAccepted = (peer, thumbprint) =>
             {
-                if (local.Core.Peers.Find(peer) is { } link)
+                if (local.Links.Find(peer) is { } link)
                     link.Certificate = thumbprint;
             };
-            shared.HasAccepted = (peer, thumbprint) => (peer is null ? local.Core.Peers.AsEnumerable() : local.Core.Peers.Find(peer) is { } link ? [link] : []).Any(
+            shared.HasAccepted = (peer, thumbprint) => (peer is null ? local.Links.AsEnumerable() : local.Links.Find(peer) is { } link ? [link] : []).Any(
                 known => known.Certificate == thumbprint && known.Connection.State == OutboundState.Established);
             shared.NameOf = peer => addressOf(peer)?.WithProtocol("ssl.tcp").ToString() ?? peer.HostAndPort;
         }

@@ -1,8 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
 using ActorUdp.Configuration;
+using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 using ActorUdp.Security;
+using ActorUdp.Sockets;
+using ActorUdp.Timing;
 
 namespace ActorUdp.Remote.Settings;
 
@@ -58,8 +61,28 @@ internal sealed class LocalNode
 
     public TcpSettings Tcp => new(Provider.RemoteSettings.Transports[0].Config, TransportEnvironment.Of(System).Network);
 
-    /// <summary>Null until the transport is about to start.</summary>
+    /// <summary>
+    /// Null until the transport is about to start, like the following properties. Only for code that works on the transport
+    /// itself. Other code uses those properties.
+    /// </summary>
     public TransportCore Core { get; private set; } = null!;
+
+    public TransportClock Clock => Core.Clock;
+
+    public UdpSettings Settings => Core.Settings;
+
+    public ProtocolSettings Protocol => Core.Protocol;
+
+    public Compression Compression => Core.Compression;
+
+    public IDatagramNetwork Network => Core.Environment.Network;
+
+    /// <summary>The links that this node has dialed, and the connections that it has accepted.</summary>
+    public PeerTable Links => Core.Peers;
+
+    public TransportCounters Counters => Core.Counters;
+
+    public MeteredNode Metered => Core.Metered;
 
     /// <summary>Runs the ordinary lanes.</summary>
     public DeliveryExecutor Messages { get; private set; } = null!;

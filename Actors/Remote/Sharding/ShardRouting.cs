@@ -5,7 +5,7 @@ using Akka.Dispatch.SysMsg;
 namespace ActorUdp.Remote.Sharding;
 
 /// <inheritdoc/>
-internal sealed class ShardRouting(LocalNode local, DeadLetterLog deadLetters) : IShards
+internal sealed class ShardRouting(LocalNode local) : IShards
 {
     private readonly ShardInternals _akka = new(local.System.Settings.Config);
     private readonly ConditionalWeakTable<ActorCell, ObservedRegion> _regions = [];
@@ -32,8 +32,6 @@ internal sealed class ShardRouting(LocalNode local, DeadLetterLog deadLetters) :
     }
 
     public bool IsSharding(string path) => local.Provider is ClusterActorRefProvider && _akka.IsSharding(path);
-
-    public ForwardedMessages QueuesFor(RemotePeer peer) => new ShardQueues(local, deadLetters, peer);
 
     public Sequence SequenceOf(object message, IActorRef? sender, ActorPath recipient, string region)
     {

@@ -9,14 +9,14 @@ internal sealed class MessageStatistics : IStatistics
 
     private MessageStatistics(LocalNode local)
     {
-        var (clock, labels) = (local.Core.Clock, new Labels(new(local.System.Settings.Config)));
+        var (clock, labels) = (local.Clock, new Labels(new(local.System.Settings.Config)));
         (Requests, _traffic) = (new(clock, labels, StatisticsInternals.CallersOf(local.System)!), new(clock, labels));
     }
 
     public RequestCounts Requests { get; }
 
     /// <returns>Null if they are off, or can't work.</returns>
-    public static MessageStatistics? Create(LocalNode local) => local.Core.Settings.Statistics
+    public static MessageStatistics? Create(LocalNode local) => local.Settings.Statistics
         && StatisticsInternals.Feature(local.System).CheckOrWarn(local.Log, "Requests and messages aren't counted.")
             ? new(local)
             : null;

@@ -46,7 +46,7 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
     private async Task<ITcpConnection> ConnectAsync(PeerAddress peer)
     {
         // .NET would look up the name on a thread of the pool, which a silent name server blocks.
-        var network = local.Core.Environment.Network.Tcp;
+        var network = local.Network.Tcp;
         using var patience = NewTimeout();
         var addresses = IPAddress.TryParse(peer.Host, out var literal)
             ? [literal]

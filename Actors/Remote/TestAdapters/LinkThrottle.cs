@@ -74,7 +74,7 @@ internal sealed class LinkThrottle(LocalNode local)
         var size = measure();
         lock (_lock)
         {
-            if (_bytes >= local.Core.Settings.OverflowQueue)
+            if (_bytes >= local.Settings.OverflowQueue)
                 return false;
             if (isSystem || !IsCut)
             {

@@ -10,7 +10,7 @@ namespace ActorUdp.Remote.TestAdapters;
 /// <remarks>The nodes have had contact if they were connected before the first command.</remarks>
 internal sealed class TestLink(
     LocalNode local, RemotePeers peers, Quarantines quarantines, LifecycleEvents events, DeadLetterLog deadLetters,
-    PeerAddress name, bool hadContact) : ITestLink
+    WayChooser ways, MessageSender next, PeerAddress name, bool hadContact) : ITestLink
 {
     // About what Akka's envelope adds to a message: two paths and a type.
     private const int EnvelopeSize = 150;
@@ -44,7 +44,7 @@ internal sealed class TestLink(
     public void Disconnect(DisassociateInfo? reason)
     {
         if (reason is not null)
-            Volatile.Write(ref _gatedUntil, local.Core.Clock.Now.Value + local.Patience.Gate);
+            Volatile.Write(ref _gatedUntil, local.Clock.Now.Value + local.Patience.Gate);
         Outbound.DropWaiting();
         Inbound.DropWaiting();
         foreach (var peer in peers.At(name))
@@ -60,12 +60,12 @@ internal sealed class TestLink(
     {
         if (IsQuarantined() && Outbound.IsCut)
             deadLetters.Reject(message, sender, to, _quarantined);
-        else if (message is not ISystemMessage && local.Core.Clock.Now.Value < Volatile.Read(ref _gatedUntil))
+        else if (message is not ISystemMessage && local.Clock.Now.Value < Volatile.Read(ref _gatedUntil))
             deadLetters.Reject(message, sender, to, _gated);
         else if (!Outbound.TryAdd(() => SizeOf(message), message is ISystemMessage, Pass))
             deadLetters.Reject(message, sender, to, _full);
 
-        bool IsQuarantined() => quarantines.IsBlocked(name, AkkaUid.In(to.Peer.Snapshot.Terms.Uid));
+        bool IsQuarantined() => quarantines.IsBlocked(name, AkkaUid.In(ways.PeerOf(to).Snapshot.Terms.Uid));
 
         void Pass()
         {
@@ -75,7 +75,7 @@ internal sealed class TestLink(
                 return;
             }
             Associate();
-            to.Peer.Send(message, sender, to);
+            next.Send(message, sender, to);
         }
     }
 
@@ -106,7 +106,7 @@ internal sealed class TestLink(
             Inbound.Set(cutsBoth || Cuts(_receive) ? Blackhole.Instance : _receive.Mode, _receive.Loss);
             Outbound.Set(cutsBoth || Cuts(_send) ? Blackhole.Instance : _send.Mode, _send.Loss);
         }
-        local.Core.Peers.DropRefused(name);
+        local.Links.DropRefused(name);
 
         static bool Cuts((ThrottleMode Mode, double Loss) direction) => direction.Mode is Blackhole || direction.Loss >= 1;
     }

@@ -12,19 +12,20 @@ namespace ActorUdp.Remote.TestAdapters;
 /// would apply it to datagrams over TCP.
 /// </remarks>
 internal sealed class TestLinks(
-    LocalNode local, RemotePeers peers, Quarantines quarantines, LifecycleEvents events, DeadLetterLog deadLetters) : ITestLinks
+    LocalNode local, RemotePeers peers, Quarantines quarantines, LifecycleEvents events, DeadLetterLog deadLetters,
+    WayChooser ways, MessageSender next) : ITestLinks
 {
     private readonly ConcurrentDictionary<PeerAddress, TestLink> _links = new();
 
     /// <summary>The transport has started. It must not tell a node about its quarantine through a cut link.</summary>
     public void Start()
     {
-        var refuses = local.Core.Peers.Refuses;
-        local.Core.Peers.Refuses = (peer, uid) => _links.GetValueOrDefault(peer) is not { Outbound.IsCut: true } && refuses(peer, uid);
+        var refuses = local.Links.Refuses;
+        local.Links.Refuses = (peer, uid) => _links.GetValueOrDefault(peer) is not { Outbound.IsCut: true } && refuses(peer, uid);
     }
 
     public ITestLink? Find(PeerAddress name, IActorRef? recipient) =>
-        _links.TryGetValue(name, out var link) && recipient?.Path.ToStringWithoutAddress() != IMessageFormats.Announcer ? link : null;
+        _links.TryGetValue(name, out var link) && recipient?.Path.ToStringWithoutAddress() != LaneChoice.Announcer ? link : null;
 
     public bool Throttle(SetThrottle command)
     {
@@ -54,12 +55,12 @@ internal sealed class TestLinks(
     private TestLink Open(PeerAddress name, string change)
     {
         local.Log.Info("A test changes the link to {Node}: {Change}.", name.HostAndPort, change);
-        return _links.GetOrAdd(name, new TestLink(local, peers, quarantines, events, deadLetters, name, IsConnected(name)));
+        return _links.GetOrAdd(name, new TestLink(local, peers, quarantines, events, deadLetters, ways, next, name, IsConnected(name)));
     }
 
     private bool IsConnected(PeerAddress name) => !peers.At(name).Any(peer => peer.Snapshot.IsPlain)
-        && (peers.At(name).Any(peer => peer.Snapshot.IsConnected) || local.Core.Peers.DialersAt(name) is [_, ..]);
+        && (peers.At(name).Any(peer => peer.Snapshot.IsConnected) || local.Links.DialersAt(name) is [_, ..]);
 
     private bool UsesTcp(PeerAddress name) => IsConnected(name)
-        && (local.Core.Peers.Find(name)?.UsesTcp == true || local.Core.Peers.DialersAt(name).Any(link => link.Path.IsTcp));
+        && (local.Links.Find(name)?.UsesTcp == true || local.Links.DialersAt(name).Any(link => link.Path.IsTcp));
 }

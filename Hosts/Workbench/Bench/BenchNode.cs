@@ -13,12 +13,13 @@ using ActorUdp.Workbench.Bench.Subjects;
 using ActorUdp.Workbench.Bench.Subjects.Actors;
 using ActorUdp.Workbench.Bench.Subjects.Raw;
 using ActorUdp.Workbench.Compare;
+using ActorUdp.Workbench.Compare.Network;
 using ActorUdp.Workbench.Lab;
 using ActorUdp.Workbench.Lab.Messages;
 
 namespace ActorUdp.Workbench.Bench;
 
-/// <summary>A process of the bench or the lab: one end of a transport.</summary>
+/// <summary>A process of the bench, the lab or <c>compare</c>: one end of a transport.</summary>
 internal sealed class BenchNode
 {
     /// <summary>The hidden verb that runs it.</summary>
@@ -35,7 +36,8 @@ internal sealed class BenchNode
 
     public async Task RunAsync()
     {
-        LoadNode.AddTo(_commands);
+        CompareEnd.AddTo(_commands);
+        LoadEnd.AddTo(_commands);
         TcpFlows.AddTo(_commands);
         await _commands
             .On("listen", ListenAsync)

@@ -32,13 +32,15 @@ internal static class ReleaseProgram
         Path.Combine(AppContext.BaseDirectory, $"{name.Name}.dll") is var file && File.Exists(file) ? context.LoadFromAssemblyPath(file) : null;
 
     /// <summary>Builds the release if that hasn't been done, and creates the copy.</summary>
-    /// <param name="version">A release, or <see cref="This"/>.</param>
+    /// <param name="version">A release, <see cref="This"/>, or the path of this program in another clone of this version.</param>
     /// <param name="cancelled">Ends the build.</param>
     /// <exception cref="CommandException">There is no such release, or it can't be built.</exception>
     public static async Task<BenchRelease> CreateAsync(string version, CancellationToken cancelled)
     {
         if (version == This || version == Version || version == $"{Version}-dev")
             return new(Version, Own) { Name = This };
+        if (Path.GetFileName(version) == Path.GetFileName(Own) && File.Exists(version))
+            return new(Version, Path.GetFullPath(version)) { Name = "other clone" };
         try
         {
             var release = Release.All.FirstOrDefault(release => release.Version == version) ?? throw new CommandException(

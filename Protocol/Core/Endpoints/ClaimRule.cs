@@ -1,21 +1,5 @@
 namespace ActorUdp.Protocol;
 
-/// <summary>How messages for one process travel.</summary>
-internal enum ClaimWay
-{
-    /// <summary>That isn't known yet.</summary>
-    Wait,
-
-    /// <summary>To the address, like messages that name no process.</summary>
-    Address,
-
-    /// <summary>Over the flow that the process has opened.</summary>
-    Flow,
-
-    /// <summary>They become dead letters.</summary>
-    Nowhere,
-}
-
 /// <summary>What is known about a process that has connected to this node, and claims an address.</summary>
 /// <param name="HeardAt">When its last datagram arrived, in nanoseconds; null: it has no connection any more.</param>
 /// <param name="WasDialed">Whether it has ever answered at the address.</param>

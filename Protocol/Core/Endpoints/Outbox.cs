@@ -1,18 +1,5 @@
 namespace ActorUdp.Protocol;
 
-/// <summary>How a new message to a peer travels.</summary>
-internal enum Way
-{
-    /// <summary>It waits in the <see cref="Outbox{T}"/>.</summary>
-    Outbox,
-
-    /// <summary>Its sender queues it on the connection. If that fails, it waits.</summary>
-    Connection,
-
-    /// <summary>Its sender passes it to Akka's own remoting.</summary>
-    Plain,
-}
-
 /// <summary>A message that waits.</summary>
 /// <param name="Message">The message.</param>
 /// <param name="Lane">Its lane.</param>
@@ -73,13 +60,14 @@ internal abstract class Outbox<T>(int lanes)
     /// <summary>How many messages wait in a lane. Any thread.</summary>
     public int CountOf(int lane) => Volatile.Read(ref _counts[lane]);
 
-    /// <summary>Decides how a new message travels. Any thread.</summary>
+    /// <summary>Whether a new message would overtake a waiting one. Akka's own remoting has no lanes. Any thread.</summary>
     /// <param name="state">The state of the route, as the sender's turn has published it.</param>
     /// <param name="lane">The lane of the message.</param>
-    public Way WayOf(RouteState state, int lane) =>
-        state.IsConnected() ? (CountOf(lane) == 0 ? Way.Connection : Way.Outbox)
-        : state == RouteState.Plain && !IsHolding ? Way.Plain
-        : Way.Outbox;
+    public bool HasBacklog(RouteState state, int lane) => state == RouteState.Plain ? IsHolding : CountOf(lane) != 0;
+
+    /// <summary>How a new message for the address travels. Any thread.</summary>
+    /// <inheritdoc cref="HasBacklog" path="/param"/>
+    public Way WayOf(RouteState state, int lane) => WayRule.OfNew(state, HasBacklog(state, lane));
 
     /// <summary>Lets a message wait, unless the outbox is closed. Any thread.</summary>
     public bool TryAdd(in T message, int lane, long now) => TryAdd(new(message, lane, now), input: null);

@@ -1,5 +1,4 @@
 using ActorUdp.Remote;
-using ActorUdp.Remote.Messages;
 using ActorUdp.Specs.Remote.Paths;
 using Akka.Cluster;
 using Akka.Remote.Transport;
@@ -60,6 +59,6 @@ public sealed class BlackholeSpec
     private static Task Misses(RemoteNode node, params RemoteNode[] others) => Eventually.Holds(
         () => Cluster.Get(node.System).State.Unreachable.Select(member => member.Address).ToHashSet()
                 .SetEquals(others.Select(other => other.Address))
-            && others.All(other => DirectRemoting.Of(node.System)!.Liveness.IsSilent(other.Address)),
+            && others.All(other => NodeWiring.Of(node.System)!.Statuses.IsSilent(other.Address)),
         () => $"{node.Address} must miss {others.Length}, but sees {string.Join(", ", RemotePeerStatus.Of(node.System))}.");
 }

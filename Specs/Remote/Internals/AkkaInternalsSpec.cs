@@ -1,6 +1,6 @@
 using System.Reflection;
+using ActorUdp.Remote;
 using ActorUdp.Remote.Internals;
-using ActorUdp.Remote.Messages;
 using ActorUdp.Remote.Traces;
 
 namespace ActorUdp.Specs.Remote;
@@ -47,7 +47,7 @@ public sealed class AkkaInternalsSpec
                 return probe.ExpectMsg<ActorIdentity>(_timeout).Subject is not null;
             },
             () => $"Akka has no actor {path}.");
-        Assert.Equal(LaneIds.Control, UdpActorRef.LaneOf(DirectRemoting.Of(node.System)!, path));
+        Assert.Equal(LaneIds.Control, NodeWiring.Of(node.System)!.Refs.Lanes.LaneOf(path));
     }
 
     [Fact]

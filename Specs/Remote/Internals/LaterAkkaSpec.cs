@@ -2,8 +2,8 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.Loader;
 using System.Text;
+using ActorUdp.Remote;
 using ActorUdp.Remote.Internals;
-using ActorUdp.Remote.Messages;
 
 namespace ActorUdp.Specs.Remote;
 
@@ -78,7 +78,7 @@ public sealed class LaterAkkaSpec
             """);
         try
         {
-            DirectRemoting.Of(system)!.Log.Warning(Warnings.Last);
+            NodeWiring.Of(system)!.Local.Log.Warning(Warnings.Last);
             await Eventually.Holds(() => Warnings.Lines.Contains(Warnings.Last), () => "The last line isn't logged.");
             return [.. Warnings.Lines.Where(line => line.Contains("doesn't work with", StringComparison.Ordinal))];
         }

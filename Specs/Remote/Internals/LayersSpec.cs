@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using ActorUdp.Remote;
-using ActorUdp.Remote.Messages;
 using NetArchTest.Rules;
 
 namespace ActorUdp.Specs.Remote;
@@ -41,9 +40,8 @@ public sealed partial class LayersSpec
     }
 
     [Fact]
-    public void No_feature_gets_the_whole_path_of_messages() => Assert.All(
-        _folderOfType.Values.Except([Wiring, .. _layers]),
-        feature => Assert.Empty(Uses(feature, [typeof(DirectRemoting), typeof(RemotingBinding)])));
+    public void No_folder_gets_the_object_that_has_all_parts() => Assert.All(
+        _folderOfType.Values.Except([Wiring]), folder => Assert.Empty(Uses(folder, [typeof(NodeWiring), typeof(TransportEntrance)])));
 
     /// <summary>This also shows that the search finds uses.</summary>
     [Theory]

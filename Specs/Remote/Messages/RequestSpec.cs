@@ -158,7 +158,7 @@ public sealed class RequestSpec
         await using var a = RemoteNode.Start("a");
         var ended = a.Provider.ResolveActorRef($"{a.Address}/temp/ended");
 
-        var encoded = ActorUdp.Remote.Messages.DirectRemoting.Of(a.System)!.Encoder.SenderPathOf(ended)!;
+        var encoded = ActorUdp.Remote.NodeWiring.Of(a.System)!.Encoder.SenderPathOf(ended)!;
 
         Assert.Equal(("ended", true), (encoded.Name, encoded.Container is not null));
     }

@@ -40,7 +40,7 @@ public sealed class ShardRegionSpec : IAsyncLifetime
         ObservedSerializer.Observer.Of(_host.System).Deserializing = _ =>
         {
             // References in messages are attributed to the connection, on each thread.
-            Interlocked.Add(ref unknown, InboundPeer.Introducing is null ? 1 : 0);
+            Interlocked.Add(ref unknown, Origin.Current?.Link.Introducer is null ? 1 : 0);
             haveArrived.Wait(_timeout);
 
             // A message that has arrived alone gets no second thread. So each one waits briefly, until two have met.

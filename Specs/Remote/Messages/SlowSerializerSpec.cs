@@ -1,5 +1,5 @@
+using ActorUdp.Remote;
 using ActorUdp.Remote.Messages;
-using ActorUdp.Remote.Sharding;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
 
@@ -115,7 +115,7 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
     {
         await BeginAsync("actor-udp.ordinary-lanes = 2");
         var (large, small) = (new Numbered(new string('x', SideLanes.LargeMessage), 1), new Numbered("other", 1));
-        var (peer, serialized) = (DirectRemoting.Of(_client.System)!.Peers.Find(_host.Address)!, 0);
+        var (peer, serialized) = (NodeWiring.Of(_client.System)!.Peers.Find(_host.Address)!, 0);
         ObservedSerializer.Observer.Of(_host.System).Deserializing = message => _mayEnd.Task.Wait(message == large ? -1 : 0);
         ObservedSerializer.Observer.Of(_client.System).Serializing = _ => Interlocked.Increment(ref serialized);
 
@@ -202,7 +202,7 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
             """,
         isClustered: true);
 
-    private long Waiting() => DirectRemoting.Of(_client.System)!.Peers.Sum(peer => peer.Forwarded.Count);
+    private long Waiting() => NodeWiring.Of(_client.System)!.Peers.Sum(peer => peer.Forwarded.Count);
 
     private Task<object> RegionAnswers() => _proxy.Ask(new Identify(0), _timeout);
 

@@ -1,3 +1,4 @@
+using ActorUdp.Remote;
 using ActorUdp.Remote.Messages;
 using Akka.Dispatch.SysMsg;
 
@@ -62,7 +63,7 @@ public sealed class DotNettyNodeSpec : NodesSpec
         var deadLetters = a.Subscribe(typeof(AllDeadLetters));
         a.System.ActorOf(Props.Create<Heavy>(new string('x', 100_000)).WithDeploy(new Deploy(new RemoteScope(b.Address))));
         a.Provider.ResolveActorRef($"{b.Address}/system/target").Tell("later");
-        var peer = DirectRemoting.Of(a.System)!.Peers.Of(b.Address);
+        var peer = NodeWiring.Of(a.System)!.Peers.Of(b.Address);
         var moved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
 
         // Akka's own remoting refuses the deployment, which is so large that it ends the turn. Then the route changes back.
@@ -85,7 +86,7 @@ public sealed class DotNettyNodeSpec : NodesSpec
     {
         RemoteNode a = Start("a", Remoting.Udp, Settings), old = Start("old", Remoting.DotNetty, Settings);
         await a.Reaches(old);
-        var (transport, peer) = (UdpTransport.Get(a.System), DirectRemoting.Of(a.System)!.Peers.Of(old.Address));
+        var (transport, peer) = (UdpTransport.Get(a.System), NodeWiring.Of(a.System)!.Peers.Of(old.Address));
         var link = peer.Link();
 
         Assert.True(link.IsResting);
@@ -103,11 +104,11 @@ public sealed class DotNettyNodeSpec : NodesSpec
     {
         RemoteNode a = Start("a", Remoting.Udp, Settings), old = Start("old", Remoting.DotNetty, Settings);
         await a.Reaches(old);
-        var remoting = DirectRemoting.Of(a.System)!;
+        var remoting = NodeWiring.Of(a.System)!;
 
         await old.DisposeAsync();
 
-        await Eventually.Holds(() => remoting.Peers.Count + remoting.Core.Peers.Count == 0, () => "It is still known.");
+        await Eventually.Holds(() => remoting.Peers.Count + remoting.Local.Core.Peers.Count == 0, () => "It is still known.");
     }
 
     [Fact]

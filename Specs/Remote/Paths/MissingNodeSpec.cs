@@ -73,7 +73,7 @@ public sealed class MissingNodeSpec : TwoPathsSpec
         RemoteNode a = Start("a", GivesUpSoon), b = Start("b");
         await a.Reaches(b);
         await a.HasPath(b.Address, RemotePath.Udp);
-        RemotePeer peer = DirectRemoting.Of(a.System)!.Peers.Single(peer => peer.Address.Equals(b.Address));
+        RemotePeer peer = NodeWiring.Of(a.System)!.Peers.Single(peer => peer.Address.Equals(b.Address));
         Assert.False(peer.IsMissing);
         var log = a.Subscribe(typeof(Warning));
 
@@ -82,8 +82,8 @@ public sealed class MissingNodeSpec : TwoPathsSpec
         // Nodes that no message waits for are forgotten.
         a.Provider.ResolveActorRef($"{b.Address}/user").Tell("waits");
 
-        await Eventually.Holds(() => peer.IsMissing, () => $"{peer.Status}");
-        Assert.Equal(RemotePath.None, peer.Status.Path);
+        await Eventually.Holds(() => peer.IsMissing, () => $"{NodeWiring.Of(a.System)!.Statuses.StatusOf(peer)}");
+        Assert.Equal(RemotePath.None, NodeWiring.Of(a.System)!.Statuses.StatusOf(peer).Path);
         await log.FishForMessageAsync(line => $"{line}".Contains("gives them up earlier if it watches an actor there", StringComparison.Ordinal), _timeout);
     }
 }

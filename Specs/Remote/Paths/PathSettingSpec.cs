@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using ActorUdp.Remote;
 using ActorUdp.Remote.Failover;
-using ActorUdp.Remote.Messages;
 using Akka.Cluster;
 
 namespace ActorUdp.Specs.Remote.Paths;
@@ -47,7 +46,7 @@ public sealed class PathSettingSpec : TwoPathsSpec
         Assert.IsType<Nobody>((await probe.ExpectMsgAsync<ActorIdentity>(_timeout)).Subject);
         firewall.IsClosed = false;
         await a.Reaches(b);
-        Assert.Equal(0, DirectRemoting.Of((sender == Udp ? a : b).System)!.Binding.Socket.Sent);
+        Assert.Equal(0, NodeWiring.Of((sender == Udp ? a : b).System)!.Links.Socket.Sent);
     }
 
     [Theory]
@@ -87,7 +86,7 @@ public sealed class PathSettingSpec : TwoPathsSpec
         await first;
         for (var i = 1; i < 100; i++)
             Assert.Equal(i, await echo.Ask<int>(i, _timeout));
-        var remoting = DirectRemoting.Of(a.System)!;
+        var remoting = NodeWiring.Of(a.System)!;
         while (events.HasMessages)
         {
             var happened = await events.ExpectMsgAsync<AssociatedEvent>(_timeout);
@@ -124,7 +123,7 @@ public sealed class PathSettingSpec : TwoPathsSpec
         var observer = await cluster.Add(Remoting.Udp, settings: Failover + OnlyThroughProxy);
         var behind = await cluster.Add(Remoting.Udp, settings: Failover + Tcp + OnlyThroughProxy + proxy.Settings);
         await Eventually.Holds(() => View().Failover == "it lacks the setting", () => $"{View()}");
-        var link = DirectRemoting.Of(observer.System)!.Peers.Find(behind.Address)!.Snapshot.Link!;
+        var link = NodeWiring.Of(observer.System)!.Peers.Find(behind.Address)!.Snapshot.Link!;
 
         proxy.Stop();
         var stopped = link.Core.Clock.Now;
@@ -137,7 +136,7 @@ public sealed class PathSettingSpec : TwoPathsSpec
         Assert.False(ended.HasMessages);
 
         Endpoints.MemberView View() =>
-            DirectRemoting.Of(observer.System)!.Binding.Members.Single(member => member.Address == $"127.0.0.1:{proxy.Port}");
+            NodeWiring.Of(observer.System)!.ForTransport.Members.Single(member => member.Address == $"127.0.0.1:{proxy.Port}");
     }
 
     [Theory]

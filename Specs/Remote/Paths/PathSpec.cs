@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using ActorUdp.Remote;
-using ActorUdp.Remote.Messages;
 
 namespace ActorUdp.Specs.Remote.Paths;
 
@@ -79,7 +78,7 @@ public sealed class PathSpec : TwoPathsSpec
         addresses.SetResult([IPAddress.Loopback]);
         await a.HasPath(b.Address, RemotePath.Udp);
         await messages.Stop();
-        Assert.Equal(IPAddress.Loopback, DirectRemoting.Of(a.System)!.Peers.Single().Snapshot.EndPoint!.Address);
+        Assert.Equal(IPAddress.Loopback, NodeWiring.Of(a.System)!.Peers.Single().Snapshot.EndPoint!.Address);
     }
 
     [Fact]

@@ -13,7 +13,7 @@ public sealed class ReplacedConnectionSpec : TwoPathsSpec
     {
         RemoteNode a = Start("a"), b = Start("b");
         await a.Reaches(b);
-        var (core, dropped) = (DirectRemoting.Of(b.System)!.Core, b.Subscribe(typeof(MessageDropped)));
+        var (core, dropped) = (NodeWiring.Of(b.System)!.Local.Core, b.Subscribe(typeof(MessageDropped)));
         var first = (InboundPeer)core.Inbound.Single(link => !link.Connection.Peer.IsOverFlow).RemotingState!;
 
         // Without a channel, the handshake would refuse that name.
@@ -33,7 +33,7 @@ public sealed class ReplacedConnectionSpec : TwoPathsSpec
         var firewall = new Firewall();
         RemoteNode a = Start("a", Named, firewall: firewall), b = Start("b", Named);
         var inbox = b.Probe();
-        var (target, core) = (a.Provider.ResolveActorRef(inbox.Ref.Path.ToStringWithAddress(b.Address)), DirectRemoting.Of(b.System)!.Core);
+        var (target, core) = (a.Provider.ResolveActorRef(inbox.Ref.Path.ToStringWithAddress(b.Address)), NodeWiring.Of(b.System)!.Local.Core);
         using SemaphoreSlim entered = new(0), released = new(0);
         ObservedSerializer.Observer.Of(b.System).Deserializing = message =>
         {
@@ -46,7 +46,7 @@ public sealed class ReplacedConnectionSpec : TwoPathsSpec
         Assert.True(await entered.WaitAsync(_timeout));
 
         firewall.IsClosed = true;
-        var link = DirectRemoting.Of(a.System)!.Peers.Find(b.Address)!.Snapshot.Link!;
+        var link = NodeWiring.Of(a.System)!.Peers.Find(b.Address)!.Snapshot.Link!;
         link.Drop(UndeliveredReason.GaveUp);
         await Eventually.Holds(() => link.IsRemoved, () => "The link hasn't ended.");
         target.Tell(new Numbered("e", 2));

@@ -1,3 +1,4 @@
+using ActorUdp.Remote;
 using ActorUdp.Remote.Messages;
 
 namespace ActorUdp.Specs.Remote;
@@ -38,7 +39,7 @@ public sealed class AkkaApiSpec
         await using RemoteNode a = RemoteNode.Start("a"), b = RemoteNode.Start("b");
         b.Echo("echo");
         var echo = await a.Resolve(b, "echo");
-        RemoteTransport transport = DirectRemoting.Of(a.System)!;
+        RemoteTransport transport = NodeWiring.Of(a.System)!.ForAkka;
 
         var guardian = (RemoteActorRef)a.Provider.ResolveActorRef($"{b.Address}/user");
         var child = guardian.GetChild(["echo"]);

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using ActorUdp.Remote.Messages;
+using ActorUdp.Remote;
 
 namespace ActorUdp.Specs.Remote;
 
@@ -20,7 +20,7 @@ public sealed class BusyThreadPoolSpec : NodesSpec
         Subscriber.Add<DisassociatedEvent>(a, events.Enqueue);
 
         // Akka publishes this event on a pool thread. That may be the last one, for example if several actor systems end.
-        WithoutPool(() => DirectRemoting.Of(a.System)!.Events.Tell(new RemotingShutdownEvent(), ActorRefs.NoSender));
+        WithoutPool(() => NodeWiring.Of(a.System)!.Events.Tell(new RemotingShutdownEvent(), ActorRefs.NoSender));
 
         Assert.Single(events);
     }

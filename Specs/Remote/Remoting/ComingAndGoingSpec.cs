@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using ActorUdp.Remote.Messages;
+using ActorUdp.Remote;
 
 namespace ActorUdp.Specs.Remote;
 
@@ -101,7 +101,7 @@ public sealed class ComingAndGoingSpec
         await using var next = RemoteNode.Start("next", port: old.Address.Port!.Value);
         await asker.Reaches(next);
 
-        var remoting = DirectRemoting.Of(asker.System)!;
+        var remoting = NodeWiring.Of(asker.System)!;
         await Eventually.Holds(
             () => remoting.Peers.Find(next.Address) is { } peer && remoting.Peers.At(peer.Name).Length == 1
                 && remoting.Peers.Find(old.Address) is null,
@@ -121,7 +121,7 @@ public sealed class ComingAndGoingSpec
         var deadLetters = node.Subscribe(typeof(DeadLetter));
         var busy = new Address("akka.tcp", "busy", "127.0.0.1", ((IPEndPoint)tcp.LocalEndpoint).Port);
         node.Provider.ResolveActorRef($"{busy}/user/x").Tell("waits");
-        var peer = DirectRemoting.Of(node.System)!.Peers.Of(busy);
+        var peer = NodeWiring.Of(node.System)!.Peers.Of(busy);
 
         firewall.Skip(TimeSpan.FromSeconds(10));
         for (var i = 0; i < 3; i++)
@@ -169,6 +169,6 @@ public sealed class ComingAndGoingSpec
         await using var node = RemoteNode.Start("node");
         var available = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
-        Assert.InRange(DirectRemoting.Of(node.System)!.Core.Settings.OverflowQueue, Math.Min(available / 2, 64L << 30) - (1 << 20), Math.Max(available / 2, 256 << 20));
+        Assert.InRange(NodeWiring.Of(node.System)!.Local.Core.Settings.OverflowQueue, Math.Min(available / 2, 64L << 30) - (1 << 20), Math.Max(available / 2, 256 << 20));
     }
 }

@@ -1,4 +1,4 @@
-using ActorUdp.Remote.Messages;
+using ActorUdp.Remote;
 
 namespace ActorUdp.Specs.Remote;
 
@@ -101,7 +101,7 @@ public sealed class DeathWatchSpec : NodesSpec
         var watcher = a.Probe();
         await watcher.WatchAsync(missing);
         await watcher.ExpectTerminatedAsync(missing, _timeout);
-        var peer = DirectRemoting.Of(a.System)!.Peers.Find(b.Address)!;
+        var peer = NodeWiring.Of(a.System)!.Peers.Find(b.Address)!;
         Assert.True(peer.IsHolding);
 
         firewall.Skip(TimeSpan.FromMinutes(4));

@@ -1,4 +1,4 @@
-using ActorUdp.Remote.Messages;
+using ActorUdp.Remote;
 using Akka.Cluster;
 
 namespace ActorUdp.Specs.Remote;
@@ -55,9 +55,9 @@ public sealed class LeavingSpec
             () => "The member wasn't removed.");
 
         await Eventually.Holds(
-            () => others.All(node => DirectRemoting.Of(node.System) is { } remoting
+            () => others.All(node => NodeWiring.Of(node.System) is { } remoting
                 && remoting.Peers.Find(address) is null
-                && remoting.Core.Peers.All(peer => peer.Peer.Port != address.Port)),
+                && remoting.Local.Core.Peers.All(peer => peer.Peer.Port != address.Port)),
             () => "The other members still try to reach it.");
     }
 
@@ -76,7 +76,7 @@ public sealed class LeavingSpec
 
         // The first dial takes some time, because only TCP works.
         firewall.IsClosed = true;
-        var peer = DirectRemoting.Of(node.System)!.Peers.Of(next.Address);
+        var peer = NodeWiring.Of(node.System)!.Peers.Of(next.Address);
         peer.Post((known, _) => known.OnMemberRemoved(peer, RemovedUid));
         if (isMember)
             peer.Post((known, _) => known.ForgetRemoval());

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using ActorUdp.Remote.Messages;
+using ActorUdp.Remote;
 
 namespace ActorUdp.Specs.Remote;
 
@@ -32,7 +32,7 @@ public sealed class LifecycleEventsSpec : NodesSpec
     {
         RemoteNode a = Start("a", remoting), b = Start("b", remoting);
         await a.Reaches(b);
-        if (DirectRemoting.Of(a.System) is { } udp)
+        if (NodeWiring.Of(a.System) is { } udp)
         {
             // Akka is slow: its event arrives when the connection has ended, and the transport's events are published.
             var link = udp.Peers.Find(b.Address)!.Link();
@@ -40,7 +40,7 @@ public sealed class LifecycleEventsSpec : NodesSpec
             {
                 SpinWait.SpinUntil(() => link.IsRemoved, _timeout);
                 var published = new TaskCompletionSource();
-                udp.Core.Events.Run(published.SetResult);
+                udp.Local.Core.Events.Run(published.SetResult);
                 published.Task.Wait(_timeout);
             });
         }

@@ -1,3 +1,4 @@
+using ActorUdp.Remote;
 using ActorUdp.Remote.Messages;
 using Akka.Dispatch.SysMsg;
 
@@ -21,7 +22,7 @@ public sealed class LostSystemMessagesSpec : NodesSpec
     {
         var firewall = new Firewall();
         RemoteNode a = Start("a", Remoting.Udp, UdpOnly, firewall: firewall), b = Start("b", Remoting.Udp, UdpOnly);
-        var remoting = DirectRemoting.Of(a.System)!;
+        var remoting = NodeWiring.Of(a.System)!;
         var recipient = (UdpActorRef)a.Provider.ResolveActorRef($"{b.Address}/user/shop");
         await a.Reaches(b);
         var forgotten = recipient.Peer;
@@ -37,7 +38,7 @@ public sealed class LostSystemMessagesSpec : NodesSpec
         await Eventually.Holds(() => !peer.IsHolding && link.Connection.IsDrained, () => "Messages aren't confirmed.");
 
         firewall.IsClosed = true;
-        forgotten.Send(new Terminate(), null, recipient);
+        remoting.Sender.Continue(forgotten, new(new Terminate(), Sender: null, recipient, Sequence: default));
         await Eventually.Holds(() => !peer.IsHolding, () => "The message isn't queued.");
         link.Drop(UndeliveredReason.GaveUp);
 

@@ -1,3 +1,4 @@
+using ActorUdp.Remote;
 using ActorUdp.Remote.Messages;
 using Akka.Dispatch.SysMsg;
 
@@ -13,7 +14,7 @@ public sealed class OwnershipSpec : NodesSpec
     {
         RemoteNode a = Start("a", Remoting.Udp), b = Start("b", Remoting.Udp);
         await a.Reaches(b);
-        var peer = DirectRemoting.Of(a.System)!.Peers.Of(b.Address);
+        var peer = NodeWiring.Of(a.System)!.Peers.Of(b.Address);
         var link = peer.Link();
         Action[] uses =
         [
@@ -22,7 +23,7 @@ public sealed class OwnershipSpec : NodesSpec
             () => _ = link.EndPoint,
             () => link.Connection.OnTimeout(link.Core.Clock.Now),
             () => _ = AkkaLink.Of(link),
-            () => _ = peer.Report,
+            () => _ = peer.Reported,
             () => peer.Snapshot = peer.Snapshot with { },
             () => peer.OverflowQueue.Move(RouteState.Udp),
         ];
@@ -83,6 +84,6 @@ public sealed class OwnershipSpec : NodesSpec
         await Eventually.Holds(() => !peer.IsHolding, () => "They still wait.");
 
         Assert.Equal("after", await echo.Ask<string>("after", _timeout));
-        Assert.False(DirectRemoting.Of(a.System)!.Quarantines.IsBlocked(peer.Name, b.Uid));
+        Assert.False(NodeWiring.Of(a.System)!.Quarantines.IsBlocked(peer.Name, b.Uid));
     }
 }

@@ -12,4 +12,6 @@ internal static class PeerLinks
             SpinWait.SpinUntil(() => peer.Snapshot.Link is not null, TimeSpan.FromSeconds(60)), "No sender takes the peer.");
         return peer.Snapshot.Link!;
     }
+
+    public static bool Post(this RemotePeer peer, Action<AkkaLink, MonotonicNanos> input) => AkkaLink.Post(peer, input);
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Runtime.Serialization;
+using ActorUdp.Remote;
 using ActorUdp.Remote.Messages;
 using ActorUdp.Specs.Transport;
 using Akka.Serialization;
@@ -18,7 +19,7 @@ public sealed class PeerTableSpec : IAsyncLifetime
     public PeerTableSpec() =>
         _node = RemoteNode.Start("node", settings: "actor-udp.maximum-inbound-connections-per-host = 4", firewall: _firewall);
 
-    private DirectRemoting Remoting => DirectRemoting.Of(_node.System)!;
+    private NodeWiring Remoting => NodeWiring.Of(_node.System)!;
 
     public Task InitializeAsync() => Task.CompletedTask;
 

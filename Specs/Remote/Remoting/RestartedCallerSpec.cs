@@ -146,7 +146,7 @@ public sealed class RestartedCallerSpec : NodesSpec
     private static Task Forget(RemoteNode server, RemoteNode client) => Eventually.Holds(
         () =>
         {
-            var peer = DirectRemoting.Of(server.System)!.Peers.Find(client.Address);
+            var peer = NodeWiring.Of(server.System)!.Peers.Find(client.Address);
             peer?.Snapshot.Link?.Drop(UndeliveredReason.GaveUp);
             return peer is null;
         },

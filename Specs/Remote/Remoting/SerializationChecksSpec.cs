@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Remote;
-using ActorUdp.Remote.Messages;
 
 namespace ActorUdp.Specs.Remote;
 
@@ -29,7 +28,7 @@ public sealed class SerializationChecksSpec : NodesSpec
         const string Settings = "akka.actor.serialize-messages = on, akka.remote.dot-netty.tcp.connection-timeout = 2 m"
             + ", akka.remote.retry-gate-closed-for = 2 m";
         var node = Start("a", Remoting.Udp, Settings);
-        var remoting = DirectRemoting.Of(node.System)!;
+        var remoting = NodeWiring.Of(node.System)!;
         var other = Address.Parse($"akka.tcp://b@{mute.LocalEndpoint}");
         var guardian = node.Provider.ResolveActorRef($"{other}/system");
         guardian.Tell("waits");
@@ -38,10 +37,10 @@ public sealed class SerializationChecksSpec : NodesSpec
         await Eventually.Holds(
             () =>
             {
-                foreach (var question in remoting.Binding.Questions.Keys)
+                foreach (var question in remoting.Links.Questions.Keys)
                 {
-                    remoting.Core.Supervisor.Tell(new ActorIdentity($"{question} {other}/system/actor-udp", ActorRefs.Nobody));
-                    remoting.Core.Supervisor.Tell(new ActorIdentity($"{question} {other}/system", guardian));
+                    remoting.Local.Core.Supervisor.Tell(new ActorIdentity($"{question} {other}/system/actor-udp", ActorRefs.Nobody));
+                    remoting.Local.Core.Supervisor.Tell(new ActorIdentity($"{question} {other}/system", guardian));
                 }
                 Assert.NotEqual(true, remoting.Peers.Find(other)?.Snapshot.Link?.UsesTcp);
                 return node.PathTo(other) == RemotePath.AkkaRemote;

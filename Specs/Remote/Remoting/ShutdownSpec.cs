@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using ActorUdp.Remote.Messages;
+using ActorUdp.Remote;
 
 namespace ActorUdp.Specs.Remote;
 
@@ -88,7 +88,7 @@ public sealed class ShutdownSpec
             () =>
             {
                 recipient.Tell(++sent);
-                return DirectRemoting.Of(a.System)!.Peers.Of(b.Address).IsHolding;
+                return NodeWiring.Of(a.System)!.Peers.Of(b.Address).IsHolding;
             },
             () => "No message waits.");
 
@@ -134,7 +134,7 @@ public sealed class ShutdownSpec
 
         await events.ExpectMsgAsync<PeerLeft>(_timeout);
         await Eventually.Holds(
-            () => DirectRemoting.Of(a.System)!.Departed.LeftAt(new("127.0.0.1", b.Address.Port!.Value)) is not null,
+            () => NodeWiring.Of(a.System)!.Departed.LeftAt(new("127.0.0.1", b.Address.Port!.Value)) is not null,
             () => "The node doesn't count as ended.");
         await using var next = RemoteNode.Start("b", settings: Tcp, port: b.Address.Port!.Value);
         await next.Reaches(a);

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using ActorUdp.Remote.Messages;
+using ActorUdp.Remote;
 
 namespace ActorUdp.Specs.Remote;
 
@@ -15,7 +15,7 @@ public sealed class SlowSubscriberSpec : NodesSpec
         const int Fitting = 34;
         using var ports = new ClosedPorts();
         var a = Start("a", Remoting.Udp, "actor-udp.send-queue.overflow = 1 MiB\nakka.remote.retry-gate-closed-for = 100 ms");
-        var remoting = DirectRemoting.Of(a.System)!;
+        var remoting = NodeWiring.Of(a.System)!;
         var missing = new Address("akka.tcp", "b", "127.0.0.1", ports.Next());
         var target = a.Provider.ResolveActorRef($"{missing}/user/shop");
         var published = 0;
@@ -58,7 +58,7 @@ public sealed class SlowSubscriberSpec : NodesSpec
     {
         const int Events = 60_000;
         var a = Start("a", Remoting.Udp);
-        var core = DirectRemoting.Of(a.System)!.Core;
+        var core = NodeWiring.Of(a.System)!.Local.Core;
         ConcurrentQueue<MessagesUndelivered> published = [];
         Subscriber.Add<MessagesUndelivered>(a, published.Enqueue);
         var warnings = a.Subscribe(typeof(Warning));
@@ -81,7 +81,7 @@ public sealed class SlowSubscriberSpec : NodesSpec
         var released = new TaskCompletionSource();
         Subscriber.Add<Release>(node, _ => released.Task.Wait());
         var release = new Release(released);
-        DirectRemoting.Of(node.System)!.Core.Events.Publish(release);
+        NodeWiring.Of(node.System)!.Local.Core.Events.Publish(release);
         return release;
     }
 

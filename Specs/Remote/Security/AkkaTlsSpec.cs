@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
-using ActorUdp.Remote.Messages;
+using ActorUdp.Remote;
 using Akka.Actor.Setup;
 using Akka.Remote.Transport.DotNetty;
 using TlsCertificateSource = Akka.IO.TlsCertificateSource;
@@ -106,7 +106,7 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
 
         current = certificates.Misnamed;
         await Eventually.Holds(
-            () => DirectRemoting.Of(b)?.Local.Tls?.Certificate.Equals(current) != false,
+            () => NodeWiring.Of(b)?.Local.Tls?.Certificate.Equals(current) != false,
             () => "b still uses the old certificate.");
 
         Assert.Equal("answered", await Ask(a, b));
@@ -224,7 +224,7 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
         IActorRef[] observers = [.. new[] { from, to }.Select(system => system.ActorOf(Props.Create(() => new Observer(outcome))))];
         from.EventStream.Subscribe(observers[0], typeof(LogEvent));
         to.EventStream.Subscribe(observers[1], typeof(LogEvent));
-        if (DirectRemoting.Of(from) is null)
+        if (NodeWiring.Of(from) is null)
         {
             // Akka ends a node that refuses another one, maybe before the observer gets the log.
             _ = from.WhenTerminated.ContinueWith(_ => outcome.TrySetResult("refused"), TaskScheduler.Default);

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using ActorUdp.Remote.Messages;
+using ActorUdp.Remote;
 using ActorUdp.Security;
 using ActorUdp.Sockets;
 using Akka.Cluster;
@@ -114,7 +114,7 @@ public sealed class ModeSpec : SecretsSpec
 
         await Logs(log, "This node doesn't start a new cluster");
         await Eventually.Holds(
-            () => DirectRemoting.Of(first.System)!.Cluster!.JoinProblem?.Contains(cause, StringComparison.Ordinal) == true,
+            () => NodeWiring.Of(first.System)!.Cluster!.JoinProblem?.Contains(cause, StringComparison.Ordinal) == true,
             () => cause);
         Assert.Empty(Cluster.Get(first.System).State.Members);
     }

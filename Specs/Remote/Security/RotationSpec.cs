@@ -1,4 +1,4 @@
-using ActorUdp.Remote.Messages;
+using ActorUdp.Remote;
 
 namespace ActorUdp.Specs.Remote.Security;
 
@@ -12,7 +12,7 @@ public sealed class RotationSpec : SecretsSpec
     public async Task Three_steps_replace_the_secret_without_a_loss_or_a_new_connection(string path)
     {
         var (a, b, traffic) = await Connect(path, Old);
-        var connection = DirectRemoting.Of(a.System)!.Core.Peers.Single().Connection;
+        var connection = NodeWiring.Of(a.System)!.Local.Core.Peers.Single().Connection;
         var epoch = connection.Epoch;
 
         foreach (var secrets in (string[][])[[Old, New], [New, Old], [New]])
@@ -72,7 +72,7 @@ public sealed class RotationSpec : SecretsSpec
         await Logs(log, "no longer trusts");
         await Logs(log, "Both nodes need the same secret");
         Assert.False(atA.HasMessages || atB.HasMessages);
-        Assert.All(DirectRemoting.Of(a.System)!.Core.Inbound, link => Assert.True(link.Credentials!.IsRevoked));
+        Assert.All(NodeWiring.Of(a.System)!.Local.Core.Inbound, link => Assert.True(link.Credentials!.IsRevoked));
     }
 
     private async Task<(RemoteNode, RemoteNode, NumberedMessages[])> Connect(string path, params string[] secrets)

@@ -1,4 +1,4 @@
-using ActorUdp.Remote.Messages;
+using ActorUdp.Remote;
 using ActorUdp.Security;
 
 namespace ActorUdp.Specs.Remote.Security;
@@ -18,7 +18,7 @@ public abstract class SecretsSpec : NodesSpec, IDisposable
         GC.SuppressFinalize(this);
     }
 
-    private protected static TlsContext TlsOf(RemoteNode node) => DirectRemoting.Of(node.System)!.Local.Tls!;
+    private protected static TlsContext TlsOf(RemoteNode node) => NodeWiring.Of(node.System)!.Local.Tls!;
 
     private protected static IActorRef ActorAt(RemoteNode from, RemoteNode to, TestProbe probe) =>
         from.Provider.ResolveActorRef(probe.Ref.Path.ToStringWithAddress(to.Address));
@@ -29,7 +29,7 @@ public abstract class SecretsSpec : NodesSpec, IDisposable
     /// <summary>Waits until all connections of a node have these issuers.</summary>
     private protected static Task HasIssuers(RemoteNode node, params string[] names)
     {
-        IEnumerable<string> Issuers() => DirectRemoting.Of(node.System)!.Core.Security.Issuers().SelectMany(peer => peer);
+        IEnumerable<string> Issuers() => NodeWiring.Of(node.System)!.Local.Core.Security.Issuers().SelectMany(peer => peer);
         return Eventually.Holds(() => Issuers().ToHashSet().SetEquals(names), () => string.Join(", ", Issuers()));
     }
 

@@ -1,3 +1,4 @@
+using ActorUdp.Remote;
 using ActorUdp.Remote.Messages;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
@@ -12,10 +13,10 @@ public sealed class DirectProtobufSpec
     public async Task The_next_message_takes_the_fast_way_and_a_type_that_always_fails_is_seldom_tried()
     {
         await using var node = RemoteNode.Start("a");
-        var (remoting, value, failing) = (DirectRemoting.Of(node.System)!, new Int64Value { Value = 1 }, new Written(fails: true));
+        var (remoting, value, failing) = (NodeWiring.Of(node.System)!, new Int64Value { Value = 1 }, new Written(fails: true));
         var direct = remoting.Encoder.Protobuf;
         var type = new InboundPart([.. direct.TryWrite(value, new byte[10], out _)!.Bytes]);
-        type.Deserialize(remoting, value.ToByteArray());
+        type.Deserialize(node.System, direct, value.ToByteArray());
 
         Assert.False(type.TryRead([0xFF], out _));
         Assert.True(type.TryRead(value.ToByteArray(), out _));

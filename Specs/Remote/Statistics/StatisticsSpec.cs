@@ -1,5 +1,5 @@
 using ActorUdp.Diagnostics;
-using ActorUdp.Remote.Messages;
+using ActorUdp.Remote;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
 using Newtonsoft.Json;
@@ -101,9 +101,9 @@ public sealed class StatisticsSpec : NodesSpec
 
     [Fact]
     public void They_can_be_turned_off() =>
-        Assert.Null(DirectRemoting.Of(Start("a", Remoting.Udp, "actor-udp.statistics = off").System)!.Binding.ReadStatistics());
+        Assert.Null(NodeWiring.Of(Start("a", Remoting.Udp, "actor-udp.statistics = off").System)!.ForTransport.ReadStatistics());
 
-    private static MessageReport Read(RemoteNode node) => DirectRemoting.Of(node.System)!.Statistics!.Read();
+    private static MessageReport Read(RemoteNode node) => NodeWiring.Of(node.System)!.Sender.Statistics!.Read();
 
     private static Task HasEnded(RemoteNode node, int requests) => Eventually.Holds(
         () => Read(node).Requests.Sum(row => row.Total.All) >= requests,

@@ -1,5 +1,4 @@
 using ActorUdp.Remote;
-using ActorUdp.Remote.Messages;
 using Akka.Actor.Setup;
 
 namespace ActorUdp.Specs.Remote;
@@ -120,7 +119,7 @@ internal sealed class RemoteNode : IAsyncDisposable
     /// <summary>Closes the node's sockets, so that it sends and receives nothing more. Its actors continue to run.</summary>
     public async Task Vanish()
     {
-        DirectRemoting.Of(System)?.Core.Dispose();
+        NodeWiring.Of(System)?.Local.Core.Dispose();
         await Provider.Transport.Shutdown().WaitAsync(_timeout);
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Net;
+using ActorUdp.Remote;
 using ActorUdp.Remote.Messages;
 using ActorUdp.Specs.Transport;
 using Akka.Actor.Dsl;
@@ -108,7 +109,7 @@ public sealed class RemoteTraceSpec(TracedNodes nodes) : NodesSpec
         if (remoting == Remoting.Udp)
         {
             // Like nodes of 0.1.0 and 0.2.0, it doesn't announce the feature.
-            var connection = DirectRemoting.Of(nodes.A.System)!.Peers.Of(other.Address).Link().Connection;
+            var connection = NodeWiring.Of(nodes.A.System)!.Peers.Of(other.Address).Link().Connection;
             Assert.False(connection.Terms.Allows(Protocol.Wire.Features.ActorTraces));
         }
     }

@@ -1,7 +1,6 @@
 using System.Reflection;
 using ActorUdp.Remote;
 using ActorUdp.Remote.Liveness;
-using ActorUdp.Remote.Messages;
 using ActorUdp.Specs.TestKit.Support;
 using Akka.Cluster;
 using Akka.Remote;
@@ -232,7 +231,7 @@ public sealed class BusyNodeSpec : NetworkSpec
         network.Resume(blocked);
         await network.Advance(S(20));
 
-        Assert.Equal(isOn, !DirectRemoting.Of(a.System)!.Quarantines.IsBlocked(b.Address, AddressUidExtension.Uid(b.System)));
+        Assert.Equal(isOn, !NodeWiring.Of(a.System)!.Quarantines.IsBlocked(b.Address, AddressUidExtension.Uid(b.System)));
         Assert.True(!isOn || !ended.IsCompleted);
     }
 

@@ -64,7 +64,7 @@ internal sealed class Membership(LocalNode local)
         // Each round of Akka's gossip doubles the members that know. Then the leader must take its turn.
         var rounds = Math.Ceiling(Math.Log2(Math.Max(state.Members.Count, 1)));
         var time = MonotonicNanos.ToNanos((rounds * Cluster.Settings.GossipInterval) + Cluster.Settings.LeaderActionsInterval);
-        Interlocked.CompareExchange(ref _unhurriedExit, local.Core.Clock.Now.Value + time, long.MinValue);
+        Interlocked.CompareExchange(ref _unhurriedExit, local.Clock.Now.Value + time, long.MinValue);
         var daemon = local.System.ActorSelection(FailoverInternals.ClusterDaemon);
         foreach (var other in state.Members.Select(member => member.Address).Where(other => other != Cluster.SelfAddress))
         {

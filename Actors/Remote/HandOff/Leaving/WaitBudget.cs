@@ -16,7 +16,7 @@ internal sealed class WaitBudget(HandOffContext context)
     private volatile bool _hasCutWork;
 
     /// <summary>The grace period.</summary>
-    public long Total => MonotonicNanos.ToNanos(context.Local.Core.Settings.GracePeriod);
+    public long Total => MonotonicNanos.ToNanos(context.Local.Settings.GracePeriod);
 
     /// <summary>Whether actors may still get time.</summary>
     public bool AllowsWork => Left > Exit;
@@ -29,7 +29,7 @@ internal sealed class WaitBudget(HandOffContext context)
 
     /// <summary>A sentence for warnings; empty while time is left.</summary>
     public string Remark => _hasCutWork || (Volatile.Read(ref _beganAt) != long.MinValue && !AllowsWork)
-        ? $" This node has used the time that actor-udp.grace-period = {SettingUnits.Format(context.Local.Core.Settings.GracePeriod)} "
+        ? $" This node has used the time that actor-udp.grace-period = {SettingUnits.Format(context.Local.Settings.GracePeriod)} "
             + "allows for its actors."
         : "";
 

@@ -11,7 +11,5 @@ internal interface ILiveness
     /// <summary>Whether this node has a stall, or is still catching up after one.</summary>
     bool HasStalled(MonotonicNanos now);
 
-    bool IsSilent(Address address) => SignOf(address) == LifeSign.Silent;
-
     int CountBusy();
 }

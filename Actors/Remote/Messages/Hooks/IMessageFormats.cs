@@ -5,18 +5,12 @@ namespace ActorUdp.Remote.Messages;
 /// </summary>
 internal interface IMessageFormats
 {
-    /// <summary>The path of the actor that answers which formats a node accepts. Messages of the application wait for its answers.</summary>
-    const string Announcer = "/system/actor-udp-fast-messages";
-
-    /// <summary>Called once, before other nodes can connect.</summary>
-    void Start(DirectRemoting remoting);
-
     /// <summary>Serializes a message in the format that a node's process gets it in.</summary>
     /// <param name="message">The message.</param>
     /// <param name="peer">The node.</param>
     /// <param name="serialized">The result.</param>
     /// <returns>False if each process gets the message in the default format.</returns>
-    bool TrySerialize(object message, RemotePeer peer, out SerializedMessage serialized);
+    bool TrySerialize(object message, KnownPeer peer, out SerializedMessage serialized);
 }
 
 /// <summary>A serialized message.</summary>

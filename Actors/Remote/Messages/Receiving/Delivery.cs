@@ -8,17 +8,19 @@ namespace ActorUdp.Remote.Messages;
 /// Deserializes a message and delivers it as Akka.Remote would, with the same rules for untrusted mode. A message that can't be delivered
 /// affects only itself. Owned by a lane.
 /// </summary>
-internal sealed class Delivery(InboundPeer peer)
+internal sealed class Delivery(
+    InboundPeer peer, MessageReceiver receiver, RemoteRefs refs, DirectProtobuf protobuf, RemotePeers peers, ITraces? traces,
+    ITestLinks? testLinks)
 {
     // Only Terminated waits for markers, which contains one path. Flow control doesn't count messages that wait.
     private const int MaximumSetAside = 4 << 10;
 
-    private readonly DirectRemoting _remoting = peer.Remoting;
-    private readonly TemporaryActors _temporary = new(peer.Remoting, peer.AskerAt);
-    private readonly RemoteActorRefProvider _provider = peer.Remoting.Provider;
-    private readonly RemoteSettings _settings = peer.Remoting.Provider.RemoteSettings;
-    private readonly bool _checksMessages = peer.Remoting.Provider.RemoteSettings is { UntrustedMode: true } or { LogReceive: true }
-        || peer.Remoting.TestLinks is not null;
+    private readonly LocalNode _local = refs.Local;
+    private readonly TemporaryActors _temporary = new(refs, peer.AskerAt);
+    private readonly RemoteActorRefProvider _provider = refs.Local.Provider;
+    private readonly RemoteSettings _settings = refs.Local.Provider.RemoteSettings;
+    private readonly bool _checksMessages =
+        refs.Local.Provider.RemoteSettings is { UntrustedMode: true } or { LogReceive: true } || testLinks is not null;
 
     public void Deliver(
         WireRecordKind kind, ulong checkpoint, InboundPart recipient, InboundPart? sender, InboundPart type, byte[] payload,
@@ -27,9 +29,9 @@ internal sealed class Delivery(InboundPeer peer)
         try
         {
             var message = type.IsBytes ? payload : Deserialize(type, payload);
-            var from = sender?.Actor(_remoting, _temporary) ?? _remoting.System.DeadLetters;
+            var from = sender?.Actor(refs, _temporary) ?? _local.System.DeadLetters;
             if (kind == WireRecordKind.MessageAfterMarker && payload.Length <= MaximumSetAside)
-                SetAside(checkpoint, recipient.Actor(_remoting, _temporary), recipient, message, from);
+                SetAside(checkpoint, recipient.Actor(refs, _temporary), recipient, message, from);
             else
                 Deliver(recipient, type, message, from, payload.Length, trace);
         }
@@ -51,7 +53,7 @@ internal sealed class Delivery(InboundPeer peer)
         {
             if (!type.TryRead(payload, out var message))
                 message = type.IsBytes ? payload.ToArray() : Deserialize(type, payload.ToArray());
-            var from = sender?.Actor(_remoting, _temporary) ?? _remoting.System.DeadLetters;
+            var from = sender?.Actor(refs, _temporary) ?? _local.System.DeadLetters;
             Deliver(recipient, type, message, from, payload.Length, trace: null);
         }
         catch (Exception e)
@@ -70,7 +72,7 @@ internal sealed class Delivery(InboundPeer peer)
                 DropFailed(failure, message.Recipient, message.Type, message.Payload);
                 return;
             }
-            var from = message.Sender?.Actor(_remoting, _temporary) ?? _remoting.System.DeadLetters;
+            var from = message.Sender?.Actor(refs, _temporary) ?? _local.System.DeadLetters;
             Deliver(message.Recipient, message.Type, message.Message!, from, message.Payload.Length, message.Trace);
         }
         catch (Exception e)
@@ -82,11 +84,11 @@ internal sealed class Delivery(InboundPeer peer)
     /// <summary>Deserializes a payload. Thread-safe.</summary>
     public object Deserialize(InboundPart type, byte[] payload) => Nesting.IsTooDeep(payload)
         ? throw new SerializationException("messages are nested too deeply")
-        : type.Deserialize(_remoting, payload);
+        : type.Deserialize(_local.System, protobuf, payload);
 
     public void DropInvalid(int length)
     {
-        _remoting.Core.Counters.Count(Verdict.BadEnvelope);
+        _local.Counters.Count(Verdict.BadEnvelope);
         Drop(MessageDropReason.BadEnvelope, $"{length} bytes");
     }
 
@@ -108,14 +110,14 @@ internal sealed class Delivery(InboundPeer peer)
         if (!_checksMessages
             && (type.IsBytes || message is not (ActorSelectionMessage or ISystemMessage))
             && (recipient.LocalActor ?? recipient.Temporary(_temporary)) is { } local and (ActorRefWithCell or MinimalActorRef)
-            && (trace is null || _remoting.Traces!.AreKeptBy(local)))
+            && (trace is null || traces!.AreKeptBy(local)))
         {
-            _remoting.Statistics?.OnReceived(message, sender, local, size);
+            receiver.Statistics?.OnReceived(message, sender, local, size);
             local.Tell(message, trace is null ? sender : new TracedSender(sender, trace));
             return;
         }
-        var actor = recipient.Actor(_remoting, _temporary);
-        _remoting.Statistics?.OnReceived(message, sender, actor, size);
+        var actor = recipient.Actor(refs, _temporary);
+        receiver.Statistics?.OnReceived(message, sender, actor, size);
         if (trace is not null)
         {
             using var scope = new TraceScope(trace);
@@ -129,7 +131,7 @@ internal sealed class Delivery(InboundPeer peer)
 
     private void Deliver(IInternalActorRef recipient, InboundPart named, object message, IActorRef sender)
     {
-        if (_remoting.TestLinks?.Find(peer.Link.Peer, recipient) is { } link)
+        if (testLinks?.Find(peer.Link.Peer, recipient) is { } link)
             DeliverThrough(link, recipient, named, message, sender);
         else
             DeliverNow(recipient, named, message, sender);
@@ -142,7 +144,7 @@ internal sealed class Delivery(InboundPeer peer)
 
     private void DeliverNow(IInternalActorRef recipient, InboundPart named, object message, IActorRef sender)
     {
-        if (_settings.LogReceive && _remoting.Local.MessageLog is { IsDebugEnabled: true } log)
+        if (_settings.LogReceive && _local.MessageLog is { IsDebugEnabled: true } log)
             log.Debug("received {Content} for {Recipient} from {Sender}", MessageText.Of(message), recipient, sender);
         var isForDaemon = recipient.Equals(_provider.RemoteDaemon);
         if (isForDaemon && !_settings.UntrustedMode)
@@ -170,7 +172,7 @@ internal sealed class Delivery(InboundPeer peer)
         }
         else if (message is ISystemMessage system)
         {
-            if (system is DeathWatchNotification ended && peer.Claimant?.Flow is { } flow)
+            if (system is DeathWatchNotification ended && peers.FlowOf(peer.Claimant) is { } flow)
                 ForgetWatch(flow, ended.Actor, recipient);
             recipient.SendSystemMessage(system);
         }
@@ -181,7 +183,7 @@ internal sealed class Delivery(InboundPeer peer)
     }
 
     private static void ForgetWatch(RemotePeer flow, IActorRef watchee, IInternalActorRef watcher) =>
-        flow.Post((_, _) => flow.Client!.OnTerminated(watchee, watcher));
+        flow.OverflowQueue.TryPost(_ => flow.OverflowQueue.Watches!.OnTerminated(watchee, watcher));
 
     private bool IsTrusted(IInternalActorRef recipient, object message) => message is ActorSelectionMessage selection
         ? selection.Message is not IPossiblyHarmful
@@ -200,7 +202,7 @@ internal sealed class Delivery(InboundPeer peer)
             subject);
 
     private void Drop(MessageDropReason reason, string detail, string subject = "") =>
-        _remoting.Core.Reports.OnDropped(new MessageDropped(peer.Link.Peer, reason, detail), subject);
+        _local.Core.Reports.OnDropped(new MessageDropped(peer.Link.Peer, reason, detail), subject);
 }
 
 /// <summary>What is known about the type of a message that can't be deserialized.</summary>

@@ -11,9 +11,6 @@ namespace ActorUdp.Remote.Messages;
 /// </summary>
 internal sealed class InboundLane : IRunnable
 {
-    /// <summary>How long the lane uses a thread before others may run, in milliseconds.</summary>
-    public const int MaximumTurn = 10;
-
     private readonly InboundPeer _peer;
     private readonly bool _isControl;
     private readonly Delivery _delivery;
@@ -33,21 +30,24 @@ internal sealed class InboundLane : IRunnable
     // The latch or barrier at which the lane has stopped.
     private ulong _checkpoint;
 
-    public InboundLane(InboundPeer peer, bool isControl)
+    public InboundLane(InboundPeer peer, bool isControl, LocalNode local, LaneQueue queue, HeaderReader headers, Delivery delivery)
     {
         _peer = peer;
         _isControl = isControl;
-        _delivery = new Delivery(peer);
-        _headers = new HeaderReader(peer.Remoting.KeptSenders);
-        _executor = isControl ? peer.Remoting.Local.Control : peer.Remoting.Local.Messages;
-        _ahead = new ReadAhead(peer, this, _delivery, _executor);
-        Queue = new LaneQueue(peer.Link);
+        Queue = queue;
+        _headers = headers;
+        _delivery = delivery;
+        _executor = isControl ? local.Control : local.Messages;
+        _ahead = new ReadAhead(peer, this, delivery, _executor, local.Network.IsSimulated);
     }
 
     /// <summary>What a lane waits for. Whoever ends the wait schedules the lane again.</summary>
     private enum Stop { None, Records, EarlierConnection, Deserializer, Latch, Barrier }
 
     public LaneQueue Queue { get; }
+
+    /// <summary>Whether this node follows traces.</summary>
+    public bool HasTraces { get; init; }
 
     /// <summary>The last marker that the lane has passed.</summary>
     public ulong Marker => Volatile.Read(ref _marker);
@@ -100,10 +100,10 @@ internal sealed class InboundLane : IRunnable
 
     public void Run()
     {
-        InboundPeer.Delivering = _peer;
+        Origin.Current = _peer;
 
         // With some dispatchers, the thread has the trace of other work.
-        if (_peer.Remoting.Traces is not null && Activity.Current is not null)
+        if (HasTraces && Activity.Current is not null)
             Activity.Current = null;
         Stop stop;
         (PendingMessage? Message, int Lane, ulong Checkpoint) awaited;
@@ -115,7 +115,7 @@ internal sealed class InboundLane : IRunnable
         finally
         {
             // Afterwards, another thread may run the lane.
-            InboundPeer.Delivering = null;
+            Origin.Current = null;
             Interlocked.Exchange(ref _isScheduled, 0);
         }
 
@@ -161,7 +161,7 @@ internal sealed class InboundLane : IRunnable
             if (_ahead.IsEmpty)
                 return Stop.Records;
         }
-        while (Environment.TickCount64 - started < MaximumTurn);
+        while (Environment.TickCount64 - started < DeliveryExecutor.MaximumTurn);
         return Stop.None;
     }
 
@@ -255,7 +255,7 @@ internal sealed class InboundLane : IRunnable
             return Deliver(new MessageParts(recipient, sender, type), record.Payload);
         var copied = (payload is null ? record.Payload.Length : (int)record.Length) + (2 * record.Trace.Length);
         payload ??= record.Payload.ToArray();
-        var trace = _peer.Remoting.Traces is null ? null : TraceFormat.Read(record.Trace);
+        var trace = HasTraces ? TraceFormat.Read(record.Trace) : null;
         if (record.Kind == WireRecordKind.Message && !_isControl && _ahead.MustAdd(type))
             _ahead.Add(new PendingMessage(recipient, sender, type, payload) { Copied = copied, Trace = trace });
         else

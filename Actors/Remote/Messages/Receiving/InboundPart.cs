@@ -107,16 +107,16 @@ internal sealed class InboundPart
         && !uid.ContainsAnyExceptInRange((byte)'0', (byte)'9');
 
     /// <summary>Reads a payload of this type. Thread-safe.</summary>
-    public object Deserialize(DirectRemoting remoting, byte[] payload)
+    public object Deserialize(ActorSystem system, DirectProtobuf protobuf, byte[] payload)
     {
         if (IsBytes)
             return payload;
-        var message = remoting.System.Serialization.Deserialize(payload, Serializer, Manifest.Length == 0 ? null : Manifest);
+        var message = system.Serialization.Deserialize(payload, Serializer, Manifest.Length == 0 ? null : Manifest);
         if (!More.WasRead)
         {
             More.WasRead = true;
-            More.Parser = message is IBufferMessage read ? remoting.Encoder.Protobuf.ParserOf(read, Serializer) : null;
-            More.Json = Manifest.Length == 0 ? AkkaJsonSerializer.ReaderOf(message, Serializer, remoting.System.Serialization) : null;
+            More.Parser = message is IBufferMessage read ? protobuf.ParserOf(read, Serializer) : null;
+            More.Json = Manifest.Length == 0 ? AkkaJsonSerializer.ReaderOf(message, Serializer, system.Serialization) : null;
         }
         return message;
     }
@@ -156,13 +156,13 @@ internal sealed class InboundPart
         _beside is not { IsCaller: true } ? null : (_beside.More.Parent ??= temporary.ParentOf(_beside.Bytes))?.Find(_name!);
 
     /// <summary>The actor with this path.</summary>
-    public IInternalActorRef Actor(DirectRemoting remoting, TemporaryActors temporary)
+    public IInternalActorRef Actor(RemoteRefs refs, TemporaryActors temporary)
     {
         if (Known is { } known)
             return known;
         if ((_beside is null ? temporary.Find(Bytes) : Temporary(temporary)) is { } once)
             return once;
-        var resolved = FindChild(remoting, temporary) ?? Resolve(remoting);
+        var resolved = FindChild(refs, temporary) ?? Resolve(refs);
         resolved = (resolved as UdpActorRef)?.Bound() ?? resolved;
 
         // Other kinds of references stand for actors that may start later, or that are used once.
@@ -180,30 +180,30 @@ internal sealed class InboundPart
     }
 
     /// <summary>Finds the actor through its parent, without parsing its path. Null: that needs <see cref="Resolve"/>.</summary>
-    private IInternalActorRef? FindChild(DirectRemoting remoting, TemporaryActors temporary)
+    private IInternalActorRef? FindChild(RemoteRefs refs, TemporaryActors temporary)
     {
         if (_uid == 0 || _beside!.ParentPath() is not { } parent)
             return null;
-        if (!remoting.Provider.HasAddress(parent.Address))
+        if (!refs.Local.Provider.HasAddress(parent.Address))
         {
             var uid = long.Parse(_name.AsSpan(_uid), CultureInfo.InvariantCulture);
-            return new UdpActorRef(remoting, remoting.DefaultAddress, new ChildActorPath(parent, _name![..(_uid - 1)], uid));
+            return new UdpActorRef(refs, refs.Local.DefaultAddress, new ChildActorPath(parent, _name![..(_uid - 1)], uid));
         }
         var part = _beside.More.LocalParent ??= new(_beside.Container.ToArray()) { Keeps = Keeping.NoActor };
-        return (part.Actor(remoting, temporary) as ActorRefWithCell)?.GetSingleChild(_name) as ActorRefWithCell;
+        return (part.Actor(refs, temporary) as ActorRefWithCell)?.GetSingleChild(_name) as ActorRefWithCell;
     }
 
     // Without Akka's caches. They would keep an actor after it has stopped, and return it for a successor with its name.
-    private IInternalActorRef Resolve(DirectRemoting remoting)
+    private IInternalActorRef Resolve(RemoteRefs refs)
     {
-        var provider = remoting.Provider;
+        var provider = refs.Local.Provider;
 
         // Akka knows some paths without a host.
         if (!ActorPath.TryParse(Path, out var path) || path.Depth == 0 || !path.Address.HasGlobalScope)
             return provider.ResolveActorRefWithLocalAddress(Path, provider.DefaultAddress);
         return provider.HasAddress(path.Address)
             ? (IInternalActorRef)provider.ResolveActorRef(path)
-            : new UdpActorRef(remoting, provider.DefaultAddress, path);
+            : new UdpActorRef(refs, provider.DefaultAddress, path);
     }
 
     /// <summary>The path of this actor's parent; null if it is invalid.</summary>

@@ -10,29 +10,32 @@ namespace ActorUdp.Remote.Messages;
 /// The receiving side of a connection: its lanes, and the checkpoints between them. The transport's thread adds records, and the
 /// lanes deliver them on other threads.
 /// </summary>
-internal sealed class InboundPeer
+internal sealed class InboundPeer : Origin
 {
+    private readonly MessageReceiver _receiver;
+    private readonly LocalNode _local;
     private readonly InboundLane?[] _lanes;
     private readonly Lock _lock = new();
     private ulong _openLatch;
     private readonly PriorityQueue<Action, ulong> _afterMarker = new();
     private readonly Action _publish;
-    private volatile bool _hasEnded;
 
     // How many lanes of the dialer's earlier connection haven't delivered their messages, and whether the control lane is one of them.
     private int _earlierLanes;
     private volatile bool _awaitsControl;
 
-    /// <param name="remoting">The remoting.</param>
+    /// <param name="receiver">Creates the lanes.</param>
+    /// <param name="local">This node.</param>
     /// <param name="link">The connection.</param>
+    /// <param name="claimant">The dialer's process; null if messages never use its flow.</param>
     /// <param name="previous">
     /// The last connection of the same incarnation; null if there is none. What has arrived on it is delivered first, even if it hasn't ended.
     /// </param>
-    public InboundPeer(DirectRemoting remoting, InboundLink link, InboundPeer? previous)
+    public InboundPeer(MessageReceiver receiver, LocalNode local, InboundLink link, Claimant? claimant, InboundPeer? previous)
+        : base(link, claimant)
     {
-        Remoting = remoting;
-        Link = link;
-        Claimant = remoting.Claimants.Of(link);
+        _receiver = receiver;
+        _local = local;
         _lanes = new InboundLane?[LaneIds.FirstOrdinary + link.Connection.Peer.OrdinaryLanes];
         _publish = Publish;
         link.Connection.IsPaused = id => _lanes[id] is { Queue.IsFull: true };
@@ -45,33 +48,13 @@ internal sealed class InboundPeer
         }
     }
 
-    /// <summary>The connection whose messages this thread delivers. References in them are attributed to it.</summary>
-    [field: ThreadStatic]
-    public static InboundPeer? Delivering { get; set; }
-
-    public static Introducer? Introducing => Delivering?.Link.Introducer;
-
-    /// <summary>The dialer's process; null if messages never use its flow.</summary>
-    public Claimant? Claimant { get; }
-
-    public DirectRemoting Remoting { get; }
-
-    public InboundLink Link { get; }
-
-    /// <summary>Whether no more messages arrive.</summary>
-    public bool HasEnded => _hasEnded;
-
-    /// <summary>The dialer's process, if it has an address. Null: the dialer only forwards questions from there.</summary>
-    public Asker? AskerAt(Address address) =>
-        AkkaAddresses.TryToPeer(address, out var name) && name == Link.Peer ? new(Link.Connection.Peer.Uid, Link.AcceptedAt) : null;
-
     /// <summary>Called by the transport's thread.</summary>
     public void OnMessage(in InboundMessage message)
     {
         if (message.Lane < 0)
         {
             // Remoting doesn't use unreliable messages.
-            Remoting.Core.Counters.Count(Verdict.BadEnvelope);
+            _local.Counters.Count(Verdict.BadEnvelope);
             return;
         }
         var lane = LaneOf(message.Lane).Queue;
@@ -88,7 +71,7 @@ internal sealed class InboundPeer
     {
         payload = null;
         var compression = Link.Connection.Compression;
-        if (!CompressedFormat.IsAllowed(compression, length, compressed.Length, Remoting.Core.Settings.MaximumMessageSize))
+        if (!CompressedFormat.IsAllowed(compression, length, compressed.Length, _local.Settings.MaximumMessageSize))
             return false;
         var target = GC.AllocateUninitializedArray<byte>((int)length);
         payload = CompressedFormat.TryDecompress(compression, compressed, target) ? target : null;
@@ -102,7 +85,7 @@ internal sealed class InboundPeer
         Action[] deliver;
         lock (_lock)
         {
-            _hasEnded = true;
+            HasEnded = true;
             deliver = [.. _afterMarker.UnorderedItems.OrderBy(waiting => waiting.Priority).Select(waiting => waiting.Element)];
             _afterMarker.Clear();
         }
@@ -115,7 +98,7 @@ internal sealed class InboundPeer
         AfterDelivery(_ =>
         {
             if (Interlocked.Decrement(ref lanes) == 0)
-                Remoting.Binding.OnDelivered(this);
+                _receiver.OnDelivered(this);
         });
     }
 
@@ -129,7 +112,7 @@ internal sealed class InboundPeer
     public bool IsOpen(ulong latch)
     {
         lock (_lock)
-            return _hasEnded || _openLatch >= latch;
+            return HasEnded || _openLatch >= latch;
     }
 
     public void Open(ulong latch)
@@ -144,7 +127,7 @@ internal sealed class InboundPeer
     {
         lock (_lock)
         {
-            if (!_hasEnded && _afterMarker.Count < Remoting.Local.Limits.SystemMessages && !HavePassed(marker))
+            if (!HasEnded && _afterMarker.Count < _local.Limits.SystemMessages && !HavePassed(marker))
             {
                 _afterMarker.Enqueue(deliver, marker);
                 return;
@@ -198,7 +181,7 @@ internal sealed class InboundPeer
     private InboundLane LaneOf(int id)
     {
         if (_lanes[id] is null)
-            Interlocked.CompareExchange(ref _lanes[id], new InboundLane(this, id == LaneIds.Control), null);
+            Interlocked.CompareExchange(ref _lanes[id], _receiver.NewLane(this, id == LaneIds.Control), null);
         return _lanes[id]!;
     }
 
@@ -250,7 +233,7 @@ internal sealed class InboundPeer
         var messages = 0;
         foreach (var lane in _lanes)
             messages += lane?.Publish() ?? 0;
-        Remoting.Core.Counters.Delivered(messages);
+        _local.Counters.Delivered(messages);
         EndpointThread.OnDelivered(messages);
     }
 }

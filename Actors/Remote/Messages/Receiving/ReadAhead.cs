@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using ActorUdp.Endpoints;
 
 namespace ActorUdp.Remote.Messages;
 
@@ -8,7 +9,7 @@ namespace ActorUdp.Remote.Messages;
 /// The lane's thread deserializes what nobody has taken, and delivers the messages in order, so that nothing depends on a thread that may
 /// not run. Owned by the lane, except for <see cref="Run"/>.
 /// </summary>
-internal sealed class ReadAhead(InboundPeer peer, InboundLane lane, Delivery delivery, ExecutorService executor) : IRunnable
+internal sealed class ReadAhead(Origin origin, InboundLane lane, Delivery delivery, ExecutorService executor, bool isSimulated) : IRunnable
 {
     private const int MaximumMessages = 256;
 
@@ -42,7 +43,7 @@ internal sealed class ReadAhead(InboundPeer peer, InboundLane lane, Delivery del
     /// <summary>Whether a message must be added, and not delivered at once: it is behind others, slow, or to be measured.</summary>
     /// <remarks>A simulated network measures nothing, because a run must not depend on the speed of the machine.</remarks>
     public bool MustAdd(InboundPart type) => _messages.Count > 0
-        || (_maximumHelpers > 0 && !type.IsBytes && type.Cost.IsDue() && !peer.Remoting.Core.Environment.Network.IsSimulated);
+        || (_maximumHelpers > 0 && !type.IsBytes && type.Cost.IsDue() && !isSimulated);
 
     public void Add(PendingMessage message)
     {
@@ -110,8 +111,8 @@ internal sealed class ReadAhead(InboundPeer peer, InboundLane lane, Delivery del
     {
         Volatile.Write(ref _isHelpRequested, 0);
         Interlocked.Increment(ref _helpers);
-        var before = InboundPeer.Delivering;
-        InboundPeer.Delivering = peer;
+        var before = Origin.Current;
+        Origin.Current = origin;
         var isAwaited = false;
         Volatile.Write(ref _late, _untaken.IsEmpty ? Math.Min(_late + 1, MaximumLate) : 0);
         try
@@ -125,13 +126,13 @@ internal sealed class ReadAhead(InboundPeer peer, InboundLane lane, Delivery del
                 // The lane looks at the message again after it has set this field.
                 Interlocked.MemoryBarrier();
                 isAwaited = ReferenceEquals(message, _awaited);
-                if (Environment.TickCount64 - started >= InboundLane.MaximumTurn)
+                if (Environment.TickCount64 - started >= DeliveryExecutor.MaximumTurn)
                     break;
             }
         }
         finally
         {
-            InboundPeer.Delivering = before;
+            Origin.Current = before;
             Interlocked.Decrement(ref _helpers);
         }
         if (isAwaited)

@@ -48,7 +48,10 @@ internal readonly struct OutboundWireRecord
     public bool IsSystemMessage => IsSystem && HasMessage;
 
     /// <summary>The process that the record is for; null if its recipient only names an address.</summary>
-    public Claimant? Claimant => Checkpoint?.Claimant ?? Recipient?.Claimant;
+    public Claimant? Claimant => Checkpoint?.Recipient?.Claimant ?? Recipient?.Claimant;
+
+    /// <inheritdoc cref="UdpActorRef.AskerOf"/>
+    public Asker? Asker => Recipient?.AskerOf(Message);
 
     /// <summary>The length of recipient, sender and type in bytes.</summary>
     public int PartsLength =>
@@ -93,8 +96,8 @@ internal sealed class Checkpoint
     /// <summary>For a barrier: the lane of its first part, which the second one waits for.</summary>
     public int Lane { get; init; }
 
-    /// <summary>That of the message's recipient. Its markers and latches go where the message goes.</summary>
-    public Claimant? Claimant { get; init; }
+    /// <summary>That of the message. Its markers and latches go where the message goes.</summary>
+    public UdpActorRef? Recipient { get; init; }
 
     /// <summary>Whether the first part was queued on a connection.</summary>
     public bool IsQueued => Volatile.Read(ref _epoch) != 0;
@@ -111,4 +114,12 @@ internal sealed class Checkpoint
 
     /// <summary>Whether no part was queued on another connection.</summary>
     public bool IsValidOn(ulong epoch) => !_isSplit && (_epoch == 0 || _epoch == epoch);
+}
+
+/// <summary>Numbers the checkpoints for all peers, because two addresses may mean the same node. Thread-safe.</summary>
+internal sealed class CheckpointNumbers
+{
+    private ulong _last;
+
+    public ulong Next() => Interlocked.Increment(ref _last);
 }

@@ -87,7 +87,7 @@ internal static class WireRecordWriter
 
         // Only now, so that each barrier with a higher number is behind the earlier messages of this lane, too.
         if (isFirst)
-            barrier.Number = ((AkkaLink)link.Node!).NextBarrier();
+            barrier.Number = link.NextBarrier();
         Span<byte> head = stackalloc byte[2 + VarInt.MaximumLength];
         head[0] = (byte)WireRecordKind.Barrier;
         var length = 1 + VarInt.Write(head[1..], barrier.Number);

@@ -1,21 +1,21 @@
-using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text;
 using ActorUdp.Diagnostics;
 using ActorUdp.Messaging;
+using ActorUdp.Protocol.Wire;
 using Akka.Dispatch.SysMsg;
 using Akka.Remote.Serialization;
 using Akka.Serialization;
+using Google.Protobuf;
 
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>Serializes messages and the paths of their senders. Thread-safe.</summary>
-internal sealed class MessageEncoder(DirectRemoting remoting, IMessageFormats? formats)
+internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters, IMessageFormats? formats)
 {
-    private const string FastMessagesPackage = "ActorUdp.FastMessages";
-
     private readonly ConditionalWeakTable<IActorRef, EnvelopePart> _senders = [];
     private readonly ConditionalWeakTable<ActorPath, EnvelopePart> _parents = [];
+    private readonly ConditionalWeakTable<RemotePeer, PayloadCompressor[]> _compressors = [];
 
     // The path of all actors that wait for the answer to an Ask.
     private EnvelopePart? _temporaryActors;
@@ -23,7 +23,7 @@ internal sealed class MessageEncoder(DirectRemoting remoting, IMessageFormats? f
     /// <summary>The largest payload in bytes. Known when the transport has started.</summary>
     public int MaximumMessage { get; set; } = int.MaxValue;
 
-    public DirectProtobuf Protobuf => field ??= new DirectProtobuf(remoting.System);
+    public DirectProtobuf Protobuf => field ??= new DirectProtobuf(local.System);
 
     /// <summary>Whether this node accepts messages in other formats than the default.</summary>
     public bool AcceptsFormats => formats is not null;
@@ -31,37 +31,36 @@ internal sealed class MessageEncoder(DirectRemoting remoting, IMessageFormats? f
     /// <summary>How long messages wait until a node that responds has said which formats it accepts.</summary>
     public TimeSpan FormatPatience =>
         TimeSpan.FromTicks(
-            Math.Min(remoting.Local.Patience.Answer / TimeSpan.NanosecondsPerTick, remoting.Core.Settings.GiveUpTimeout.Ticks));
+            Math.Min(local.Patience.Answer / TimeSpan.NanosecondsPerTick, local.Settings.GiveUpTimeout.Ticks));
 
-    /// <summary>Called once, before other nodes can connect.</summary>
-    public void Start() => formats?.Start(remoting);
-
-    public OutboundWireRecord Encode(object message, IActorRef? sender, UdpActorRef recipient) =>
-        Encode(message, sender, recipient, direct: null, out _);
+    public OutboundWireRecord Encode(object message, IActorRef? sender, UdpActorRef recipient, KnownPeer peer) =>
+        Encode(message, sender, recipient, peer, direct: null, out _);
 
     /// <summary>Encodes a message on the caller's thread.</summary>
     /// <param name="message">The message.</param>
     /// <param name="sender">Its sender.</param>
     /// <param name="recipient">Its recipient.</param>
+    /// <param name="peer">The node, whose process determines the format.</param>
     /// <param name="direct">The lane that is offered JSON before it is copied into an array; null: none.</param>
     /// <param name="size">The bytes of the payload.</param>
     /// <returns>
     /// A record without a payload if that lane has taken the message. Also, after a dead letter, if the serializer fails or the
     /// message is too large.
     /// </returns>
-    public OutboundWireRecord Encode(object message, IActorRef? sender, UdpActorRef recipient, DirectLane? direct, out int size)
+    public OutboundWireRecord Encode(
+        object message, IActorRef? sender, UdpActorRef recipient, KnownPeer peer, DirectLane? direct, out int size)
     {
         size = 0;
         try
         {
-            if (formats is null || !formats.TrySerialize(message, recipient.Peer, out var serialized))
+            if (formats is null || !formats.TrySerialize(message, peer, out var serialized))
             {
-                var serializer = remoting.System.Serialization.FindSerializerFor(message);
+                var serializer = local.System.Serialization.FindSerializerFor(message);
                 if (direct is { } lane && serializer is AkkaJsonSerializer { IncludeManifest: false } json)
                 {
-                    using var text = Serialization.WithTransport(remoting.System, (json, message), static state => state.json.Write(state.message));
+                    using var text = Serialization.WithTransport(local.System, (json, message), static state => state.json.Write(state.message));
                     size = text.Bytes.Length;
-                    if (lane.TrySend(text.Bytes, TypePart.Of(json.Identifier, ""), SenderPathOf(sender, recipient), recipient))
+                    if (TrySend(text.Bytes, TypePart.Of(json.Identifier, ""), sender, recipient, lane))
                         return new() { Kind = WireRecordKind.Message };
                     serialized = new(json.Identifier, "", text.ToArray());
                 }
@@ -88,19 +87,19 @@ internal sealed class MessageEncoder(DirectRemoting remoting, IMessageFormats? f
                 };
             }
             var problem = $"{serialized.Payload.Length} bytes exceed actor-udp.maximum-message-size = {MaximumMessage}. Raise it on both nodes";
-            remoting.DeadLetters.Reject(message, sender, recipient, new(UnsentReason.MessageTooLarge, problem));
+            deadLetters.Reject(message, sender, recipient, new(UnsentReason.MessageTooLarge, problem));
         }
         catch (Exception e)
         {
             // Whatever a serializer throws concerns only this message, not the actor that sends it.
-            remoting.DeadLetters.Reject(message, sender, recipient, Rejection.NotSerializable(e));
+            deadLetters.Reject(message, sender, recipient, Rejection.NotSerializable(e));
         }
         return new() { Kind = WireRecordKind.Message };
     }
 
     /// <summary>Serializes a message with the serializer that Akka has for it.</summary>
     public SerializedMessage SerializeByDefault(object message) =>
-        Serialize(message, remoting.System.Serialization.FindSerializerFor(message));
+        Serialize(message, local.System.Serialization.FindSerializerFor(message));
 
     /// <summary>The encoded path of a sender; null if there is none, or if the recipient doesn't read it.</summary>
     public EnvelopePart? SenderPathOf(IActorRef? sender, UdpActorRef? recipient = null) =>
@@ -109,17 +108,42 @@ internal sealed class MessageEncoder(DirectRemoting remoting, IMessageFormats? f
     /// <summary>The path of an actor for other nodes, as UTF-8.</summary>
     public ReadOnlySpan<byte> PathOf(IActorRef actor) => EncodedPathOf(actor).Bytes;
 
-    /// <summary>The formats that the configuration selects; null if there are none.</summary>
-    public static IMessageFormats? FormatsOf(ExtendedActorSystem system)
+    /// <summary>Adds the compressed payload to a record if the node allows that, or may do so once it responds.</summary>
+    public OutboundWireRecord Compress(RemotePeer peer, in OutboundWireRecord record, int lane)
     {
-        if (system.Settings.Config.GetStringList(MessageSelection.Key, []) is [])
-            return null;
-
-        // The package depends on this assembly.
-        return Type.GetType($"{FastMessagesPackage}.FastFormats, {FastMessagesPackage}") is { } type
-            ? (IMessageFormats)Activator.CreateInstance(type, BindingFlags.DoNotWrapExceptions, null, [system], null)!
-            : throw new ConfigurationException($"{MessageSelection.Key} needs the package {FastMessagesPackage}. Reference it, or remove the setting.");
+        var terms = peer.Snapshot.Terms;
+        var isAllowed = terms.Epoch == 0 ? local.Compression != Compression.Off : terms.Allows(Features.Compression);
+        if (!isAllowed || record.Choice is not null)
+            return record;
+        var compressors = _compressors.GetOrAdd(peer, static (_, lanes) => NewCompressors(lanes), local.Protocol.LaneCount);
+        using var compressed = compressors[lane].Compress(local.Compression, record.Payload);
+        return compressed.IsEmpty ? record : record with { Compressed = compressed.Bytes.ToArray() };
     }
+
+    /// <summary>Writes a small Protobuf message straight into a lane. Returns false if it needs a record.</summary>
+    [SkipLocalsInit]
+    public bool TrySendProtobuf(IBufferMessage message, IActorRef? sender, UdpActorRef recipient, DirectLane lane, out int size)
+    {
+        Span<byte> payload = stackalloc byte[PayloadCompressor.MinimumLength - 1];
+        if (Protobuf.TryWrite(message, payload, out size) is not { } type || size > MaximumMessage)
+            return false;
+        EnvelopePart? from;
+        try
+        {
+            from = SenderPathOf(sender, recipient);
+        }
+        catch (Exception)
+        {
+            // Encode reports it.
+            return false;
+        }
+        return lane.TrySend(payload[..size], type, from, recipient);
+    }
+
+    private static PayloadCompressor[] NewCompressors(int lanes) => [.. Enumerable.Range(0, lanes).Select(_ => new PayloadCompressor())];
+
+    private bool TrySend(ReadOnlySpan<byte> payload, EnvelopePart type, IActorRef? sender, UdpActorRef recipient, DirectLane lane) =>
+        payload.Length <= MaximumMessage && lane.TrySend(payload, type, SenderPathOf(sender, recipient), recipient);
 
     private SerializedMessage Serialize(object message, Serializer serializer)
     {
@@ -129,7 +153,7 @@ internal sealed class MessageEncoder(DirectRemoting remoting, IMessageFormats? f
         // It needs no address, which others put into references to actors.
         if (serializer is PrimitiveSerializers primitive)
             return new(primitive.Identifier, primitive.Manifest(message), primitive.ToBinary(message));
-        var payload = Serialization.WithTransport(remoting.System, (serializer, message), static state => state.serializer.ToBinary(state.message));
+        var payload = Serialization.WithTransport(local.System, (serializer, message), static state => state.serializer.ToBinary(state.message));
         return new(serializer.Identifier, Serialization.ManifestFor(serializer, message) ?? "", payload);
     }
 
@@ -140,20 +164,20 @@ internal sealed class MessageEncoder(DirectRemoting remoting, IMessageFormats? f
         if (sender is not ActorRefWithCell && sender.Path is var path && IsTemporary(sender, path))
         {
             // Nothing may remember the sender of an Ask.
-            _temporaryActors ??= EnvelopePart.ContainerOf($"{remoting.DefaultAddress}/{RemotingInternals.Temporary}/");
+            _temporaryActors ??= EnvelopePart.ContainerOf($"{local.DefaultAddress}/{RemotingInternals.Temporary}/");
             return new EnvelopePart(_temporaryActors, path.Name, PartKind.Caller);
         }
         return _senders.GetOrAdd(sender, static (actor, encoder) => encoder.EncodePath(actor), this);
     }
 
     // The reference to an actor whose Ask has ended has a parent of its own.
-    private bool IsTemporary(IActorRef sender, ActorPath path) => ReferenceEquals(path.Parent, remoting.Provider.TempContainer.Path)
-        || (UdpActorRef.IsTemporary(path) && ForeignActor.BelongsTo(remoting.System, sender));
+    private bool IsTemporary(IActorRef sender, ActorPath path) => ReferenceEquals(path.Parent, local.Provider.TempContainer.Path)
+        || (UdpActorRef.IsTemporary(path) && ForeignActor.BelongsTo(local.System, sender));
 
     private EnvelopePart EncodePath(IActorRef sender)
     {
-        var reachable = ForeignActor.Reachable(remoting.System, sender);
-        var path = Serialization.WithTransport(remoting.System, reachable, static actor => Serialization.SerializedActorPath(actor));
+        var reachable = ForeignActor.Reachable(local.System, sender);
+        var path = Serialization.WithTransport(local.System, reachable, static actor => Serialization.SerializedActorPath(actor));
         if (reachable.Path.Parent is not ChildActorPath parent)
             return new(Encoding.UTF8.GetBytes(path), PartKind.Actor);
         var container = _parents.GetOrAdd(parent, static (_, text) => EnvelopePart.ContainerOf(text), path);

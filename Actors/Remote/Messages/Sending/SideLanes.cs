@@ -3,25 +3,6 @@ using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Remote.Messages;
 
-/// <summary>Messages that must stay in order, and that may change their lane together. Others have the default value.</summary>
-/// <param name="Region">The path of a shard region; null for the answers to an <c>Ask</c>.</param>
-/// <param name="Name">The shard, or the name of the caller. Null: the message follows all shards of the region.</param>
-/// <param name="Entity">The entity of one message, for statistics. It doesn't distinguish sequences.</param>
-internal readonly record struct Sequence(string? Region, string? Name, string? Entity = null)
-{
-    /// <summary>The entity of a message that a region has buffered. Only another call of the extractor could name it.</summary>
-    public const string UnknownEntity = "";
-
-    public bool IsNone => Region is null && Name is null;
-
-    public bool IsShard => Region is not null && Name is not null;
-
-    public bool Equals(Sequence other) => Name == other.Name && Region == other.Region;
-
-    // Paths are long, and a node has few regions.
-    public override int GetHashCode() => HashCode.Combine(Name, Region?.Length);
-}
-
 /// <summary>
 /// Moves a shard or a caller with a large message to another lane, so that the others don't wait. Regions and callers have their
 /// home in the first half of the ordinary lanes. The second half are the side lanes. Thread-safe.
@@ -30,7 +11,7 @@ internal readonly record struct Sequence(string? Region, string? Name, string? E
 /// At each change, a barrier lets the new lane wait at the receiver until the old one has delivered its messages. The order
 /// depends only on that. Times and queue sizes only choose a moment at which a home lane probably needn't wait.
 /// </remarks>
-internal sealed class SideLanes(LocalNode local, RemotePeer peer)
+internal sealed class SideLanes(LocalNode local, RemotePeer peer, PeerQueues next)
 {
     /// <summary>The size from which a message is large, in bytes.</summary>
     public const int LargeMessage = 64 << 10;
@@ -50,13 +31,10 @@ internal sealed class SideLanes(LocalNode local, RemotePeer peer)
     /// <summary>Whether any sequence is on a side lane.</summary>
     public bool IsUsed => _isUsed;
 
-    private int Count => local.Core.Protocol.OrdinaryLanes / 2;
+    private int Count => local.Protocol.OrdinaryLanes / 2;
 
     private Side[] Sides =>
         field ??= [.. Enumerable.Range(LaneIds.FirstOrdinary + Count, Count).Select(lane => new Side(lane))];
-
-    /// <summary>The home lane of a region or a caller.</summary>
-    public static int HomeFor(ulong hash, int lanes) => LaneIds.OrdinaryFor(hash, Math.Max(lanes / 2, 1));
 
     /// <summary>Whether also a small message of a sequence must be passed to <see cref="Send"/>.</summary>
     public bool Concern(Sequence sequence)
@@ -79,18 +57,18 @@ internal sealed class SideLanes(LocalNode local, RemotePeer peer)
             {
                 foreach (var lane in _isUsed ? Sides : [])
                     Return(lane, moved => moved.Region == sequence.Region);
-                return peer.Queue(record, home);
+                return next.Queue(peer, record, home);
             }
             var isLarge = record.Payload.Length >= LargeMessage;
             if (!_moved.TryGetValue(sequence, out var side))
             {
                 if (!isLarge || Count == 0 || !peer.Snapshot.Terms.Allows(Features.Barriers))
-                    return peer.Queue(record, home);
+                    return next.Queue(peer, record, home);
                 side = MoveAside(sequence, home);
             }
             if (isLarge)
                 (side.LastLarge, side.WasIdle) = (++_largeMessages, false);
-            return peer.Queue(record, side.Lane);
+            return next.Queue(peer, record, side.Lane);
         }
     }
 
@@ -111,7 +89,7 @@ internal sealed class SideLanes(LocalNode local, RemotePeer peer)
 
     private void ReturnQuiet()
     {
-        var now = local.Core.Clock.Now.Value;
+        var now = local.Clock.Now.Value;
         if (now - _checkedAt < QuietTime)
             return;
         _checkedAt = now;
@@ -137,8 +115,8 @@ internal sealed class SideLanes(LocalNode local, RemotePeer peer)
     private void Order(int first, int then)
     {
         var barrier = new OutboundWireRecord { Kind = WireRecordKind.Barrier, Checkpoint = new Checkpoint { Lane = first } };
-        peer.Queue(barrier, first);
-        peer.Queue(barrier, then);
+        next.Queue(peer, barrier, first);
+        next.Queue(peer, barrier, then);
     }
 
     /// <summary>Grows with what the peer hasn't confirmed. 0: no large message is among that.</summary>

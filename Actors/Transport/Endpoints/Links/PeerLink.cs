@@ -17,6 +17,7 @@ internal sealed class PeerLink : EndpointLink
     private readonly SecondPath _secondPath;
     private readonly SendGathering? _gathering;
     private volatile NumberedConnection _numbered;
+    private ulong _barriers;
     private volatile bool _isRemoved;
     private volatile bool _isRequested;
     private volatile bool _isKept;
@@ -281,6 +282,9 @@ internal sealed class PeerLink : EndpointLink
     private bool TryGather(int channel, SendResult result) =>
         _gathering is not null && result == SendResult.Accepted && channel >= LaneIds.FirstOrdinary && !Connection.IsHigh(channel)
         && _gathering.TryWait();
+
+    /// <summary>The next number for a barrier between two lanes of Akka's messages. Any thread.</summary>
+    public ulong NextBarrier() => Interlocked.Increment(ref _barriers);
 
     private NumberedConnection NewConnection()
     {

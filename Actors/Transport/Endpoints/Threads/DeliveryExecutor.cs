@@ -12,6 +12,9 @@ namespace ActorUdp.Endpoints;
 /// </remarks>
 internal sealed class DeliveryExecutor : ExecutorService
 {
+    /// <summary>How long one piece of work uses a thread before others may run, in milliseconds.</summary>
+    public const int MaximumTurn = 10;
+
     /// <summary>The dispatcher for ActorUdp's own actors. It uses <see cref="ForControl"/>.</summary>
     public const string Dispatcher = "actor-udp-control-dispatcher";
 

@@ -5,7 +5,6 @@ using ActorUdp.Cli.Certificates;
 using ActorUdp.Cli.Console;
 using ActorUdp.Configuration;
 using ActorUdp.Remote;
-using ActorUdp.Remote.Messages;
 using ActorUdp.Workbench.Bench.Records;
 using ActorUdp.Workbench.Bench.Subjects;
 using ActorUdp.Workbench.Bench.Subjects.Actors;
@@ -151,7 +150,7 @@ internal class RemoteSystem : IEnd
 
     private long NewDatagramsOverTcp()
     {
-        (var before, _datagramsOverTcp) = (_datagramsOverTcp, DirectRemoting.Of(System)!.Binding.Socket.Sent);
+        (var before, _datagramsOverTcp) = (_datagramsOverTcp, NodeWiring.Of(System)!.Links.Socket.Sent);
         return _datagramsOverTcp - before;
     }
 

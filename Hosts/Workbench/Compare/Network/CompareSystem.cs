@@ -12,7 +12,7 @@ namespace ActorUdp.Workbench.Compare.Network;
 /// <param name="IsListener">Whether it receives the measured messages.</param>
 internal sealed record NodeOptions(Subject Transport, string Host, int Port, bool IsListener);
 
-/// <summary>The actor system and the messages of a <see cref="CompareNode"/>. It doesn't trust other nodes.</summary>
+/// <summary>The actor system and the messages of a <see cref="CompareEnd"/>. It doesn't trust other nodes.</summary>
 internal static class CompareSystem
 {
     public const string Name = "compare";

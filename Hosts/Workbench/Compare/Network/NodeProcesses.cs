@@ -9,7 +9,7 @@ using ActorUdp.Workbench.Bench.Records;
 
 namespace ActorUdp.Workbench.Compare.Network;
 
-/// <summary>The processes of one machine: a <see cref="CompareNode"/> for each transport. Disposing ends them.</summary>
+/// <summary>The processes of one machine: a <see cref="BenchNode"/> for each transport. Disposing ends them.</summary>
 internal sealed class NodeProcesses(CancellationToken cancelled) : IDisposable
 {
     /// <summary>Arrays of ports and columns of the page have this order.</summary>
@@ -34,10 +34,10 @@ internal sealed class NodeProcesses(CancellationToken cancelled) : IDisposable
         foreach (var transport in Transports)
         {
             _processes[transport] = NodeProcess.Start(
-                $"the process of {RecordReport.NameOf(transport)}", NodeProcess.ProgramOf<CompareNode>(CompareNode.VerbName));
+                $"the process of {RecordReport.NameOf(transport)}", NodeProcess.ProgramOf<BenchNode>(BenchNode.VerbName));
         }
         return Task.WhenAll(Transports.Zip(ports, (transport, port) =>
-            AskAsync<int>(transport, "start", new NodeOptions(transport, $"{address}", port, isListener))));
+            AskAsync<int>(transport, "compare-start", new NodeOptions(transport, $"{address}", port, isListener))));
     }
 
     /// <summary>Finds the actors of the listener.</summary>
@@ -46,7 +46,7 @@ internal sealed class NodeProcesses(CancellationToken cancelled) : IDisposable
         await Task.WhenAll(Transports.Zip(ports, async (transport, port) =>
         {
             var node = new IPEndPoint(listener, port);
-            if (await AskAsync<bool>(transport, "connect", $"{node}"))
+            if (await AskAsync<bool>(transport, "compare-connect", $"{node}"))
                 return;
             throw new CommandException($"{RecordReport.NameOf(transport)} gets no answer from {node}; open " + (
                 transport == Subject.Akka ? $"TCP port {port} on that machine" : $"UDP and TCP port {port} on both machines"));
@@ -54,12 +54,12 @@ internal sealed class NodeProcesses(CancellationToken cancelled) : IDisposable
     }
 
     public Task<PartFigures> MeasureAsync(Subject transport, NetworkPart part, TimeSpan time) =>
-        AskAsync<PartFigures>(transport, "measure", new PartRequest(part, time));
+        AskAsync<PartFigures>(transport, "compare-measure", new PartRequest(part, time));
 
-    public Task<NodeStatus> StatusAsync(Subject transport) => AskAsync<NodeStatus>(transport, "status");
+    public Task<NodeStatus> StatusAsync(Subject transport) => AskAsync<NodeStatus>(transport, "compare-status");
 
     /// <inheritdoc cref="WebSettings.Describe"/>
-    public Task<string> DescribeSettingsAsync() => AskAsync<string>(Transports[0], "runtime");
+    public Task<string> DescribeSettingsAsync() => AskAsync<string>(Transports[0], "compare-runtime");
 
     public void Dispose()
     {

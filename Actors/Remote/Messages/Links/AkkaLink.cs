@@ -1,0 +1,317 @@
+using ActorUdp.Diagnostics;
+using ActorUdp.Endpoints;
+using ActorUdp.Protocol;
+
+namespace ActorUdp.Remote.Messages;
+
+/// <summary>
+/// Akka's part of a link. It lets the waiting messages of its peers follow the route, and publishes their snapshots. When the link
+/// ends, each peer is retired, or moves to a new link. Owned by the link's sender.
+/// </summary>
+internal sealed class AkkaLink(
+    PeerLink link, RemoteRefs refs, RemotePeers peers, MessageEncoder encoder, DepartedNodes departed, Quarantines quarantines,
+    PassiveConnections passive, Lifetimes lifetimes, NodeReports reports, IMembers? members) : LinkPeers(link), IAkkaLink
+{
+    private readonly LocalNode _local = refs.Local;
+
+    // The system that has answered that it doesn't have ActorUdp.
+    private Address? _plain;
+
+    // The system that is connected to Akka's own remoting from this address, and the peers that had other names by then.
+    private (Address? System, RemotePeer[] Others) _dialer = (null, []);
+
+    /// <summary>
+    /// The peers that may be asked through Akka's own remoting. Akka opens a connection for each name. The system that gets one
+    /// for another name stops reading the connection that it has opened, so no message would reach it any more.
+    /// </summary>
+    public IEnumerable<RemotePeer> Candidates => Peers.Except(_dialer.Others);
+
+    public bool IsExpected => Router.IsSearching
+        || Array.Exists(Peers, peer => peer.IsUsed || peer.StandIn is not null || peer.Client is { HasWatches: true });
+
+    public bool IsUsed => Peers is [_, ..];
+
+    public long NextTimeout => Math.Min(Router.NextTimeout, Flow.NextTimeout);
+
+    public required ClaimRouter Router { get; init; }
+
+    public required HolderFlow Flow { get; init; }
+
+    /// <summary>Any thread.</summary>
+    public IPeerObserver? Observer => members?.ObserverOf(Link.Peer);
+
+    /// <summary>Whether messages for the node aren't confirmed yet.</summary>
+    public bool IsAwaited => Array.Exists(Peers, peer => peer.IsHolding) || !Link.Connection.IsDrained;
+
+    /// <summary>Whether the cluster has removed the node, and no other process has connected from its address since then.</summary>
+    public bool IsRemovedMember => Array.Exists(Peers, peer => peer.Snapshot.Removed is { IsKnown: true } removed
+        && (Link.Core.Peers.DialersAt(Link.Peer) is not [var latest, ..] || AkkaUid.In(latest.Connection.Peer.Uid) == removed));
+
+    /// <summary>The process that the link was last connected to.</summary>
+    public AkkaUid Uid => AkkaUid.In(Link.Connection.RemoteUid);
+
+    /// <summary>The node of a link. Only its sender's turn may call this.</summary>
+    public static new AkkaLink Of(PeerLink other) => (AkkaLink)LinkPeers.Of(other);
+
+    /// <summary>Requests a call in the next turn of a peer's sender, also if that of another link takes over.</summary>
+    /// <returns>False if the peer is retired.</returns>
+    public static bool Post(RemotePeer peer, Action<AkkaLink, MonotonicNanos> input) =>
+        peer.OverflowQueue.TryPost(now => input(Of(peer.Snapshot.Link!), now));
+
+    /// <summary>
+    /// The cluster has removed the node. If it is still running, it gets messages until it ends: singletons hand over their state.
+    /// Otherwise, nobody waits for it any more.
+    /// </summary>
+    public void OnMemberRemoved(RemotePeer peer, AkkaUid uid)
+    {
+        if ((Uid.IsKnown && Uid != uid) || Link.Route.State == RouteState.Plain)
+            return;
+        peer.Snapshot = peer.Snapshot with { Removed = uid };
+        if (Link.Route is { IsConnected: true, Responds: false } && IsRemovedMember)
+            Link.Drop(UndeliveredReason.Closed);
+    }
+
+    /// <summary>The cluster has a new member at this address, or a process there has answered.</summary>
+    public void ForgetRemoval() => Array.ForEach(Peers, peer => peer.Snapshot = peer.Snapshot with { Removed = default });
+
+    /// <summary>The node has answered that it doesn't have ActorUdp.</summary>
+    public void OnTransportMissing(Address system, MonotonicNanos now)
+    {
+        departed.Remove(Link.Peer);
+        if (!Link.Turn.Routing.OnTransportMissing(Link.Connection, now))
+            return;
+        _plain = system;
+        Link.DialLimits.OnResting();
+        reports.OnTransportMissing(Peers, system);
+    }
+
+    /// <summary>The node sends messages over this transport, so it has ActorUdp.</summary>
+    /// <remarks>Messages that still travel through Akka's own remoting must arrive first. The answer to a question follows them.</remarks>
+    public void OnInbound(MonotonicNanos now)
+    {
+        Link.Route.OnPeerDialed(now);
+        LeavePlain();
+    }
+
+    /// <summary>A system has connected to Akka's own remoting.</summary>
+    public void OnAssociated(Address system, MonotonicNanos now)
+    {
+        CheckPassive();
+        _dialer = (system, Array.FindAll(Peers, peer => peer.Address.System != system.System));
+        if (!Candidates.Any())
+            Link.Route.Fire(RouteInput.SecondPathFailed, now);
+    }
+
+    /// <summary>Akka's own connection to a system has ended. No message that travelled through it can arrive any more.</summary>
+    public void OnDisassociated(Address system, MonotonicNanos now)
+    {
+        if (system.Equals(_dialer.System))
+            _dialer = (null, []);
+        if (system.Equals(_plain))
+            Link.Route.Fire(RouteInput.PlainEnded, now);
+        LeavePlain();
+    }
+
+    /// <summary>A connection over TCP that began at some time has failed.</summary>
+    public void OnTcpFailed(MonotonicNanos began) => Array.ForEach(Peers, peer => peer.AbsenceTimes.OnTcp = began.Value);
+
+    /// <summary>At some time, Akka's own remoting would have dropped a message to the node.</summary>
+    public void OnGated(MonotonicNanos at) => Array.ForEach(Peers, peer => peer.AbsenceTimes.Gated = at.Value);
+
+    /// <summary>Makes dead letters of the waiting messages of all peers.</summary>
+    /// <returns>The number of messages, without system messages.</returns>
+    public int GiveUp(Rejection why) => Peers.Sum(peer => GiveUp(peer, why, includesSystem: true));
+
+    void IAkkaLink.Collect(MonotonicNanos now)
+    {
+        if (HasLatePeer)
+            QuarantineIfIncomplete();
+        HasLatePeer = false;
+        foreach (var peer in Peers)
+        {
+            peer.OverflowQueue.TakePrepared();
+            if (peer.OverflowQueue.Collect(now) is not { } since || Link.Route.IsConnected)
+                continue;
+            peer.Snapshot = peer.Snapshot with { HeldAt = since };
+            Link.Route.OnMessageWaits(new(since));
+            CheckPassive();
+        }
+    }
+
+    bool IAkkaLink.OnTurn(RouteWork work, MonotonicNanos now)
+    {
+        var more = false;
+        if (!_local.HasTcp && Link.Connection.State == OutboundState.BackingOff && Link.Waits.Unavailable is { IsRefusal: true })
+            OnVacant(now);
+        Observer?.OnTurn(Link, now);
+        if (IsUsed)
+            Flow.OnTurn(now);
+        Router.OnTurn(work, now);
+        foreach (var peer in Peers)
+        {
+            var queue = peer.OverflowQueue;
+            if (peer.Client is null)
+                Router.Route(peer, now);
+            Publish(peer);
+            reports.CheckThrottle(peer);
+            Router.Decide(peer);
+            if (queue.Move(Link.Route.State))
+            {
+                more = true;
+            }
+            else if (queue.SystemMessages > _local.Limits.SystemMessages && Uid.IsKnown)
+            {
+                quarantines.Begin(Peers, Uid, $"more than {_local.Limits.SystemMessages} system messages wait for it");
+                GiveUp(peer, new(UnsentReason.Quarantined, ReasonText.NodeQuarantined), includesSystem: true);
+            }
+            else if (work.HasFlag(RouteWork.GiveUp) && peer.IsHolding)
+            {
+                // The route doesn't know how long a system message has waited, because its time begins again with later messages.
+                var isOverdue = queue.HoldsSystemMessageSince(now.Value - _local.Patience.System);
+                GiveUp(peer, reports.WhyGivenUp(peer, IsRemovedMember), isOverdue || work.HasFlag(RouteWork.GiveUpSystem));
+            }
+            var refuses = queue.SystemMessages >= _local.Limits.SystemMessages && !Uid.IsKnown && Link.Route.IsUndecided;
+            if (refuses != peer.Snapshot.RefusesSystemMessages)
+                peer.Snapshot = peer.Snapshot with { RefusesSystemMessages = refuses };
+            if (encoder.AcceptsFormats && peer.IsHolding)
+                RenewOutdated(peer);
+            queue.HasSentSystemMessage = queue.HasSentSystemMessage && !Link.Connection.IsDrained;
+            if (!peer.IsHolding)
+                queue.Claims.Remove(static _ => true);
+            peer.Client?.OnTurn(Link, isStandIn: peers.Find(peer.Address)?.StandIn == peer, now);
+        }
+        return more;
+    }
+
+    void IAkkaLink.OnEvent(in ConnectionEvent happened)
+    {
+        switch (happened.Kind)
+        {
+            case ConnectionEventKind.Connected:
+                ForgetRemoval();
+                departed.Remove(Link.Peer);
+                departed.Farewells.Remove(Link.Peer);
+                QuarantineIfIncomplete();
+                break;
+            case ConnectionEventKind.TlsFailed:
+                Link.Route.OnTlsFailed(Link.Core.Clock.Now);
+                break;
+            case ConnectionEventKind.Rejected when happened.Text == OutboundConnection.BlockedHere:
+                // Akka's log says that all messages to it become dead letters.
+                GiveUp(new(UnsentReason.Quarantined, ReasonText.NodeQuarantined) { IsKnown = true });
+                break;
+            case ConnectionEventKind.Rejected when happened is { Reject: RejectReason.Refused, Text: RefusalText.Removed }:
+                members?.OnRemovedBy(Link.Peer, AkkaUid.In(happened.PeerUid));
+                break;
+            case ConnectionEventKind.Undelivered when happened.Undelivered != UndeliveredReason.PeerRestarted
+                && Array.Exists(Peers, peer => peer.OverflowQueue.HasSentSystemMessage):
+                quarantines.OnSystemMessageLost(Link.Peer, Uid);
+                break;
+            case ConnectionEventKind.ClosedByPeer when happened.Close == CloseReason.Shutdown:
+                departed.Add(Link.Peer, Link.UsesTcp);
+                Link.Route.Fire(RouteInput.SecondPathFailed, Link.Core.Clock.Now);
+                OnVacant(Link.Core.Clock.Now);
+                break;
+        }
+        foreach (var peer in Peers)
+            reports.OnEvent(peer, this, happened);
+
+        // The systems with earlier names no longer exist.
+        if (happened.Kind == ConnectionEventKind.Restarted && Peers is [.. var earlier, var newest])
+            Peers = [.. earlier.Where(peer => !TryRetire(peer)), newest];
+    }
+
+    void IAkkaLink.SendAgain(List<(int Lane, byte[] Message)> unread)
+    {
+        // If several names of actor systems share the connection, all but one are wrong. Then the messages are reported as lost.
+        if (Peers is [var peer])
+            new UnreadMessages(refs, encoder, Link, peer).SendAgain(unread);
+    }
+
+    void IAkkaLink.OnRemoved(string? refusal, MonotonicNanos now)
+    {
+        var why = Link.Core.IsShuttingDown ? Rejection.ShuttingDown
+            : refusal is null ? (Rejection?)null
+            : new(UnsentReason.NoAnswer, Link.Peer.IsUnadvertised ? "the connection of its process has ended" : refusal);
+        Observer?.OnRemoved(Link);
+        Router.Resume(all: true);
+        foreach (var peer in Peers)
+        {
+            peer.Snapshot = peer.Snapshot with { State = RouteState.Asked, Terms = ConnectionTerms.None, EndPoint = null };
+            peer.OverflowQueue.HasSentSystemMessage = false;
+            if (why is { } final)
+            {
+                peer.OverflowQueue.Refuse(final, now);
+                GiveUp(peer, final, includesSystem: true);
+                peers.Remove(peer);
+            }
+            else if (!TryRetire(peer))
+            {
+                // From this call on, another sender may own the peer.
+                peer.Dial();
+            }
+        }
+        Peers = [];
+    }
+
+    /// <summary>Publishes what has changed since the last turn.</summary>
+    private void Publish(RemotePeer peer)
+    {
+        var (known, state, terms) = (peer.Snapshot, Link.Route.State, Link.Connection.Terms);
+        if (known.State == state && ReferenceEquals(known.Terms, terms) && ReferenceEquals(known.EndPoint, Link.EndPoint))
+            return;
+        var isOther = terms.Uid != 0 && terms.Uid != known.Incarnation?.Uid;
+        peer.Snapshot = known with
+        {
+            State = state,
+            Terms = terms,
+            EndPoint = Link.EndPoint,
+            Incarnation = isOther ? new Incarnation(peer, terms.Uid, terms.Features) { Lifetime = lifetimes.OfNewProcess(peer, Link) } : known.Incarnation,
+        };
+        if (state.Responds() && !known.IsConnected)
+            reports.OnConnected(peer, usesUdp: !Link.Route.UsesSecondPath && !Link.UsesTcp);
+    }
+
+    /// <summary>A system that is connected to Akka's own remoting is asked at once. It may have no open port.</summary>
+    private void CheckPassive()
+    {
+        if (Link.Route.State == RouteState.Asked && Array.Exists(Peers, peer => peer.IsHolding && passive.Reaches(peer)))
+            Link.Route.CheckSoon();
+    }
+
+    private void RenewOutdated(RemotePeer peer) => peer.OverflowQueue.RenewOutdated(record =>
+        encoder.Encode(record.Message, record.Sender, record.Recipient, peer) with { Kind = record.Kind, Checkpoint = record.Checkpoint });
+
+    private void OnVacant(MonotonicNanos at) => Array.ForEach(Peers, peer => peer.AbsenceTimes.OnAllPaths = at.Value);
+
+    /// <summary>Stops messages to Akka's own remoting at once, if an input has ended that state.</summary>
+    private void LeavePlain()
+    {
+        foreach (var peer in Peers.Where(peer => peer.Snapshot.IsPlain))
+            Publish(peer);
+    }
+
+    private int GiveUp(RemotePeer peer, Rejection why, bool includesSystem)
+    {
+        if (includesSystem && peer.OverflowQueue.SystemMessages > 0)
+            quarantines.OnSystemMessageLost(Link.Peer, Uid);
+        return peer.OverflowQueue.GiveUp(why, includesSystem);
+    }
+
+    private void QuarantineIfIncomplete()
+    {
+        if (quarantines.IsIncomplete(Link.Peer, Uid))
+            quarantines.Begin(Peers, Uid, "system messages to it were lost");
+    }
+
+    private bool TryRetire(RemotePeer peer)
+    {
+        // First, because another sender may connect to the address as soon as the peer is closed.
+        lifetimes.Remember(peer, Link);
+        if (peer.IsUsed || !peer.TryClose())
+            return false;
+        peer.Snapshot = new() { Link = Link };
+        peers.Remove(peer);
+        return true;
+    }
+}

@@ -1,0 +1,299 @@
+using System.Collections.Concurrent;
+using ActorUdp.Endpoints;
+using ActorUdp.Protocol;
+using ActorUdp.Sockets;
+
+namespace ActorUdp.Remote.Messages;
+
+/// <summary>
+/// The second path of an Akka node. It asks through Akka's own remoting whether the node has ActorUdp: an <see cref="Identify"/> for
+/// <c>/system/actor-udp</c>. If it has, the same datagrams travel as Akka's messages. If not, Akka's remoting delivers the messages.
+/// </summary>
+internal sealed class AkkaSecondPath(
+    PeerLink link, RemoteRefs refs, AkkaCalls akka, AkkaSocket socket, ConcurrentDictionary<string, AkkaSecondPath> questions,
+    IPortChecker ports, DepartedNodes departed, PassiveConnections passive, NodeReports reports, IMembers? members)
+    : SecondPath(link)
+{
+    private const string Supervisor = "actor-udp";
+
+    // Without TLS, a port that stays silent for so long may belong to another program. Twice Akka's default connection-timeout.
+    private const long LongestSilence = 30 * MonotonicNanos.PerSecond;
+
+    private readonly LocalNode _local = refs.Local;
+
+    // The systems for which the answer to the open question was that there is no supervisor.
+    private readonly HashSet<Address> _empty = [];
+
+    // Names the open question. Other nodes can't guess it, because anyone may send an answer.
+    private string? _question;
+    private MonotonicNanos _askedAt;
+
+    // Whether the open question uses the node's own connection, so that the answer says nothing about its port.
+    private bool _isPassive;
+
+    // Since when an answer over TCP is missing, although the port hasn't refused the connection. Null: none is expected.
+    private long? _expectedSince;
+    private long _checkTime;
+
+    // The connection of the last check, until Akka takes it, or the question ends.
+    private IDisposable? _checked;
+
+    public override RouteFacts Facts => Node is not { Peers: [_, ..] } node ? default : new()
+    {
+        AllowsSecondPath = (node.IsAwaited || node.Router.IsSearching || Link.CarriesAnswers)
+            && _local.HasTcp && !Link.Peer.IsUnadvertised,
+        PausedUntil = departed.PausedUntil(Link.Peer),
+        IsRefused = Link.Waits.Unavailable?.IsRefusal == true && !MayAnswer,
+        IsUnknown = Link.Connection.RemoteUid == 0,
+        IsRemoved = node.IsRemovedMember,
+        CheckTime = _expectedSince is null ? 0 : _checkTime,
+        HasDialedOnSecondPath = PathOfDialer is not null,
+
+        // A join over TCP needs three TLS handshakes in a row. With a mode, the first one does no harm if UDP answers after all.
+        PreparesSecondPath = _local.Tls is { Node.DialsTls: true, Node.HasMode: true }
+            && members is { Members: [] } && members.Reserves(Link.Peer),
+    };
+
+    public PeerAddress Peer => Link.Peer;
+
+    private IPeerObserver? Observer => members?.ObserverOf(Link.Peer);
+
+    /// <summary>The path of a connection that the node has opened through Akka's own remoting, and has just used.</summary>
+    private ArrivalPath? PathOfDialer => Core.Peers.DialersAt(Link.Peer) is [{ Path.Source: ActorAddress source } dialer, ..]
+        && Core.Clock.Now.Value - dialer.Connection.HeardAt.Value < PeerRoute.DialGrace
+        && Node.Candidates.Any(peer => peer.Address.Equals(source.Actor.Path.Address))
+            ? dialer.Path
+            : null;
+
+    private AkkaLink Node => AkkaLink.Of(Link);
+
+    /// <summary>Whether the node gets Akka's <c>connection-timeout</c>, although its UDP port may be closed.</summary>
+    private bool MayAnswer => _expectedSince is { } since
+        && Core.Clock.Now.Value - since < Math.Min(_local.Patience.Answer, _local.Tls is null ? LongestSilence : long.MaxValue)
+        && !(departed.LeftAt(Link.Peer) > since);
+
+    /// <summary>An answer has arrived at this node's supervisor: whether an actor exists. Any thread.</summary>
+    public void PostAnswer(string question, ActorPath actor, bool exists) =>
+        Link.Post(now => OnAnswer(question, actor, exists, now));
+
+    /// <summary>
+    /// Asks the node if it runs. Akka would keep a question to a node that is down. What starts there later would get it, and the
+    /// end of this node would wait for it.
+    /// </summary>
+    public override void Try()
+    {
+        var (isSettling, hasDialed, began) = (Link.Route.State == RouteState.Settling, PathOfDialer is not null, Core.Clock.Now);
+
+        // Its datagrams show that the system has ActorUdp, as an answer would.
+        if (PathOfDialer is { Source: ActorAddress dialer })
+            passive.OnTransportFound(dialer.Actor.Path.Address);
+        if (Link.Route.IsUndecided && !hasDialed && Node.Candidates.Where(passive.Reaches).ToArray() is [_, ..] connected)
+        {
+            // Like the check of the port, it reports its result in a later turn.
+            var wasOpen = _question is not null;
+            Link.Post(now => AskPassively(connected, wasOpen, now));
+            return;
+        }
+
+        // A node that has left a question open may require TLS. The first seed node has no time for a second attempt.
+        Action<string>? mismatch = _question is null && Observer is null ? null : problem =>
+        {
+            Observer?.OnRefusedOverTcp();
+            Link.Post(now => OnTlsFailed(problem, now));
+        };
+
+        // A node that responds over UDP may have a wrong certificate, and DotNetty ends a node whose TLS handshake fails. So a
+        // connection without a handshake isn't tried with TLS either. With a mode, only an earlier answer is a reason to ask.
+        var asksUdp = _local.Tls is { Node.DialsTls: true } tls && AllowsUdp && !isSettling && !hasDialed
+            && (!tls.Node.HasMode || (Link.AnsweredAt is not null && !Link.NeedsTcp));
+        Run(() => CheckAsync(asksUdp, mismatch, began), (result, now) => OnChecked(result, began, now));
+    }
+
+    /// <summary>Returns the connection of the last check. Any thread.</summary>
+    public IDisposable? TakeChecked() => Interlocked.Exchange(ref _checked, null);
+
+    public override void OnRemoved()
+    {
+        Forget();
+        Keep(null);
+    }
+
+    protected override void OnProbed(bool responds)
+    {
+        if (Link.UsesTcp)
+            Array.ForEach(Node.Peers, peer => reports.OnProbed(peer, responds, HasSmallMtu));
+    }
+
+    private void AskPassively(RemotePeer[] peers, bool wasOpen, MonotonicNanos now)
+    {
+        if (!wasOpen || _expectedSince is null)
+            _expectedSince = now.Value;
+        if (wasOpen)
+            Link.Turn.Routing.OnMissing(Link.Connection, isRefused: false, now);
+        if (!Link.IsRemoved && Link.Route.State != RouteState.Plain)
+            Ask(peers, isPassive: true);
+    }
+
+    private void OnAccepted(MonotonicNanos began, MonotonicNanos now)
+    {
+        if (_question is null || _expectedSince is null)
+        {
+            _expectedSince = now.Value;
+            _checkTime = now.Value - began.Value;
+        }
+        Problem = new(UnavailableReason.Refused, $"{Link.Peer} has accepted a connection over TCP, but hasn't answered");
+
+        // Without a mode, Akka's own handshake must wait for the check.
+        if (_local.Tls is not { Node.DialsTls: true, Node.HasMode: false } && PathOfDialer is { } path)
+            UseEarly(path, now);
+    }
+
+    /// <summary>The node is known to have ActorUdp. The Hello needn't wait for the answer, unless earlier messages must arrive first.</summary>
+    private void UseEarly(ArrivalPath path, MonotonicNanos now)
+    {
+        if (!Link.IsRemoved && Link.Route.State == RouteState.Asked && _local.AllowsTcp && Link.OnSecondPathFound(now))
+            Detour = path;
+    }
+
+    private void OnChecked(PortCheck result, MonotonicNanos began, MonotonicNanos now)
+    {
+        // The question would open a connection of Akka, which stays until one of the nodes ends.
+        var isProving = Link.Route.State == RouteState.Asked && Link.Connection.State == OutboundState.Proving;
+        var hasAnswered = Link.Route.State == RouteState.Udp || (isProving && Link.AnsweredAt >= began);
+        if (Flow is not null || (result.Runs && hasAnswered))
+        {
+            Link.Route.OnSecondPathNotNeeded();
+            (Problem, _expectedSince) = (null, null);
+            Keep(null);
+            return;
+        }
+        if (result.IsClosed)
+        {
+            Node.OnTcpFailed(began);
+            Problem = AllowsUdp ? null : Refusal.Of(Link.Peer, result.Error);
+        }
+        if (!result.Runs)
+            _expectedSince = result.IsLate ? _expectedSince ?? began.Value : null;
+        if (result.TlsProblem is { } problem)
+            OnTlsFailed(problem, now);
+
+        // If the last question is still open, the port may belong to another program or system.
+        if (!result.Runs || _question is not null)
+            Link.Turn.Routing.OnMissing(Link.Connection, isRefused: result.IsClosed && !AllowsUdp, now);
+
+        // While messages use Akka's remoting, an answer wouldn't follow all of them.
+        if (result.Runs && Link.Route.State != RouteState.Plain)
+            Ask(Node.Candidates, isPassive: false);
+        else
+            Keep(null);
+        if (result.HasTransport && Node.Candidates.ToArray() is [var only])
+            UseEarly(PathTo(only.Address), now);
+    }
+
+    private void OnTlsFailed(string problem, MonotonicNanos now)
+    {
+        Link.Route.OnTlsFailed(now);
+        Core.Peers.Refused.OnTlsFailed(Link.Peer, problem);
+        Array.ForEach(Node.Peers, peer => reports.OnTlsFailedOverTcp(peer, problem));
+    }
+
+    /// <summary>Tells the observer itself, because the link may end before the result.</summary>
+    private async Task<PortCheck> CheckAsync(bool asksUdp, Action<string>? mismatch, MonotonicNanos began)
+    {
+        Observer?.OnPortTried();
+        if (asksUdp && await RespondsOverUdpAsync(addresses: 1).ConfigureAwait(false))
+            return default;
+        var isOpen = false;
+        var result = await ports.RunAsync(Link.Peer, OnOpen, mismatch, Keep).ConfigureAwait(false);
+        if (result is { TlsProblem: not null, IsNode: true })
+            Observer?.OnRefusedOverTcp();
+        else if (isOpen)
+            Observer?.OnPortOpen();
+        else
+            Observer?.OnPortClosed(began, result.IsClosed);
+        return result;
+
+        void OnOpen()
+        {
+            isOpen = true;
+            Observer?.OnPortOpen();
+            Link.Post(now => OnAccepted(began, now));
+        }
+    }
+
+    private void Keep(IDisposable? connection)
+    {
+        Interlocked.Exchange(ref _checked, connection)?.Dispose();
+        if (Link.IsRemoved)
+            Interlocked.Exchange(ref _checked, null)?.Dispose();
+    }
+
+    private void Ask(IEnumerable<RemotePeer> peers, bool isPassive)
+    {
+        Forget();
+        questions[_question = $"{Core.NewId()}"] = this;
+        (_askedAt, _isPassive) = (Core.Clock.Now, isPassive);
+
+        // While Akka doesn't connect to a node, its dead letters answer that no actor exists there. The system guardian exists at
+        // each node, so the answer about it shows who answers.
+        foreach (var peer in peers)
+        {
+            using var behindMessages = peer.PlainLock.EnterScope();
+            var guardian = refs.ActorAt(peer.Address, RemotingInternals.Guardian);
+            foreach (var actor in (UdpActorRef[])[SupervisorAt(peer.Address), guardian])
+                akka.TrySend(new Identify($"{_question} {actor.Path}"), Core.Supervisor, actor);
+        }
+    }
+
+    private void OnAnswer(string question, ActorPath actor, bool exists, MonotonicNanos now)
+    {
+        if (question != _question)
+            return;
+        Keep(null);
+        if (exists)
+            Observer?.OnAnsweredOverTcp();
+        if (actor.Name == Supervisor && exists && _isPassive)
+        {
+            Forget();
+            passive.OnTransportFound(actor.Address);
+            Try();
+        }
+        else if (actor.Name == Supervisor && exists)
+        {
+            Forget();
+            Problem = null;
+            if (Link.OnSecondPathFound(now))
+                Detour = PathTo(actor.Address);
+        }
+        else if (actor.Name == Supervisor)
+        {
+            _empty.Add(actor.Address);
+        }
+        else if (exists && _empty.Contains(actor.Address))
+        {
+            Forget();
+            Node.OnTransportMissing(actor.Address, now);
+        }
+        else if (!exists)
+        {
+            Node.OnGated(_askedAt);
+            if (_local.Tls?.Node.DialsTls == true)
+            {
+                Core.Peers.Refused.OnClosedAfterTls(Link.Peer);
+                Observer?.OnAnsweredOverTcp();
+            }
+        }
+    }
+
+    // The path without UID remains valid when the node restarts.
+    private ArrivalPath PathTo(Address system) => new(socket, new ActorAddress(SupervisorAt(system)));
+
+    private UdpActorRef SupervisorAt(Address system) => refs.ActorAt(system, RemotingInternals.Guardian, Supervisor);
+
+    private void Forget()
+    {
+        questions.TryRemove(_question ?? "", out _);
+        _question = null;
+        _empty.Clear();
+    }
+}

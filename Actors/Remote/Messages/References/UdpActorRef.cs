@@ -1,0 +1,179 @@
+using System.Text;
+using ActorUdp.Endpoints;
+using ActorUdp.Messaging;
+using Akka.Dispatch.SysMsg;
+
+namespace ActorUdp.Remote.Messages;
+
+/// <summary>A reference to an actor of another node. Knows its process, its lane and the encoded form of its path.</summary>
+internal class UdpActorRef : RemoteActorRef
+{
+    private const string SupervisorPath = "/system/actor-udp";
+    private const string DaemonPath = RemotingInternals.Daemon;
+
+    private readonly RemoteRefs _refs;
+    private readonly TemporaryParent? _parent;
+    private readonly Sequence _sequence;
+    private object? _cachedPeer;
+
+    // The last result of Bound. A connection gives each reference a number of its own.
+    private UdpActorRef? _bound;
+
+    /// <param name="refs">What references share.</param>
+    /// <param name="localAddress">This node's address.</param>
+    /// <param name="path">The actor's path.</param>
+    /// <param name="parent">The parent of an actor that this node deploys; otherwise null.</param>
+    /// <param name="props">The properties of an actor that this node deploys; otherwise null.</param>
+    /// <param name="deploy">The deployment of an actor that this node deploys; otherwise null.</param>
+    public UdpActorRef(
+        RemoteRefs refs, Address localAddress, ActorPath path, IInternalActorRef? parent = null, Props? props = null, Deploy? deploy = null)
+        : base(refs.Transport, localAddress, path, parent ?? ActorRefs.Nobody, props ?? AkkaProps.None, deploy ?? Deploy.None)
+    {
+        _refs = refs;
+        Introducer = Origin.Current?.Link.Introducer;
+        var elements = path.ToStringWithoutAddress();
+        Lane = refs.Lanes.LaneOf(elements);
+        _sequence = refs.Lanes.SequenceOf(elements);
+        IsSupervisor = elements == SupervisorPath;
+        IsDaemon = elements == DaemonPath;
+        Asker = IsTemporary(path) && !Callers.IsUnique(path.Name) ? Asker.Unknown : null;
+    }
+
+    /// <summary>A reference to an actor that waits for the answer to an <c>Ask</c>. Each is used once, so this must be cheap.</summary>
+    /// <param name="refs">What references share.</param>
+    /// <param name="parent">The parent of all such actors of its node.</param>
+    /// <param name="name">Its name.</param>
+    public UdpActorRef(RemoteRefs refs, TemporaryParent parent, string name)
+        : base(refs.Transport, parent.LocalAddress, new ChildActorPath(parent.Path, name, ActorCell.UndefinedUid), ActorRefs.Nobody, AkkaProps.None, Deploy.None)
+    {
+        _refs = refs;
+        Introducer = Origin.Current?.Link.Introducer;
+        _parent = parent;
+        _cachedPeer = Introducer is null ? null : parent.CachedPeer;
+        Lane = refs.Lanes.LaneOfCaller(name);
+        _sequence = new(Region: null, name);
+        Encoded = new EnvelopePart(parent.Encoded, name, PartKind.Caller);
+        Asker = Callers.IsUnique(name) ? null : parent.Asker;
+        Claimant = parent.Claimant;
+    }
+
+    /// <summary>The process of a caller whose name a later process may use, too; null for all other actors.</summary>
+    public Asker? Asker { get; private set; }
+
+    /// <summary>The process that has sent this reference to its own actor; null if the reference only names an address.</summary>
+    public Claimant? Claimant { get; private set; }
+
+    /// <summary>The lane for messages to this actor, unless a large one moves them to a side lane.</summary>
+    public int Lane { get; }
+
+    /// <summary>
+    /// Whether this is the transport's supervisor at another node. Messages to it always take Akka's own remoting, because they decide how the
+    /// others travel.
+    /// </summary>
+    public bool IsSupervisor { get; }
+
+    /// <summary>Whether this is the actor that creates remotely deployed actors.</summary>
+    public bool IsDaemon { get; }
+
+    /// <summary>Whether this is the caller of an <c>Ask</c>, which never reads the sender of its answer.</summary>
+    public bool IgnoresSender => _sequence is { Region: null, Name: { } caller } && Callers.IgnoresSender(caller);
+
+    /// <summary>Whether this is the caller of an <c>Ask</c>.</summary>
+    public bool IsCaller => _sequence.Name is not null;
+
+    /// <summary>The connection whose messages have named this actor; null if the application has.</summary>
+    public Introducer? Introducer { get; }
+
+    /// <summary>Saves a lookup of the address for each message. This class only stores it.</summary>
+    public object? CachedPeer
+    {
+        get => _cachedPeer;
+        set
+        {
+            _cachedPeer = value;
+            _parent?.CachedPeer = value;
+        }
+    }
+
+    /// <summary>The path for messages. Actors that answer one question are used only once.</summary>
+    public EnvelopePart Encoded
+    {
+        get => field ??= Encode(Path);
+        private init;
+    }
+
+    /// <summary>
+    /// Notes what is known about the process of a received reference: that it has sent it, or that a caller's process has asked
+    /// before now. Returns a copy, because Akka's cache gives the same reference to other processes.
+    /// </summary>
+    public static IActorRef Dated(IActorRef actor)
+    {
+        if (actor is not UdpActorRef { Asker: not null } caller)
+            return (actor as UdpActorRef)?.Bound() ?? actor;
+        var copy = (UdpActorRef)caller.MemberwiseClone();
+        copy.Asker = new(0, caller._refs.Local.Clock.Now.Value);
+        return copy;
+    }
+
+    /// <summary>The path that a selection means.</summary>
+    /// <param name="selection">The selection.</param>
+    /// <param name="anchor">The path where it begins.</param>
+    public static string PathOf(ActorSelectionMessage selection, string anchor) =>
+        $"{anchor.TrimEnd('/')}/{string.Join('/', selection.Elements.Select(element => element.ToString()))}";
+
+    /// <summary>Whether the path belongs to the sender of an <c>Ask</c>.</summary>
+    public static bool IsTemporary(ActorPath path) =>
+        path.Parent is { Name: RemotingInternals.Temporary } parent && parent.Parent is RootActorPath;
+
+    /// <summary>This reference with its <see cref="Claimant"/>, if this thread delivers a message of that process.</summary>
+    public UdpActorRef Bound()
+    {
+        if (Origin.Current?.Claimant is not { } claimant || claimant == Claimant || !claimant.Claims(Path.Address))
+            return this;
+        if (_bound is { } known && known.Claimant == claimant)
+            return known;
+        var copy = (UdpActorRef)MemberwiseClone();
+        (copy.Claimant, copy._bound) = (claimant, null);
+        return _bound = copy;
+    }
+
+    /// <summary>The lane for a message. One to a selection stays in order with messages to the selected actor.</summary>
+    public int LaneFor(object message) =>
+        message is ActorSelectionMessage selection ? _refs.Lanes.LaneOf(PathOf(selection, Path.ToStringWithoutAddress())) : Lane;
+
+    /// <summary>The caller, shard or region whose order a message keeps.</summary>
+    public Sequence SequenceFor(object message, IActorRef? sender)
+    {
+        var sequence = message is ActorSelectionMessage selection
+            ? _refs.Lanes.SequenceOf(PathOf(selection, Path.ToStringWithoutAddress()))
+            : _sequence;
+        return sequence.Region is null ? sequence : _refs.Lanes.Shards.SequenceOf(message, sender, Path, sequence.Region);
+    }
+
+    /// <returns>Null if the message isn't an answer, or if the caller's name protects it (see <see cref="Callers"/>).</returns>
+    public Asker? AskerOf(object message)
+    {
+        if (Asker is not null)
+            return message is ISystemMessage ? null : Asker;
+        if (message is ActorSelectionMessage { Elements: [SelectChildName { Name: RemotingInternals.Temporary }, SelectChildName to] })
+            return Callers.IsUnique(to.Name) ? null : Asker.Unknown;
+        return null;
+    }
+
+    public override IActorRef GetChild(IReadOnlyList<string> name) =>
+        name is [] or ["..", ..] ? base.GetChild(name) : new UdpActorRef(_refs, LocalAddressToUse, Path / name) { Claimant = Claimant };
+
+    public override void SendSystemMessage(ISystemMessage message)
+    {
+        base.SendSystemMessage(message);
+        _refs.Filter?.OnSystemMessage(message);
+    }
+
+    private static EnvelopePart Encode(ActorPath path)
+    {
+        var text = path.ToSerializationFormat();
+        if (path.Parent is not ChildActorPath)
+            return new(Encoding.UTF8.GetBytes(text), PartKind.Actor);
+        return EnvelopePart.OfPath(text, EnvelopePart.ContainerOf(text), IsTemporary(path) ? PartKind.Caller : PartKind.Actor);
+    }
+}

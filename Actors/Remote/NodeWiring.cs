@@ -1,0 +1,220 @@
+using ActorUdp.Endpoints;
+using ActorUdp.Remote.Liveness;
+using ActorUdp.Remote.Sharding;
+using ActorUdp.Remote.Statistics;
+using ActorUdp.Remote.Tcp;
+using ActorUdp.Remote.TestAdapters;
+using ActorUdp.Remote.Traces;
+
+namespace ActorUdp.Remote;
+
+/// <summary>A provider of ActorUdp.</summary>
+internal interface IWiredProvider
+{
+    NodeWiring Wiring { get; }
+}
+
+/// <summary>
+/// Creates the parts of a node, gives each the ones that it needs, and starts them in order. No part gets this object. Its
+/// properties are for the providers, the package ActorUdp.Hosting and the specs. Thread-safe.
+/// </summary>
+internal sealed class NodeWiring
+{
+    private readonly TaskCompletionSource _opened = new();
+    private readonly int _startingThread = Environment.CurrentManagedThreadId;
+    private readonly IFormatPackage? _formats;
+    private readonly TcpReplacement _tcp;
+    private readonly ShardRouting _shards;
+    private readonly AkkaCalls _akka;
+    private readonly MessageReceiver _receiver;
+    private MessageStatistics? _statistics;
+    private IActorRef? _lifecycle;
+
+    public NodeWiring(ActorSystemImpl system, RemoteActorRefProvider provider, bool hasCluster)
+    {
+        // References.
+        _formats = IFormatPackage.Of(system);
+        var local = Local = new(system, provider);
+        _shards = new(local);
+        var lanes = new LaneChoice(local, _shards, path => Cluster?.Owns(path) == true);
+        Refs = new(local, lanes);
+        Callers = new(local);
+        OtherProtocols = new(local);
+
+        // Peers.
+        var deadLetters = new DeadLetterLog(local, lanes);
+        _akka = new(local, deadLetters);
+        Events = new(local);
+        Departed = new(local);
+        Passive = new(local);
+        Peers = new(local, Departed, deadLetters, _akka);
+        Quarantines = new(local, Peers, _akka, Events);
+        AkkaTls.Attach(local, peer => Peers.At(peer).FirstOrDefault()?.Address);
+
+        // Sending.
+        Ways = new(Peers, Passive);
+        Encoder = new(local, deadLetters, _formats);
+        var queues = new PeerQueues(local, Peers, Ways, _akka, deadLetters);
+        Sender = new(local, Ways, Encoder, queues, deadLetters);
+
+        // Features.
+        Ports = new(local);
+        Traces = ActorTraces.Create(system);
+        TestLinks = ObservedAdapters.Install(local, new(local, Peers, Quarantines, Events, deadLetters, Ways, Sender));
+        Liveness = new(local, Peers, Departed, Quarantines, TestLinks, () => Cluster?.Members);
+        Cluster = hasCluster ? new(this) : null;
+        Refs.Filter = Cluster;
+        Statuses = new(local, Peers, Departed, Liveness, Cluster);
+
+        // Receiving, and links.
+        _receiver = new(Refs, Peers, Encoder, Traces, TestLinks);
+        var reports = new NodeReports(local, Events, Departed, Quarantines, Cluster, TestLinks);
+        var mover = new FlowMover(Peers, queues, deadLetters);
+        Links = new(Refs, Peers, Encoder, mover, _akka, Departed, Quarantines, Passive, reports, Ports, Cluster);
+        _tcp = new(local, Links.Questions);
+
+        // What the transport and Akka call.
+        ForTransport = new(local, Peers, Links, _receiver, Encoder, Quarantines, Departed, Liveness, Cluster);
+        ForAkka = new(local)
+        {
+            Sender = Sender,
+            Ways = Ways,
+            Quarantines = Quarantines,
+            DeadLetters = deadLetters,
+            Filter = Cluster,
+            Traces = Traces,
+            TestLinks = TestLinks,
+        };
+    }
+
+    public LocalNode Local { get; }
+
+    public RemoteRefs Refs { get; }
+
+    public Callers Callers { get; }
+
+    public OtherProtocols OtherProtocols { get; }
+
+    public LifecycleEvents Events { get; }
+
+    public DepartedNodes Departed { get; }
+
+    public PassiveConnections Passive { get; }
+
+    public RemotePeers Peers { get; }
+
+    public Quarantines Quarantines { get; }
+
+    public WayChooser Ways { get; }
+
+    public MessageEncoder Encoder { get; }
+
+    public MessageSender Sender { get; }
+
+    public PortChecker Ports { get; }
+
+    public ActorTraces? Traces { get; }
+
+    public TestLinks? TestLinks { get; }
+
+    public LivenessWatch Liveness { get; }
+
+    public ClusterFeatures? Cluster { get; }
+
+    public PeerStatuses Statuses { get; }
+
+    public LinkFactory Links { get; }
+
+    public TransportEntrance ForTransport { get; }
+
+    public AkkaEntrance ForAkka { get; }
+
+    /// <returns>Null: the actor system doesn't use ActorUdp for remoting.</returns>
+    public static NodeWiring? Of(ActorSystem system) => ((system as ExtendedActorSystem)?.Provider as IWiredProvider)?.Wiring;
+
+    /// <summary>Starts the transport. Akka's own remoting has started.</summary>
+    /// <exception cref="ConfigurationException">Akka lacks something that the node can't do without.</exception>
+    public void Open()
+    {
+        const string Remedy = "Use an earlier Akka, or upgrade ActorUdp.";
+        try
+        {
+            RemotingInternals.Essentials(Local.System).Require(Remedy);
+            RemotingInternals.OwnTcp(_tcp.IsComplete).Require(Remedy);
+            if (Local.Tls is not null && Local.Config.GetBoolean(RemotingInternals.EnableSsl))
+                RemotingInternals.Tls(Local.System).Require(Remedy);
+            Local.Start();
+            _formats?.Start(Refs, Peers, Encoder, Sender);
+            UdpTransport.Get(Local.System);
+            StartLifecycle();
+            TestLinks?.Start();
+            _statistics = MessageStatistics.Create(Local);
+            Sender.Statistics = _statistics;
+            _receiver.Statistics = _statistics;
+        }
+        finally
+        {
+            _opened.SetResult();
+        }
+    }
+
+    /// <summary>
+    /// Lets other threads than the starting one wait for the end of <see cref="Open"/>, which itself waits for no actor. Akka's own
+    /// remoting reads messages before, and needs references to their senders.
+    /// </summary>
+    public RemoteRefs RefsWhenOpen()
+    {
+        if (!_opened.Task.IsCompleted && Environment.CurrentManagedThreadId != _startingThread)
+            _opened.Task.Wait();
+        return Refs;
+    }
+
+    /// <summary>The provider has started.</summary>
+    public void OnStarted()
+    {
+        RemotingInternals.Warn(Local.System, Local.Log);
+        JsonInternals.Warn(Local.System, Local.Log);
+        if (Encoder.AcceptsFormats)
+            FastMessagesInternals.Warn(Local.Log);
+        Traces?.Start(Local.Log);
+    }
+
+    /// <summary>Creates the actor that waits for the answer to an <c>Ask</c>.</summary>
+    public FutureActorRef<T> CreateCaller<T>(TaskCompletionSource<T> answer)
+    {
+        var (path, provider) = (Callers.NextPath(isAsk: true), Local.Provider.TempContainer.Provider);
+        return _statistics is null
+            ? new FutureActorRef<T>(answer, path, provider)
+            : new ObservedCaller<T>(_statistics.Requests, answer, path, provider);
+    }
+
+    public void RemoveCaller(ActorPath path)
+    {
+        if (_statistics?.Requests.TryRemove(path) != true)
+            Local.Provider.UnregisterTempActor(path);
+    }
+
+    /// <summary>Creates an actor as <see cref="IActorRefProvider.ActorOf"/> does, unless a feature does that.</summary>
+    public IInternalActorRef ActorOf(
+        Props props, IInternalActorRef supervisor, ActorPath path, bool systemService, Deploy deploy, bool lookupDeploy,
+        bool async)
+    {
+        props = _tcp.Apply(props, path);
+        if (Local.StartsConfined)
+            props = LocalMode.Confine(props, path);
+        props = _shards.Prepare(props, _statistics);
+        var isAsync = Traces?.Prepare(props, path, deploy, lookupDeploy) != false && async;
+        var actor = Cluster?.TryCreate(Local.System, props, supervisor, path)
+            ?? RemotingTerminatorRef.TryCreate(() => _lifecycle, Local.System, props, supervisor, path)
+            ?? Local.Provider.ActorOf(Local.System, props, supervisor, path, systemService, deploy, lookupDeploy, isAsync);
+        Cluster?.OnActorCreated(actor, props);
+        return actor;
+    }
+
+    private void StartLifecycle()
+    {
+        var props = AkkaProps.Create(() => new NodeLifecycle(Local, Peers, Sender.Shards, _akka, Quarantines, Events));
+        _lifecycle = Local.System.SystemActorOf(OrdinaryDispatcher.For(props), "actor-udp-remoting");
+        Quarantines.Announcer = _lifecycle;
+    }
+}

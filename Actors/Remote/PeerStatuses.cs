@@ -1,0 +1,67 @@
+using ActorUdp.Protocol;
+
+namespace ActorUdp.Remote;
+
+/// <summary>Describes peers for operators. Thread-safe.</summary>
+internal sealed class PeerStatuses(LocalNode local, RemotePeers peers, DepartedNodes departed, ILiveness liveness, IMembers? members)
+{
+    /// <summary>Whether a peer is a process that is reached over its own flow, and isn't a member of the cluster.</summary>
+    public bool IsClient(RemotePeer peer) => peer.Claimant is { } claimant && members?.Contains(claimant.Name, claimant.Uid) != true;
+
+    /// <summary>Whether an address is only dialed in case that somebody answers there. The flows carry its messages.</summary>
+    public bool IsBypassed(RemotePeer peer) =>
+        peer is { Claimant: null, Snapshot: { IsConnected: false, IsPlain: false, HeldAt: PeerSnapshot.Never } }
+        && Claimant.At(local.Links, peer.Name).Any(claimant => peers.FlowOf(claimant) is not null);
+
+    /// <summary>Whether a node's heartbeats are late, and its process doesn't answer either.</summary>
+    public bool IsSilent(Address address) => liveness.SignOf(address) == LifeSign.Silent;
+
+    /// <summary>Whether a node's UDP port is closed, and the first attempt over TCP has no result yet.</summary>
+    public bool AwaitsTcp(RemotePeer peer)
+    {
+        if (!local.HasTcp || departed.LeftAt(peer.Name) is not null)
+            return false;
+        return peer.Snapshot is
+        { IsConnected: false, Link.Waits: { HasTriedSecondPath: false, Unavailable.Reason: UnavailableReason.Refused } };
+    }
+
+    /// <summary>Clients may share an address, and a restarted one has that of its last process. One that answers stands for all.</summary>
+    public RemotePeerStatus[] Of(IEnumerable<RemotePeer> some) =>
+    [
+        .. some.Where(peer => !IsBypassed(peer))
+            .GroupBy(peer => peer.Address, StatusOf)
+            .Select(same => same.MinBy(status => status.Path == RemotePath.None)!),
+    ];
+
+    /// <summary>What late heartbeats have shown. Without any, what the connection shows.</summary>
+    public RemotePeerState StateOf(Address address, bool isUnreachable) =>
+        liveness.SignOf(address) switch
+        {
+            LifeSign.Busy => RemotePeerState.Busy,
+            LifeSign.Silent => RemotePeerState.Silent,
+            LifeSign.Ended => RemotePeerState.Ended,
+            _ => peers.Find(address) switch
+            {
+                null or { Snapshot.IsPlain: true } => isUnreachable ? RemotePeerState.Silent : RemotePeerState.Responsive,
+                { Snapshot: { IsConnected: true, IsSilent: false } } => RemotePeerState.Responsive,
+                { } peer when departed.LeftAt(peer.Name) is not null => RemotePeerState.Ended,
+                { Snapshot.Link.HasEnded: true } => RemotePeerState.Ended,
+                { Snapshot: { IsSilent: false, Link: null or { Waits.Unavailable: null } } } => RemotePeerState.Responsive,
+                _ => RemotePeerState.Silent,
+            },
+        };
+
+    public RemotePeerStatus StatusOf(RemotePeer peer)
+    {
+        var path = peer.Snapshot switch
+        {
+            { IsPlain: true } => RemotePath.AkkaRemote,
+            { IsConnected: false } or { IsSilent: true } => RemotePath.None,
+            { Link.UsesTcp: true } => RemotePath.Tcp,
+            _ => RemotePath.Udp,
+        };
+        if (peer.Claimant is null)
+            return new(peer.Address, path) { State = StateOf(peer.Address, isUnreachable: false) };
+        return new(peer.Address, path) { State = peer.IsMissing ? RemotePeerState.Silent : RemotePeerState.Responsive };
+    }
+}
