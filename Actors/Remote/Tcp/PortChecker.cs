@@ -13,18 +13,22 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
     // A new attempt finds a host that returns sooner than TCP's own retransmissions do.
     private static readonly TimeSpan _connectTimeout = TimeSpan.FromSeconds(5);
 
-    public async Task<PortCheck> RunAsync(PeerAddress peer, Action accepted, Action<string>? mismatch, Action<IDisposable>? keep)
+    public async Task<PortCheck> RunAsync(
+        PeerAddress peer, Action accepted, Action<string>? mismatch, Action<IDisposable>? keep, Func<IPEndPoint, Address?>? doubt)
     {
         try
         {
             var connection = await ConnectAsync(peer).ConfigureAwait(false);
             accepted();
+            var doubted = doubt?.Invoke(connection.Remote);
             if (local.Tls is { Node.DialsTls: true } tls)
             {
                 return tls.Node.HasMode
-                    ? await CheckWithModeAsync(tls, connection, peer, keep).ConfigureAwait(false)
-                    : await HandshakeAsync(tls, new SslStream(connection.Stream), peer).ConfigureAwait(false);
+                    ? await CheckWithModeAsync(tls, connection, peer, keep, doubted).ConfigureAwait(false)
+                    : await HandshakeAsync(tls, new SslStream(connection.Stream), peer, doubted).ConfigureAwait(false);
             }
+            if (doubted is not null)
+                return await ConfirmAsync(connection.Stream, doubted, peer).ConfigureAwait(false);
             if (mismatch is null)
                 connection.Dispose();
             else
@@ -41,7 +45,7 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
         }
     }
 
-    public Task<ulong?> AskForOtherAsync(Address seed, PeerAddress peer) => SeedQuestion.AskAsync(local.Tcp, seed, peer);
+    public Task<ulong?> AskForOtherAsync(Address seed, PeerAddress peer) => NameQuestion.AskAsync(local.Tcp, seed, peer);
 
     private async Task<ITcpConnection> ConnectAsync(PeerAddress peer)
     {
@@ -55,6 +59,14 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
         return await network.ConnectAsync(addresses, peer.Port, timeout.Token).ConfigureAwait(false);
     }
 
+    /// <summary>Asks whether the node has an address, and closes the connection.</summary>
+    private async Task<PortCheck> ConfirmAsync(Stream stream, Address address, PeerAddress peer)
+    {
+        using var owned = stream;
+        var isOther = await NameQuestion.AskAsync(local.Tcp, stream, address, peer).ConfigureAwait(false) is not null;
+        return new(Runs: !isOther, IsOtherNode: isOther);
+    }
+
     private async Task AskForTlsAsync(Stream stream, PeerAddress peer, Action<string> mismatch)
     {
         var frames = local.Tcp.Frames;
@@ -64,19 +76,21 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
     }
 
     private async Task<PortCheck> CheckWithModeAsync(
-        TlsContext tls, ITcpConnection network, PeerAddress peer, Action<IDisposable>? keep)
+        TlsContext tls, ITcpConnection network, PeerAddress peer, Action<IDisposable>? keep, Address? doubted)
     {
         using var timeout = NewTimeout();
         var carrier = new TlsCarrier(network.Stream);
         var handshake = new TcpHandshake(tls, carrier, peer, isDial: true);
         var connection = new CheckedConnection(network, handshake);
         await handshake.RunAsync(timeout.Token).ConfigureAwait(false);
-        if (handshake is { IsAgreed: true, Failure: null } && keep is not null)
+        if (handshake is { IsAgreed: true, Failure: null } && keep is not null && doubted is null)
         {
             keep(connection);
             return new(Runs: true, HasTransport: true);
         }
         using var owned = connection;
+        if (handshake.Failure is null && doubted is not null)
+            return await ConfirmAsync(handshake.Stream, doubted, peer).ConfigureAwait(false);
         if (handshake.Failure is not { Problem: SecureExchangeProblem.Incomplete })
         {
             // DotNetty says nothing before it has accepted this node. So a server may be one if it has asked for a certificate,
@@ -121,12 +135,14 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
         }
     }
 
-    private async Task<PortCheck> HandshakeAsync(TlsContext tls, SslStream stream, PeerAddress peer)
+    private async Task<PortCheck> HandshakeAsync(TlsContext tls, SslStream stream, PeerAddress peer, Address? doubted)
     {
         try
         {
             using var timeout = NewTimeout();
             var refusal = await tls.CheckOverTcpAsync(stream, peer, timeout.Token).ConfigureAwait(false);
+            if (refusal is null && doubted is not null)
+                return await ConfirmAsync(stream, doubted, peer).ConfigureAwait(false);
             return new(Runs: refusal is null, TlsProblem: refusal?.Text, IsNode: true);
         }
         catch (Exception e) when (e is AuthenticationException or OperationCanceledException)

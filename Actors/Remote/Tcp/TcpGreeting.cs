@@ -39,7 +39,7 @@ internal readonly record struct TcpGreeting(
             var bytes = new byte[length];
             await stream.ReadExactlyAsync(bytes, cancellationToken).ConfigureAwait(false);
             var first = UnsafeByteOperations.UnsafeWrap(bytes);
-            if (SeedQuestion.AnswerTo(first, core) is { } answer)
+            if (NameQuestion.AnswerTo(first, core) is { } answer)
             {
                 await stream.WriteAsync(frames.Of(answer), cancellationToken).ConfigureAwait(false);
                 return default;

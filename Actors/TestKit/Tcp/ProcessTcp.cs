@@ -42,12 +42,13 @@ internal sealed class ProcessTcp(TcpMachine machine, Func<string, Task<IPAddress
             return _hasEnded ? throw new SocketException((int)SocketError.NetworkDown) : machine.Dial(remote, createUser);
     }
 
-    // A simulated name has one address.
     Task<IPAddress[]> ITcpNetwork.Resolve(string host) => resolve(host);
 
     async Task<ITcpConnection> ITcpNetwork.ConnectAsync(IPAddress[] addresses, int port, CancellationToken cancellationToken)
     {
         SimulatedStream stream = null!;
+
+        // A simulated name has one address.
         Dial(new(addresses[0], port), connection => stream = new(machine, connection));
         await stream.OpenAsync(cancellationToken).ConfigureAwait(false);
         return stream;

@@ -62,8 +62,8 @@ public sealed partial class LayersSpec
     [Fact]
     public void Only_features_that_work_on_the_transport_get_its_core() => Assert.Equal(
         [
-            "FailoverPort.cs", "FastFailover.cs", "LivenessLog.cs", "LivenessWatch.cs", "MemberWatch.cs", "ObservedNode.cs",
-            "SeedQuestion.cs", "TcpGreeting.cs", "TcpTransport.cs", "TestLink.cs", "WatchedSeed.cs",
+            "FailoverPort.cs", "FastFailover.cs", "LivenessLog.cs", "LivenessWatch.cs", "MemberWatch.cs", "NameQuestion.cs",
+            "ObservedNode.cs", "TcpGreeting.cs", "TcpTransport.cs", "TestLink.cs", "WatchedSeed.cs",
         ],
         Code([.. _folderOfType.Values.Except([Wiring, .. _layers]).Select(feature => $"Remote/{feature}")])
             .Where(line => Core().IsMatch(line.Text))

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 using ActorUdp.Sockets;
@@ -11,7 +12,8 @@ namespace ActorUdp.Remote.Messages;
 /// </summary>
 internal sealed class AkkaSecondPath(
     PeerLink link, RemoteRefs refs, AkkaCalls akka, AkkaSocket socket, ConcurrentDictionary<string, AkkaSecondPath> questions,
-    IPortChecker ports, DepartedNodes departed, PassiveConnections passive, NodeReports reports, IMembers? members)
+    IPortChecker ports, ReachedPorts reached, DepartedNodes departed, PassiveConnections passive, NodeReports reports,
+    IMembers? members)
     : SecondPath(link)
 {
     private const string Supervisor = "actor-udp";
@@ -106,7 +108,8 @@ internal sealed class AkkaSecondPath(
         // connection without a handshake isn't tried with TLS either. With a mode, only an earlier answer is a reason to ask.
         var asksUdp = _local.Tls is { Node.DialsTls: true } tls && AllowsUdp && !isSettling && !hasDialed
             && (!tls.Node.HasMode || (Link.AnsweredAt is not null && !Link.NeedsTcp));
-        Run(() => CheckAsync(asksUdp, mismatch, began), (result, now) => OnChecked(result, began, now));
+        var system = Node.Candidates.ToArray() is [var only] ? only.Address : null;
+        Run(() => CheckAsync(system, asksUdp, mismatch, began), (result, now) => OnChecked(result, began, now));
     }
 
     /// <summary>Returns the connection of the last check. Any thread.</summary>
@@ -116,6 +119,7 @@ internal sealed class AkkaSecondPath(
     {
         Forget();
         Keep(null);
+        reached.Remove(Link);
     }
 
     protected override void OnProbed(bool responds)
@@ -172,6 +176,8 @@ internal sealed class AkkaSecondPath(
             Node.OnTcpFailed(began);
             Problem = AllowsUdp ? null : Refusal.Of(Link.Peer, result.Error);
         }
+        if (result.IsOtherNode)
+            Problem = new(UnavailableReason.Refused, $"another node answers at {Link.Peer} over TCP");
         if (!result.Runs)
             _expectedSince = result.IsLate ? _expectedSince ?? began.Value : null;
         if (result.TlsProblem is { } problem)
@@ -198,13 +204,13 @@ internal sealed class AkkaSecondPath(
     }
 
     /// <summary>Tells the observer itself, because the link may end before the result.</summary>
-    private async Task<PortCheck> CheckAsync(bool asksUdp, Action<string>? mismatch, MonotonicNanos began)
+    private async Task<PortCheck> CheckAsync(Address? system, bool asksUdp, Action<string>? mismatch, MonotonicNanos began)
     {
         Observer?.OnPortTried();
         if (asksUdp && await RespondsOverUdpAsync(addresses: 1).ConfigureAwait(false))
             return default;
         var isOpen = false;
-        var result = await ports.RunAsync(Link.Peer, OnOpen, mismatch, Keep).ConfigureAwait(false);
+        var result = await ports.RunAsync(Link.Peer, OnOpen, mismatch, Keep, SystemInDoubt).ConfigureAwait(false);
         if (result is { TlsProblem: not null, IsNode: true })
             Observer?.OnRefusedOverTcp();
         else if (isOpen)
@@ -212,6 +218,8 @@ internal sealed class AkkaSecondPath(
         else
             Observer?.OnPortClosed(began, result.IsClosed);
         return result;
+
+        Address? SystemInDoubt(IPEndPoint port) => reached.AddAndIsShared(Link, port) ? system : null;
 
         void OnOpen()
         {

@@ -127,10 +127,18 @@ internal sealed class ClaimRouter(
     // An earlier failure may be from before the process started. Its connection has caused another dial.
     private bool HasFailedFor(Claimant claimant) => _givesUp || (_hasFailed && _now - claimant.Connection?.AcceptedAt >= ClaimRule.Grace);
 
-    // A port that has accepted a connection may be a proxy's, so it only doubles the time.
-    private bool HasNoAnswer(long waited) => link.Connection.State != OutboundState.Proving && !link.Route.UsesSecondPath
-        && (waited >= (link.SecondPath.IsPortOpen ? 2 : 1) * ClaimRule.DialPatience
-            || (link.Waits.Unavailable is { IsRefusal: true } && !link.SecondPath.IsPortOpen && (link.Route.WasMissing || !local.HasTcp)));
+    private bool HasNoAnswer(long waited)
+    {
+        if (link.Connection.State == OutboundState.Proving || link.Route.UsesSecondPath)
+            return false;
+
+        // A port that has accepted a connection may be a proxy's, so it only doubles the time.
+        if (link.SecondPath.IsPortOpen)
+            return waited >= 2 * ClaimRule.DialPatience;
+        var hasTriedTcp = link.Route.WasMissing || !local.HasTcp;
+        var isRefused = hasTriedTcp && link.Waits.Unavailable is { IsRefusal: true };
+        return isRefused || waited >= ClaimRule.DialPatience;
+    }
 
     /// <summary>Whether the dial is likely to succeed late.</summary>
     private bool PrefersAddress(Claimant claimant) =>

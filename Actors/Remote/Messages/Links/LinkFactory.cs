@@ -9,6 +9,7 @@ internal sealed class LinkFactory(
     Quarantines quarantines, PassiveConnections passive, NodeReports reports, IPortChecker ports, IMembers? members)
 {
     private readonly Lifetimes _lifetimes = new(ports);
+    private readonly ReachedPorts _reached = new();
 
     public AkkaSocket Socket { get; } = new(refs.Local, akka);
 
@@ -26,5 +27,5 @@ internal sealed class LinkFactory(
     }
 
     public AkkaSecondPath NewSecondPath(PeerLink link) =>
-        new(link, refs, akka, Socket, Questions, ports, departed, passive, reports, members);
+        new(link, refs, akka, Socket, Questions, ports, _reached, departed, passive, reports, members);
 }

@@ -6,22 +6,37 @@ using Google.Protobuf;
 namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
-/// Asks a node at its TCP port, without TLS, whether it has a seed node's address. The question is Akka's first frame, which a
-/// node without a mode answers with its address. A node with a mode names nothing outside TLS, and only says yes or no.
+/// Asks a node at its TCP port whether it has an address. The question is Akka's first frame, which a node without a mode
+/// answers with its address. A node with a mode only says yes or no, because the question may come without TLS.
 /// </summary>
-internal static class SeedQuestion
+internal static class NameQuestion
 {
     private const string Asker = "seed-check";
 
-    public static async Task<ulong?> AskAsync(TcpSettings settings, Address seed, PeerAddress peer)
+    /// <summary>Asks on a new connection, without TLS.</summary>
+    public static async Task<ulong?> AskAsync(TcpSettings settings, Address address, PeerAddress peer)
     {
-        // With this node's address, Akka would send the messages for this node over that connection, without encryption.
-        var nobody = new Address(seed.Protocol, Asker, HostFor(seed.System, peer), 1);
         try
         {
             using var timeout = new CancellationTokenSource(settings.Timeout);
             using var connection = await settings.ConnectAsync(peer, timeout.Token).ConfigureAwait(false);
-            var stream = connection.Stream;
+            return await AskAsync(settings, connection.Stream, address, peer).ConfigureAwait(false);
+        }
+        catch (Exception e) when (IsNoAnswer(e))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Asks on a connection that has carried no frame yet, and can't carry any afterwards.</summary>
+    /// <returns>The UID of another node, or 0 if that isn't known. Null: the node has the address, or doesn't say.</returns>
+    public static async Task<ulong?> AskAsync(TcpSettings settings, Stream stream, Address address, PeerAddress peer)
+    {
+        // With this node's address, Akka would send the messages for this node over that connection, maybe without encryption.
+        var nobody = new Address(address.Protocol, Asker, HostFor(address.System, peer), 1);
+        try
+        {
+            using var timeout = new CancellationTokenSource(settings.Timeout);
             await stream.WriteAsync(settings.Frames.Of(PduInternals.Associate(nobody)), timeout.Token).ConfigureAwait(false);
             var head = new byte[ClassicFrames.HeadSize];
             await stream.ReadExactlyAsync(head, timeout.Token).ConfigureAwait(false);
@@ -30,9 +45,9 @@ internal static class SeedQuestion
             if (PduInternals.NodeIn(UnsafeByteOperations.UnsafeWrap(answer)) is not var (own, system))
                 return PduInternals.OtherNodeIn(answer);
             await stream.WriteAsync(settings.Frames.Of(PduInternals.ShuttingDown), timeout.Token).ConfigureAwait(false);
-            return own.IsSameAs(peer) && system == seed.System ? null : 0;
+            return own.IsSameAs(peer) && system == address.System ? null : 0;
         }
-        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException or ArgumentException)
+        catch (Exception e) when (IsNoAnswer(e))
         {
             return null;
         }
@@ -46,6 +61,8 @@ internal static class SeedQuestion
         : core?.Remoting!.Addresses.All(own => HostFor(core.System.Name, own) != asked.Host) == true
             ? PduInternals.OtherNode(core.Uid)
             : [.. PduInternals.Disassociate];
+
+    private static bool IsNoAnswer(Exception e) => e is SocketException or IOException or OperationCanceledException or ArgumentException;
 
     private static string HostFor(string system, PeerAddress node)
     {
