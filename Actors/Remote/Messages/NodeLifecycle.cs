@@ -162,6 +162,10 @@ internal sealed class NodeLifecycle(
                 if (peer.Snapshot.Reader is { IsAsked: true } reader)
                     reader.GiveUpAnswers(local, "before this node's shutdown");
             }
+
+            // Otherwise, those nodes may delay their acknowledgements.
+            foreach (var peer in sending)
+                _ = peer.Snapshot.Link?.Waits.WhenDrained();
             await Task.Delay(_pollInterval, core.Environment.Time).ConfigureAwait(false);
         }
         return Done.Instance;

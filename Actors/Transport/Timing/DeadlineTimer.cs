@@ -16,8 +16,8 @@ internal interface IDeadlineTarget
 /// </summary>
 internal sealed class DeadlineTimer : IDisposable
 {
-    // The thread doesn't sleep for more nanoseconds than this until an entry that was postponed. Nearer entries stay, because
-    // a busy connection soon needs them again.
+    // A thread that must be woken for an earlier deadline keeps postponed entries that are at most so many nanoseconds away.
+    // A busy connection soon needs them again.
     private const long NearEntry = 10 * MonotonicNanos.PerMillisecond;
 
     private readonly TransportClock _clock;
@@ -26,6 +26,7 @@ internal sealed class DeadlineTimer : IDisposable
     private readonly Thread? _thread;
     private readonly ISleeper? _sleeper;
     private readonly Action? _wakeHost;
+    private readonly Func<long, bool>? _shortenSleep;
     private readonly ITimer? _alarm;
     private bool _stopped;
 
@@ -49,11 +50,14 @@ internal sealed class DeadlineTimer : IDisposable
     /// <summary>Creates a timer for a thread that also has other work, and calls <see cref="FireDue"/> regularly.</summary>
     /// <param name="clock">The clock for the deadlines.</param>
     /// <param name="wakeHost">Ends the sleep of that thread. Does nothing if it is awake.</param>
-    public DeadlineTimer(TransportClock clock, Action wakeHost)
+    /// <param name="shortenSleep">Lets its sleep end in so many nanoseconds. Returns false if it is awake. Optional.</param>
+    public DeadlineTimer(TransportClock clock, Action wakeHost, Func<long, bool>? shortenSleep = null)
     {
         _clock = clock;
-        if (!TryCreateAlarm(out _alarm))
-            _wakeHost = wakeHost;
+        if (TryCreateAlarm(out _alarm))
+            return;
+        _wakeHost = wakeHost;
+        _shortenSleep = shortenSleep;
     }
 
     /// <summary>
@@ -154,6 +158,10 @@ internal sealed class DeadlineTimer : IDisposable
             if (at >= _sleepsUntil)
                 return;
             _sleepsUntil = at;
+
+            // Under the lock, so that a later deadline can't replace an earlier one.
+            if (_shortenSleep?.Invoke(at - _clock.Now.Value) == true)
+                return;
         }
         _sleeper?.Wake();
         _wakeHost?.Invoke();
@@ -232,7 +240,7 @@ internal sealed class DeadlineTimer : IDisposable
                 {
                     due = TakeFirst();
                 }
-                else if (wait > NearEntry && first.IsPostponed)
+                else if (first.IsPostponed && (_shortenSleep is not null || wait > NearEntry))
                 {
                     // Another thread may have moved it back meanwhile.
                     Requeue(_queue.Dequeue(), first.Pop() ?? at);

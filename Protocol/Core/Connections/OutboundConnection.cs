@@ -361,6 +361,13 @@ internal sealed partial class OutboundConnection
     /// <inheritdoc cref="PathMtuDiscovery.OnHint"/>
     public void OnSizeHint() => _session?.Mtu.OnHint();
 
+    /// <summary>Whether there is no connection, the peer's port has refused, or its response is long overdue.</summary>
+    /// <param name="now">The current time.</param>
+    public bool IsOverdue(MonotonicNanos now) => _session is not { } session || _refusals.HasRefused || session.IsOverdue(now.Value);
+
+    /// <summary>Somebody waits until the messages are acknowledged. Call it before each transmission while that lasts.</summary>
+    public void Hurry() => _session?.Hurry();
+
     /// <summary>Handles expired timers. Has no effect if none has expired.</summary>
     /// <param name="now">The current time.</param>
     public void OnTimeout(MonotonicNanos now)

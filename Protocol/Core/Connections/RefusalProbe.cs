@@ -17,6 +17,9 @@ internal sealed class RefusalProbe(Dialer jitter)
     /// <summary>When to send the next probe.</summary>
     public long NextProbe { get; private set; } = Deadline.Never;
 
+    /// <summary>Whether a datagram was refused since the last response.</summary>
+    public bool HasRefused => _firstRefusal != Deadline.Never;
+
     /// <summary>The network refused a datagram.</summary>
     /// <returns>Whether the peer is unreachable.</returns>
     public bool OnRefused(long now, long maximumInterval)

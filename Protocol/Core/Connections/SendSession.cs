@@ -49,23 +49,14 @@ internal sealed class SendSession
     /// <summary>No process ends, and has a successor that uses its port, in less time than this.</summary>
     internal const long ReplacementTime = 100 * MonotonicNanos.PerMillisecond;
 
+    /// <summary>A peer whose threads wait for a core is often silent for less than this.</summary>
+    private const long ShortestSilence = 50 * MonotonicNanos.PerMillisecond;
+
     /// <summary>Memory that wasn't used for so long is released, although the connection isn't idle.</summary>
     private const long ReleaseInterval = 10 * MonotonicNanos.PerSecond;
 
     /// <summary>A datagram with more unused bytes than this is not full, so no data follows it.</summary>
     private const int FullTolerance = 64;
-
-    /// <summary>The number of datagrams of a conversation that one acknowledgement may cover.</summary>
-    private const int ConversationThreshold = 16;
-
-    /// <summary>The most bytes of a conversation that are under way: a quarter of the smallest send queue.</summary>
-    private const int ConversationBytes = 16 << 10;
-
-    /// <summary>On a long path, a conversation gets at least so many acknowledgements in a round trip.</summary>
-    private const int ConversationAcks = 3;
-
-    /// <summary>After a loss, small datagrams are acknowledged in pairs for so long, so that further losses show early.</summary>
-    private const long CautionAfterLoss = 10 * MonotonicNanos.PerSecond;
 
     private readonly SendLanes _lanes;
     private readonly RttEstimator _rtt;
@@ -76,12 +67,10 @@ internal sealed class SendSession
     private readonly PathMtuDiscovery _mtu;
     private readonly SlowHost _host = new();
     private readonly ThrottleWatch _throttle = new();
+    private readonly PatienceRule _patience;
     private Heartbeat _heartbeat;
     private int _datagramSize;
     private int _ackThreshold = AckThreshold.Minimum;
-    private long _packetsLost;
-    private long _conversationFrom = long.MinValue;
-    private long _lastFull = long.MinValue / 2;
     private long _pathProbe;
     private long _lastSent;
     private long _pacedUntil = Deadline.Never;
@@ -104,6 +93,7 @@ internal sealed class SendSession
             _rtt.OnSample(terms.RttSample, 0);
         _congestion = ICongestionController.Create(settings, _datagramSize, terms.IsSameMachine);
         _loss = new LossDetector(_rtt, _congestion, settings.MaximumPacketsInFlight, terms.MaximumAckDelay, lanes, _mtu);
+        _patience = new PatienceRule(_rtt, _loss, _congestion);
         _pacer = new Pacer(_datagramSize);
         _blocked = new BlockedLanes(lanes, _loss);
         _heartbeat = new Heartbeat(settings.HeartbeatInterval);
@@ -149,6 +139,9 @@ internal sealed class SendSession
         // While the connection is suspended, CLOSE is sent with the next probe. While too many datagrams are under way, it waits for one of them.
         IsSuspended || !_loss.HasRoom ? Deadline.Never : _closeAt);
 
+    /// <summary>Whether no response has come for three probe timeouts.</summary>
+    public bool IsOverdue(long now) => UnansweredSince <= now - ShortestSilence && now - UnansweredSince >= 3 * _loss.ProbeTimeout(0);
+
     /// <summary>Checks a body without applying it.</summary>
     public Verdict Check(ReadOnlySpan<byte> body)
     {
@@ -179,8 +172,7 @@ internal sealed class SendSession
             _throttle.OnAck(_loss, _rtt, _lanes.HasSendable, now);
             ChooseDatagramSize(now);
             ChooseAckThreshold();
-            if (_packetsLost != _loss.PacketsLost)
-                (_packetsLost, _conversationFrom) = (_loss.PacketsLost, now + CautionAfterLoss);
+            _patience.OnAcknowledged();
         }
         else if (frame.Type == FrameType.PathChallenge)
         {
@@ -233,6 +225,14 @@ internal sealed class SendSession
 
     /// <summary>Requests an ack-eliciting datagram.</summary>
     public void RequestPing() => _isPingRequested = true;
+
+    /// <summary>Somebody waits for the next acknowledgement, so the peer must not delay it.</summary>
+    public void Hurry()
+    {
+        _patience.OnAwaited();
+        if (_loss.IsPatient)
+            RequestPing();
+    }
 
     /// <summary>Whether the peer hasn't acknowledged a datagram that was sent after <see cref="AskIncarnation"/>.</summary>
     public bool AwaitsIncarnation => _askedSince != Deadline.Never;
@@ -325,44 +325,27 @@ internal sealed class SendSession
         // The last datagram of a flight must be acknowledged soon, because no other follows.
         if (!isProbe && writer.Remaining <= FullTolerance)
         {
-            (writer.AckThreshold, _lastFull) = (_ackThreshold, packet.SentAt);
-            _conversationFrom = Math.Max(_conversationFrom, packet.SentAt + RttEstimator.LocalPath);
+            writer.AckThreshold = _ackThreshold;
+            _patience.OnFull();
         }
-        else if (!isProbe && IsConversation(packet.SentAt))
+        else if (!isProbe && _patience.OnSmall(_datagramSize - writer.Remaining, packet.SentAt) is > 0 and var patience)
         {
-            writer.AckThreshold = ConversationThreshold;
-        }
-        else if (!isProbe && PatienceAt(packet.SentAt) is > 0 and var patience)
-        {
-            (writer.AckThreshold, writer.AckPatience) = (ConversationThreshold, patience);
-            _loss.OnPatience(patience);
+            AllowDelay(ref writer, patience);
         }
         return !isProbe && packet.RangeCount > 0 && writer.Remaining > FullTolerance && _loss.ShouldWatchTail(packet.SentAt)
             && writer.TryPing();
     }
 
-    /// <summary>
-    /// Whether small datagrams follow each other quickly on a short path without loss, far below the window, as requests and replies do.
-    /// Nothing waits for their acknowledgements, and each would wake a thread at both nodes. The end of a large transfer doesn't count.
-    /// </summary>
-    private bool IsConversation(long now) =>
-        _rtt.Minimum < RttEstimator.LocalPath
-        && now - _lastSent < RttEstimator.LocalPath
-        && now >= _conversationFrom
-        && _loss.BytesInFlight < Math.Min(_congestion.Window / AcksPerLocalWindow, ConversationBytes);
+    private void AllowDelay(ref DatagramWriter writer, long patience)
+    {
+        writer.AckThreshold = PatienceRule.Threshold;
 
-    /// <summary>
-    /// How long the acknowledgement of a small datagram may wait on a long path; 0 unless another datagram is likely to share it.
-    /// Losses don't end that, because they may come from a limit on packets, which also counts acknowledgements.
-    /// </summary>
-    private long PatienceAt(long now) =>
-        Terms.KnowsPatience
-        && AckPatience.AtMost(_rtt.Minimum / ConversationAcks) is var patience
-        && now - _lastSent < patience
-        && now - _lastFull >= patience
-        && _loss.BytesInFlight < Math.Min(_congestion.Window / 2, ConversationBytes)
-            ? patience
-            : 0;
+        // A listener of version 1 waits for its own maximum delay.
+        if (!Terms.KnowsPatience)
+            return;
+        writer.AckPatience = patience;
+        _loss.OnPatience(patience);
+    }
 
     // The PING that follows reveals the loss of the probe within a round trip.
     private int WritePathProbe(Span<byte> target, long now)

@@ -161,6 +161,7 @@ internal sealed class PeerTurn(Owner owner, PeerRouting routing, ProtocolSetting
         {
             _flushEnd = Math.Min(_flushEnd, now.Value + MonotonicNanos.ToNanos(settings.ShutdownFlushTimeout));
             connection.Close(close.Value, now);
+            connection.Hurry();
         }
         if (_drop is not null || now.Value >= _flushEnd)
             connection.Abort(_drop?.Value ?? UndeliveredReason.Closed, now);

@@ -11,8 +11,11 @@ internal sealed class AckSchedule(int maximumPackets, long maximumDelay)
     /// <summary>After a gap, this many packets use the lowest threshold, because three later packets prove a loss.</summary>
     private const int PacketsAfterGap = 4;
 
-    /// <summary>A packet after such a pause is usually alone. Waiting for another one would only cost a wake-up.</summary>
-    private const long Pause = 100 * MonotonicNanos.PerMillisecond;
+    /// <summary>A packet without patience after such a pause is usually alone. Waiting would only cost a wake-up.</summary>
+    private const long Pause = PatienceRule.Usual;
+
+    /// <summary>Packets with patience are small, so this many times as many may wait.</summary>
+    private const int PatientFactor = 8;
 
     private long _pausesAt = Protocol.Deadline.Never;
     private int _pending;
@@ -34,8 +37,9 @@ internal sealed class AckSchedule(int maximumPackets, long maximumDelay)
     {
         _pending++;
         _packetsAfterGapLeft = isInOrder ? Math.Max(_packetsAfterGapLeft - 1, 0) : PacketsAfterGap;
-        _threshold = _packetsAfterGapLeft > 0 ? AckThreshold.Minimum : Math.Min(threshold, maximumPackets);
-        if (!isInOrder || _pending >= maximumPackets || now >= _pausesAt)
+        var limit = patience == 0 ? maximumPackets : PatientFactor * maximumPackets;
+        _threshold = _packetsAfterGapLeft > 0 ? AckThreshold.Minimum : Math.Min(threshold, limit);
+        if (!isInOrder || _pending >= limit || (now >= _pausesAt && patience == 0))
             _isDueNow = true;
         _pausesAt = now + Pause;
         Deadline = Math.Min(Deadline, now + Math.Max(maximumDelay, _packetsAfterGapLeft > 0 ? 0 : patience));

@@ -97,8 +97,8 @@ public class AckFrequencySpec
     }
 
     [Theory]
-    [InlineData(99, false)]
-    [InlineData(100, true)]
+    [InlineData(31, false)]
+    [InlineData(32, true)]
     public void Only_the_first_packet_after_a_pause_is_acknowledged_immediately(int milliseconds, bool isPause)
     {
         _wired.Pass(TimeSpan.FromMilliseconds(milliseconds));

@@ -97,6 +97,10 @@ internal sealed class Wired
             while (Inbound?.PollMessage(out var message) == true)
                 messages.Add(message with { Payload = message.Payload.ToArray() });
             Pass(_settings.MaximumAckDelay);
+
+            // The listener may be delaying an acknowledgement.
+            if (sent is [] && Inbound?.NextTimeout is { } due && due.Value - Now.Value is > 0 and <= PatienceRule.Usual)
+                Now = due;
             var answers = HandshakeAnswers();
             answers.AddRange(Inbound is null ? [] : Answers());
             answers.ForEach(answer => Outbound.OnDatagram(new(answer, Now)));

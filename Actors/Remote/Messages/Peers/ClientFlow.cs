@@ -48,6 +48,10 @@ internal sealed class ClientFlow(LocalNode local, RemotePeer peer)
         {
             _ = link.Close(CloseReason.Requested);
         }
+        else
+        {
+            link.Connection.Hurry();
+        }
     }
 
     /// <summary>The peer has retired.</summary>

@@ -60,6 +60,8 @@ internal sealed class PeerSender : EndpointActor, ISender
         var connection = _link.Connection;
         var more = _link.Node?.OnTurn(work, now) == true;
         _link.BeforeTransmit?.Invoke();
+        if (_link.Waits.NeedsAcknowledgement)
+            connection.Hurry();
         connection.IsMuted = !_socket.IsReady(connection, now);
         // A Retry also shows that the address has received a Hello.
         if (connection.IsPathValidated || connection.State == OutboundState.Proving)

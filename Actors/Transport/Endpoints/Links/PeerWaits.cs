@@ -26,6 +26,9 @@ internal sealed class PeerWaits(PeerLink link)
     /// <summary>Whether a task waits until the peer is connected.</summary>
     public bool IsAwaited => Volatile.Read(ref _connected) is not null;
 
+    /// <summary>Whether a task waits until messages are acknowledged.</summary>
+    public bool NeedsAcknowledgement => Volatile.Read(ref _drained) is not null || Volatile.Read(ref _spaceWaiters) is not null;
+
     /// <summary>
     /// Completes when the connection is established. Fails with <see cref="PeerUnavailableException"/> if the peer is unavailable.
     /// </summary>

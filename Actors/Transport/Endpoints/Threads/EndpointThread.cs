@@ -84,7 +84,7 @@ internal sealed class EndpointThread : IDisposable
         _clock = clock;
         _strategy = strategy;
         _sleeper = _poller ?? (ISleeper)new MonitorSleeper();
-        Timer = new DeadlineTimer(clock, Wake);
+        Timer = new DeadlineTimer(clock, Wake, _poller?.Alarm is null ? null : TryShortenSleep);
         _thread = new Thread(Run) { IsBackground = true, Name = name };
 
         // Otherwise, the trace in which the node starts would be that of all messages.
@@ -280,6 +280,8 @@ internal sealed class EndpointThread : IDisposable
             _sleeper.Wake();
     }
 
+    private bool TryShortenSleep(long nanos) => Volatile.Read(ref _state) == Asleep && _poller!.Alarm!.TrySet(nanos);
+
     private void Run()
     {
         _caller = new(Role.Own, this);
@@ -383,6 +385,10 @@ internal sealed class EndpointThread : IDisposable
         {
             _sleeper.Sleep(nanos);
             _sharing.OnSlept();
+
+            // The timer has the alarm's deadline, and is asked before the next sleep.
+            if (_poller?.Alarm is { IsSet: true } alarm)
+                alarm.Clear();
         }
     }
 

@@ -16,6 +16,7 @@ internal sealed unsafe partial class SocketPoller : ISleeper, ISocketPoller
     private const int ControlDelete = 2;
     private const uint Readable = 1;
     private const int MaximumEvents = 64;
+    private const ulong WakeId = 0, AlarmId = ulong.MaxValue;
 
     // struct epoll_event is packed only on x86-64.
     private static readonly int _dataOffset = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 4 : 8;
@@ -33,8 +34,13 @@ internal sealed unsafe partial class SocketPoller : ISleeper, ISocketPoller
     {
         _sleeper = sleeper;
         _poll = poll;
-        Control(ControlAdd, sleeper.Handle, 0);
+        Control(ControlAdd, sleeper.Handle, WakeId);
+        if (Alarm is not null)
+            Control(ControlAdd, Alarm.Handle, AlarmId);
     }
+
+    /// <summary>Ends a sleep, too. Null if the system refuses it.</summary>
+    public LinuxAlarm? Alarm { get; } = LinuxAlarm.TryCreate();
 
     /// <summary>Returns null if the system doesn't support it.</summary>
     public static SocketPoller? TryCreate()
@@ -78,9 +84,13 @@ internal sealed unsafe partial class SocketPoller : ISleeper, ISocketPoller
         for (var i = 0; i < ready; i++)
         {
             var id = BitConverter.ToUInt64(_events, (i * _eventSize) + _dataOffset);
-            if (id == 0)
+            if (id == WakeId)
             {
                 _sleeper.Clear();
+            }
+            else if (id == AlarmId)
+            {
+                Alarm!.Clear();
             }
             else if (_sockets.TryGetValue(id, out var socket))
             {
@@ -99,6 +109,7 @@ internal sealed unsafe partial class SocketPoller : ISleeper, ISocketPoller
     public void Dispose()
     {
         _poll.Dispose();
+        Alarm?.Dispose();
         _sleeper.Dispose();
     }
 

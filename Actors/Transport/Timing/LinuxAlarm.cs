@@ -1,0 +1,70 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace ActorUdp.Timing;
+
+/// <summary>
+/// A timerfd(2). With it, a thread can shorten the sleep of another one without waking it. Only where there is a
+/// <see cref="LinuxSleeper"/>. Thread-safe.
+/// </summary>
+internal sealed partial class LinuxAlarm : IDisposable
+{
+    // These values are the same on all architectures that .NET supports, and in glibc and musl.
+    private const int Monotonic = 1;
+    private const int CloseOnExec = 0x80000;
+
+    private readonly SafeFileHandle _timer;
+    private volatile bool _isSet;
+
+    private LinuxAlarm(SafeFileHandle timer) => _timer = timer;
+
+    /// <summary>It is readable from the time of the alarm until <see cref="Clear"/>.</summary>
+    public SafeHandle Handle => _timer;
+
+    /// <summary>Whether <see cref="Clear"/> has anything to do. That can be a moment late.</summary>
+    public bool IsSet => _isSet;
+
+    /// <summary>Returns null if the system refuses it.</summary>
+    public static LinuxAlarm? TryCreate()
+    {
+        var timer = timerfd_create(Monotonic, CloseOnExec);
+        return timer < 0 ? null : new(new(timer, ownsHandle: true));
+    }
+
+    /// <summary>Replaces the alarm with one in so many nanoseconds.</summary>
+    public bool TrySet(long nanos)
+    {
+        _isSet = true;
+        return TryChange(Math.Max(nanos, 1));
+    }
+
+    public void Clear()
+    {
+        _isSet = false;
+        TryChange(0);
+    }
+
+    public void Dispose() => _timer.Dispose();
+
+    private bool TryChange(long nanos)
+    {
+        try
+        {
+            var time = new TimerSpec(0, 0, nanos / 1_000_000_000, nanos % 1_000_000_000);
+            return timerfd_settime(_timer, 0, in time, 0) == 0;
+        }
+        catch (ObjectDisposedException)
+        {
+            return false;
+        }
+    }
+
+    [LibraryImport("libc")]
+    private static partial int timerfd_create(int clock, int flags);
+
+    [LibraryImport("libc")]
+    private static partial int timerfd_settime(SafeFileHandle timer, int flags, in TimerSpec value, nint previous);
+
+    [StructLayout(LayoutKind.Sequential)]
+    private readonly record struct TimerSpec(long IntervalSeconds, long IntervalNanoseconds, long Seconds, long Nanoseconds);
+}

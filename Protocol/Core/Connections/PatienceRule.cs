@@ -1,0 +1,49 @@
+using ActorUdp.Protocol.Wire;
+
+namespace ActorUdp.Protocol;
+
+/// <summary>
+/// Decides how long the acknowledgement of a datagram that isn't full may wait. Each acknowledgement is a packet, and wakes a
+/// thread at both nodes. So it waits if later datagrams are likely to share it, and nothing needs it soon. Nanoseconds.
+/// </summary>
+internal sealed class PatienceRule(RttEstimator rtt, LossDetector loss, ICongestionController congestion)
+{
+    /// <summary>The number of such datagrams that one acknowledgement may cover.</summary>
+    public const int Threshold = 64;
+
+    /// <summary>The patience on a path without recent loss. If the last datagram is lost, it is repeated so much later.</summary>
+    public const long Usual = 32 * MonotonicNanos.PerMillisecond;
+
+    /// <summary>The most bytes that wait for such an acknowledgement: a quarter of the smallest send queue.</summary>
+    private const int MostBytes = 16 << 10;
+
+    private const int AcksPerRoundTrip = 3;
+
+    private long _lastFull;
+    private long _smallAt = long.MinValue / 2;
+    private bool _isAwaited;
+
+    /// <summary>A full datagram is being sent. The end of a large transfer must be acknowledged soon.</summary>
+    public void OnFull() => _lastFull = loss.NextNumber;
+
+    /// <summary>Somebody waits for the next acknowledgement.</summary>
+    public void OnAwaited() => _isAwaited = true;
+
+    public void OnAcknowledged() => _isAwaited = false;
+
+    /// <summary>A datagram with messages is sent that isn't full.</summary>
+    /// <param name="size">Its size.</param>
+    /// <param name="now">The current time.</param>
+    /// <returns>A value of <see cref="AckPatience"/>; 0: none.</returns>
+    public long OnSmall(int size, long now)
+    {
+        // Losses don't end this part, because they may come from a limit on packets, which also counts acknowledgements.
+        var partOfRoundTrip = AckPatience.AtMost(rtt.Minimum / AcksPerRoundTrip);
+        var patience = loss.IsLossy(now) ? partOfRoundTrip : Math.Max(partOfRoundTrip, Usual);
+        var isShared = now - _smallAt < patience;
+        var endsTransfer = loss.LargestAcknowledged < _lastFull;
+        var needsRoom = loss.BytesInFlight + size >= Math.Min(congestion.Window / 3, MostBytes);
+        _smallAt = now;
+        return isShared && !endsTransfer && !needsRoom && !_isAwaited ? patience : 0;
+    }
+}
