@@ -25,6 +25,7 @@ await new ProcessCommands()
     .On("ping-pong", PingPongAsync)
     .On("expect", Timetable.ExpectAsync)
     .On("pace", PaceAsync)
+    .On("pace-requests", command => Timetable.AskAsync(command, number => AskEntityAsync(number % entities.Length)))
     .On("end", command => OrderNumber.Problem is { } problem ? throw new InvalidDataException(problem) : (JsonObject)JsonSerializer.SerializeToNode(ProcessUse.Now(null) - begun)!)
     .RunAsync();
 await StopAsync();

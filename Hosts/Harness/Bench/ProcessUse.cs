@@ -10,6 +10,9 @@ public readonly record struct ProcessUse(TimeSpan Processor, long Allocated, lon
     /// <summary>The parts of <see cref="Processor"/> that ActorUdp's threads have used, by name. Only on Linux.</summary>
     public Dictionary<string, TimeSpan>? TransportThreads { get; init; }
 
+    /// <summary>The number of methods that .NET has compiled.</summary>
+    public long Compiled { get; init; }
+
     /// <summary>The part of the busiest one.</summary>
     public TimeSpan TransportThread => TransportThreads?.Values.DefaultIfEmpty().Max() ?? default;
 
@@ -18,11 +21,13 @@ public readonly record struct ProcessUse(TimeSpan Processor, long Allocated, lon
         new(Environment.CpuUsage.TotalTime, GC.GetTotalAllocatedBytes(), wire, CollectorUse.Now())
         {
             TransportThreads = ReadThreads(),
+            Compiled = System.Runtime.JitInfo.GetCompiledMethodCount(),
         };
 
     public static ProcessUse operator -(ProcessUse after, ProcessUse before) =>
         new(after.Processor - before.Processor, after.Allocated - before.Allocated, after.Wire - before.Wire, after.Collector - before.Collector)
         {
+            Compiled = after.Compiled - before.Compiled,
             TransportThreads = after.TransportThreads?.ToDictionary(
                 thread => thread.Key,
                 thread => thread.Value - (before.TransportThreads?.GetValueOrDefault(thread.Key) ?? default)),

@@ -40,6 +40,26 @@ public sealed class Timetable
         },
         CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
+    /// <summary>Sends each request when it is due.</summary>
+    /// <param name="command">The timetable.</param>
+    /// <param name="ask">Sends the request with this number.</param>
+    /// <returns>The <see cref="LatencyFigures"/> of the answers.</returns>
+    public static async Task<JsonObject> AskAsync(JsonObject command, Func<int, Task> ask)
+    {
+        var table = new Timetable(command);
+        var requests = new List<Task<TimeSpan>>((int)table._count);
+        await SendAsync(command, () => requests.Add(TimeAsync(requests.Count))).ConfigureAwait(false);
+        foreach (var request in requests)
+            table._times.Record((long)(await request.ConfigureAwait(false)).TotalNanoseconds);
+        return (JsonObject)JsonSerializer.SerializeToNode(LatencyFigures.Of(table._times, table._count))!;
+
+        async Task<TimeSpan> TimeAsync(int number)
+        {
+            await ask(number).ConfigureAwait(false);
+            return Stopwatch.GetElapsedTime(table.DueAt(number));
+        }
+    }
+
     /// <summary>Makes this process expect a run. Its messages are counted by <see cref="Arrive"/>.</summary>
     /// <returns>The <see cref="LatencyFigures"/>, when all have arrived.</returns>
     public static async Task<JsonObject> ExpectAsync(JsonObject command)

@@ -51,6 +51,7 @@ internal sealed class BenchNode
             .On("ping-pong", command => ((RemoteSender)_sending!).PingPongAsync(new Questions(command), _commands.Ended))
             .On("expect", Timetable.ExpectAsync)
             .On("pace", command => ((RemoteSender)_sending!).PaceAsync(command))
+            .On("pace-requests", command => ((RemoteSender)_sending!).PaceRequestsAsync(command))
             .On("exchange", command => ((RemoteSender)_sending!).ExchangeAsync(command))
             .On("runtime", command => new JsonObject { ["text"] = WebSettings.Describe() })
             .On("end", command => EndRun())

@@ -3,6 +3,7 @@ using ActorUdp.Cli.Application;
 using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench;
 using ActorUdp.Workbench.Bench.Deploy;
+using ActorUdp.Workbench.Bench.Everyday;
 using ActorUdp.Workbench.Bench.Failover;
 using ActorUdp.Workbench.Bench.Nodes;
 using ActorUdp.Workbench.Bench.Rates;
@@ -39,7 +40,7 @@ internal static class CompareCommand
         };
         var command = new Command(
             "compare",
-            "Compares ActorUdp with DotNetty, Orleans and Proto.Actor on this machine, and prints a page in Markdown. Takes about 14 minutes. "
+            "Compares ActorUdp with DotNetty, Orleans and Proto.Actor on this machine, and prints a page in Markdown. Takes about 16 minutes. "
                 + "With --listen on one machine and --peer on another, it measures the network between them.")
         {
             listen,
@@ -130,6 +131,8 @@ internal static class CompareCommand
             settings = (string)(await run.AskAnyAsync("runtime").ConfigureAwait(false))["text"]!;
         }
 
+        var everyday = await new EverydayBench(_options, [ComparePage.EverydayRate], hasSecret: false).RunAsync(SilentProgress.Instance, cancelled);
+
         // DotNetty's crashed cluster mostly waits. The idle clusters warm up meanwhile.
         Output.Note("3 of 4: a crash, and idle clusters …");
         var udpCrash = await FailoverBench.MeasureCrashAsync(isUdp: true, new(), cancelled).ConfigureAwait(false);
@@ -149,7 +152,7 @@ internal static class CompareCommand
             replacements.Add(result.Verdict);
         }
         return new ComparePage(
-            settings, records, latency, await idle.ConfigureAwait(false), [udpCrash, await tcpCrash.ConfigureAwait(false)],
+            settings, records, latency, everyday, await idle.ConfigureAwait(false), [udpCrash, await tcpCrash.ConfigureAwait(false)],
             [.. replacements]);
     }
 }

@@ -4,6 +4,7 @@ using ActorUdp.Cli.Application;
 using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench;
 using ActorUdp.Workbench.Bench.Deploy;
+using ActorUdp.Workbench.Bench.Everyday;
 using ActorUdp.Workbench.Bench.Nodes;
 using ActorUdp.Workbench.Bench.Rates;
 using ActorUdp.Workbench.Bench.Records;
@@ -16,14 +17,16 @@ namespace ActorUdp.Workbench.Compare;
 /// <param name="Settings">Those of .NET, as a measured process has described them.</param>
 /// <param name="Records">Messages per second.</param>
 /// <param name="Latency">Latency at fixed rates.</param>
+/// <param name="Everyday">The cost of a request at a low rate.</param>
 /// <param name="Idle">An idle cluster with ActorUdp, and one with DotNetty.</param>
 /// <param name="Crashes">The interruption with ActorUdp, and with DotNetty.</param>
 /// <param name="Replacements">The orderly replacement of a node with ActorUdp, and with DotNetty.</param>
 internal sealed record ComparePage(
-    string Settings, RecordReport Records, RateReport Latency, IdleFigures[] Idle, TimeSpan[] Crashes,
+    string Settings, RecordReport Records, RateReport Latency, EverydayReport Everyday, IdleFigures[] Idle, TimeSpan[] Crashes,
     TrafficVerdict[] Replacements)
 {
     public const int IdleNodes = 3;
+    public const int EverydayRate = 200;
 
     private const string BufferLimit = "/proc/sys/net/core/rmem_max";
 
@@ -89,6 +92,13 @@ internal sealed record ComparePage(
         {Latency.Note}
 
         {Table(RateReport.Columns, Latency.Results.Select(RateReport.RowOf))}
+
+        ## At an everyday rate
+
+        A proxy asks sharded entities {EverydayRate} times a second, with datagrams of Ethernet's size.
+        {EverydayReport.Note}
+
+        {Table(EverydayReport.Columns, Everyday.Results.Select(EverydayReport.RowOf))}
 
         ## Clusters
 

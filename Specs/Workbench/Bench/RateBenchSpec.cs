@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json.Nodes;
 using ActorUdp.Cli.Application;
 using ActorUdp.Workbench.Bench;
+using ActorUdp.Workbench.Bench.Everyday;
 using ActorUdp.Workbench.Bench.Nodes;
 using ActorUdp.Workbench.Bench.Rates;
 using ActorUdp.Workbench.Bench.Records;
@@ -37,7 +38,9 @@ public class RateBenchSpec(BenchProcesses processes)
         TimeSpan[] crashes = [TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(48)];
         TrafficVerdict[] replacements = [new(2_000), new(3_000) { Lost = { new(Step.Sent, 0, "a") } }];
 
-        var page = new ComparePage(WebSettings.Describe(), records, latency, [idle, idle], crashes, replacements).ToMarkdown();
+        var everyday = new EverydayReport(tiny, [new(200, "ActorUdp", 900, 2.6, 9, 2.3, 600, 500, 1_500)]);
+
+        var page = new ComparePage(WebSettings.Describe(), records, latency, everyday, [idle, idle], crashes, replacements).ToMarkdown();
 
         Assert.Matches(@"\| Sharding: 20 callers get lists of 200 records( \|[^|]+ µs){3} \| [\d.]+ × \|", page);
         Assert.Equal([Subject.AkkaUdp, Subject.Akka, Subject.Orleans], latency.Results.Where(r => r.Rate == latency.Half).Select(r => r.Transport));
@@ -48,6 +51,7 @@ public class RateBenchSpec(BenchProcesses processes)
         Assert.Matches(@"Akka\.NET 1\.5\.\d+, Orleans [\d.]+\s", page);
         Assert.Contains($"{Environment.ProcessorCount} logical cores", page, StringComparison.Ordinal);
         Assert.Contains("garbage collector", page, StringComparison.Ordinal);
+        Assert.Contains("| 200 | ActorUdp | 900 | 2.6 / 9.0 | 2.30 | 600 | 0.50 | 1.50 |", page, StringComparison.Ordinal);
         Assert.Contains("| 1.00 s | 48.0 s |", page, StringComparison.Ordinal);
         Assert.Contains("| 0 of 2,000 | 1 of 3,000 |", page, StringComparison.Ordinal);
     }

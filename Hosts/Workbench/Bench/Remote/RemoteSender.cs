@@ -86,6 +86,10 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
         return Timetable.SendAsync(timetable, () => _timing.Tell(create(OrderNumber.Of(0)), _teller));
     }
 
+    /// <summary>Asks the next entity whenever a request is due.</summary>
+    public Task<JsonObject> PaceRequestsAsync(JsonObject timetable) => Timetable.AskAsync(
+        timetable, number => _targets[0].Ask<object>(_queries[number % _queries.Length], ProtobufMessages.Timeout));
+
     /// <inheritdoc cref="ExchangeBench.ExchangeAsync"/>
     public async Task ExchangeAsync(JsonObject command)
     {

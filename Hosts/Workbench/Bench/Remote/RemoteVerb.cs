@@ -1,5 +1,7 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 using ActorUdp.Cli.Console;
+using ActorUdp.Workbench.Bench.Everyday;
 using ActorUdp.Workbench.Bench.Rates;
 using ActorUdp.Workbench.Bench.Records;
 using ActorUdp.Workbench.Compare;
@@ -17,7 +19,8 @@ internal static class RemoteVerb
         var formats = ListOption.Create(
             "--format", "Only the record, with these formats over ActorUdp", "all", "FORMATS", MessageFormat.All, format => format.Name);
         var parts = ListOption.Create<string>(
-            "--part", "Only the record, and only these parts", "all", "PARTS", [.. RecordPart.All.Select(part => part.Name), Latency], name => name);
+            "--part", $"Only the record, and only these parts. The part {EverydayBench.Part} only runs if it is the only one", "all", "PARTS",
+            [.. RecordPart.All.Select(part => part.Name), Latency, EverydayBench.Part], name => name);
         var traces = Verb.Number(
             "--trace-every", "Turns traces on for the record, and samples one of so many messages one way.", "N", 1, 1 << 30);
         var rates = ListOption.Create(
@@ -62,6 +65,14 @@ internal static class RemoteVerb
                 return (await session.MeasureAsync(1, _ => exchange.RunAsync(longRuns, session.Cancelled))).ToJson();
             }
             (var someFormats, var someParts) = (session.Parsed.GetValue(formats), session.Parsed.GetValue(parts));
+            if (someParts is [EverydayBench.Part])
+            {
+                if (((Option[])[formats, traces, rates, plot]).Any(other => session.Parsed.GetResult(other) is not null))
+                    throw new CommandException("--part everyday can't be used with --format, --trace-every, --rate or --plot", ExitCode.Usage);
+                return await MeasureEverydayAsync(session, longRuns, session.Parsed.GetValue(release));
+            }
+            if (someParts?.Contains(EverydayBench.Part) == true)
+                throw new CommandException("--part everyday can't be used with other parts", ExitCode.Usage);
             var isAll = someFormats is null && someParts is null;
             var options = session.Options with { SampleEvery = session.Parsed.GetValue(traces) ?? 0 };
             RecordPart[] chosen = [.. RecordPart.All.Where(part => someParts?.Contains(part.Name) ?? true)];
@@ -101,6 +112,14 @@ internal static class RemoteVerb
             (all["records"], all[Latency]) = (json["records"]!.DeepClone(), json[Latency]!.DeepClone());
             return all;
         });
+    }
+
+    private static async Task<JsonObject> MeasureEverydayAsync(BenchSession session, BenchOptions options, string? release)
+    {
+        var rival = release is null ? null : await ReleaseProgram.CreateAsync(release, session.Cancelled);
+        var bench = new EverydayBench(options with { Release = rival }, EverydayBench.UsualRates, hasSecret: true);
+        var report = await session.MeasureAsync(bench.Runs, progress => bench.RunAsync(progress, session.Cancelled));
+        return report.ToJson();
     }
 
     private static Task<T> MeasureAsync<T>(BenchSession session, string title, int runs, Func<BenchRun, Task<T>> measure)
