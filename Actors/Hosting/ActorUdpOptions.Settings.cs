@@ -87,6 +87,9 @@ public sealed partial class ActorUdpOptions
     /// <inheritdoc cref="UdpSettings.LosslessHandOff"/>
     public bool? LosslessHandOff { get; set; }
 
+    /// <inheritdoc cref="UdpSettings.HoldMessages"/>
+    public bool? HoldMessages { get; set; }
+
     /// <inheritdoc cref="UdpSettings.Traces"/>
     public bool? Traces { get; set; }
 

@@ -4,6 +4,7 @@ using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
 using ActorUdp.Remote.Failover;
 using ActorUdp.Remote.HandOff;
+using ActorUdp.Remote.Holding;
 using ActorUdp.Remote.Joining;
 using ActorUdp.Remote.Members;
 using ActorUdp.Remote.Sharding;
@@ -16,6 +17,7 @@ namespace ActorUdp.Remote;
 internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
 {
     private readonly Readiness _readiness = new();
+    private readonly NearRemovals _removals = new();
     private volatile Cluster? _cluster;
     private volatile KnownMembers _known = new(null, []);
     private IActorRef? _members;
@@ -28,6 +30,11 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
 
     // Null if lossless-hand-off is off, or can't work.
     private HandOffContext? _handOff;
+
+    // Null without that, and if hold-messages is off.
+    private MessageHolding? _holding;
+
+    public long HeldMessages => _holding?.HeldMessages ?? 0;
 
     /// <summary>Why seed nodes that run haven't answered. Null if that isn't known, or if this node has joined a cluster.</summary>
     public string? JoinProblem => Members is [] ? _seeds?.Problem : null;
@@ -83,7 +90,13 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
         const string Consequence = "The feature is off, so messages may be lost when a shard moves.";
         if (!settings.LosslessHandOff || !HandOffInternals.Feature(node.Local.System).CheckOrWarn(node.Local.Log, Consequence))
             return Features.None;
-        _handOff = new HandOffContext(node.Local, node.Peers, node.Traces);
+        if (settings.HoldMessages)
+            _holding = new MessageHolding(node.Local, this, node.Shards, node.Traces, node.Quarantines.Removed);
+        _handOff = new HandOffContext(node.Local, node.Peers, node.Traces)
+        {
+            BeforeFilter = _holding is null ? null : _holding.Wrap,
+            IsRemovalNear = _removals.Any,
+        };
         return Features.HandOff;
     }
 
@@ -105,7 +118,7 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
             return;
         FailoverInternals.Feature(node.Local.System).Require();
         var context = new FailoverContext(node.Local, node.Peers, node.Refs, node.ForAkka, node.Liveness, node.TestLinks);
-        _failover = node.Local.System.SystemActorOf(FastFailover.Props(context, _readiness), FastFailover.Name);
+        _failover = node.Local.System.SystemActorOf(FastFailover.Props(context, _readiness, _removals), FastFailover.Name);
         var calls = AkkaProps.Create(() => new FirstSeedCalls(node.Local, node.Ports));
         if (FirstSeedCalls.AreNeeded(cluster))
             node.Local.System.SystemActorOf(OrdinaryDispatcher.For(calls), FirstSeedCalls.Name);
@@ -132,6 +145,8 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
 
     public bool TryTake(object message, IActorRef? sender, UdpActorRef recipient)
     {
+        if (_holding is { IsActive: true } && _holding.TryTake(message, sender, recipient))
+            return true;
         if (_failover is null || sender is null || !FailoverInternals.IsHandOverToMe(message))
             return false;
         _failover.Tell(new FastFailover.HandOverAsked(message, recipient, sender), ActorRefs.NoSender);
@@ -142,6 +157,14 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
     {
         if (_failover is not null && FastFailover.RegionWatched.Of(message) is { } watched)
             _failover.Tell(watched, ActorRefs.NoSender);
+    }
+
+    public void OnSilence(PeerAddress name, AkkaUid uid, bool isSilent)
+    {
+        if (isSilent)
+            _holding?.Silent.Add(name, uid);
+        else
+            _holding?.Silent.Remove(uid);
     }
 
     public void OnRemovedBy(PeerAddress name, AkkaUid uid) =>

@@ -24,7 +24,6 @@ internal sealed class NodeWiring
     private readonly int _startingThread = Environment.CurrentManagedThreadId;
     private readonly IFormatPackage? _formats;
     private readonly TcpReplacement _tcp;
-    private readonly ShardRouting _shards;
     private readonly AkkaCalls _akka;
     private readonly MessageReceiver _receiver;
     private MessageStatistics? _statistics;
@@ -35,8 +34,8 @@ internal sealed class NodeWiring
         // References.
         _formats = IFormatPackage.Of(system);
         var local = Local = new(system, provider);
-        _shards = new(local);
-        var lanes = new LaneChoice(local, _shards, path => Cluster?.Owns(path) == true);
+        Shards = new(local);
+        var lanes = new LaneChoice(local, Shards, path => Cluster?.Owns(path) == true);
         Refs = new(local, lanes);
         Callers = new(local);
         OtherProtocols = new(local);
@@ -88,6 +87,8 @@ internal sealed class NodeWiring
     }
 
     public LocalNode Local { get; }
+
+    public ShardRouting Shards { get; }
 
     public RemoteRefs Refs { get; }
 
@@ -202,7 +203,7 @@ internal sealed class NodeWiring
         props = _tcp.Apply(props, path);
         if (Local.StartsConfined)
             props = LocalMode.Confine(props, path);
-        props = _shards.Prepare(props, _statistics);
+        props = Shards.Prepare(props, _statistics);
         var isAsync = Traces?.Prepare(props, path, deploy, lookupDeploy) != false && async;
         var actor = Cluster?.TryCreate(Local.System, props, supervisor, path)
             ?? RemotingTerminatorRef.TryCreate(() => _lifecycle, Local.System, props, supervisor, path)

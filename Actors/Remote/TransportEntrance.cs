@@ -18,6 +18,8 @@ internal sealed class TransportEntrance(
 
     public long UnserializedMessages => peers.Sum(peer => (long)peer.Forwarded.Count);
 
+    public long HeldMessages => cluster?.HeldMessages ?? 0;
+
     public Patience Patience => local.Patience;
 
     public string Section => local.Section;

@@ -25,6 +25,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly Dictionary<UniqueAddress, KnownMember> _known = [];
     private readonly Readiness _readiness;
+    private readonly NearRemovals _removals;
     private readonly FailoverPort _port;
     private readonly LocalHosts _hosts;
     private readonly FailoverLog _log;
@@ -34,9 +35,9 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     private long _beatAt;
     private int _beats;
 
-    public FastFailover(FailoverContext context, Readiness readiness)
+    public FastFailover(FailoverContext context, Readiness readiness, NearRemovals removals)
     {
-        (_context, _readiness) = (context, readiness);
+        (_context, _readiness, _removals) = (context, readiness, removals);
         _port = new FailoverPort(context.Local.Core, context.Local.Log, Me.Uid);
         _hosts = new LocalHosts(_cluster.DowningProvider.DownRemovalMargin);
         _log = new FailoverLog(context, _hosts);
@@ -56,8 +57,8 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
         .Select(member => member.UniqueAddress)];
 
     // Like Akka's gossip, which a failover needs anyway. So a node whose thread pool is blocked doesn't vote.
-    public static Props Props(FailoverContext context, Readiness readiness) =>
-        OrdinaryDispatcher.For(AkkaProps.Create(() => new FastFailover(context, readiness)));
+    public static Props Props(FailoverContext context, Readiness readiness, NearRemovals removals) =>
+        OrdinaryDispatcher.For(AkkaProps.Create(() => new FastFailover(context, readiness, removals)));
 
     protected override void PreStart()
     {
@@ -204,6 +205,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
             var watch = other.Watch;
             watch.Observe(now);
             _readiness.Publish(other);
+            _removals.Publish(other);
             if (watch.Suspicion is { } suspicion && (!other.Ballot!.IsCompleted || other.Successors.Count > 0))
             {
                 Examine(other, suspicion, other.Ballot, isTick, now);

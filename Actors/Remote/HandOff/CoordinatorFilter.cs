@@ -12,6 +12,9 @@ internal sealed class CoordinatorFilter(HandOffContext context, IActorRef coordi
     /// <summary>Whether a shard is moving, or requests wait. Any thread.</summary>
     public bool IsBusy => ActorInternals.LoadOf(Self).Work > 0 || Cell.GetChildren().Any(HandOffInternals.MovesShard);
 
+    // Until then, each write of its state would wait for the crashed member.
+    protected override bool MustPause => Context.IsRemovalNear(Context.Now);
+
     protected override bool Passes(in Envelope envelope)
     {
         var message = envelope.Message;

@@ -13,11 +13,15 @@ internal abstract class MailboxFilter(HandOffContext context, IActorRef self)
 
     private readonly Queue<Envelope> _released = new();
     private volatile bool _hasReleased;
+    private volatile bool _isPaused;
     private ITimer? _timer;
     private bool _isTicking;
 
     /// <summary>Whether messages wait that come before all others. Any thread.</summary>
     public bool HasReleased => _hasReleased;
+
+    /// <summary>Whether the actor gets no message from its queue until the next tick. Any thread.</summary>
+    public bool IsPaused => _isPaused;
 
     public IActorRef Self => self;
 
@@ -27,6 +31,9 @@ internal abstract class MailboxFilter(HandOffContext context, IActorRef self)
 
     /// <summary>Whether <see cref="Poll"/> must be called again soon.</summary>
     protected virtual bool IsWaiting => false;
+
+    /// <summary>Whether all messages stay in the queue for now.</summary>
+    protected virtual bool MustPause => false;
 
     /// <summary>The filter of an actor; null if it has none, or has stopped.</summary>
     public static MailboxFilter? Of(IActorRef actor) => (ActorInternals.FilteredQueueOf(actor) as FilteredQueue)?.Filter;
@@ -43,7 +50,8 @@ internal abstract class MailboxFilter(HandOffContext context, IActorRef self)
     {
         while (!_hasReleased)
         {
-            if (!queue.TryDequeue(out envelope))
+            envelope = default;
+            if (Pauses() || !queue.TryDequeue(out envelope))
                 return false;
             _isTicking &= envelope.Message is not Tick;
             if (envelope.Message is Tick)
@@ -103,6 +111,20 @@ internal abstract class MailboxFilter(HandOffContext context, IActorRef self)
         _timer.Change(Interval, Timeout.InfiniteTimeSpan);
     }
 
+    private bool Pauses()
+    {
+        var pauses = MustPause;
+        if (pauses != _isPaused)
+            _isPaused = pauses;
+        if (!pauses)
+            return false;
+
+        // Ticks stay in the queue, too. But each one makes the mailbox look again.
+        _isTicking = false;
+        PollLater();
+        return true;
+    }
+
     private sealed class Tick : IFilterMessage
     {
         public static readonly Tick Instance = new();
@@ -112,11 +134,11 @@ internal abstract class MailboxFilter(HandOffContext context, IActorRef self)
 /// <summary>The queue that an actor would have anyway, with a <see cref="MailboxFilter"/> at its exit.</summary>
 internal class FilteredQueue(IMessageQueue inner, MailboxFilter filter) : IFilteredQueue, IUnboundedMessageQueueSemantics
 {
-    public IMessageQueue Inner => inner;
+    public IMessageQueue Inner { get; } = (inner as Messaging.IWrappedQueue)?.Inner ?? inner;
 
     public MailboxFilter Filter => filter;
 
-    public bool HasMessages => filter.HasReleased || inner.HasMessages;
+    public bool HasMessages => filter.HasReleased || (!filter.IsPaused && inner.HasMessages);
 
     public int Count => inner.Count;
 

@@ -25,6 +25,12 @@ internal sealed class HandOffContext
 
     public ITraces? Traces { get; }
 
+    /// <summary>Lets another feature change the queue from which a filter takes its messages. Optional.</summary>
+    public Func<MailboxType, FilteredActor, MailboxType>? BeforeFilter { get; init; }
+
+    /// <summary>Whether fast failover is about to remove a member that has crashed.</summary>
+    public required Func<MonotonicNanos, bool> IsRemovalNear { get; init; }
+
     public Membership Membership { get; }
 
     public Departure Departure { get; }
@@ -76,7 +82,7 @@ internal sealed class HandOffContext
             ImmutableInterlocked.Update(ref _filters, filters => filters.Add(MailboxFilter.Of(created)!));
         return created;
 
-        MailboxType WithFilter(MailboxType inner) => new FilteredQueue.Type(inner, actor => kind switch
+        MailboxType WithFilter(MailboxType inner) => new FilteredQueue.Type(BeforeFilter?.Invoke(inner, kind) ?? inner, actor => kind switch
         {
             FilteredActor.Region => new RegionFilter(this, actor, relay!),
             FilteredActor.Proxy => new ProxyFilter(this, actor, relay!),

@@ -33,6 +33,8 @@ internal sealed class ShardRouting(LocalNode local) : IShards
 
     public bool IsSharding(string path) => local.Provider is ClusterActorRefProvider && _akka.IsSharding(path);
 
+    public string? ForwardedShard(object message, ActorPath recipient) => ShardOf(message, recipient).Shard;
+
     public Sequence SequenceOf(object message, IActorRef? sender, ActorPath recipient, string region)
     {
         // System messages also overtake those in a local mailbox. A fence only concerns the messages in the other direction.

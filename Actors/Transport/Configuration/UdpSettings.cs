@@ -145,6 +145,10 @@ public sealed record UdpSettings : ProtocolSettings
     [Setting("lossless-hand-off")]
     public bool LosslessHandOff { get; init; } = true;
 
+    /// <summary>Whether messages for entities and singletons wait while their node doesn't respond.</summary>
+    [Setting("hold-messages")]
+    public bool HoldMessages { get; init; } = true;
+
     /// <summary>Whether messages between Akka's actors continue the trace of their sender. Only for Akka.Remote.</summary>
     [Setting("traces")]
     public bool Traces { get; init; }

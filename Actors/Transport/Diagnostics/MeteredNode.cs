@@ -32,6 +32,8 @@ internal sealed class MeteredNode
 
     public required Func<long> UnserializedMessages { get; init; }
 
+    public required Func<long> HeldMessages { get; init; }
+
     public required Func<long> BusyPeers { get; init; }
 
     public required Func<MessageReport?> Statistics { get; init; }

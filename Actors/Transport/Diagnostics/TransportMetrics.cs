@@ -78,6 +78,8 @@ internal static class TransportMetrics
         Gauge("actorudp.queue.size", "By", "Messages that wait to be sent or confirmed.", "actorudp.queue.name", Queues);
         Gauge("actorudp.message.unserialized", "{message}", "Messages of shard regions that wait for a serializer.", node =>
             node.UnserializedMessages());
+        Gauge("actorudp.message.held", "{message}", "Messages for entities and singletons whose node doesn't respond.", node =>
+            node.HeldMessages());
         Gauge("actorudp.peer.connected", "{peer}", "Peers that this node can send to.", "network.transport", Connected);
         Gauge("actorudp.peer.disconnected", "{peer}", "Peers that don't answer.", node =>
             node.Peers().Count(peer => !IsConnected(peer.Stats)));

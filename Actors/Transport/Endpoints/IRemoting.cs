@@ -29,6 +29,9 @@ internal interface IRemoting
     /// <summary>How many messages shard regions have forwarded that aren't serialized yet. Thread-safe.</summary>
     long UnserializedMessages { get; }
 
+    /// <summary>How many messages regions and proxies hold for members that don't respond. Thread-safe.</summary>
+    long HeldMessages { get; }
+
     /// <summary>The hosts and ports of the actor system's addresses, that of the default address first.</summary>
     IReadOnlyList<PeerAddress> Addresses { get; }
 

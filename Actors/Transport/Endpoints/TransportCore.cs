@@ -203,6 +203,7 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
             InboundConnections = () => Connections.InboundCount,
             WaitingBytes = () => Remoting?.WaitingBytes ?? 0,
             UnserializedMessages = () => Remoting?.UnserializedMessages ?? 0,
+            HeldMessages = () => Remoting?.HeldMessages ?? 0,
             BusyPeers = () => Remoting?.BusyPeers ?? 0,
             Statistics = () => Remoting?.ReadStatistics(Audience.Metrics),
             Security = new(Tls, Security.Issuers),

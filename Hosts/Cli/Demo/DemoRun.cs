@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using ActorUdp.Cli.Application;
 using ActorUdp.Cli.Clusters;
 using ActorUdp.Cli.Console;
 using static ActorUdp.Cli.Clusters.ProcessCluster;
@@ -12,6 +13,10 @@ namespace ActorUdp.Cli.Demo;
 /// </summary>
 internal sealed class DemoRun : IDisposable
 {
+    // Requests per second that B sends during the crash, and never repeats.
+    private const int CrashRate = 500;
+
+    private static readonly TimeSpan _aroundCrash = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan _largeTime = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan _checkLimit = TimeSpan.FromSeconds(20);
 
@@ -25,13 +30,14 @@ internal sealed class DemoRun : IDisposable
     private readonly Member _c;
     private readonly DemoComparison _comparison;
     private string _interruption = "";
+    private string _lost = "";
 
     /// <param name="report">Runs and prints the steps.</param>
     /// <param name="cancelled">Ends the demo early.</param>
     public DemoRun(DemoReport report, CancellationToken cancelled)
     {
         _report = report;
-        _cluster = new ProcessCluster(DemoHost.Options(heartbeatPause: 3, "actor-udp.fast-failover = on"), cancelled);
+        _cluster = new ProcessCluster(DemoHost.Options(heartbeatPause: 3, "actor-udp.fast-failover = on"), cancelled, hasLedger: true);
         _a = _cluster.Add("A");
         _b = _cluster.Add("B");
         _c = _cluster.Add("C", options => options with { UsesActorUdp = false });
@@ -79,7 +85,7 @@ internal sealed class DemoRun : IDisposable
               This short test on {Environment.ProcessorCount} cores counts requests with an answer, before .NET has optimized all code. With DotNetty,
               a record took {_comparison.RecordRatio:0.0} times as much processor time, and a byte array {_comparison.BytesRatio:0.0} times.
             - Large messages don't hold up small ones. Heartbeats arrive in time.
-            - A crash interrupted requests for {_interruption} (actor-udp.fast-failover = on).
+            - A crash interrupted requests for {_interruption} (actor-udp.fast-failover = on), and lost {_lost}.
             - A deployment lost {_comparison.Lost}.
             - A simple change: call WithActorUdp(), and restart one node after the other. Your actors stay as they are.
             """);
@@ -139,6 +145,8 @@ internal sealed class DemoRun : IDisposable
         var before = await CheckAsync(Cluster);
         Require(before.Singleton == _a.Name, $"the singleton should be on A, the oldest node, but is on {before.Singleton}");
         Require(before.EntitiesOn(_a) > 0, "A has no entities");
+        await _b.DoAsync("send", ("rate", CrashRate));
+        await Task.Delay(_aroundCrash);
         var killed = Stopwatch.GetTimestamp();
         _cluster.Kill(_a);
         await Task.WhenAll(_b.DoAsync("answers"), _c.DoAsync("answers"));
@@ -146,8 +154,11 @@ internal sealed class DemoRun : IDisposable
         var after = await CheckAsync(_b, _c);
         await Task.WhenAll(_b.SeesAsync("MemberRemoved", _a), _c.SeesAsync("MemberRemoved", _a));
         Require(after.EntitiesOn(_a) == 0 && after.Singleton != _a.Name, "A is dead, but seems to answer");
+        var verdict = Ledger.Judge(await _cluster.SettleAsync(_aroundCrash))[Traffic.Queries];
+        _lost = $"{Human.Count(verdict.Lost.Count)} of {Human.Count(verdict.Sent)}";
         return $"The interruption lasted {_interruption}. Then all actors answered again: {after.Singleton} has the singleton, "
-            + $"B and C have A's {before.EntitiesOn(_a)} entities.";
+            + $"B and C have A's {before.EntitiesOn(_a)} entities. "
+            + $"Meanwhile, B sent {CrashRate} requests per second without repeating them. {_lost} were lost.";
     }
 
     private async Task<string> RestartAsync()

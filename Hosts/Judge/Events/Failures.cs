@@ -14,6 +14,7 @@ internal static class Failures
         new("slow-journal", "the database is five times slower while a worker leaves", SlowJournal) { IsColumn = true },
         new("seed-restart", "the first seed node is killed, and starts again at once", RestartSeed) { IsColumn = true },
         new("pause", "a worker stands still for 8 s", Pause),
+        new("flapping", "the link of a worker fails five times for 2 s", Flap),
         new("crash-while-leaving", "a worker is killed a second after SIGTERM", CrashWhileLeaving),
     ];
 
@@ -39,6 +40,19 @@ internal static class Failures
         stage.Network.Isolate(stage.Oldest);
         await stage.Pass(seconds);
         stage.Network.HealAll();
+    }
+
+    private static async Task Flap(Stage stage)
+    {
+        var worker = stage.Oldest;
+        await stage.Peak(worker);
+        for (var outage = 0; outage < 5; outage++)
+        {
+            stage.Network.Isolate(worker);
+            await stage.Pass(2);
+            stage.Network.HealAll();
+            await stage.Pass(1);
+        }
     }
 
     private static async Task SlowJournal(Stage stage)

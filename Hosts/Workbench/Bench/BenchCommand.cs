@@ -215,13 +215,18 @@ internal static class BenchCommand
         var rivals = ListOption.Create(
             "--vs", "The transport to compare with, or none", SubjectNames.NameOf(Subject.Akka), "RIVAL", defaults.Rivals, SubjectNames.NameOf,
             canBeNone: true);
+        var onlyLosses = new Option<bool>("--losses") { Description = "Only counts the lost messages." };
         return new BenchVerb(
             "failover",
-            "Measures for how long sharded entities don't answer after a node is killed. Each run takes three minutes.",
-            defaults, "--runs", "--set") { rivals }.Runs(async session =>
+            "Measures for how long sharded entities don't answer after a node is killed. Each run takes three minutes. "
+                + "Then counts the messages that a crash and a cut network lose, once, in five minutes.",
+            defaults, "--runs", "--set") { rivals, onlyLosses }.Runs(async session =>
         {
-            var bench = new FailoverBench(session.Options, session.Cancelled);
-            return (await session.MeasureAsync(bench.Runs, bench.RunAsync)).ToJson();
+            var times = new FailoverBench(session.Options, session.Cancelled);
+            var json = session.Parsed.GetValue(onlyLosses) ? [] : (await session.MeasureAsync(times.Runs, times.RunAsync)).ToJson();
+            var losses = new LossBench(session.Options, session.Cancelled);
+            json["losses"] = (await session.MeasureAsync(losses.Runs, losses.RunAsync)).ToJson()["losses"]!.DeepClone();
+            return json;
         });
     }
 

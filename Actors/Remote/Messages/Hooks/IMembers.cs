@@ -17,6 +17,9 @@ internal interface IMembers
     /// <summary>A process has refused this node, because the cluster has removed this node.</summary>
     void OnRemovedBy(PeerAddress name, AkkaUid uid);
 
+    /// <summary>A process has stopped responding to the transport, or responds again.</summary>
+    void OnSilence(PeerAddress name, AkkaUid uid, bool isSilent);
+
     /// <summary>Whether a member has an address and a UID.</summary>
     bool Contains(PeerAddress name, ulong uid) => Members.Any(
         member => member.Uid == AkkaUid.In(uid) && AkkaAddresses.TryToPeer(member.Address, out var own) && own == name);

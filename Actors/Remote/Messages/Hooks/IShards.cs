@@ -6,6 +6,9 @@ internal interface IShards
     /// <inheritdoc cref="ShardInternals.IsSharding"/>
     bool IsSharding(string path);
 
+    /// <summary>The shard of a message that a local region is forwarding on this thread; null for other messages.</summary>
+    string? ForwardedShard(object message, ActorPath recipient);
+
     /// <summary>The shards whose earlier messages a message must follow: one, all of its region, or none.</summary>
     /// <param name="message">A message to an actor for which <see cref="IsSharding"/> is true.</param>
     /// <param name="sender">Its sender.</param>

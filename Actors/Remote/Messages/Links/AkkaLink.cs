@@ -20,6 +20,9 @@ internal sealed class AkkaLink(
     // The system that is connected to Akka's own remoting from this address, and the peers that had other names by then.
     private (Address? System, RemotePeer[] Others) _dialer = (null, []);
 
+    // What the members were last told.
+    private (AkkaUid Uid, bool IsSilent) _silence;
+
     /// <summary>
     /// The peers that may be asked through Akka's own remoting. Akka opens a connection for each name. The system that gets one
     /// for another name stops reading the connection that it has opened, so no message would reach it any more.
@@ -144,6 +147,7 @@ internal sealed class AkkaLink(
         if (!_local.HasTcp && Link.Connection.State == OutboundState.BackingOff && Link.Waits.Unavailable is { IsRefusal: true })
             OnVacant(now);
         Observer?.OnTurn(Link, now);
+        ReportSilence(now);
         if (IsUsed)
             Flow.OnTurn(now);
         Router.OnTurn(work, now);
@@ -252,6 +256,18 @@ internal sealed class AkkaLink(
             }
         }
         Peers = [];
+    }
+
+    private void ReportSilence(MonotonicNanos now)
+    {
+        var (before, current) = (_silence, (Uid, IsSilent: Link.Connection.IsOverdue(now)));
+        if (current == before)
+            return;
+        _silence = current;
+        if (before.Uid.IsKnown && before.Uid != current.Uid)
+            members?.OnSilence(Link.Name, before.Uid, isSilent: true);
+        if (current.Uid.IsKnown)
+            members?.OnSilence(Link.Name, current.Uid, current.IsSilent);
     }
 
     /// <summary>Publishes what has changed since the last turn.</summary>

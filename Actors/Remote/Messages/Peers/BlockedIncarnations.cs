@@ -27,6 +27,13 @@ internal sealed class BlockedIncarnations
         }
     }
 
+    /// <summary>Whether any incarnation at an address is blocked.</summary>
+    public bool Contains(PeerAddress peer)
+    {
+        lock (_lock)
+            return _byAge.Any(entry => entry.Peer == peer);
+    }
+
     public bool Contains(PeerAddress peer, AkkaUid uid)
     {
         if (_isEmpty)
