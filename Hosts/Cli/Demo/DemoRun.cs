@@ -16,7 +16,10 @@ internal sealed class DemoRun : IDisposable
     // Requests per second that B sends during the crash, and never repeats.
     private const int CrashRate = 500;
 
-    private static readonly TimeSpan _aroundCrash = TimeSpan.FromMilliseconds(500);
+    // .NET compiles the code for those requests meanwhile.
+    private static readonly TimeSpan _beforeCrash = TimeSpan.FromSeconds(2);
+
+    private static readonly TimeSpan _quietTime = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan _largeTime = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan _checkLimit = TimeSpan.FromSeconds(20);
 
@@ -146,7 +149,7 @@ internal sealed class DemoRun : IDisposable
         Require(before.Singleton == _a.Name, $"the singleton should be on A, the oldest node, but is on {before.Singleton}");
         Require(before.EntitiesOn(_a) > 0, "A has no entities");
         await _b.DoAsync("send", ("rate", CrashRate));
-        await Task.Delay(_aroundCrash);
+        await Task.Delay(_beforeCrash);
         var killed = Stopwatch.GetTimestamp();
         _cluster.Kill(_a);
         await Task.WhenAll(_b.DoAsync("answers"), _c.DoAsync("answers"));
@@ -154,7 +157,7 @@ internal sealed class DemoRun : IDisposable
         var after = await CheckAsync(_b, _c);
         await Task.WhenAll(_b.SeesAsync("MemberRemoved", _a), _c.SeesAsync("MemberRemoved", _a));
         Require(after.EntitiesOn(_a) == 0 && after.Singleton != _a.Name, "A is dead, but seems to answer");
-        var verdict = Ledger.Judge(await _cluster.SettleAsync(_aroundCrash))[Traffic.Queries];
+        var verdict = Ledger.Judge(await _cluster.SettleAsync(_quietTime))[Traffic.Queries];
         _lost = $"{Human.Count(verdict.Lost.Count)} of {Human.Count(verdict.Sent)}";
         return $"The interruption lasted {_interruption}. Then all actors answered again: {after.Singleton} has the singleton, "
             + $"B and C have A's {before.EntitiesOn(_a)} entities. "

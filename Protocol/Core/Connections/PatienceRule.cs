@@ -42,7 +42,10 @@ internal sealed class PatienceRule(RttEstimator rtt, LossDetector loss, ICongest
         var patience = loss.IsLossy(now) ? partOfRoundTrip : Math.Max(partOfRoundTrip, Usual);
         var isShared = now - _smallAt < patience;
         var endsTransfer = loss.LargestAcknowledged < _lastFull;
-        var needsRoom = loss.BytesInFlight + size >= Math.Min(congestion.Window / 3, MostBytes);
+
+        // On a long path, a series needs more of the window for its round trip alone.
+        var room = congestion.Window / (partOfRoundTrip > 0 ? 2 : 3);
+        var needsRoom = loss.BytesInFlight + size >= Math.Min(room, MostBytes);
         _smallAt = now;
         return isShared && !endsTransfer && !needsRoom && !_isAwaited ? patience : 0;
     }

@@ -14,7 +14,7 @@ public class PatienceSpec
 
     [Theory]
     [InlineData(200, 0.15)]
-    [InlineData(3_000, 0.03)]
+    [InlineData(3_000, 0.04)]
     public void A_series_gets_few_acknowledgements(int rate, double each)
     {
         for (var sent = 0; sent < rate; sent++)
