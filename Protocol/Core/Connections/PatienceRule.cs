@@ -46,7 +46,8 @@ internal sealed class PatienceRule(RttEstimator rtt, LossDetector loss, ICongest
         // On a long path, a series needs more of the window for its round trip alone.
         var room = congestion.Window / (partOfRoundTrip > 0 ? 2 : 3);
         var needsRoom = loss.BytesInFlight + size >= Math.Min(room, MostBytes);
+        var isNeededSoon = endsTransfer || needsRoom || _isAwaited;
         _smallAt = now;
-        return isShared && !endsTransfer && !needsRoom && !_isAwaited ? patience : 0;
+        return isShared && !isNeededSoon ? patience : 0;
     }
 }

@@ -39,7 +39,8 @@ internal sealed class AckSchedule(int maximumPackets, long maximumDelay)
         _packetsAfterGapLeft = isInOrder ? Math.Max(_packetsAfterGapLeft - 1, 0) : PacketsAfterGap;
         var limit = patience == 0 ? maximumPackets : PatientFactor * maximumPackets;
         _threshold = _packetsAfterGapLeft > 0 ? AckThreshold.Minimum : Math.Min(threshold, limit);
-        if (!isInOrder || _pending >= limit || (now >= _pausesAt && patience == 0))
+        var isAlone = patience == 0 && now >= _pausesAt;
+        if (!isInOrder || isAlone || _pending >= limit)
             _isDueNow = true;
         _pausesAt = now + Pause;
         Deadline = Math.Min(Deadline, now + Math.Max(maximumDelay, _packetsAfterGapLeft > 0 ? 0 : patience));
