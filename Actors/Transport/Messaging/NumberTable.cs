@@ -10,7 +10,8 @@ namespace ActorUdp.Messaging;
 /// <remarks>
 /// A path without a number draws for one at each use, so busy ones soon win. After some wins, a sweep retires the numbers that
 /// weren't used since the last sweep. It also revises the send queue, which then refuses what other threads have written with them.
-/// They are free when the peer has acknowledged all earlier messages, because those may have to be read again.
+/// They are free when the peer has acknowledged all earlier messages, because those may have to be read again. Until then, the
+/// table only grows for a path that wins twice in a row.
 /// </remarks>
 /// <param name="queue">The lane's send queue.</param>
 /// <param name="epoch">The connection's epoch.</param>
@@ -48,6 +49,7 @@ internal sealed class NumberTable(ByteLog queue, ulong epoch, NumberBudget budge
     private int _highest;
     private int _paths;
     private int _winsUntilSweep = FirstPaths;
+    private int? _lastWinner;
     private bool _wasSwept;
 
     /// <summary>Identifies the table in this process. Newer tables have higher keys.</summary>
@@ -78,10 +80,13 @@ internal sealed class NumberTable(ByteLog queue, ulong epoch, NumberBudget budge
         var isAffordable = _paths < FirstPaths || budget.HasRoom();
         lock (_lock)
         {
-            if (!TryFreeRetired())
+            var isBusy = content.Hash == _lastWinner;
+            _lastWinner = content.Hash;
+            var maySweep = TryFreeRetired();
+            if (!maySweep && !isBusy)
                 return null;
             _winsUntilSweep--;
-            if (_winsUntilSweep < 0)
+            if (maySweep && _winsUntilSweep < 0)
                 Sweep();
             return isAffordable ? Assign(content, hasShortForm ? RoomWithShortForm : RoomInFull) : null;
         }

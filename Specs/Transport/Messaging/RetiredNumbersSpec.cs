@@ -49,9 +49,24 @@ public sealed class RetiredNumbersSpec
             _queue.Free(_queue.ReadableEnd);
         else
             _queue.DropAll();
+        Use(table, [Path(2)]);
+
+        Assert.Equal(Path(areAcknowledged ? 2 : 0).Bytes, table.ToParts()[1]);
+    }
+
+    [Fact]
+    public void Only_a_busy_path_gets_a_number_while_retired_ones_wait()
+    {
+        var table = NewTable();
+        Path(0).NumberIn(table);
+        Append(1, _queue.Revision);
+        Retire(table);
+
+        Use(table, [.. Enumerable.Range(2, 10_000).Select(Path)], times: 2);
         Use(table, [Path(1)]);
 
-        Assert.Equal(Path(areAcknowledged ? 1 : 0).Bytes, table.ToParts()[1]);
+        Assert.Equal(Path(1).Bytes, table.ToParts()[2]);
+        Assert.Equal(2, table.ToParts().Count);
     }
 
     [Theory]
