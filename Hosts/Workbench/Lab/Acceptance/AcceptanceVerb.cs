@@ -39,12 +39,15 @@ internal static class AcceptanceVerb
                     Runs = parsed.GetValue(runs) ?? cell.Runs,
                     Rivals = cell.NeedsDotNetty ? [Subject.Akka] : [],
                 };
-                var report = await new AkkaMeasurement(cell.Scenario, options, session.Cancelled).RunAsync(say);
+                var measurement = new AkkaMeasurement(cell.Scenario, options, session.Cancelled);
+                var report = await measurement.RunAsync(say, needsRival: ours => Misses(cell.Judge(ours)));
                 Check[] checks = [.. cell.Judge(report), .. report.ActorUdp.Problems.Select(text => Check.AtMost(text, 1, 0))];
+                if (Misses(checks))
+                    checks = [.. checks, .. OfDotNetty(cell, report)];
                 results.Add(new CellResult(row, $"{cell.Scenario}", checks, report));
                 say("  " + string.Join("; ", checks.Select(check => $"{check.Figure} {check.Value:0.00}{Mark(check)}")));
             }
-            var holds = results.SelectMany(result => result.Checks).All(check => check.Holds != false);
+            var holds = !Misses(results.SelectMany(result => result.Checks));
             if (session.IsJson)
                 Output.Json(JsonResult.Of(new { Status = holds ? "Ok" : "Failed", Cells = results }));
             else
@@ -52,6 +55,12 @@ internal static class AcceptanceVerb
             return holds;
         }));
     }
+
+    private static bool Misses(IEnumerable<Check> checks) => checks.Any(check => check.Holds == false);
+
+    private static IEnumerable<Check> OfDotNetty(Cell cell, AkkaReport report) => report.DotNetty is { } rival
+        ? cell.Judge(report with { ActorUdp = rival, DotNetty = null }).Select(check => new Check($"DotNetty: {check.Figure}", check.Value, ""))
+        : [];
 
     private static string Mark(Check check) => check.Holds == false ? $" (NOT {check.Limit})" : "";
 

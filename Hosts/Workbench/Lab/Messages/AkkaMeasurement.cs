@@ -36,17 +36,17 @@ internal sealed class AkkaMeasurement(AkkaScenario scenario, BenchOptions option
     };
 
     /// <param name="say">Gets each step.</param>
-    public async Task<AkkaReport> RunAsync(Action<string> say)
+    /// <param name="needsRival">Decides from ActorUdp's figures whether DotNetty runs, although the options have no rival.</param>
+    public async Task<AkkaReport> RunAsync(Action<string> say, Func<AkkaReport, bool>? needsRival = null)
     {
         await using var network = await LabNetwork.BuildAsync(_plan, cancelled);
         new Bottleneck(_plan).Build(scenario.Policer).ToList().ForEach(tool => tool.Run());
         var actorUdp = await MeasureAsync(Subject.AkkaUdp, step => say($"{scenario}: ActorUdp, {step}"));
-        var dotNetty = options.Rivals.Count == 0
-            ? null
-            : await MeasureAsync(Subject.Akka, step => say($"{scenario}: DotNetty, {step}"));
-        return new AkkaReport(
-            scenario, LabConditions.Now(options.Runs, options.WarmUp, options.Time, TimeSpan.Zero),
-            await network.EndForwarderAsync(), actorUdp, dotNetty);
+        var conditions = LabConditions.Now(options.Runs, options.WarmUp, options.Time, TimeSpan.Zero);
+        var report = new AkkaReport(scenario, conditions, Forwarder: null, actorUdp, DotNetty: null);
+        if (options.Rivals.Count > 0 || needsRival?.Invoke(report) == true)
+            report = report with { DotNetty = await MeasureAsync(Subject.Akka, step => say($"{scenario}: DotNetty, {step}")) };
+        return report with { Forwarder = await network.EndForwarderAsync() };
     }
 
     private async Task<AkkaFigures> MeasureAsync(Subject subject, Action<string> say)
