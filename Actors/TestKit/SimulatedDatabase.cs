@@ -57,6 +57,9 @@ public sealed class SimulatedDatabase
     /// <summary>The data of each plugin and persistence ID. Lock it for any access.</summary>
     internal Dictionary<(string Plugin, string Id), Table> Tables { get; } = [];
 
+    /// <summary>The offset of the newest event. The lock of <see cref="Tables"/> guards it.</summary>
+    internal long LastOffset { get; set; }
+
     /// <summary>Returns the stored events of a persistent actor, the oldest first, without deleted ones.</summary>
     /// <param name="persistenceId">The actor's <c>PersistenceId</c>.</param>
     /// <returns>

@@ -134,6 +134,7 @@ public sealed partial class SimulatedNetwork
     internal Config Complete(Config config, string name, RemotingConfig? remoting)
     {
         config = Database is null ? config : DatabaseConfig.Apply(config);
+        config = Time == SimulatedTime.Virtual ? LeaseConfig.Apply(config) : config;
         return remoting?.Apply(config, _time, StartsAkkaAlone(name)) ?? config.WithFallback(ConfigFor(name));
     }
 

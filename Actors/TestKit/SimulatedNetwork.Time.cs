@@ -1,3 +1,4 @@
+using ActorUdp.TestKit.Processes;
 using ActorUdp.TestKit.Time;
 
 namespace ActorUdp.TestKit;
@@ -77,6 +78,21 @@ public sealed partial class SimulatedNetwork
         ThrowIfDisposed();
         ArgumentNullException.ThrowIfNull(action);
         return _time.AtOnce(action);
+    }
+
+    /// <summary>
+    /// Starts code inside the simulation, but outside all nodes, like a user with an HTTP client. It sees virtual time, and no
+    /// fault hits it.
+    /// </summary>
+    /// <param name="code">The code. It must not advance the time or cause faults.</param>
+    /// <returns>The code's task, for <c>Until</c>.</returns>
+    /// <exception cref="InvalidOperationException">The network uses real time.</exception>
+    public Task RunClient(Func<Task> code)
+    {
+        ArgumentNullException.ThrowIfNull(code);
+        var client = new HostedNode(this, Virtual(nameof(RunClient)), "client");
+        _hosts.Enqueue(client);
+        return client.Run(code);
     }
 
     /// <summary>

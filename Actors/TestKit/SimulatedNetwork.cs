@@ -45,6 +45,7 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
         _time.Fabric = _fabric;
         Clock = (_time as VirtualTime)?.Turns.Clock ?? _time.Provider;
         (Story, Lives) = (new(this), new(this));
+        Leases = new(this);
     }
 
     /// <summary>Determines all random events, such as losses.</summary>
@@ -99,6 +100,9 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
     /// </summary>
     public IReadOnlyList<string> Warnings => Noted.All;
 
+    /// <summary>The store of all leases that would otherwise need a server.</summary>
+    public SimulatedLeases Leases { get; }
+
     internal Warnings Noted { get; } = new();
 
     internal TimeSpan Patience => _patience;
@@ -145,7 +149,7 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
     /// Advances virtual time, and causes faults that the seed determines. After each fault, it heals the network, restarts the
     /// hosts that have ended, and waits until all are members of their cluster. <see cref="FaultSearch"/> tries many seeds.
     /// </summary>
-    /// <param name="nodes">The nodes that faults may hit. They must come from <c>CreateHost</c>. Null: all that run.</param>
+    /// <param name="nodes">The nodes that faults may hit. They must have hosts. Null: all that run.</param>
     /// <param name="kinds">The faults to choose from.</param>
     /// <param name="count">The number of faults.</param>
     /// <exception cref="ArgumentException">A node is no running host, no fault is possible, or the count is negative.</exception>

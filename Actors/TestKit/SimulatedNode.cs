@@ -39,7 +39,7 @@ public sealed class SimulatedNode
     public bool IsRunning => !HasCrashed && !(Host?.Process.Ended ?? System.WhenTerminated).IsCompleted;
 
     /// <summary>The services of the node's host, such as its <c>ActorRegistry</c>.</summary>
-    /// <exception cref="InvalidOperationException">The node doesn't come from <c>CreateHost</c>.</exception>
+    /// <exception cref="InvalidOperationException">The node has no host.</exception>
     public IServiceProvider Services => RequiredHost.Services;
 
     /// <summary>
@@ -67,7 +67,7 @@ public sealed class SimulatedNode
     internal volatile bool HasOverslept;
 
     private HostedNode RequiredHost => Host ?? throw new InvalidOperationException(
-        $"'{Name}' has no host. Create it with CreateHost, from the package ActorUdp.TestKit.Hosting.");
+        $"'{Name}' has no host. Create it with CreateProgram or CreateHost, from the package ActorUdp.TestKit.Hosting.");
 
     /// <summary>
     /// Starts code as a part of the node's host, like a web request. It runs in turn with the actors, so a seed repeats it. It
@@ -77,7 +77,7 @@ public sealed class SimulatedNode
     /// <returns>
     /// The code's task, for <c>Until</c>. It fails with an <see cref="InvalidOperationException"/> if the node ends first.
     /// </returns>
-    /// <exception cref="InvalidOperationException">The node isn't running, or doesn't come from <c>CreateHost</c>.</exception>
+    /// <exception cref="InvalidOperationException">The node isn't running, or has no host.</exception>
     public Task Run(Func<Task> code)
     {
         ArgumentNullException.ThrowIfNull(code);

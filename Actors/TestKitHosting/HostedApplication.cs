@@ -14,63 +14,34 @@ using Microsoft.Extensions.Options;
 namespace ActorUdp.TestKit;
 
 /// <summary>A .NET host with Akka.Hosting, as the program of a simulated process.</summary>
-internal sealed class HostedApplication : IApplication
+internal abstract class HostedApplication(SimulatedNetwork network, HostedNode node) : IApplication
 {
-    private const string WebServer = "Microsoft.AspNetCore.Hosting.Server.IServer";
-
-    private readonly SimulatedNetwork _network;
-    private readonly string _name;
-    private readonly IHost _host;
-    private readonly IHostApplicationLifetime _lifetime;
-    private readonly ConsoleLoggerProvider? _console;
+    private IHost? _host;
+    private IHostApplicationLifetime? _lifetime;
+    private ConsoleLoggerProvider? _console;
     private bool _akkaHandlesSigterm;
 
-    public HostedApplication(SimulatedNetwork network, HostedNode node, Action<HostApplicationBuilder> configure)
+    public abstract Task Built { get; }
+
+    public IServiceProvider Services => _host!.Services;
+
+    private CoordinatedShutdown Shutdown => CoordinatedShutdown.Get(node.Process.System);
+
+    public ActorSystem CreateSystem()
     {
-        (_network, _name) = (network, node.Name);
-        var builder = Host.CreateEmptyApplicationBuilder(new());
-        var services = builder.Services.AddSingleton(network.Clock);
-        configure(builder);
-        if (services.Where(service => service.ServiceType == typeof(AkkaConfigurationBuilder)).ToArray()
-            is not [{ ImplementationFactory: { } createAkka }])
-        {
-            throw new InvalidOperationException($"The set-up of '{_name}' must call AddAkka exactly once.");
-        }
-        if (services.Any(service => service.ServiceType.FullName == WebServer))
-        {
-            throw new NotSupportedException(
-                $"The web server of '{_name}' would open a real port. Leave it out, and call the services behind its endpoints.");
-        }
-        services.RemoveAll<AkkaConfigurationBuilder>().AddSingleton(all => Simulate((AkkaConfigurationBuilder)createAkka(all)));
-        services.RemoveAll<TimeProvider>().AddSingleton(network.Clock);
-        services.RemoveAll<IHostLifetime>().AddSingleton<IHostLifetime, NoSignals>();
-        services.AddSingleton<ILoggerProvider>(new ErrorLoggerProvider(node));
-        _host = builder.Build();
         _lifetime = Services.GetRequiredService<IHostApplicationLifetime>();
         _console = Services.GetServices<ILoggerProvider>().OfType<ConsoleLoggerProvider>().FirstOrDefault();
+        var system = Services.GetRequiredService<ActorSystem>();
+        _lifetime.ApplicationStopping.Register(KeepExitCode);
+        return system;
     }
 
-    public IServiceProvider Services => _host.Services;
+    public virtual Task StartAsync() => _host!.StartAsync();
 
-    private CoordinatedShutdown Shutdown => CoordinatedShutdown.Get(Services.GetRequiredService<ActorSystem>());
-
-    public ActorSystem CreateSystem() => Services.GetRequiredService<ActorSystem>();
-
-    public Task StartAsync() => _host.StartAsync();
-
-    public async Task RunToEndAsync()
+    public virtual async Task RunToEndAsync()
     {
-        await Task.Delay(Timeout.Infinite, _lifetime.ApplicationStopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-        // Akka.Hosting sets the exit code when a cluster removes its node. That process is the test's.
-        if (Environment.ExitCode == -1
-            && Shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason or CoordinatedShutdown.ClusterLeavingReason)
-        {
-            Environment.ExitCode = 0;
-        }
-        var options = Services.GetRequiredService<IOptions<HostOptions>>().Value;
-        using var timeout = new CancellationTokenSource(options.ShutdownTimeout, _network.Clock);
-        await _host.StopAsync(timeout.Token).ConfigureAwait(false);
+        await Task.Delay(Timeout.Infinite, _lifetime!.ApplicationStopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await StopAsync(CancellationToken.None).ConfigureAwait(false);
     }
 
     // In a real process, Akka's handler gets the signal first, and returns when the actor system has ended.
@@ -78,12 +49,49 @@ internal sealed class HostedApplication : IApplication
     {
         if (_akkaHandlesSigterm)
             await Task.WhenAny(Shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance)).ConfigureAwait(false);
-        _lifetime.StopApplication();
+        _lifetime!.StopApplication();
     }
 
-    public void ReleaseThreads() => _console?.Dispose();
+    public virtual void ReleaseThreads() => _console?.Dispose();
 
-    public ValueTask DisposeAsync() => ((IAsyncDisposable)_host).DisposeAsync();
+    public virtual ValueTask DisposeAsync() => ((IAsyncDisposable)_host!).DisposeAsync();
+
+    // By name, because programs without ASP.NET Core lack the type.
+    protected static bool HasWebServer(IServiceCollection services) =>
+        services.Any(service => service.ServiceType.FullName == "Microsoft.AspNetCore.Hosting.Server.IServer");
+
+    protected void Use(IHost host) => _host = host;
+
+    /// <summary>Replaces the services that would leave the simulation. Call it after the application's own set-up.</summary>
+    protected void Simulate(IServiceCollection services)
+    {
+        if (services.Where(service => service.ServiceType == typeof(AkkaConfigurationBuilder)).ToArray()
+            is not [{ ImplementationFactory: { } createAkka }])
+        {
+            throw new InvalidOperationException($"The set-up of '{node.Name}' must call AddAkka exactly once.");
+        }
+        services.RemoveAll<AkkaConfigurationBuilder>().AddSingleton(all => Simulate((AkkaConfigurationBuilder)createAkka(all)));
+        services.RemoveAll<TimeProvider>().AddSingleton(network.Clock);
+        services.RemoveAll<IHostLifetime>().AddSingleton<IHostLifetime, NoSignals>();
+        services.AddSingleton<ILoggerProvider>(new ErrorLoggerProvider(node));
+    }
+
+    // The host itself would measure its timeout in real time.
+    protected async Task StopAsync(CancellationToken cancellationToken)
+    {
+        var options = Services.GetRequiredService<IOptions<HostOptions>>().Value;
+        using var timeout = new CancellationTokenSource(options.ShutdownTimeout, network.Clock);
+        using var cancellation = cancellationToken.Register(timeout.Cancel);
+        await _host!.StopAsync(timeout.Token).ConfigureAwait(false);
+    }
+
+    // Akka.Hosting sets the exit code when a cluster removes its node. That process is the test's.
+    private void KeepExitCode()
+    {
+        var wasRemoved = Shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason or CoordinatedShutdown.ClusterLeavingReason;
+        if (wasRemoved && Environment.ExitCode == -1)
+            Environment.ExitCode = 0;
+    }
 
     private AkkaConfigurationBuilder Simulate(AkkaConfigurationBuilder akka)
     {
@@ -93,8 +101,8 @@ internal sealed class HostedApplication : IApplication
 
         var (own, provider) = (akka.Configuration.GetOrElse(Config.Empty), akka.ActorRefProvider.GetOrElse(null!));
         _akkaHandlesSigterm = own.GetBoolean("akka.coordinated-shutdown.run-by-clr-shutdown-hook", true);
-        var config = HostConfig.Of(_network, _name, system, own, provider);
-        return akka.AddSetup(new DatabaseSetup(_network)).AddSetup(RemotingConfig.Bootstrap(config, provider));
+        var config = HostConfig.Of(network, node.Name, system, own, provider);
+        return akka.AddSetup(new DatabaseSetup(network)).AddSetup(RemotingConfig.Bootstrap(config, provider));
     }
 
     /// <summary>.NET's own lifetime would handle the signals of the test's process.</summary>

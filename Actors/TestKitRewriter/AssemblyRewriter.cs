@@ -2,7 +2,6 @@ using System.Reflection.PortableExecutable;
 using System.Runtime.InteropServices;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
-using Mono.Cecil.Rocks;
 
 namespace ActorUdp.TestKit.Rewriter;
 
@@ -79,30 +78,22 @@ internal sealed class AssemblyRewriter(ModuleDefinition module, Replacements rep
     private static bool HasOneTarget(MethodDefinition? method) =>
         method is { IsConstructor: false } && (method.IsFinal || !method.IsVirtual);
 
-    private static bool IsAsyncInput(Instruction instruction)
-    {
-        if (instruction.OpCode.Code is not (Code.Call or Code.Callvirt))
-            return false;
-
-        // Nothing may come between a prefix and its instruction.
-        if (instruction.Previous?.OpCode.OpCodeType == OpCodeType.Prefix)
-            return false;
-        var called = (MethodReference)instruction.Operand;
-        return called.ReturnType.Namespace == "System.Threading.Tasks"
-            && _inputNamespaces.Any(space => called.DeclaringType.Namespace.StartsWith(space, StringComparison.Ordinal));
-    }
+    private static bool IsAsyncInput(MethodReference called) => called.ReturnType.Namespace == "System.Threading.Tasks"
+        && _inputNamespaces.Any(space => called.DeclaringType.Namespace.StartsWith(space, StringComparison.Ordinal));
 
     private void Rewrite(MethodDefinition method)
     {
         Redirect(method.Body);
-        MarkInput(method.Body);
+        var editor = new MethodEditor(method, replacements);
+        SocketGuards.Add(editor);
+        BuilderCalls.Add(editor);
+        ReadJournals.Add(editor);
+        editor.Wrap(IsAsyncInput, call => [editor.CallOf("Escapes", "BeginInput"), call, editor.CallOf("Escapes", "EndInput")]);
 
         // Whatever an async method has awaited, it continues here.
         if (IsAsync(method))
-        {
-            method.Body.Instructions.Insert(0, CallOf(replacements.EscapeCheck));
-            _hasChanged = true;
-        }
+            editor.Prepend([editor.CallOf("Escapes", "Check")]);
+        _hasChanged |= editor.HasChanged;
     }
 
     private void Redirect(MethodBody body)
@@ -121,30 +112,6 @@ internal sealed class AssemblyRewriter(ModuleDefinition module, Replacements rep
             _hasChanged = true;
         }
     }
-
-    private void MarkInput(MethodBody body)
-    {
-        Instruction[] calls = [.. body.Instructions.Where(IsAsyncInput)];
-        if (calls is [])
-            return;
-
-        // Short branches may no longer reach their targets.
-        body.SimplifyMacros();
-        var code = body.GetILProcessor();
-        foreach (var instruction in calls)
-        {
-            // Branches and line numbers refer to this instruction, so it stays the first of the three.
-            var original = Instruction.Create(instruction.OpCode, (MethodReference)instruction.Operand);
-            instruction.OpCode = OpCodes.Call;
-            instruction.Operand = module.ImportReference(replacements.BeginInput);
-            code.InsertAfter(instruction, original);
-            code.InsertAfter(original, CallOf(replacements.EndInput));
-        }
-        body.OptimizeMacros();
-        _hasChanged = true;
-    }
-
-    private Instruction CallOf(MethodDefinition method) => Instruction.Create(OpCodes.Call, module.ImportReference(method));
 
     private void Write(string target)
     {

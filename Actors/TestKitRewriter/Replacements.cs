@@ -1,4 +1,5 @@
 using Mono.Cecil;
+using Mono.Cecil.Cil;
 
 namespace ActorUdp.TestKit.Rewriter;
 
@@ -11,32 +12,29 @@ internal sealed class Replacements
 
     private readonly Dictionary<string, MethodDefinition> _methods = [];
     private readonly HashSet<string> _types = [];
+    private readonly ModuleDefinition _testKit;
 
     public Replacements(ModuleDefinition testKit)
     {
+        _testKit = testKit;
         foreach (var type in testKit.Types.Where(type => type.Namespace == Namespace))
         {
             foreach (var attribute in type.CustomAttributes.Where(attribute => attribute.AttributeType.Name == "ReplacesAttribute"))
                 Add(((TypeReference)attribute.ConstructorArguments[0].Value).FullName, type);
         }
-        var escapes = testKit.GetType($"{Namespace}.Escapes").Methods;
-        EscapeCheck = escapes.Single(method => method.Name == "Check");
-        BeginInput = escapes.Single(method => method.Name == nameof(BeginInput));
-        EndInput = escapes.Single(method => method.Name == nameof(EndInput));
         AccessAttribute = testKit.GetType("System.Runtime.CompilerServices.IgnoresAccessChecksToAttribute").Methods
             .Single(method => method.IsConstructor);
     }
 
-    /// <summary>Reports a caller that runs outside the simulation.</summary>
-    public MethodDefinition EscapeCheck { get; }
-
-    /// <summary>Notes the place of a call of asynchronous I/O, until <see cref="EndInput"/>.</summary>
-    public MethodDefinition BeginInput { get; }
-
-    public MethodDefinition EndInput { get; }
-
     /// <summary>The constructor of the attribute that lets an assembly call the replacements, which are internal.</summary>
     public MethodDefinition AccessAttribute { get; }
+
+    /// <summary>Returns a call of a method in <see cref="Namespace"/>, for the code of a module.</summary>
+    public Instruction CallOf(string type, string name, ModuleDefinition module)
+    {
+        var called = _testKit.GetType($"{Namespace}.{type}").Methods.Single(method => method.Name == name);
+        return Instruction.Create(OpCodes.Call, module.ImportReference(called));
+    }
 
     /// <summary>Returns the replacement of a method, as a reference in a module. Null: it has none.</summary>
     public MethodReference? Find(MethodReference called, ModuleDefinition module)

@@ -102,7 +102,6 @@ public sealed class SetUpSpec : NetworkSpec
 
     [Theory]
     [InlineData("sql.class = \"Akka.Persistence.Sql.Journal.SqlWriteJournal, Akka.Persistence.Sql\"", "CreateDatabase")]
-    [InlineData("lease.lease-class = \"Akka.Coordination.Azure.AzureLease, Akka.Coordination.Azure\"", "Leave the lease out")]
     [InlineData("akka.cluster.distributed-data.durable.keys = [a]", "no disk")]
     public void Settings_that_need_the_outside_are_refused(string hocon, string advice) =>
         AssertRefuses(advice, () => Start("a", akka => akka.AddHocon(hocon, HoconAddMode.Prepend)));

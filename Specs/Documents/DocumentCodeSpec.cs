@@ -33,7 +33,8 @@ public sealed class DocumentCodeSpec
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
-    public void A_test_of_the_TestKit_compiles(int block) => Compile(Block("reference/testkit.md", block), isProgram: false);
+    public void A_test_of_the_TestKit_compiles(int block) =>
+        Compile(Block("reference/testkit.md", block), isProgram: false, "namespace Votes; class Poll; class PollsController;");
 
     [Fact]
     public void The_dashboard_needs_no_using() => Compile($"{WebApplication}{Block("guide/monitoring.md", 0)}");

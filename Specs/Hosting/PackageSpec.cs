@@ -106,6 +106,8 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
             Assert.Contains("Program.cs:line 5", output, StringComparison.Ordinal);
             Assert.DoesNotContain("ACTORUDP0", output, StringComparison.Ordinal);
         }
+        var runtime = File.ReadAllText(_folder["Test/bin/Debug/net10.0/Test.runtimeconfig.json"]);
+        Assert.DoesNotContain("AspNetCore", runtime, StringComparison.Ordinal);
         var cached = Directory.GetFiles(_folder["packages"], "ActorUdp.Remote.dll", SearchOption.AllDirectories);
         Assert.NotEmpty(cached);
         Assert.All(cached, file => Assert.Equal(-1, File.ReadAllBytes(file).AsSpan().IndexOf("ActorUdp.TestKit.Rewritten"u8)));

@@ -14,6 +14,7 @@ internal static class TestKitInternals
     private const string SingletonManager = $"{AkkaEntry.Tools}.Singleton.ClusterSingletonManager";
     private const string Callers = "_children", Answer = "_result", AskTimer = "timeoutCancellation", AskTimeout = "timeout";
     private const string References = "_actorRefResolveThreadLocalCache", OfThreads = "_current";
+    private const string QuerySystem = "_system";
 
     /// <summary>What the nodes of <c>CreateHost</c> need in addition to <see cref="Feature"/>.</summary>
     public static AkkaFeature Hosts => new(
@@ -75,6 +76,10 @@ internal static class TestKitInternals
             ? (system, extensions)
             : throw new NotSupportedException("CreateHost doesn't work with this version of Akka.Hosting. Upgrade ActorUdp.");
 
+    /// <summary>The system of a <c>PersistenceQuery</c>.</summary>
+    public static ActorSystem SystemOfQuery(object query) => Read(query, QuerySystem) as ActorSystem
+        ?? throw new NotSupportedException("The TestKit can't simulate the queries of this Akka. Upgrade ActorUdp.");
+
     /// <summary>Whether an actor may exist only once in its cluster. Its parent also has helpers.</summary>
     public static bool IsEntityOrSingleton(ActorCell actor) =>
         (actor.Parent as ActorRefWithCell)?.Underlying.Props.Type.FullName is Shard or SingletonManager
@@ -89,7 +94,7 @@ internal static class TestKitInternals
     public static bool IsOfDiscovery(string type) => IsIn(type, "Akka.Management") || IsIn(type, "Akka.Discovery");
 
     /// <summary>Whether a class is one of Akka's leases, which all need a server.</summary>
-    public static bool IsExternalLease(string type) => IsIn(type, "Akka.Coordination");
+    public static bool IsExternalLease(string type) => IsIn(type, "Akka.Coordination") && !IsIn(type, "Akka.Coordination.Tests");
 
     /// <summary>Whether a class is one of Akka's persistence plugins that need no database.</summary>
     public static bool IsLocalPersistence(string type) => type.Split(',', StringSplitOptions.TrimEntries)
@@ -124,6 +129,9 @@ internal static class TestKitInternals
 
             // A_finished_seed_leaves_no_network_in_memory in Specs/VirtualClock.
             AkkaEntry.Later($"the field {References} of the provider, and its field {OfThreads}", AkkaEntry.Remote),
+
+            // QuerySpec in Specs/VirtualClock.
+            AkkaEntry.Later($"the field {QuerySystem} of PersistenceQuery", $"{AkkaEntry.Persistence}.Query"),
 
             // The_split_brain_resolver_waits_for_virtual_time in Specs/TestKit.
             AkkaEntry.Later("stable-after as the only TimeSpan in the Props of the split-brain resolver", AkkaEntry.Cluster));

@@ -63,10 +63,10 @@ internal static class DatabaseConfig
         }
     }
 
+    /// <summary>Only code that isn't rewritten gets here. Other code gets a <see cref="SimulatedReadJournal"/>.</summary>
     private sealed class NoQueries
     {
-        public NoQueries() => throw new NotSupportedException(
-            "The simulated database has no read journal. Leave queries and projections out of this test, and check the stored "
-            + "events with SimulatedDatabase.Events.");
+        public NoQueries() =>
+            throw new NotSupportedException($"Queries of the simulated database need the virtual clock. {Rewritten.Rewriting.Advice}");
     }
 }

@@ -8,7 +8,7 @@ namespace ActorUdp.TestKit.Persistence;
 /// <summary>The journal plugin of <see cref="SimulatedDatabase"/>. Akka creates it, because the configuration names it.</summary>
 internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
 {
-    private readonly DatabaseConnection _database = new(Context, config);
+    private readonly DatabaseConnection _database = new(Context.System, Context.Self.Path.Name, config);
 
     public override Task<long> ReadHighestSequenceNrAsync(
         string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>
@@ -55,7 +55,7 @@ internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
                 var problem = $"Another actor has stored event {first.SequenceNr} of '{id}' already.";
                 throw new InvalidOperationException(problem, new UniqueViolationException(problem));
             }
-            table.Events.AddRange(events);
+            table.Events.AddRange(events.Select(stored => stored with { Offset = _database.NextOffset() }));
             table.HighestSequenceNr = events.LastOrDefault()?.SequenceNr ?? table.HighestSequenceNr;
             return rejections.ToImmutable();
         });
@@ -69,7 +69,10 @@ internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
         _database.Serialize(written.Payload is Tagged tagged ? tagged.Payload : written.Payload),
         written.Manifest,
         written.WriterGuid,
-        _database.System.Scheduler.Now.UtcTicks);
+        _database.System.Scheduler.Now.UtcTicks)
+    {
+        Tags = written.Payload is Tagged { Tags: var tags } ? [.. tags] : [],
+    };
 
     /// <summary>What an SQL database throws, so that an application's <c>OnPersistFailure</c> can recognize it.</summary>
     private sealed class UniqueViolationException(string message) : DbException(message)

@@ -6,7 +6,7 @@ namespace ActorUdp.TestKit.Persistence;
 /// <summary>The snapshot plugin of <see cref="SimulatedDatabase"/>. Akka creates it.</summary>
 internal sealed class SimulatedSnapshotStore(Config config) : SnapshotStore
 {
-    private readonly DatabaseConnection _database = new(Context, config);
+    private readonly DatabaseConnection _database = new(Context.System, Context.Self.Path.Name, config);
 
     protected override Task<SelectedSnapshot?> LoadAsync(
         string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) =>

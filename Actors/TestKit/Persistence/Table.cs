@@ -13,7 +13,13 @@ internal sealed class Table
     public List<StoredSnapshot> Snapshots { get; } = [];
 }
 
-internal sealed record StoredEvent(long SequenceNr, Payload Payload, string Manifest, string Writer, long Timestamp);
+internal sealed record StoredEvent(long SequenceNr, Payload Payload, string Manifest, string Writer, long Timestamp)
+{
+    public required string[] Tags { get; init; }
+
+    /// <summary>Its place among all events of the database, from 1.</summary>
+    public long Offset { get; init; }
+}
 
 internal sealed record StoredSnapshot(long SequenceNr, DateTime Timestamp, Payload Payload);
 

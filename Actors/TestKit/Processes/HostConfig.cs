@@ -59,11 +59,6 @@ internal static class HostConfig
             throw new NotSupportedException(
                 $"{plugin} would use a real database. Call network.CreateDatabase() before you create the first node.");
         }
-        if (With(config, "lease-class").FirstOrDefault(lease => TestKitInternals.IsExternalLease(lease.Value)).Path is { } path)
-        {
-            throw new NotSupportedException(
-                $"{path} would use a real server. Leave the lease out of this test, or set its lease-class to a class of yours.");
-        }
         if (config.GetStringList(DurableKeys, []).Count > 0)
             throw new NotSupportedException($"Hosts have no disk for durable data. Set {DurableKeys} = [] in this test.");
     }

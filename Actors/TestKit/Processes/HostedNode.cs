@@ -7,6 +7,9 @@ namespace ActorUdp.TestKit.Processes;
 /// <summary>The life of a host: it starts an application in a process, and ends the process with the application.</summary>
 internal sealed class HostedNode
 {
+    // A program may await something before it starts its host.
+    private static readonly TimeSpan _longestBuild = TimeSpan.FromMinutes(10);
+
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SimulatedNetwork _network;
     private readonly VirtualTime _time;
@@ -22,11 +25,14 @@ internal sealed class HostedNode
         Process = new(time, system => _sockets = network.Connect(system, name), Fail) { Warnings = network.Noted };
     }
 
-    private event Action? Ending;
+    /// <summary>The process has ended.</summary>
+    public event Action? Ending;
 
     public string Name { get; }
 
     public NodeProcess Process { get; }
+
+    public IApplication? Application => _application;
 
     public IServiceProvider Services => _application!.Services;
 
@@ -44,9 +50,10 @@ internal sealed class HostedNode
         SimulatedNode? node = null;
         try
         {
+            _time.Alone(() => Process.Run(() => _application = build(this)));
+            _time.Until(_application!.Built, _longestBuild).GetAwaiter().GetResult();
             _time.Alone(() => Process.Run(() =>
             {
-                _application = build(this);
                 var system = _application.CreateSystem();
                 _hasSystem = true;
                 TestKitInternals.Hosts.Require("Use CreateNode, or upgrade ActorUdp.");
@@ -129,6 +136,17 @@ internal sealed class HostedNode
 
     public void ReleaseThreads() => _application?.ReleaseThreads();
 
+    /// <summary>Ends the process after an unhandled exception.</summary>
+    public void Fail(Exception cause)
+    {
+        if (Process.Ended.IsCompleted)
+            return;
+        LogError("host", "An unhandled exception has ended the process.", cause);
+        Failure ??= cause;
+        _started.TrySetException(cause);
+        Kill();
+    }
+
     private async Task RunAsync(IApplication application)
     {
         try
@@ -149,16 +167,6 @@ internal sealed class HostedNode
         }
         var reason = CoordinatedShutdown.Get(Process.System).ShutdownReason?.GetType().Name;
         _network.Story.Add(IsStopping ? $"{Name} has stopped" : $"{Name} has stopped by itself ({reason})");
-        Kill();
-    }
-
-    private void Fail(Exception cause)
-    {
-        if (Process.Ended.IsCompleted)
-            return;
-        LogError("host", "An unhandled exception has ended the process.", cause);
-        Failure ??= cause;
-        _started.TrySetException(cause);
         Kill();
     }
 }

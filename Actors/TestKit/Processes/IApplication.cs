@@ -5,6 +5,9 @@ internal interface IApplication : IAsyncDisposable
 {
     IServiceProvider Services { get; }
 
+    /// <summary>Completes when the program has its <see cref="Services"/>, and wants to start them.</summary>
+    Task Built { get; }
+
     /// <summary>Creates the actor system.</summary>
     ActorSystem CreateSystem();
 

@@ -41,6 +41,9 @@ internal sealed class NodeProcess
     /// <summary>Null until the actor system has started.</summary>
     public AskTimeouts? Asks { get; set; }
 
+    /// <summary>Null unless the process runs the entry point of a program.</summary>
+    public IProgramEnvironment? Environment { get; set; }
+
     public required Warnings Warnings { get; init; }
 
     /// <summary>Whether the actor system is the whole program, as on a node without a host.</summary>

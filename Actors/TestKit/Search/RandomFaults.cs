@@ -35,7 +35,7 @@ internal sealed class RandomFaults
         if (_victims is [] || _victims.Except(_hosts).Any())
         {
             throw new ArgumentException(
-                "Random faults need running nodes from CreateHost, because only these start their actors again. "
+                "Random faults need running nodes from CreateProgram or CreateHost, because only these start their actors again. "
                 + $"Chosen: [{string.Join(", ", _victims)}]. Running hosts: [{string.Join(", ", _hosts)}].", nameof(nodes));
         }
         var impossible = (network.Database is null ? FaultKinds.Database : 0) | (Running.Count() < 2 ? FaultKinds.Partition : 0);

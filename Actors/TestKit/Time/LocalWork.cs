@@ -54,23 +54,16 @@ internal sealed class LocalWork : IDisposable
     /// </summary>
     public static bool IsOfLibrary(object? work)
     {
-        var type = work?.GetType();
-
         // It completes WhenAll, WhenAny or Unwrap.
-        if (type?.Name == "CompletionActionInvoker")
+        if (work?.GetType().Name == "CompletionActionInvoker")
             return true;
-        if (work is not Task task || !_isSupported)
-            return false;
-
-        // Task.Run sets this option. Libraries use it for work that blocks.
-        if (task.CreationOptions.HasFlag(TaskCreationOptions.DenyChildAttach))
-            return false;
-        var code = type!.GenericTypeArguments is [_, var method] && method.IsAssignableTo(typeof(IAsyncStateMachine))
-            ? method
-            : (_action!.GetValue(work) as Delegate)?.Method.DeclaringType;
-        var assembly = code is null ? null : _names.GetOrAdd(code.Assembly, static owner => owner.GetName().Name);
+        var assembly = AssemblyOf(work);
         return assembly is "ActorUdp" or "ActorUdp.Remote" || TestKitInternals.HasShortTasks(assembly);
     }
+
+    /// <summary>Whether work continues an HTTP request. One of the test then ends at the same virtual time in each run.</summary>
+    public static bool IsOfHttpClient(object work) => AssemblyOf(work)
+        is "ActorUdp.TestKit.Hosting" or "System.IO.Pipelines" or "System.Net.Http" or "System.Net.Http.Json" or "System.Text.Json";
 
     /// <summary>Runs work on this thread.</summary>
     public static void Run(object work)
@@ -93,6 +86,20 @@ internal sealed class LocalWork : IDisposable
     {
         if (_isSupported)
             _locals!.SetValue(null, _previous);
+    }
+
+    private static string? AssemblyOf(object? work)
+    {
+        if (work is not Task task || !_isSupported)
+            return null;
+
+        // Task.Run sets this option. Libraries use it for work that blocks.
+        if (task.CreationOptions.HasFlag(TaskCreationOptions.DenyChildAttach))
+            return null;
+        var code = work.GetType().GenericTypeArguments is [_, var method] && method.IsAssignableTo(typeof(IAsyncStateMachine))
+            ? method
+            : (_action!.GetValue(work) as Delegate)?.Method.DeclaringType;
+        return code is null ? null : _names.GetOrAdd(code.Assembly, static owner => owner.GetName().Name);
     }
 
     private static (object, Steal) CreateQueue()

@@ -7,7 +7,7 @@ namespace ActorUdp.TestKit.Time;
 /// The synchronization context of a turn that isn't an actor's, until it is disposed. With a context, .NET doesn't run code that
 /// awaits a task within the turn that completes the task. It also tells the context when the thread blocks.
 /// </summary>
-internal sealed class TurnContext : SynchronizationContext, IDisposable
+internal class TurnContext : SynchronizationContext, IDisposable
 {
     private readonly SynchronizationContext? _previous = Current;
     private readonly Turns _turns;
@@ -47,7 +47,7 @@ internal sealed class TurnContext : SynchronizationContext, IDisposable
             if (!callers.Contains(typeof(ManualResetEventSlim)))
                 return WaitHelper(waitHandles, waitAll, millisecondsTimeout);
             var (result, began) = (WaitHandle.WaitTimeout, Environment.TickCount64);
-            _turns.Yield(() => (result = WaitHelper(waitHandles, waitAll, 0)) != WaitHandle.WaitTimeout
+            Yield(() => (result = WaitHelper(waitHandles, waitAll, 0)) != WaitHandle.WaitTimeout
                 || (millisecondsTimeout >= 0 && Environment.TickCount64 - began >= millisecondsTimeout));
             return result;
         }
@@ -58,4 +58,7 @@ internal sealed class TurnContext : SynchronizationContext, IDisposable
     }
 
     public void Dispose() => SetSynchronizationContext(_previous);
+
+    /// <summary>Lets other code run while this thread waits for a task.</summary>
+    protected virtual void Yield(Func<bool> until) => _turns.Yield(until);
 }

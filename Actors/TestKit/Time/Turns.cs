@@ -32,6 +32,7 @@ internal sealed class Turns : IDisposable
     private readonly ReadyTurns _waiting = new();
     private readonly Queue<Action> _continuations = new();
     private readonly List<LocalWork> _locals = [];
+    private readonly List<(Func<bool> IsDue, Action Continuation)> _conditional = [];
     private readonly Dictionary<ActorSystem, (List<Turn> Held, string? Except)> _paused = [];
     private readonly AkkaRandom _random;
     private readonly Timer _watch;
@@ -182,6 +183,30 @@ internal sealed class Turns : IDisposable
         }
     }
 
+    /// <summary>Runs a continuation when a condition holds. That is checked whenever no other work is left.</summary>
+    public void ContinueWhen(Func<bool> isDue, Action continuation)
+    {
+        lock (_lock)
+            _conditional.Add((isDue, continuation));
+    }
+
+    /// <summary>Lets another thread have this turn, while an action waits for it. That wait doesn't count as blocking.</summary>
+    public void Lend(Thread borrower, Action wait)
+    {
+        Replace(Thread.CurrentThread, borrower);
+        wait();
+        Replace(borrower, Thread.CurrentThread);
+
+        void Replace(Thread old, Thread next)
+        {
+            lock (_lock)
+            {
+                if (_threads.Remove(old))
+                    _threads.Add(next);
+            }
+        }
+    }
+
     /// <summary>Runs an action, which has to run the actors with <see cref="RunAll"/>.</summary>
     public void Pump(Action action)
     {
@@ -262,6 +287,32 @@ internal sealed class Turns : IDisposable
         }
     }
 
+    /// <summary>Runs an action with seeded random numbers, and collects the tasks that it continues.</summary>
+    public void Enter(Action action, Action end)
+    {
+        using var random = _random.Use();
+        using var local = new LocalWork();
+        (var outer, _entered) = (_entered, this);
+        ApplicationClock.ForgetRead();
+        lock (_lock)
+            _locals.Add(local);
+        try
+        {
+            action();
+        }
+        finally
+        {
+            _entered = outer;
+            lock (_lock)
+            {
+                Collect();
+                _locals.Remove(local);
+                end();
+                Wake();
+            }
+        }
+    }
+
     public void Dispose() => _watch.Dispose();
 
     private static bool IsBlocked(Thread? thread) => thread?.ThreadState.HasFlag(ThreadState.WaitSleepJoin) == true;
@@ -309,32 +360,6 @@ internal sealed class Turns : IDisposable
         }
     }
 
-    /// <summary>Runs an action with seeded random numbers, and collects the tasks that it continues.</summary>
-    private void Enter(Action action, Action end)
-    {
-        using var random = _random.Use();
-        using var local = new LocalWork();
-        (var outer, _entered) = (_entered, this);
-        ApplicationClock.ForgetRead();
-        lock (_lock)
-            _locals.Add(local);
-        try
-        {
-            action();
-        }
-        finally
-        {
-            _entered = outer;
-            lock (_lock)
-            {
-                Collect();
-                _locals.Remove(local);
-                end();
-                Wake();
-            }
-        }
-    }
-
     private void InContext(Action action, bool yields)
     {
         using (new TurnContext(this, yields))
@@ -358,6 +383,8 @@ internal sealed class Turns : IDisposable
         lock (_lock)
         {
             Collect();
+            if (!HasWork)
+                QueueFirstDue();
             if (!MayRun)
                 return null;
             var turn = _continuations.TryDequeue(out var continuation)
@@ -384,6 +411,16 @@ internal sealed class Turns : IDisposable
                 Monitor.PulseAll(_lock);
             }
         }
+    }
+
+    // The lock is held.
+    private void QueueFirstDue()
+    {
+        var index = _conditional.FindIndex(static waiting => waiting.IsDue());
+        if (index < 0)
+            return;
+        _continuations.Enqueue(_conditional[index].Continuation);
+        _conditional.RemoveAt(index);
     }
 
     // The lock is held.
@@ -419,7 +456,7 @@ internal sealed class Turns : IDisposable
                 isOfLibrary |= process.IsReleased && work.GetType() == typeof(Task);
                 _continuations.Enqueue(() => process.Dispatch(() => LocalWork.Run(work), isOfLibrary));
             }
-            else if (isOfLibrary)
+            else if (isOfLibrary || LocalWork.IsOfHttpClient(work))
             {
                 _continuations.Enqueue(() => LocalWork.Run(work));
             }

@@ -5,7 +5,7 @@ public sealed class DocumentSpec
 {
     [Theory]
     [InlineData("TestKit/Example/ClusterExample.cs")]
-    [InlineData("VirtualClock/Shop/ShopExample.cs")]
+    [InlineData("VirtualClock/Programs/VotesExample.cs")]
     public void The_example_is_the_compiled_one(string file)
     {
         var code = Specs.DocumentExample.Read(file, "example");

@@ -1,9 +1,9 @@
 using System.Diagnostics;
-using System.Globalization;
 using ActorUdp.TestKit;
 using Akka.Actor;
 using Akka.Hosting;
 using Xunit.Abstractions;
+using static ActorUdp.Specs.VirtualClock.SearchSettings;
 
 namespace ActorUdp.Specs.VirtualClock.Payments;
 
@@ -55,9 +55,6 @@ public sealed class PaymentSpec(ITestOutputHelper output)
 
         Assert.Empty(await FaultSearch.RunThorough(network => Work(network, Mistake.None), seeds, first, akkaAlone));
     }
-
-    private static int Setting(string name, int usual) =>
-        Environment.GetEnvironmentVariable(name) is { } value ? int.Parse(value, CultureInfo.InvariantCulture) : usual;
 
     private static async Task Work(SimulatedNetwork network, Mistake mistake)
     {

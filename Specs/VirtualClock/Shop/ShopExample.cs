@@ -1,4 +1,4 @@
-// The first example of docs/reference/testkit.md. DocumentSpec in Specs/TestKit compares the two.
+// The example of CreateHost for docs/reference/testkit.md.
 using ActorUdp.Samples.Shop;
 using ActorUdp.TestKit;
 using Akka.Actor;
@@ -8,7 +8,6 @@ using Microsoft.Extensions.DependencyInjection;
 namespace ActorUdp.Specs.VirtualClock.Shop;
 
 [Trait("Category", "Slow")]
-// <example>
 public sealed class ShopSpec
 {
     [Fact]
@@ -50,4 +49,3 @@ public sealed class ShopSpec
         Directory.Delete(folder, recursive: true);
     }
 }
-// </example>

@@ -1,0 +1,22 @@
+namespace ActorUdp.TestKit.Processes;
+
+/// <summary>What a program sees in place of the test's process. ActorUdp.TestKit.Hosting implements it.</summary>
+internal interface IProgramEnvironment
+{
+    /// <summary>The working directory.</summary>
+    string Folder { get; }
+
+    Firewall Firewall { get; }
+
+    /// <summary>Returns an environment variable. Null: the test's process decides.</summary>
+    string? VariableOf(string name);
+
+    /// <summary>Adds the program's name, folder and environment to the arguments or options of a new builder of hosts.</summary>
+    object CompleteArguments(object? arguments);
+
+    /// <summary>Makes the test's settings the last source of a builder of configurations.</summary>
+    void OverrideSettings(object? configuration);
+
+    /// <summary>Ends the program. Returns the exception that ends the calling code.</summary>
+    Exception Exit(int code);
+}

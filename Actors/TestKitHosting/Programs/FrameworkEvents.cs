@@ -1,0 +1,62 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using ActorUdp.TestKit.Processes;
+using Microsoft.Extensions.Hosting;
+
+namespace ActorUdp.TestKit.Programs;
+
+/// <summary>
+/// .NET's own assemblies aren't rewritten, but they announce each new host and each HTTP request. This class handles those of
+/// simulated programs. Thread-safe.
+/// </summary>
+internal sealed class FrameworkEvents : IObserver<DiagnosticListener>, IObserver<KeyValuePair<string, object?>>
+{
+    private const string Building = "HostBuilding", Request = "System.Net.Http.Request";
+
+    private static readonly ConditionalWeakTable<NodeProcess, Action<IHostBuilder>> _programs = [];
+
+    static FrameworkEvents() => DiagnosticListener.AllListeners.Subscribe(new FrameworkEvents());
+
+    /// <param name="process">The process of a program.</param>
+    /// <param name="onBuilding">Gets each builder, after the program's own set-up.</param>
+    public static void Watch(NodeProcess process, Action<IHostBuilder> onBuilding) => _programs.Add(process, onBuilding);
+
+    public void OnNext(DiagnosticListener value)
+    {
+        if (value.Name is "Microsoft.Extensions.Hosting" or "HttpHandlerDiagnosticListener")
+            value.Subscribe(this, name => name is Building or Request && NodeProcess.Current?.Environment is not null);
+    }
+
+    public void OnNext(KeyValuePair<string, object?> value)
+    {
+        if (NodeProcess.Current is not { } process || !_programs.TryGetValue(process, out var onBuilding))
+            return;
+        if (value is (Building, IHostBuilder builder))
+            onBuilding(builder);
+        else if (value is (Request, { } payload))
+            Check(process.Environment!.Firewall, (HttpRequestMessage)payload.GetType().GetProperty("Request")!.GetValue(payload)!);
+    }
+
+    public void OnCompleted()
+    {
+        // A listener has ended.
+    }
+
+    public void OnError(Exception error)
+    {
+        // Listeners have no errors.
+    }
+
+    private static void Check(Firewall firewall, HttpRequestMessage request)
+    {
+        try
+        {
+            firewall.CheckConnection(request.RequestUri!.IdnHost, request.RequestUri.Port);
+        }
+        catch (SocketException e)
+        {
+            throw new HttpRequestException(HttpRequestError.ConnectionError, e.Message, e);
+        }
+    }
+}

@@ -1,0 +1,110 @@
+using ActorUdp.TestKit.Processes;
+using ActorUdp.TestKit.Time;
+using Akka.Dispatch;
+using Microsoft.Extensions.Hosting;
+
+namespace ActorUdp.TestKit.Programs;
+
+/// <summary>
+/// Runs an entry point, which blocks until its host ends. Each of its steps gets a thread that borrows the turn. When that thread
+/// waits for a task, it returns the turn, so virtual time goes on. Thread-safe.
+/// </summary>
+/// <param name="turns">The network's turns.</param>
+/// <param name="process">The program's process.</param>
+/// <param name="patience">For how much real time a thread may keep the turn.</param>
+/// <param name="failed">Gets an unhandled exception.</param>
+internal sealed class MainThreads(Turns turns, NodeProcess process, TimeSpan patience, Action<Exception> failed)
+{
+    private readonly List<Step> _steps = [];
+    private volatile bool _isAborted;
+
+    /// <summary>Whether the caller may block while virtual time passes.</summary>
+    public static bool IsCurrent => SynchronizationContext.Current is StepContext;
+
+    /// <summary>Runs code in a later turn. What it awaits continues in the same way.</summary>
+    public void Post(Action code) => process.Post(() =>
+    {
+        var step = new Step(own => Run(own, code));
+        lock (_steps)
+            _steps.Add(step);
+        step.Thread.UnsafeStart();
+        Lend(step);
+    });
+
+    /// <summary>Ends the threads of a process that has ended, with an exception. They would keep the network in memory.</summary>
+    public void Abort()
+    {
+        _isAborted = true;
+        Step[] waiting;
+        lock (_steps)
+            waiting = [.. _steps];
+        foreach (var step in waiting)
+        {
+            step.Lent.Release();
+            step.Returned.Wait(patience);
+        }
+    }
+
+    private void Lend(Step step) => turns.Lend(step.Thread, () =>
+    {
+        step.Lent.Release();
+        if (step.Returned.Wait(patience))
+            return;
+        lock (_steps)
+            _steps.Remove(step);
+        failed(new TimeoutException($"The program's entry point has blocked for {patience} of real time. It may only wait for "
+            + "tasks, as Run and WaitForShutdown do. If it needs longer, raise the network's patience."));
+    });
+
+    private void Run(Step step, Action code)
+    {
+        step.Lent.Wait();
+        turns.Enter(() => process.Run(new ActionRunnable(Call)), end: () => { });
+        lock (_steps)
+            _steps.Remove(step);
+        step.Returned.Release();
+
+        void Call()
+        {
+            using var context = new StepContext(turns, this, step);
+            try
+            {
+                code();
+            }
+            catch (Exception e)
+            {
+                failed(e);
+            }
+        }
+    }
+
+    private void Park(Step step, Func<bool> until)
+    {
+        if (!_isAborted)
+        {
+            turns.ContinueWhen(() => process.HasEnded || until(), () => process.Dispatch(() => Lend(step), isOfLibrary: false));
+            step.Returned.Release();
+            step.Lent.Wait();
+        }
+        if (_isAborted)
+            throw new HostAbortedException();
+    }
+
+    private sealed class Step
+    {
+        public Step(Action<Step> run) => Thread = new(() => run(this)) { IsBackground = true, Name = "simulated Main" };
+
+        public Thread Thread { get; }
+
+        public SemaphoreSlim Lent { get; } = new(0);
+
+        public SemaphoreSlim Returned { get; } = new(0);
+    }
+
+    private sealed class StepContext(Turns turns, MainThreads owner, Step step) : TurnContext(turns, yields: true)
+    {
+        public override void Post(SendOrPostCallback d, object? state) => owner.Post(() => d(state));
+
+        protected override void Yield(Func<bool> until) => owner.Park(step, until);
+    }
+}

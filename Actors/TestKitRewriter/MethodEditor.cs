@@ -1,0 +1,59 @@
+using Mono.Cecil;
+using Mono.Cecil.Cil;
+using Mono.Cecil.Rocks;
+
+namespace ActorUdp.TestKit.Rewriter;
+
+/// <summary>Adds instructions to one method.</summary>
+internal sealed class MethodEditor(MethodDefinition method, Replacements replacements)
+{
+    public MethodDefinition Method => method;
+
+    public bool HasChanged { get; private set; }
+
+    /// <inheritdoc cref="Replacements.CallOf"/>
+    public Instruction CallOf(string type, string name) => replacements.CallOf(type, name, method.Module);
+
+    public VariableDefinition AddVariable(TypeReference type)
+    {
+        method.Body.Variables.Add(new(type));
+        return method.Body.Variables[^1];
+    }
+
+    public void Prepend(Instruction[] code)
+    {
+        foreach (var (index, instruction) in code.Index())
+            method.Body.Instructions.Insert(index, instruction);
+        HasChanged = true;
+    }
+
+    /// <summary>Replaces each call of some methods by several instructions.</summary>
+    /// <param name="isWanted">Chooses the called methods.</param>
+    /// <param name="wrap">Gets a copy of the call, and returns the instructions.</param>
+    public void Wrap(Func<MethodReference, bool> isWanted, Func<Instruction, Instruction[]> wrap)
+    {
+        var body = method.Body;
+        Instruction[] calls = [.. body.Instructions.Where(one => IsPlainCall(one) && isWanted((MethodReference)one.Operand))];
+        if (calls is [])
+            return;
+
+        // Short branches may no longer reach their targets.
+        body.SimplifyMacros();
+        foreach (var call in calls)
+        {
+            var code = wrap(Instruction.Create(call.OpCode, (MethodReference)call.Operand));
+
+            // Branches and line numbers refer to this instruction, so it stays the first.
+            call.OpCode = code[0].OpCode;
+            call.Operand = code[0].Operand;
+            foreach (var instruction in code.Skip(1).Reverse())
+                body.GetILProcessor().InsertAfter(call, instruction);
+        }
+        body.OptimizeMacros();
+        HasChanged = true;
+    }
+
+    // Nothing may come between a prefix and its instruction.
+    private static bool IsPlainCall(Instruction instruction) => instruction.OpCode.Code is Code.Call or Code.Callvirt or Code.Newobj
+        && instruction.Previous?.OpCode.OpCodeType != OpCodeType.Prefix;
+}
