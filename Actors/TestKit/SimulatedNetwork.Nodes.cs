@@ -434,8 +434,14 @@ public sealed partial class SimulatedNetwork
         if (hosts is [])
             return;
         _time.Alone(() => Array.ForEach(hosts, host => host.Kill()));
-        await AwaitEnds(hosts.Select(host => host.ReleaseActors())).ConfigureAwait(false);
-        Array.ForEach(hosts, host => host.ReleaseThreads());
+        try
+        {
+            await AwaitEnds(hosts.Select(host => host.ReleaseActors())).ConfigureAwait(false);
+        }
+        finally
+        {
+            Array.ForEach(hosts, host => host.ReleaseThreads());
+        }
     }
 
     /// <param name="ends">Its enumeration begins the shutdowns.</param>

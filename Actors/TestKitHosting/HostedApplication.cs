@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
 using ActorUdp.Remote.Internals;
 using ActorUdp.TestKit.Persistence;
 using ActorUdp.TestKit.Processes;
@@ -18,7 +20,7 @@ internal abstract class HostedApplication(SimulatedNetwork network, HostedNode n
 {
     private IHost? _host;
     private IHostApplicationLifetime? _lifetime;
-    private ConsoleLoggerProvider? _console;
+    private object?[] _anchored = [];
     private bool _akkaHandlesSigterm;
 
     public abstract Task Built { get; }
@@ -30,7 +32,15 @@ internal abstract class HostedApplication(SimulatedNetwork network, HostedNode n
     public ActorSystem CreateSystem()
     {
         _lifetime = Services.GetRequiredService<IHostApplicationLifetime>();
-        _console = Services.GetServices<ILoggerProvider>().OfType<ConsoleLoggerProvider>().FirstOrDefault();
+
+        // Threads and static fields of .NET refer to these services, and through them to the whole network.
+        _anchored =
+        [
+            .. Services.GetServices<ILoggerProvider>().OfType<ConsoleLoggerProvider>(),
+            Services.GetService<IOptionsMonitor<LoggerFilterOptions>>(),
+            Services.GetService<IMeterFactory>(),
+            Services.GetService<DiagnosticListener>(),
+        ];
         var system = Services.GetRequiredService<ActorSystem>();
         _lifetime.ApplicationStopping.Register(KeepExitCode);
         return system;
@@ -52,7 +62,7 @@ internal abstract class HostedApplication(SimulatedNetwork network, HostedNode n
         _lifetime!.StopApplication();
     }
 
-    public virtual void ReleaseThreads() => _console?.Dispose();
+    public virtual void ReleaseThreads() => Array.ForEach(_anchored, service => (service as IDisposable)?.Dispose());
 
     public virtual ValueTask DisposeAsync() => ((IAsyncDisposable)_host!).DisposeAsync();
 

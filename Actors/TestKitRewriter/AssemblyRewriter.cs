@@ -30,7 +30,7 @@ internal sealed class AssemblyRewriter(ModuleDefinition module, Replacements rep
 
         using var replacing = ModuleDefinition.ReadModule(testKit, new() { AssemblyResolver = resolver });
         var rewriter = new AssemblyRewriter(module, new(replacing));
-        foreach (var method in module.GetTypes().SelectMany(type => type.Methods).Where(method => method.HasBody))
+        foreach (var method in module.GetTypes().SelectMany(type => type.Methods).Where(method => method.HasBody).ToList())
             rewriter.Rewrite(method);
         if (rewriter._hasChanged)
             rewriter.Write(target);

@@ -53,6 +53,28 @@ internal sealed class MethodEditor(MethodDefinition method, Replacements replace
         HasChanged = true;
     }
 
+    /// <summary>Lets a delegate use a new static method, which only calls the original one. Returns the new one's editor.</summary>
+    /// <param name="pointer">The instruction that loads the address of the original.</param>
+    public MethodEditor PointToCaller(Instruction pointer)
+    {
+        var called = (MethodReference)pointer.Operand;
+        var globals = method.Module.GetType("<Module>").Methods;
+        var caller = new MethodDefinition($"<{called.Name}>{globals.Count}", MethodAttributes.Assembly | MethodAttributes.Static, called.ReturnType);
+        var types = called.Parameters.Select(parameter => parameter.ParameterType);
+        var code = caller.Body.GetILProcessor();
+        foreach (var type in called.HasThis ? types.Prepend(called.DeclaringType) : types)
+        {
+            caller.Parameters.Add(new(type));
+            code.Emit(OpCodes.Ldarg, caller.Parameters[^1]);
+        }
+        code.Emit(OpCodes.Call, called);
+        code.Emit(OpCodes.Ret);
+        globals.Add(caller);
+        pointer.Operand = caller;
+        HasChanged = true;
+        return new(caller, replacements);
+    }
+
     // Nothing may come between a prefix and its instruction.
     private static bool IsPlainCall(Instruction instruction) => instruction.OpCode.Code is Code.Call or Code.Callvirt or Code.Newobj
         && instruction.Previous?.OpCode.OpCodeType != OpCodeType.Prefix;

@@ -47,6 +47,8 @@ internal sealed class Replacements
             parameters = parameters.Prepend(owner);
         if (!_methods.TryGetValue(KeyOf(owner.FullName, NameOf(called), parameters), out var replacement))
             return null;
+        if (IsTooOld(owner))
+            return null;
 
         var reference = module.ImportReference(replacement);
         if (!replacement.HasGenericParameters)
@@ -69,6 +71,10 @@ internal sealed class Replacements
 
     private static string KeyOf(string type, string method, IEnumerable<TypeReference> parameters) =>
         $"{type}.{method}({string.Join(',', parameters.Select(parameter => parameter.IsGenericParameter ? "T" : parameter.Name))})";
+
+    // The replacement couldn't load such a library.
+    private bool IsTooOld(TypeReference type) => type.Resolve()?.Module.Assembly.Name is { } used
+        && _testKit.AssemblyReferences.Any(needed => needed.Name == used.Name && needed.Version > used.Version);
 
     private void Add(string replaced, TypeDefinition type)
     {

@@ -9,7 +9,17 @@ internal static class SocketGuards
     private static readonly string[] _targets =
         ["String", "IPAddress", "IPAddress[]", "EndPoint", "IPEndPoint", "SocketAddress", "SocketAsyncEventArgs"];
 
-    public static void Add(MethodEditor editor) => editor.Wrap(called => CheckOf(called) is not null, call => Guard(editor, call));
+    public static void Add(MethodEditor editor)
+    {
+        editor.Wrap(called => CheckOf(called) is not null, call => Guard(editor, call));
+
+        // A delegate has no call that could be guarded.
+        foreach (var pointer in editor.Method.Body.Instructions.Where(instruction => instruction.OpCode.Code == Code.Ldftn))
+        {
+            if (CheckOf((MethodReference)pointer.Operand) is not null)
+                Add(editor.PointToCaller(pointer));
+        }
+    }
 
     private static string? CheckOf(MethodReference called)
     {

@@ -116,6 +116,21 @@ public sealed class AkkaAloneSpec : IAsyncLifetime
         Assert.Equal(["waits"], _received);
     }
 
+    [Fact]
+    public async Task A_host_that_has_crashed_while_it_dialed_terminates_with_the_network()
+    {
+        _network.CreateDatabase();
+        _network.CreateHost("a", services => services.AddPayments(Mistake.None));
+        _network.Isolate("a");
+        var node = _network.CreateHost("b", services => services.AddPayments(Mistake.None));
+        await _network.Advance(S(3));
+        await _network.Crash("b");
+
+        await _network.DisposeAsync();
+
+        Assert.True(node.System.WhenTerminated.IsCompleted);
+    }
+
     private static TimeSpan S(double seconds) => TimeSpan.FromSeconds(seconds);
 
     private Props Inbox() => Props.Create<Collector>(_received);

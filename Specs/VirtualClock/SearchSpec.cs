@@ -104,15 +104,19 @@ public sealed class SearchSpec : NetworkSpec
         }
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     [Trait("Category", "Slow")]
-    public async Task A_finished_seed_leaves_no_network_in_memory()
+    public async Task A_finished_seed_leaves_no_network_in_memory(bool hasProgram)
     {
         List<WeakReference> networks = [];
         await FaultSearch.Run(
             network =>
             {
                 networks.Add(new(network));
+                if (hasProgram)
+                    network.CreateProgram<Votes.PollsController>("web");
                 foreach (var name in new[] { "a", "b" })
                     network.CreateHost(name, services => services.AddAkka("app", akka => akka.WithRemoting("127.0.0.1", 0).WithClustering()));
                 return network.Advance(S(5));

@@ -66,7 +66,8 @@ internal static class DatabaseConfig
     /// <summary>Only code that isn't rewritten gets here. Other code gets a <see cref="SimulatedReadJournal"/>.</summary>
     private sealed class NoQueries
     {
-        public NoQueries() =>
-            throw new NotSupportedException($"Queries of the simulated database need the virtual clock. {Rewritten.Rewriting.Advice}");
+        public NoQueries() => throw new NotSupportedException(Rewritten.Rewriting.IsOn
+            ? "The package for Akka's persistence queries is too old. In the test project, reference it with the version of Akka."
+            : $"Queries of the simulated database need the virtual clock. {Rewritten.Rewriting.Advice}");
     }
 }

@@ -38,6 +38,10 @@ internal sealed class ApplicationClock(SimulatedClock clock) : TimeProvider
     {
         if (NodeProcess.Current is not { } process)
             return clock.CreateTimer(callback, state, dueTime, period);
+
+        // Akka's remoting needs its timeouts to terminate, while the network releases a host that has crashed.
+        if (process.Ended.IsCompleted && process.IsReleased)
+            return clock.CreateTimer(_ => process.Post(() => callback(state), isOfLibrary: true), null, dueTime, period);
         var timer = new ProcessTimer(process, clock, process.WithContext(() => callback(state)));
         timer.Change(dueTime, period);
         return timer;

@@ -53,9 +53,9 @@ internal static partial class Escapes
             process.Warnings.AddEscape($"runs on the real thread '{Thread.CurrentThread.Name}'", place: null);
     }
 
-    // It only prints.
-    private static bool IsHelperThread() =>
-        Thread.CurrentThread.Name?.StartsWith("Console logger", StringComparison.Ordinal) == true;
+    // They only print, or wait for a change of a file.
+    private static bool IsHelperThread() => Thread.CurrentThread.Name is { } name
+        && (name.StartsWith("Console logger", StringComparison.Ordinal) || name == ".NET File Watcher");
 
     private static IEnumerable<StackFrame> CallingFrames() => new StackTrace(fNeedFileInfo: true).GetFrames()
         .Where(frame => frame.GetMethod()?.DeclaringType is { } type && type.Assembly != typeof(Escapes).Assembly);

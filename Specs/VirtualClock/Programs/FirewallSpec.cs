@@ -33,6 +33,7 @@ public sealed class FirewallSpec : NetworkSpec, IDisposable
             () => socket.ConnectAsync([Target.Address], Target.Port, CancellationToken.None).AsTask(),
             async () => socket.ConnectAsync(new SocketAsyncEventArgs { RemoteEndPoint = Target }),
             async () => new TcpClient("127.0.0.1", Target.Port).Dispose(),
+            () => Task.Factory.FromAsync(socket.BeginConnect, socket.EndConnect, Target, null),
             async () => udp.Send("x"u8, Target),
             () => udp.SendAsync([1], 1, "127.0.0.1", Target.Port),
             () => mail.SendMailAsync("a@b.invalid", "c@d.invalid", "", ""),
