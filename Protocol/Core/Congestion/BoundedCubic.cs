@@ -184,7 +184,9 @@ internal sealed class BoundedCubic(int datagramSize, long maximum, bool isSameMa
     {
         // A round may have several round trips. The rate of a large window must then still grow as fast as that of TCP.
         var (window, part) = (_state.Window, Math.Min(1, (double)rtt.Smoothed / QueueBound.ShortestRound));
-        var stretch = _queue.IsQueued ? 1 : Math.Max(1, _least.Period / _queue.Round);
+        // On a slow path, the window is a fraction of a datagram, and TCP's step would multiply it (pol-jitter).
+        var competesInQueue = _queue.IsQueued && Slowness == 0;
+        var stretch = competesInQueue ? 1 : Math.Max(1, _least.Period / _queue.Round);
         var scalable = Slowness > 0 ? double.PositiveInfinity : ScalableWindow;
         var divisor = Math.Max(window * part * part, Math.Min(window * stretch * stretch, scalable));
         _state.Reno += 3 * (1 - _state.Beta) / (1 + _state.Beta) * packets / divisor;

@@ -10,6 +10,7 @@ internal static class Scoreboard
     private static readonly Target[] _full = [Rate.Worst(0.93)];
     private static readonly Target[] _disturbed = [Rate.Worst(0.85)];
     private static readonly Target[] _policed = [Rate.Worst(0.88), Dropped.Worst(3)];
+    private static readonly Target[] _trickling = [Rate.Worst(0.7), Dropped.Median(most: 25)];
     private static readonly Target[] _fair = [Share.Median(0.6, 1.6), TcpShare.Worst(0.4), RateAfterwards.Worst(0.85)];
 
     public static IReadOnlyList<ScoredScenario> Scenarios { get; } =
@@ -49,7 +50,8 @@ internal static class Scoreboard
         new("pol-deep", _policed, t => t.Policed(t.Draw(0.1, 1)).Alone(3, 5)),
         new("pol-shallow", _policed, t => t.Policed(t.Draw(0.004, 0.008)).Alone(3, 5)),
         new("pol-slow", [], t => t.Policed(t.Draw(0.05, 1), 400e3, 3e6).Alone(3, 10)),
-        new("pol-trickle", [Rate.Worst(0.7), Dropped.Median(most: 25)], t => t.Policed(t.Draw(0.1, 1), 40e3, 250e3).Trickle()),
+        new("pol-trickle", _trickling, t => t.Policed(t.Draw(0.1, 1), 40e3, 250e3).Trickle()),
+        new("pol-jitter", _trickling, t => t.Policed(t.Draw(0.1, 1), 40e3, 250e3).With(p => p.Jitter = Ms(t.Draw(1, 4))).Trickle()),
         new("pol-loss", [], t => t.Policed(t.Draw(0.005, 1)).With(Losing(0.01)).Alone(3, 5)),
         new("pol-senders", [Wait.Worst(100), Dropped.Median(most: 5)], t => t.Policed(t.Draw(0.005, 1)).Senders()),
         new("pol-senders-busy", [], t => t.Starved().Policed(t.Draw(0.005, 1)).Senders()),

@@ -13,6 +13,7 @@ public class ScoreboardSpec
     [InlineData("incast")]
     [InlineData("pol-senders")]
     [InlineData("pol-trickle")]
+    [InlineData("pol-jitter")]
     public void The_default_controller_meets_its_targets(string scenario) =>
         Assert.All(
             Scoreboard.Named(scenario).Run(ProtocolSettings.Default.CongestionControl, firstSeed: 0, seeds: 12, jobs: 1),
