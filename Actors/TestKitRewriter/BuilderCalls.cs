@@ -29,11 +29,12 @@ internal static class BuilderCalls
         };
     }
 
-    private static bool ReturnsConfiguration(MethodReference called) => (called.Name == ".ctor" ? called.DeclaringType : called.ReturnType) is
+    private static bool ReturnsConfiguration(MethodReference called)
     {
-        Namespace: "Microsoft.Extensions.Configuration",
-        Name: "ConfigurationBuilder" or "IConfigurationBuilder" or "ConfigurationManager" or "IConfigurationManager",
-    };
+        var result = called.Name == ".ctor" ? called.DeclaringType : called.ReturnType;
+        return result.Namespace == "Microsoft.Extensions.Configuration"
+            && result.Name is "ConfigurationBuilder" or "IConfigurationBuilder" or "ConfigurationManager" or "IConfigurationManager";
+    }
 
     private static Instruction[] WithSettings(MethodEditor editor, Instruction call)
     {

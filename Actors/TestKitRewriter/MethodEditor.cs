@@ -59,7 +59,8 @@ internal sealed class MethodEditor(MethodDefinition method, Replacements replace
     {
         var called = (MethodReference)pointer.Operand;
         var globals = method.Module.GetType("<Module>").Methods;
-        var caller = new MethodDefinition($"<{called.Name}>{globals.Count}", MethodAttributes.Assembly | MethodAttributes.Static, called.ReturnType);
+        var caller = new MethodDefinition(
+            $"<{called.Name}>{globals.Count}", MethodAttributes.Assembly | MethodAttributes.Static, called.ReturnType);
         var types = called.Parameters.Select(parameter => parameter.ParameterType);
         var code = caller.Body.GetILProcessor();
         foreach (var type in called.HasThis ? types.Prepend(called.DeclaringType) : types)

@@ -128,7 +128,8 @@ internal sealed class Exchange : HttpResponseFeature, IHttpRequestLifetimeFeatur
         return feature;
     }
 
-    private void Log(Exception cause) => _node.LogError("http", $"{_request.Method} {_request.RequestUri!.AbsolutePath} has failed.", cause);
+    private void Log(Exception cause) =>
+        _node.LogError("http", $"{_request.Method} {_request.RequestUri!.AbsolutePath} has failed.", cause);
 
     private async Task WriteAsync(ReadOnlyMemory<byte> bytes)
     {

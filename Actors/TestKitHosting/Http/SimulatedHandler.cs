@@ -72,7 +72,8 @@ internal sealed class SimulatedHandler(SimulatedNetwork network, Func<Task<Simul
         }
         catch (TimeoutException)
         {
-            throw new InvalidOperationException("No request travels while the clock stands still. Pass its task to Until, or use RunClient.");
+            throw new InvalidOperationException(
+                "No request travels while the clock stands still. Pass its task to Until, or use RunClient.");
         }
     }
 

@@ -20,7 +20,8 @@ internal sealed class SimulatedServer(HostedNode node) : IServer, IWebServer
     private volatile Func<Exchange, Task>? _handle;
     private IWebHostEnvironment? _environment;
 
-    public IFeatureCollection Features { get; } = new FeatureCollection { [typeof(IServerAddressesFeature)] = new ServerAddressesFeature() };
+    public IFeatureCollection Features { get; } =
+        new FeatureCollection { [typeof(IServerAddressesFeature)] = new ServerAddressesFeature() };
 
     public bool IsListening => _handle is not null;
 

@@ -69,7 +69,8 @@ public sealed class FirewallSpec : NetworkSpec, IDisposable
         foreach (var node in new[] { program, Start("b", _ => { }) })
         {
             using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-            await Until(node.Run(async () => socket.Connect(Dns.GetHostAddresses("localhost", AddressFamily.InterNetwork)[0], Target.Port)));
+            await Until(node.Run(async () =>
+                socket.Connect(Dns.GetHostAddresses("localhost", AddressFamily.InterNetwork)[0], Target.Port)));
             Assert.True(socket.Connected);
         }
     }

@@ -59,7 +59,8 @@ internal static class AcceptanceVerb
     private static bool Misses(IEnumerable<Check> checks) => checks.Any(check => check.Holds == false);
 
     private static IEnumerable<Check> OfDotNetty(Cell cell, AkkaReport report) => report.DotNetty is { } rival
-        ? cell.Judge(report with { ActorUdp = rival, DotNetty = null }).Select(check => new Check($"DotNetty: {check.Figure}", check.Value, ""))
+        ? cell.Judge(report with { ActorUdp = rival, DotNetty = null })
+            .Select(check => new Check($"DotNetty: {check.Figure}", check.Value, ""))
         : [];
 
     private static string Mark(Check check) => check.Holds == false ? $" (NOT {check.Limit})" : "";
