@@ -54,8 +54,10 @@ internal sealed class LocalWork : IDisposable
     /// </summary>
     public static bool IsOfLibrary(object? work)
     {
+        var type = work?.GetType();
+
         // It completes WhenAll, WhenAny or Unwrap.
-        if (work?.GetType().Name == "CompletionActionInvoker")
+        if (type?.Name == "CompletionActionInvoker")
             return true;
         var assembly = AssemblyOf(work);
         return assembly is "ActorUdp" or "ActorUdp.Remote" || TestKitInternals.HasShortTasks(assembly);
