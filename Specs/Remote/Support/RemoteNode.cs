@@ -121,9 +121,16 @@ internal sealed class RemoteNode : IAsyncDisposable
     {
         NodeWiring.Of(System)?.Local.Core.Dispose();
         await Provider.Transport.Shutdown().WaitAsync(_timeout);
+        FormerPorts.Keep(Address.Port!.Value);
     }
 
-    public async ValueTask DisposeAsync() => await System.Terminate().WaitAsync(_timeout);
+    public async ValueTask DisposeAsync()
+    {
+        var port = ((ExtendedActorSystem)System).Provider.DefaultAddress.Port;
+        await System.Terminate().WaitAsync(_timeout);
+        if (port is not null)
+            FormerPorts.Keep(port.Value);
+    }
 
     /// <summary>Replies with each message.</summary>
     public sealed class EchoActor : UntypedActor
