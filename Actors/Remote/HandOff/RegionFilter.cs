@@ -26,8 +26,10 @@ internal sealed class RegionFilter : MailboxFilter, IShardRegion<Envelope, IActo
     /// <summary>Any thread.</summary>
     public IEnumerable<IActorRef> ShardActors => Cell.GetChildren();
 
+    public IEnumerable<ShardFilter> ShardFilters => ShardActors.Select(Of).OfType<ShardFilter>();
+
     /// <summary>The shards whose entities haven't got their stop message. Any thread.</summary>
-    public IEnumerable<ShardFilter> Unmoved => ShardActors.Select(Of).OfType<ShardFilter>().Where(shard => !shard.IsStopping);
+    public IEnumerable<ShardFilter> Unmoved => ShardFilters.Where(shard => !shard.IsStopping);
 
     /// <summary>Whether all entities have got their stop message, and no shard will follow. Any thread.</summary>
     public bool HasMovedShards => _hasEnded || (_isLeaveKnown && !Unmoved.Any());

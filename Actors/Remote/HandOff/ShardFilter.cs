@@ -30,6 +30,11 @@ internal sealed class ShardFilter(HandOffContext context, IActorRef shard) : Mai
     /// <summary>Whether the shard has got <c>HandOff</c>. Any thread.</summary>
     public bool IsStopping => _isStopping;
 
+    /// <summary>Whether its callers have waited for the whole limit, and a stop message is still behind a backlog. Any thread.</summary>
+    public bool IsStalled => _isStopping
+        && Context.Now.Value - _since >= HandOffLimits.Close
+        && ActorInternals.ChildrenOf(Self).Any(entity => ActorInternals.LoadOf(entity) is { IsPlain: true, Queued: > 1 });
+
     protected override bool IsWaiting => _handOffs.Count + _passivating.Count > 0;
 
     protected override bool Passes(in Envelope envelope)

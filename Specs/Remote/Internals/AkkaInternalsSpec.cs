@@ -11,6 +11,18 @@ public sealed class AkkaInternalsSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Fact]
+    public async Task A_child_that_has_stopped_is_no_running_singleton()
+    {
+        await using var node = RemoteNode.Start("a");
+        var child = node.Echo("child");
+        Assert.True(HandOffInternals.IsSingleton(child));
+
+        node.System.Stop(child);
+
+        await Eventually.Holds(() => !HandOffInternals.IsSingleton(child), () => "It still counts.");
+    }
+
+    [Fact]
     public async Task All_entries_exist()
     {
         await using var node = RemoteNode.Start("internals", isClustered: true);

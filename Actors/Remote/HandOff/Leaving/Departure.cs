@@ -152,7 +152,7 @@ internal sealed class Departure(HandOffContext context)
     private static IEnumerable<IActorRef> EntitiesOf(IEnumerable<RegionFilter> regions) =>
         regions.SelectMany(region => region.ShardActors).SelectMany(ActorInternals.ChildrenOf);
 
-    /// <summary>No shard has closed yet, so callers notice nothing.</summary>
+    /// <summary>The shards still serve, so callers notice nothing.</summary>
     private async Task WorkOffEntitiesAsync(List<RegionFilter> regions, Families<IActorRef> families)
     {
         // A singleton works on while the shards stop. For what it has left then, it needs Akka's wait, too.
@@ -163,6 +163,10 @@ internal sealed class Departure(HandOffContext context)
             _ = singletons.AreWorkedOff(context.Now.Value);
             var singletonTime = OwnSingletons.Any(HasFullMailbox) ? singletons.TimeLeft - HandOffLimits.Close : 0;
             var akkasWait = Math.Max(RegionTime, Math.Min(singletonTime, RegionTime + ExitTime));
+
+            // A rebalance has closed that shard. Its callers wait until the region stops, so they would pay for this time.
+            if (regions.SelectMany(region => region.ShardFilters).Any(shard => shard.IsStalled))
+                return true;
             return !MayFinishWork || entities.AreWorkedOff(context.Now.Value) || !Budget.AllowsBacklog(akkasWait);
         });
         Unfinished = entities.Unfinished(context.Now.Value);
