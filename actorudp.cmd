@@ -18,6 +18,7 @@ if /i "%~1"=="pack" goto pack
 if /i "%~1"=="release" goto release
 if /i "%~1"=="compatibility" goto compatibility
 if /i "%~1"=="platforms" goto platforms
+if /i "%~1"=="akka" goto akka
 set program=Cli
 if /i "%~1"=="install" set program=Install
 set mutations=false
@@ -109,6 +110,10 @@ exit /b 0
 
 :platforms
 echo actorudp: platforms needs Debian, because it runs the other systems under emulators. 1>&2
+exit /b 2
+
+:akka
+echo actorudp: akka needs a Unix shell. Run ./actorudp in WSL. 1>&2
 exit /b 2
 
 :release
