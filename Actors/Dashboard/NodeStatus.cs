@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Net.Sockets;
 using System.Text.Json;
+using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
 using ActorUdp.Security;
 using ActorUdp.Sockets;
@@ -43,13 +44,17 @@ internal sealed class NodeStatus(ActorSystem system)
         foreach (var member in (transport?.Core.Remoting?.Members ?? []).Take(MaximumPeers))
             Write(json, member);
         json.WriteEndArray();
+        var problems = Problem.Shown(ProblemsOf(transport));
+        json.WritePropertyName("problems");
+        StatisticsJson.Of(problems).WriteTo(json);
         if (transport?.Core.Remoting?.ReadStatistics() is { } report)
         {
             json.WritePropertyName("statistics");
-            StatisticsJson.Write(json, report);
+            StatisticsJson.Write(json, report, problems);
         }
         var rows = Rows(transport);
         json.WriteNumber("peerCount", rows.Length);
+        json.WriteNumber("connected", rows.Count(row => row.State == "connected"));
         WriteRows(json, rows);
         return buffer.WrittenMemory;
     }
@@ -89,6 +94,13 @@ internal sealed class NodeStatus(ActorSystem system)
         json.WriteEndArray();
         json.WriteEndObject();
         json.Flush();
+    }
+
+    private Problem[] ProblemsOf(UdpTransport? transport)
+    {
+        if (transport is not null)
+            return NodeProblems.Of(transport.Core);
+        return system.WhenTerminated.IsCompleted ? [NodeProblems.ShutDown] : [];
     }
 
     /// <summary>Returns null before the program uses ActorUdp, and if it could not start.</summary>

@@ -5,6 +5,9 @@ namespace ActorUdp.Dashboard;
 /// <summary>The files of the page, which are embedded in the assembly.</summary>
 internal static class PageFiles
 {
+    /// <summary>The build makes it of docs/troubleshooting.md.</summary>
+    public const string Manual = "troubleshooting.html";
+
     private const string Page = "dashboard.html";
 
     /// <summary>The browser loads these from the page's folder, and nothing else.</summary>
@@ -13,7 +16,7 @@ internal static class PageFiles
         + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
     /// <summary>The files that the page refers to.</summary>
-    public static IEnumerable<string> Names => ["dashboard.css", "dashboard.js", "icon.png"];
+    public static IEnumerable<string> Names => ["dashboard.css", "dashboard.js", "icon.png", Manual, "troubleshooting.css"];
 
     public static Task SendPage(HttpContext context)
     {

@@ -10,9 +10,10 @@ internal static class StatisticsJson
     // Traffic has so many rows with the most bytes, and so many with the most messages.
     private const int RequestRows = 12, TrafficRows = 4;
 
-    public static void Write(Utf8JsonWriter json, MessageReport report) => new JsonObject
+    public static void Write(Utf8JsonWriter json, MessageReport report, Problem[] problems) => new JsonObject
     {
-        ["findings"] = ArrayOf(Findings.In(report), finding => [finding.IsBad ? "bad" : "warning", finding.Text]),
+        // For programs that read the status. The page also needs the problems without statistics.
+        ["findings"] = Of(problems),
         ["requests"] = Of(report.Requests),
         ["types"] = Of(report.Types),
         ["recipients"] = Of(report.Recipients),
@@ -20,6 +21,9 @@ internal static class StatisticsJson
         ["largest"] = report.Largest is { } one ? new JsonArray(one.Type, one.Recipient, one.Bytes) : null,
         ["sampledOneIn"] = report.SampledOneIn,
     }.WriteTo(json);
+
+    public static JsonArray Of(Problem[] problems) =>
+        ArrayOf(problems, problem => [problem.Level, problem.PrivateText ?? problem.Text, $"{PageFiles.Manual}#{problem.Section}"]);
 
     private static JsonArray Of(RequestFigures[] all)
     {

@@ -1,4 +1,5 @@
 using ActorUdp.Configuration;
+using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
@@ -20,6 +21,7 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
     private readonly NearRemovals _removals = new();
     private volatile Cluster? _cluster;
     private volatile KnownMembers _known = new(null, []);
+    private volatile OwnMembership? _membership;
     private IActorRef? _members;
 
     // Null if this version of Akka lacks something.
@@ -39,6 +41,9 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
     /// <summary>Why seed nodes that run haven't answered. Null if that isn't known, or if this node has joined a cluster.</summary>
     public string? JoinProblem => Members is [] ? _seeds?.Problem : null;
 
+    /// <inheritdoc cref="OwnMembership.FindProblem"/>
+    public Problem? MembershipProblem => _membership?.FindProblem();
+
     public IReadOnlyList<MemberFacts> Members
     {
         get
@@ -53,6 +58,7 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
                 IsSelf = member.UniqueAddress.Equals(cluster.SelfUniqueAddress),
                 IsUnreachable = state.Unreachable.Contains(member),
                 IsDown = member.Status == MemberStatus.Down,
+                IsExiting = member.Status == MemberStatus.Exiting,
                 IsJoining = member.Status is MemberStatus.Joining or MemberStatus.WeaklyUp,
             })]);
             return _known.Members;
@@ -85,10 +91,17 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
     /// <summary>The transport is about to start. Returns what other nodes must know about the features.</summary>
     public Features Prepare(UdpSettings settings)
     {
-        if (JoinInternals.Feature().CheckOrWarn(node.Local.Log, "A first seed node that is refused starts a second cluster."))
+        if (node.Local.Checks.Works(JoinInternals.Feature(), "A first seed node that is refused starts a second cluster."))
             _seeds = new SeedCheck(node.Local, node.Ports, IsConnectedPlain);
+
+        // The check of the hand-off loads the package of sharding anyway. Without it, the first region causes these checks.
+        if (settings.LosslessHandOff)
+        {
+            ShardRouting.Works(node.Local);
+            CoordinatorCheck.Works(node.Local);
+        }
         const string Consequence = "The feature is off, so messages may be lost when a shard moves.";
-        if (!settings.LosslessHandOff || !HandOffInternals.Feature(node.Local.System).CheckOrWarn(node.Local.Log, Consequence))
+        if (!settings.LosslessHandOff || !node.Local.Checks.Works(HandOffInternals.Feature(node.Local.System), Consequence))
             return Features.None;
         if (settings.HoldMessages)
             _holding = new MessageHolding(node.Local, this, node.Shards, node.Traces, node.Quarantines.Removed);
@@ -104,6 +117,7 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
     public void Start()
     {
         var cluster = _cluster = Cluster.Get(node.Local.System);
+        _membership = new(node.Local, cluster);
         node.Liveness.Start(new(cluster.FailureDetector, cluster.Settings.FailureDetectorConfig, IsOfCluster: true));
         var members = AkkaProps.Create(
             () => new ClusterPeers(node.Local.Log, node.Peers, node.Quarantines, node.TestLinks));

@@ -73,7 +73,8 @@ internal sealed class NodeWiring
         _tcp = new(local, Links.Questions);
 
         // What the transport and Akka call.
-        ForTransport = new(local, Peers, Links, _receiver, Encoder, Quarantines, Departed, Liveness, Cluster);
+        var problems = new ConnectionProblems(local, Peers, Statuses, Departed, OtherProtocols, Cluster);
+        ForTransport = new(local, Peers, Links, _receiver, Encoder, Quarantines, Departed, Liveness, Cluster, problems);
         ForAkka = new(local)
         {
             Sender = Sender,
@@ -173,11 +174,12 @@ internal sealed class NodeWiring
     /// <summary>The provider has started.</summary>
     public void OnStarted()
     {
-        RemotingInternals.Warn(Local.System, Local.Log);
-        JsonInternals.Warn(Local.System, Local.Log);
+        Local.Checks.CompareVersions();
+        RemotingInternals.Warn(Local.System, Local.Checks);
+        JsonInternals.Warn(Local.System, Local.Checks);
         if (Encoder.AcceptsFormats)
-            FastMessagesInternals.Warn(Local.Log);
-        Traces?.Start(Local.Log);
+            FastMessagesInternals.Warn(Local.Checks);
+        Traces?.Start(Local.Checks, Local.Log);
     }
 
     /// <summary>Creates the actor that waits for the answer to an <c>Ask</c>.</summary>

@@ -10,7 +10,7 @@ namespace ActorUdp.Remote;
 /// <summary>What the transport calls: it reads the node's settings here, and passes its links and received messages. Thread-safe.</summary>
 internal sealed class TransportEntrance(
     LocalNode local, RemotePeers peers, LinkFactory links, MessageReceiver receiver, MessageEncoder encoder, Quarantines quarantines,
-    DepartedNodes departed, ILiveness liveness, ClusterFeatures? cluster) : IRemoting
+    DepartedNodes departed, ILiveness liveness, ClusterFeatures? cluster, ConnectionProblems connections) : IRemoting
 {
     public TlsContext? Tls => local.Tls;
 
@@ -46,6 +46,10 @@ internal sealed class TransportEntrance(
     private TransportCore Core => local.Core;
 
     public MessageReport? ReadStatistics(Audience audience = Audience.Page) => receiver.Statistics?.Read(audience);
+
+    public IEnumerable<Problem> Problems() => local.IsShutDown
+        ? [NodeProblems.ShutDown]
+        : [.. connections.Find(), .. local.Checks.Problems, .. receiver.Statistics?.Problems() ?? []];
 
     public UdpSettings InForce(UdpSettings settings)
     {

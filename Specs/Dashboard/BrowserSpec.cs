@@ -121,7 +121,7 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
 
         // An earlier snapshot may have the same summary.
         await Until(page, "document.querySelector('#members .high') !== null");
-        await Until(page, "document.querySelector('#summary').textContent === '5 members: 1 busy, 1 silent'");
+        await Until(page, "/@e:9000. These nodes are silent.*@c:9000 answer, but/.test(document.querySelector('#summary.bad').textContent)");
         Assert.Equal(["Responsive", "Responsive", "Busy", "Responsive", "Silent"], await Texts(page, "#members .state"));
         Assert.Equal(["Up, unreachable"], await Texts(page, "#members .high"));
         Assert.Equal("waits for c:9000", (await Texts(page, "#members .failover")).Last());
@@ -142,10 +142,13 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
         await using var page = await chromium.Open(node.Page, _problems);
 
         await Until(page, "document.querySelector('#summary').className === 'bad'");
-        Assert.Equal([$"Requests to {HostileName} at b:9000: 1 open for more than 5 s"], await Texts(page, "#summary"));
+        Assert.Equal([$"Requests to {HostileName} at b:9000: 1 open for more than 5 s."], await Texts(page, "#summary"));
         Assert.Equal([HostileName, "String", "b:9000"], await Texts(page, "#requests td:not(.number)"));
-        Assert.Equal(["1"], await Texts(page, "#requests .high"));
+        Assert.Equal(["1"], await Texts(page, "#requests td:last-child"));
         Assert.DoesNotContain("secret content", await page.GetContentAsync(), StringComparison.Ordinal);
+
+        await page.GoToAsync(await page.EvaluateExpressionAsync<string>("document.querySelector('#summary a').href"));
+        Assert.Equal(["An Ask gets no answer"], await Texts(page, ":target"));
         Assert.Empty(_problems);
     }
 

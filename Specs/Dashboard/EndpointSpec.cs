@@ -101,7 +101,7 @@ public sealed partial class EndpointSpec
 
         IEndpointRouteBuilder routes = server;
         Endpoint[] endpoints = [.. routes.DataSources.SelectMany(source => source.Endpoints)];
-        Assert.Equal(5, endpoints.Length);
+        Assert.Equal(7, endpoints.Length);
         Assert.All(endpoints, endpoint => Assert.NotNull(endpoint.Metadata.GetMetadata<EndpointSpec>()));
     }
 

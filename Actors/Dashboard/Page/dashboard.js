@@ -379,10 +379,13 @@ function renderMembers() {
 
 const perSecond = value => [value.toLocaleString('en', { maximumFractionDigits: value < 10 ? 1 : 0 })];
 const seconds = value => duration(value * 1e6);
-const problems = value => [value.toLocaleString('en')];
+const count = value => [value.toLocaleString('en')];
+
+// Only these are marked. The other ends also occur when all is well.
+const timeouts = value => count(value);
 const requestColumns = [
   ['Recipient'], ['Type'], ['Node'], ['Per second', perSecond], ['p50', seconds], ['p99', seconds],
-  ['Failed', problems], ['Timed out', problems], ['Cancelled', problems], ['Open > 5 s', problems],
+  ['Failed', count], ['Timed out', timeouts], ['Cancelled', count], ['Open > 5 s', count],
 ];
 
 /** Keeps the cells whose text is the same, so that a selected text stays selected. Returns the rows. */
@@ -410,7 +413,7 @@ function fill(table, columns, rows) {
       const [cell, value] = [row.cells[column], values[column]];
       setText(cell, format ? format(value).join(' ') : value);
       cell.classList.toggle('zero', value === 0);
-      cell.classList.toggle('high', format === problems && value > 0);
+      cell.classList.toggle('high', format === timeouts && value > 0);
     });
     return row;
   });
@@ -437,37 +440,21 @@ function renderStatistics() {
 
 // Page
 
-/** Problems of nodes come first, because they also cause those of requests. */
-function headline() {
-  const nodes = summary();
-  const lines = [nodes, ...(status.isStopped ? [] : status.statistics?.findings ?? [])].filter(([level]) => level !== 'good');
-  const level = lines.some(([level]) => level === 'bad') ? 'bad' : 'warning';
-  return lines.length ? [level, lines.map(([, text]) => text).join('\n')] : nodes;
-}
-
-function summary() {
-  const count = status.peerCount - [...peers.values()].filter(peer => peer.state === 'left').length;
-  if (status.isStopped) {
-    return ['bad', 'The actor system has shut down'];
-  }
-  const states = Object.keys(memberProblems)
-    .map(state => [state.toLowerCase(), status.members.filter(member => member[4] === state && !hasLeft(member[1], state)).length])
-    .filter(([, members]) => members > 0);
-  if (states.length) {
-    const level = states.every(([state]) => state === 'busy') ? 'warning' : 'bad';
-    return [level, `${status.members.length} members: ${states.map(([state, members]) => `${members} ${state}`).join(', ')}`];
-  }
-  const of = test => [...peers.values()].filter(test).length;
-  const unreachable = of(peer => peer.state === 'unreachable');
-  const connecting = of(peer => peer.state === 'connecting');
-  const overTcp = of(peer => peer.path === 'TCP');
-  const parts = [
-    unreachable && `${unreachable} unreachable`,
-    connecting && `${connecting} connecting`,
-    overTcp && `${overTcp} over TCP`,
-  ].filter(part => part);
-  const total = `${count} ${count === 1 ? 'peer' : 'peers'}`;
-  return [unreachable ? 'bad' : parts.length ? 'warning' : 'good', parts.length ? `${total}: ${parts.join(', ')}` : `${total} connected`];
+/** The node has judged and sorted its problems. Lines are kept, so that a click or a selection survives an update. */
+function renderHeadline(problems) {
+  const headline = byId('summary');
+  headline.className = problems[0][0];
+  [...headline.children].slice(problems.length).forEach(line => line.remove());
+  problems.forEach(([level, text, link], index) => {
+    const line = headline.children[index] ?? add(headline, 'a');
+    line.className = level;
+    setText(line, text);
+    if (link) {
+      line.href = link;
+    } else {
+      line.removeAttribute('href');
+    }
+  });
 }
 
 function render() {
@@ -475,9 +462,8 @@ function render() {
     return;
   }
   selected = peers.get(selected?.address) ?? null;
-  const [level, text] = headline();
-  byId('summary').className = level;
-  setText(byId('summary'), text);
+  const well = ['good', `${status.connected} ${status.connected === 1 ? 'peer' : 'peers'} connected`];
+  renderHeadline(status.problems.length ? status.problems : [well]);
   setText(byId('node'), status.name);
   setText(byId('address'), status.address ?? 'ActorUdp has not started');
   setText(byId('uptime'), `up ${age(status.uptime)}`);
@@ -528,8 +514,7 @@ function connect() {
   source.addEventListener('events', event => renderEvents(JSON.parse(event.data)));
   source.addEventListener('error', () => {
     document.body.classList.add('offline');
-    byId('summary').className = 'bad';
-    setText(byId('summary'), 'No data from the node. Trying again …');
+    renderHeadline([['bad', 'No data from the node. Trying again …']]);
 
     // The browser itself reconnects after network errors, but not if the server has refused the connection.
     if (source.readyState === EventSource.CLOSED) {

@@ -156,6 +156,12 @@ internal static class ActorInternals
         && _assemblies.GetOrAdd(
             type.Assembly, static assembly => assembly.GetCustomAttribute<AssemblyCompanyAttribute>()?.Company == Company);
 
+    public static bool IsPersistent(Type actor) => Array.Exists(FieldsOf(actor), field => field.FieldType.IsAssignableTo(typeof(ICollection)));
+
+    /// <summary>Whether a type of message is neither Akka's nor ActorUdp's.</summary>
+    public static bool IsOfApplication(Type type) =>
+        !IsOfAkka(type) && type.Assembly != typeof(ActorInternals).Assembly && type.Assembly != typeof(UdpTransport).Assembly;
+
     /// <summary>The fields of a type with stashes, or with the handlers that wait until their events are stored.</summary>
     public static IEnumerable<FieldInfo> KeepingFieldsOf(Type? type) => AllFieldsOf(type)
         .Where(field => field.FieldType.IsAssignableTo(typeof(IStash)) || (field.Name == Handlers && IsOfAkka(field.DeclaringType!)));
@@ -172,8 +178,7 @@ internal static class ActorInternals
             .Any(field => field.FieldType.IsAssignableTo(type)),
         AkkaEntry.Persistence);
 
-    private static bool IsPersistent(IActorRef actor) => actor is ActorRefWithCell { Underlying.Props.Type: var type }
-        && Array.Exists(FieldsOf(type), field => field.FieldType.IsAssignableTo(typeof(ICollection)));
+    private static bool IsPersistent(IActorRef actor) => actor is ActorRefWithCell { Underlying.Props.Type: var type } && IsPersistent(type);
 
     private static bool MayBeTimer(ActorCell cell, ActorBase instance) =>
         instance is IWithTimers && (cell.Sender is null || cell.Sender.Equals(cell.System.DeadLetters));

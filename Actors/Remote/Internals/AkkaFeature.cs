@@ -59,18 +59,6 @@ internal sealed class AkkaFeature(string name, params AkkaEntry[] entries)
         if (Problem() is { } problem)
             throw new ConfigurationException($"{problem} {remedy}");
     }
-
-    /// <summary>Checks a feature that the node can do without. Logs one warning if an entry is missing.</summary>
-    /// <param name="log">Gets the warning.</param>
-    /// <param name="consequence">A sentence that says what happens instead.</param>
-    /// <returns>Whether nothing is missing.</returns>
-    public bool CheckOrWarn(ILoggingAdapter log, string consequence)
-    {
-        if (Problem() is not { } problem)
-            return true;
-        log.Warning("{Problem} {Effect} Upgrade ActorUdp.", problem, consequence);
-        return false;
-    }
 }
 
 /// <summary>One thing that a feature uses of Akka, and how to check it. Creating an entry checks nothing.</summary>

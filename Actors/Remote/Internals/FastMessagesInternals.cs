@@ -20,8 +20,8 @@ internal static class FastMessagesInternals
         new($"{PubSub}.Internal.SendToOneSubscriber", PubSubSerializer, AkkaEntry.Tools),
     ];
 
-    public static void Warn(ILoggingAdapter log) =>
-        Feature().CheckOrWarn(log, "Messages inside such a message of Akka keep their default format.");
+    public static void Warn(FeatureChecks checks) =>
+        checks.Works(Feature(), "Messages inside such a message of Akka keep their default format.");
 
     public static AkkaFeature Feature() => new(
         "A part of actor-udp.fast-messages",

@@ -14,8 +14,8 @@ internal static class JsonInternals
     public static bool IsConverter(Type type) =>
         type.DeclaringType == typeof(NewtonSoftJsonSerializer) && type.IsAssignableTo(typeof(JsonConverter));
 
-    public static void Warn(ActorSystem system, ILoggingAdapter log) => Feature(system).CheckOrWarn(
-        log, "JSON may be slower, and a malformed message may end the process, as with Akka's own serializer.");
+    public static void Warn(ActorSystem system, FeatureChecks checks) => checks.Works(
+        Feature(system), "JSON may be slower, and a malformed message may end the process, as with Akka's own serializer.");
 
     public static AkkaFeature Feature(ActorSystem system) => new(
         "ActorUdp's JSON serializer",

@@ -62,14 +62,14 @@ internal static class RemotingInternals
     }
 
     /// <summary>Checks what a node can do without. Called when the provider has started.</summary>
-    public static void Warn(ExtendedActorSystem system, ILoggingAdapter log)
+    public static void Warn(ExtendedActorSystem system, FeatureChecks checks)
     {
-        Heartbeats(system).CheckOrWarn(log, "Heartbeats may wait behind other messages.");
-        Quarantines(system).CheckOrWarn(log, "QuarantinedEvent may be published twice.");
-        EndOverTcp(system).CheckOrWarn(log, "The last messages of this node may be lost if they use TCP.");
-        Asks(system).CheckOrWarn(log, "Ask works, but is slower.");
+        checks.Works(Heartbeats(system), "Heartbeats may wait behind other messages.");
+        checks.Works(Quarantines(system), "QuarantinedEvent may be published twice.");
+        checks.Works(EndOverTcp(system), "The last messages of this node may be lost if they use TCP.");
+        checks.Works(Asks(system), "Ask works, but is slower.");
         if (system.Provider is ClusterActorRefProvider)
-            ClusterFlag(system).CheckOrWarn(log, "Settings.HasCluster is false, although this node has Akka.Cluster.");
+            checks.Works(ClusterFlag(system), "Settings.HasCluster is false, although this node has Akka.Cluster.");
     }
 
     public static AkkaFeature Essentials(ActorSystem system) => new(

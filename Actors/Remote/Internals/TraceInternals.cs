@@ -96,9 +96,9 @@ internal static class TraceInternals
             AkkaEntry.Later($"actors in {AkkaEntry.Cluster}", AkkaEntry.Cluster),
         ]);
 
-    public static void Warn(ILoggingAdapter log, bool hasSpanId)
+    public static void Warn(FeatureChecks checks, ILoggingAdapter log, bool hasSpanId)
     {
-        Names().CheckOrWarn(log, "Messages that pass through this part of Akka may lose their trace, or continue another one.");
+        checks.Works(Names(), "Messages that pass through this part of Akka may lose their trace, or continue another one.");
         if (!hasSpanId)
         {
             log.Warning(

@@ -48,7 +48,7 @@ internal sealed class LivenessWatch(
         var feature = LivenessInternals.Feature(local.System);
         if (Patience > 0)
             feature.Require($"Turn {SettingKeys.Section}.busy-node-patience off, or upgrade ActorUdp.");
-        if (feature.CheckOrWarn(local.Log, "The log only says why heartbeats are late when a member is unreachable."))
+        if (local.Checks.Works(feature, "The log only says why heartbeats are late when a member is unreachable."))
         {
             var watcher = LivenessInternals.DetectorsOfWatcher(local.System)!;
             Observe(new(watcher, local.Provider.RemoteSettings.WatchFailureDetectorConfig, IsOfCluster: false));

@@ -21,6 +21,7 @@ internal sealed class LocalNode
     {
         (System, Provider, _directLog) = (system, provider, TransportLog.Of(system));
         Log = EventQueue.Of(system).Wrap(_directLog);
+        Checks = new(Log);
         var config = system.Settings.Config;
         StartsConfined = LocalMode.Applies(system.Settings.Setup);
         try
@@ -51,6 +52,8 @@ internal sealed class LocalNode
     public RemoteActorRefProvider Provider { get; }
 
     public ILoggingAdapter Log { get; }
+
+    public FeatureChecks Checks { get; }
 
     public Address DefaultAddress => Provider.Transport.DefaultAddress;
 

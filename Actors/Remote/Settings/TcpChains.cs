@@ -23,7 +23,7 @@ internal sealed class TcpChains(TlsContext tls, bool isMutual) : ChannelHandlerA
     public void Attach(LocalNode local)
     {
         const string Consequence = "For TCP, the operating system must have the certificates of all authorities.";
-        if (TlsInternals.Feature().CheckOrWarn(local.Log, Consequence)
+        if (local.Checks.Works(TlsInternals.Feature(), Consequence)
             && TlsInternals.FindDotNetty(local.Provider.Transport) is { } transport)
         {
             TlsInternals.ListenerOf(transport).Pipeline.AddFirst(new Accepted(this));

@@ -11,11 +11,13 @@ internal sealed class CoordinatorCheck(ILoggingAdapter log, string type, string 
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private bool _isDone;
 
+    public static bool Works(LocalNode local) =>
+        local.Checks.Works(CoordinatorInternals.Feature(), "There is no warning about the in-memory journal.");
+
     /// <summary>Starts such an actor if a new region needs it.</summary>
     public static void OnRegionCreated(LocalNode local, IActorRef region, Props props)
     {
-        if (CoordinatorInternals.Feature().CheckOrWarn(local.Log, "There is no warning about the in-memory journal.")
-            && CoordinatorInternals.MemoryJournalOf(props, local.System.Settings.Config) is { } journal)
+        if (Works(local) && CoordinatorInternals.MemoryJournalOf(props, local.System.Settings.Config) is { } journal)
         {
             var check = AkkaProps.Create<CoordinatorCheck>(local.Log, Uri.UnescapeDataString(region.Path.Name), journal);
             local.System.SystemActorOf(check.WithDeploy(Deploy.Local), $"actor-udp-coordinator-check-{region.Path.Uid}");

@@ -10,9 +10,11 @@ internal sealed class ShardRouting(LocalNode local) : IShards
     private readonly ShardInternals _akka = new(local.System.Settings.Config);
     private readonly ConditionalWeakTable<ActorCell, ObservedRegion> _regions = [];
 
-    // With the first region, because the check loads the package.
-    private readonly Lazy<bool> _works =
-        new(() => ExtractorInternals.Feature().CheckOrWarn(local.Log, "A large message delays all shards of a region."));
+    // True only after the first region, because the check loads the package.
+    private readonly Lazy<bool> _works = new(() => Works(local));
+
+    public static bool Works(LocalNode local) =>
+        local.Checks.Works(ExtractorInternals.Feature(), "A large message delays all shards of a region.");
 
     /// <summary>Returns the properties with which a new actor starts. Those of a region let this object see its choices.</summary>
     public Props Prepare(Props props, IStatistics? statistics)

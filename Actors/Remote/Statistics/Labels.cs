@@ -1,4 +1,3 @@
-using System.Globalization;
 using ActorUdp.Diagnostics;
 
 namespace ActorUdp.Remote.Statistics;
@@ -9,41 +8,45 @@ namespace ActorUdp.Remote.Statistics;
 /// </summary>
 internal sealed class Labels(ShardInternals sharding)
 {
-    private const int MaximumLength = 100;
-
     /// <summary>The type of a message without its envelopes.</summary>
     public static Type TypeOf(object message) => Envelopes.Open(message)?.GetType() ?? typeof(object);
 
-    public static bool IsOfApplication(Type message) =>
-        !ActorInternals.IsOfAkka(message) && message.Assembly != typeof(Labels).Assembly;
-
     // A region keeps changing its cell, which is therefore slow to read. Applications send nothing to the actors beside it.
     public bool IsRegion(ActorRefWithCell actor) => sharding.IsChildOfGuardian(actor.Path);
+
+    public bool IsSharded(string path) => sharding.IsBelowGuardian(path);
 
     /// <summary>What <see cref="OfRecipient"/> needs. It is cheap, and doesn't keep the message alive.</summary>
     public static object TargetOf(object message, IActorRef recipient) =>
         message is ActorSelectionMessage selection ? new Selection(recipient.Path, selection.Elements) : recipient;
 
-    public static string Of(Type type) => Clean(
+    public static string Of(Type type) => ShortText.Of(
         type.IsConstructedGenericType ? $"{type.Name.Split('`')[0]}<{string.Join(", ", type.GenericTypeArguments.Select(Of))}>"
-        : type.DeclaringType is { } outer && IsOfApplication(type) ? $"{outer.Name}.{type.Name}"
+        : type.DeclaringType is { } outer && ActorInternals.IsOfApplication(type) ? $"{outer.Name}.{type.Name}"
         : type.Name);
 
-    public static string Of(Address? node) => node is null ? MessageReport.ThisNode : Clean($"{node.Host}:{node.Port}");
+    public static string Of(Address? node) => node is null ? MessageReport.ThisNode : ShortText.Of($"{node.Host}:{node.Port}");
 
     /// <summary>A type of entity, or the path of a top-level actor. The names of its descendants may be IDs.</summary>
     public string OfRecipient(object target)
     {
         // The name of a proxy differs from that of its region. One that has stopped has no arguments.
-        if (target is ActorRefWithCell { Underlying.Props: { Arguments: [string type, ..] } })
-            return Clean(type);
-        var path = (target as IActorRef)?.Path.ToStringWithoutAddress() ?? $"{target}";
-        return Clean(path.Split('/', 5) switch
+        if (target is ActorRefWithCell { Underlying.Props: { Arguments: [string type, ..] } } actor && IsRegion(actor))
+            return ShortText.Of(type);
+        var path = target switch
+        {
+            IActorRef other => other.Path.ToStringWithoutAddress(),
+            ActorSelection selection => $"{new Selection(selection.Anchor.Path, selection.Path)}",
+            ICanTell => target.GetType().Name,
+            _ => $"{target}",
+        };
+        return ShortText.Of(path.Split('/', 5) switch
         {
             [_, RemotingInternals.Temporary, ..] => "(callers of Ask)",
             [_, var daemon, _, _, var deployer] when $"/{daemon}" == RemotingInternals.Daemon && target is not string =>
                 OfRecipient($"/{deployer}"),
             [_, _, _, var region, ..] when sharding.IsBelowGuardian(path) => Uri.UnescapeDataString(region),
+            [_, var guardian, ['$', ..], ..] when target is ActorRefWithCell or string => $"/{guardian}/(unnamed)",
             [_, var guardian, var top, _, ..] => $"/{guardian}/{top}/*",
             _ => path,
         });
@@ -69,15 +72,9 @@ internal sealed class Labels(ShardInternals sharding)
         // Some extractors give each entity a shard with the same name. Hashing extractors number their shards.
         var isKnown = entity != Sequence.UnknownEntity;
         var mayNameEntity = (!isKnown || shard == entity) && !ushort.TryParse(shard, out _);
-        var shardName = Clean($"{type}/{(mayNameEntity ? "*" : shard)}");
-        return (shardName, isKnown ? Clean($"{type}/{shard}/{entity}") : MessageReport.Others);
+        var shardName = ShortText.Of($"{type}/{(mayNameEntity ? "*" : shard)}");
+        return (shardName, isKnown ? ShortText.Of($"{type}/{shard}/{entity}") : MessageReport.Others);
     }
-
-    private static string Clean(string name) => name.Length <= MaximumLength && !name.AsSpan().ContainsAnyExceptInRange(' ', '~')
-        ? name
-        : string.Concat(name.EnumerateRunes().Take(MaximumLength).Select(letter => System.Text.Rune.GetUnicodeCategory(letter)
-            is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator
-                or UnicodeCategory.ParagraphSeparator ? "?" : $"{letter}"));
 
     private (string, string)? EntityAt(IActorRef actor) =>
         actor.Path.Depth >= 5 && actor.Path.ToStringWithoutAddress() is var path && sharding.IsBelowGuardian(path)

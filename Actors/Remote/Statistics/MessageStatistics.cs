@@ -6,18 +6,22 @@ namespace ActorUdp.Remote.Statistics;
 internal sealed class MessageStatistics : IStatistics
 {
     private readonly TrafficCounts _traffic;
+    private readonly AkkaReports _reports;
 
     private MessageStatistics(LocalNode local)
     {
         var (clock, labels) = (local.Clock, new Labels(new(local.System.Settings.Config)));
         (Requests, _traffic) = (new(clock, labels, StatisticsInternals.CallersOf(local.System)!), new(clock, labels));
+        _reports = new(local, labels);
+        _reports.Subscribe();
+        local.Checks.Works(AskInternals.Feature(), "Slow requests may count as unanswered before their timeout.");
     }
 
     public RequestCounts Requests { get; }
 
     /// <returns>Null if they are off, or can't work.</returns>
     public static MessageStatistics? Create(LocalNode local) => local.Settings.Statistics
-        && StatisticsInternals.Feature(local.System).CheckOrWarn(local.Log, "Requests and messages aren't counted.")
+        && local.Checks.Works(StatisticsInternals.Feature(local.System), "Requests and messages aren't counted.")
             ? new(local)
             : null;
 
@@ -43,6 +47,8 @@ internal sealed class MessageStatistics : IStatistics
         _traffic.OnShardChosen(message, type, shard, entity);
 
     public MessageReport Read(Audience audience) => Requests.AddTo(_traffic.Read(audience), audience);
+
+    public IEnumerable<Problem> Problems() => [.. _reports.Problems(), .. Findings.In(Read(Audience.Page))];
 
     private static IRequest? RequestOf(IActorRef? sender) =>
         sender is MinimalActorRef ? TracedSender.Remove(sender) as IRequest : null;

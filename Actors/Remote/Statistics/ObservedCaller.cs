@@ -14,7 +14,7 @@ internal struct RequestState
     /// <summary>The type of the message; null while the request doesn't count.</summary>
     public Type? Type;
 
-    /// <summary>A local region, the actor of another node, or a selection.</summary>
+    /// <summary>An actor or a selection.</summary>
     public object Recipient;
 
     /// <summary>Null until it leaves this node.</summary>
@@ -30,6 +30,12 @@ internal struct RequestState
     public int Weight;
     public byte Group;
     public bool IsCounted;
+
+    /// <summary>Whether it has neither gone to a region nor left this node.</summary>
+    public bool IsLocal;
+
+    /// <summary>Null until it is overdue.</summary>
+    public bool? HasTimeout;
 }
 
 /// <summary>Akka's actor for the answer to an <c>Ask</c>, which also reports the beginning and the answer. Thread-safe.</summary>
@@ -43,15 +49,14 @@ internal sealed class ObservedCaller<T>(
 
     public ref RequestState State => ref _state;
 
-    // Other requests only count once they leave this node, for example through a router or the proxy of a singleton.
     public override void DeliverAsk(object message, ICanTell destination)
     {
-        var counted = message is not null && counts.TryBegin(this, message, destination);
+        if (message is not null)
+            counts.Begin(this, message, destination);
         base.DeliverAsk(message, destination);
 
         // Its end may have come first. Queuing the message was the fence that OnLeaving has.
-        if (counted)
-            counts.Settle(this);
+        counts.Settle(this);
     }
 
     protected override void TellInternal(object message, IActorRef sender)

@@ -31,23 +31,34 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
     private readonly TopTable<RequestKey> _table = new(MaximumRows, FirstBucket + Buckets, RequestKey.Others);
     private readonly RequestSeries _series = new(FirstBucket + Buckets);
 
-    /// <summary>Begins to count a request if it goes to a local region, or directly to another node.</summary>
-    public bool TryBegin(IRequest request, object message, ICanTell destination)
+    public void Begin(IRequest request, object message, ICanTell destination)
     {
-        if (destination is not UdpActorRef && !(destination is ActorRefWithCell actor && labels.IsRegion(actor)))
-            return false;
-        Begin(ref request.State, message, (IActorRef)destination);
-        return true;
+        ref var state = ref request.State;
+        var type = Labels.TypeOf(message);
+        var region = destination is ActorRefWithCell actor && labels.IsRegion(actor) ? actor : null;
+
+        // Each type and region has its own samples, unless their hashes are equal. Other recipients can be too many for that.
+        state.Group = (byte)(((ulong)(type.TypeHandle.Value + (region?.Path.Uid ?? 0)) * GoldenRatio) >> 56);
+        state.Weight = _sampler.Draw(state.Group);
+        state.StartedAt = state.Weight > 0 ? clock.Now.Value : clock.RoughMilliseconds;
+        state.Recipient = destination;
+        state.IsLocal = region is null && destination is not UdpActorRef;
+        Volatile.Write(ref state.Type, type);
     }
 
-    /// <summary>A request leaves this node. The first recipient and the first node count.</summary>
+    /// <summary>A request leaves this node. It counts for its first region, or else for its first recipient at another node.</summary>
     public void OnLeaving(IRequest request, object message, IActorRef recipient)
     {
         ref var state = ref request.State;
         state.Node ??= (recipient as UdpActorRef)?.Path.Address;
-        if (state.Type is not null)
+        if (state.Type is null)
+            Begin(request, message, recipient);
+        else if (!state.IsLocal)
             return;
-        Begin(ref state, message, recipient);
+        state.IsLocal = false;
+        state.Recipient = Labels.TargetOf(message, recipient);
+        if (Labels.TypeOf(message) is var type && type != state.Type && ActorInternals.IsOfApplication(type))
+            Volatile.Write(ref state.Type, type);
 
         // It may have ended already, for example in the buffer of a proxy. With this fence, either this call or TryRemove sees that.
         Interlocked.MemoryBarrier();
@@ -80,13 +91,13 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
     public MessageReport AddTo(MessageReport report, Audience audience = Audience.Page)
     {
         var now = clock.Now.Value;
-        var late = Overdue(now).CountBy(KeyOf).ToArray();
+        var late = Overdue(now).ToLookup(KeyOf, request => SecondsWithoutTimeout(request, now));
 
         using var locked = _lock.EnterScope();
         _sampler.Adjust(now);
-        foreach (var (key, count) in late)
-            _table.Add(key, (long)count * ProblemScore, now);
-        var overdue = late.ToLookup(group => RowOf(group.Key), group => group.Value);
+        foreach (var group in late)
+            _table.Add(group.Key, group.LongCount() * ProblemScore, now);
+        var overdue = late.ToLookup(group => RowOf(group.Key));
         var rows = audience == Audience.Page ? _table.Read(now) : _series.Read(now);
         return report with
         {
@@ -104,7 +115,9 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
             {
                 Total = OutcomesOf(row.Totals),
                 Recent = OutcomesOf(recent),
-                Overdue = overdue[row].Sum(),
+                Now = OutcomesOf(current),
+                Overdue = overdue[row].Sum(group => group.Count()),
+                Stuck = overdue[row].Sum(group => CountStuck(group, now)),
                 Rate = OutcomesOf(current).All / row.CurrentSeconds(now),
                 TimesNow = TimesOf(current[Samples] is > 0 and < AnswerTimes.Enough ? LatestOf(row) : current),
                 RecentTimes = TimesOf(recent),
@@ -134,9 +147,34 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
             var bucket = 0;
             for (var left = share * counts[Answered]; (left -= counts[FirstBucket + bucket]) > 0;)
                 bucket++;
-            return Shortest * Math.Pow(2, (bucket + 0.5) / PerDoubling) / MonotonicNanos.PerSecond;
+            return SecondsOf(bucket);
         }
     }
+
+    private static double SecondsOf(int bucket) => Shortest * Math.Pow(2, (bucket + 0.5) / PerDoubling) / MonotonicNanos.PerSecond;
+
+    /// <summary>The bucket of the slowest answer among the recent ones and the last ones.</summary>
+    private static int SlowestOf(CountedRow row) =>
+        Math.Max(row.Recent.AsSpan(FirstBucket, Buckets).LastIndexOfAnyExcept(0), BitConverter.GetBytes(row.Totals[Latest]).Max());
+
+    // Answers from any node show how long such a request may take.
+    private int CountStuck(IGrouping<RequestKey, double> ages, long now)
+    {
+        var alike = _table.Read(now).Where(row => row.Key with { Node = ages.Key.Node } == ages.Key).Select(row => row.Value);
+        var limit = 2 * SecondsOf(alike.Append(_table.Find(ages.Key)).Max(SlowestOf));
+        return ages.Count(age => age > limit);
+    }
+
+    /// <returns>0 if the request has a timeout. Then the application has said how long it may take.</returns>
+    private double SecondsWithoutTimeout(IRequest request, long now)
+    {
+        request.State.HasTimeout ??= AskInternals.HasTimeout(request.Answer);
+        return request.State.HasTimeout == false ? AgeOf(request.State, now) : 0;
+    }
+
+    private double AgeOf(in RequestState state, long now) => state.Weight > 0
+        ? (double)(now - state.StartedAt) / MonotonicNanos.PerSecond
+        : (clock.RoughMilliseconds - state.StartedAt) / 1_000.0;
 
     private IEnumerable<IRequest> Overdue(long now)
     {
@@ -147,31 +185,16 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
                 Settle(request);
             }
             else if (Volatile.Read(ref request.State.Type) is { } type
-                && SecondsOf(request.State) > MessageReport.OverdueSeconds && Labels.IsOfApplication(type))
+                && AgeOf(request.State, now) > MessageReport.OverdueSeconds && ActorInternals.IsOfApplication(type))
             {
                 yield return request;
             }
         }
-
-        double SecondsOf(in RequestState state) => state.Weight > 0
-            ? (double)(now - state.StartedAt) / MonotonicNanos.PerSecond
-            : (clock.RoughMilliseconds - state.StartedAt) / 1_000.0;
-    }
-
-    private void Begin(ref RequestState state, object message, IActorRef recipient)
-    {
-        // Each type and region has its own samples, unless their hashes are equal. Other recipients can be too many for that.
-        var (type, region) = (Labels.TypeOf(message), recipient is UdpActorRef ? 0 : recipient.Path.Uid);
-        state.Group = (byte)(((ulong)(type.TypeHandle.Value + region) * GoldenRatio) >> 56);
-        var weight = _sampler.Draw(state.Group);
-        (state.Weight, state.StartedAt) = (weight, weight > 0 ? clock.Now.Value : clock.RoughMilliseconds);
-        state.Recipient = Labels.TargetOf(message, recipient);
-        Volatile.Write(ref state.Type, type);
     }
 
     private void Count(IRequest request, int outcome, int weight)
     {
-        if (Volatile.Read(ref request.State.Type) is not { } type || !Labels.IsOfApplication(type))
+        if (Volatile.Read(ref request.State.Type) is not { } type || !ActorInternals.IsOfApplication(type))
             return;
         var (key, now) = (KeyOf(request), clock.Now.Value);
         using var locked = _lock.EnterScope();
@@ -179,8 +202,14 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
             return;
         request.State.IsCounted = true;
         var time = now - request.State.StartedAt;
-        Add(_table.Add(key, outcome == Answered ? weight : ProblemScore, now), outcome, weight, time);
-        Add(_series.RowOf(key, isUnanswered: outcome is TimedOut or Cancelled, now).Totals, outcome, weight, time);
+        var isUnanswered = outcome is TimedOut or Cancelled;
+
+        // Local actors can be many. While they answer, they take no row from other recipients.
+        var isMinor = request.State.IsLocal && !isUnanswered;
+        var score = outcome == Answered ? weight : ProblemScore;
+        Add(_table.Add(key, isMinor ? 0 : score, now), outcome, weight, time);
+        if ((isMinor ? _series.Find(key, now) : _series.RowOf(key, isUnanswered, now)) is { } series)
+            Add(series.Totals, outcome, weight, time);
         if (outcome == Answered)
             _sampler.OnSample(weight, now, request.State.Group);
     }

@@ -33,6 +33,14 @@ internal sealed class RequestSeries(int columns)
         return row;
     }
 
+    /// <returns>Null if the key has no row of its own.</returns>
+    public CountedRow? Find(RequestKey key, long now)
+    {
+        var row = _rows.GetValueOrDefault(key);
+        row?.Advance(now);
+        return row;
+    }
+
     public IEnumerable<KeyValuePair<RequestKey, CountedRow>> Read(long now)
     {
         foreach (var row in _rows.Values)

@@ -48,7 +48,7 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels)
             return;
         lock (_lock)
             _received.OnSample(weight, clock.Now.Value);
-        if (recipient is ActorRefWithCell region && labels.IsRegion(region) && Labels.IsOfApplication(Labels.TypeOf(message)))
+        if (recipient is ActorRefWithCell region && labels.IsRegion(region) && ActorInternals.IsOfApplication(Labels.TypeOf(message)))
             _forRegions.AddOrUpdate(message, new(size, weight));
         else if (labels.OfReceived(sender, recipient) is { } names)
             CountReceived(names.Entity, size, weight);

@@ -39,9 +39,9 @@ internal sealed class ActorTraces : ITraces
     }
 
     /// <summary>Called when the provider has started.</summary>
-    public void Start(ILoggingAdapter log)
+    public void Start(FeatureChecks checks, ILoggingAdapter log)
     {
-        TraceInternals.Warn(log, RelayActivity.HasIdOfParent);
+        TraceInternals.Warn(checks, log, RelayActivity.HasIdOfParent);
         _hasStarted = true;
         _system.EventStream.Subscribe(new DeadLetterSpans(_system.Provider), typeof(AllDeadLetters));
 

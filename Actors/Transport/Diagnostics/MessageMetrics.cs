@@ -6,7 +6,9 @@ namespace ActorUdp.Diagnostics;
 /// <summary>Publishes the <see cref="MessageReport"/> of each node. Its tables limit the values of the attributes.</summary>
 internal static class MessageMetrics
 {
-    private const string Type = "actorudp.message.type", Recipient = "actorudp.recipient";
+    public const string Recipient = "actorudp.recipient";
+
+    private const string Type = "actorudp.message.type";
 
     /// <param name="meter">The meter.</param>
     /// <param name="read">Returns the report of each node, with the attributes that name the node.</param>
@@ -19,7 +21,7 @@ internal static class MessageMetrics
                 ("answered", row.Total.Answered), ("failed", row.Total.Failed),
                 ("timed_out", row.Total.TimedOut), ("cancelled", row.Total.Cancelled),
             ]),
-            "{request}", "Calls of Ask to other nodes or through a shard region that have ended.");
+            "{request}", "Calls of Ask that have ended.");
         meter.CreateObservableUpDownCounter(
             "actorudp.request.overdue", Of(report => report.Requests.Select(row => (row.Overdue, TagsOf(row)))),
             "{request}", $"Such calls that have been open for more than {MessageReport.OverdueSeconds} s.");

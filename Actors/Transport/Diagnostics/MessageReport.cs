@@ -16,7 +16,7 @@ internal sealed record MessageReport
     /// <summary>The name of the row for all that a table has no room for.</summary>
     public const string Others = "(others)";
 
-    /// <summary>The node of requests that a region hasn't forwarded.</summary>
+    /// <summary>The node of requests that haven't left this one.</summary>
     public const string ThisNode = "(this node)";
 
     /// <summary>A request is overdue if it has been open for so many seconds.</summary>
@@ -62,7 +62,12 @@ internal sealed record RequestFigures(string Type, string Recipient, string Node
 
     public Outcomes Recent { get; init; }
 
+    public Outcomes Now { get; init; }
+
     public long Overdue { get; init; }
+
+    /// <summary>Overdue requests without a timeout that have been open twice as long as the slowest of the last answers took.</summary>
+    public long Stuck { get; init; }
 
     /// <summary>The requests that end now, per second.</summary>
     public double Rate { get; init; }

@@ -38,12 +38,16 @@ internal sealed class MeteredNode
 
     public required Func<MessageReport?> Statistics { get; init; }
 
+    public required Func<Problem[]> Problems { get; init; }
+
     public required SecurityFigures Security { get; init; }
 
     public required string SystemName { get; init; }
 
     /// <summary>The addresses of the cluster's members.</summary>
     public required Func<IEnumerable<string>> Members { get; init; }
+
+    public ProblemSeries ProblemSeries { get; } = new();
 
     public LabelValues CrashedMembers { get; } = new(maximum: 100);
 

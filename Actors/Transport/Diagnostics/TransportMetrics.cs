@@ -119,6 +119,7 @@ internal static class TransportMetrics
             [(node.SystemName, node.Members().Count())]);
         Gauge("actorudp.cluster.view", "{hash}", "A hash of their addresses; 0 without members.", ClusterName, node =>
             [(node.SystemName, HashOf(node.Members()))]);
+        _meter.CreateObservableUpDownCounter("actorudp.problems", Problems, "{problem}", "What is wrong with this node now.");
         MessageMetrics.Create(_meter, () =>
             from node in _nodes.Keys
             let report = node.Statistics()
@@ -189,6 +190,17 @@ internal static class TransportMetrics
                       (long)read(expiry).TotalSeconds, new(NodeName, node.Name), new(NodeAddress, node.Address)),
             "s",
             description);
+
+    private static IEnumerable<Measurement<long>> Problems() =>
+        from node in _nodes.Keys
+        from series in node.ProblemSeries.Count(node.Problems())
+        select new Measurement<long>(
+            series.Count,
+            new(NodeName, node.Name),
+            new(NodeAddress, node.Address),
+            new("actorudp.problem.kind", NameOf(series.Key.Kind)),
+            new("actorudp.problem.level", series.Key.Level),
+            new(MessageMetrics.Recipient, series.Key.Recipient));
 
     private static bool IsConnected(OutboundStats peer) => peer.State is OutboundState.Established or OutboundState.Closing;
 

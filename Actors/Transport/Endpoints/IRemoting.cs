@@ -65,6 +65,9 @@ internal interface IRemoting
     /// <summary>Null if <c>statistics</c> is off. Thread-safe.</summary>
     MessageReport? ReadStatistics(Audience audience = Audience.Page);
 
+    /// <summary>Its part of the <see cref="NodeProblems"/>. Thread-safe.</summary>
+    IEnumerable<Problem> Problems();
+
     /// <summary>The settings in force. Logs a warning for each one that has no effect on this node.</summary>
     UdpSettings InForce(UdpSettings settings);
 

@@ -206,6 +206,7 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
             HeldMessages = () => Remoting?.HeldMessages ?? 0,
             BusyPeers = () => Remoting?.BusyPeers ?? 0,
             Statistics = () => Remoting?.ReadStatistics(Audience.Metrics),
+            Problems = () => NodeProblems.Of(this),
             Security = new(Tls, Security.Issuers),
             SystemName = System.Name,
             Members = () => Remoting?.Members.Select(member => member.Address) ?? [],

@@ -14,6 +14,8 @@ internal sealed class NodeLog(TransportClock clock, TransportCounters counters, 
     private readonly LogLimiter<Enum> _rejections = new(clock);
     private int _clampReported;
 
+    public DiscardedMessages Discarded { get; } = new(clock);
+
     /// <summary>Whether failed handshakes of different hosts or certificates count as different reasons.</summary>
     public bool NamesEachDialer { get; set; }
 
@@ -23,9 +25,11 @@ internal sealed class NodeLog(TransportClock clock, TransportCounters counters, 
     /// </summary>
     /// <param name="dropped">The event.</param>
     /// <param name="subject">The type or the recipient, whichever is the reason.</param>
-    public void OnDropped(MessageDropped dropped, string subject = "")
+    /// <param name="type">The name of the message's type; null if it isn't known.</param>
+    public void OnDropped(MessageDropped dropped, string subject = "", string? type = null)
     {
         counters.Count(dropped.Reason);
+        Discarded.OnDropped(type, dropped.Reason);
         events.PublishFrequent(dropped);
         if (_drops.IsDue(dropped.Peer, HashCode.Combine(dropped.Reason, subject)))
         {

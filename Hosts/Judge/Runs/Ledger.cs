@@ -20,6 +20,8 @@ internal sealed class Ledger(SimulatedNetwork network)
 
     public bool IsComplete => _jobs.TrueForAll(job => job.IsFinished);
 
+    public double this[Outcome outcome] => _values[(int)outcome];
+
     // The actors of a crashed node still stop.
     private static bool IsOfEndedNode => NodeProcess.Current?.HasEnded == true;
 

@@ -44,6 +44,9 @@ internal enum Outcome
 
     /// <summary>Lines in the log, results of the health check and <c>Terminated</c> messages that aren't true.</summary>
     FalseReports,
+
+    /// <summary>Requests failed while no node showed that, or a node was red in a run without harm.</summary>
+    WrongColor,
 }
 
 internal static class Outcomes
@@ -61,7 +64,7 @@ internal static class Outcomes
 
     /// <summary>Whether a single case is a fault, if Akka alone has none.</summary>
     public static bool IsStrict(this Outcome outcome) =>
-        outcome is Outcome.Repeated or Outcome.Overtaken or Outcome.Twice or Outcome.Downed or Outcome.SecondCluster;
+        outcome is Outcome.Repeated or Outcome.Overtaken or Outcome.Twice or Outcome.Downed or Outcome.SecondCluster or Outcome.WrongColor;
 
     public static string Format(double value) => value.ToString("0.#", CultureInfo.InvariantCulture);
 }

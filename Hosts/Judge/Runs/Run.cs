@@ -37,6 +37,7 @@ internal sealed record Run(Cell Cell, int Seed, bool IsAkkaAlone)
         var closedAt = network.Elapsed;
         await stage.Until(IsOver, LongestRecovery, checksEachSecond: true);
         network.ThrowIfFailed();
+        stage.Watch.Problems.Close(hasFailure: Cell.Events.Intersect(Events.Failures.All).Any());
         var figures = ledger.Close();
         return (figures, string.Join("\nWarning: ", network.Warnings.Prepend($"{network.Story}")));
 

@@ -19,6 +19,8 @@ internal sealed class Watch(SimulatedNetwork network, Ledger ledger, Action<stri
     /// <summary>Whether nothing is wrong, so that each warning is false.</summary>
     public bool IsCalm { get; set; }
 
+    public ProblemCheck Problems { get; } = new(network, ledger);
+
     public void Add(SimulatedNode node)
     {
         _all.Add(node);
@@ -39,6 +41,7 @@ internal sealed class Watch(SimulatedNetwork network, Ledger ledger, Action<stri
             CountOnce(Outcome.SecondCluster, "two nodes have no member in common");
         foreach (var node in members.Where(node => !node.IsAkkaAlone && !_ending.Contains(node)))
             CheckHealth(node);
+        Problems.Look(_all);
     }
 
     /// <summary>Counts a false report once for each node and kind.</summary>

@@ -43,7 +43,7 @@ internal sealed class Workers : IDisposable
     public async Task<Figures> PerformAsync(Run run)
     {
         var key = $"{run.Cell}#{run.Seed}";
-        if (run.IsAkkaAlone && _kept.TryGetValue(key, out var kept))
+        if (run.IsAkkaAlone && _kept.TryGetValue(key, out var kept) && kept.Values.Length == Outcomes.All.Length)
             return kept;
         var worker = await _idle.Reader.ReadAsync() ?? NodeProcess.Start("the judge", NodeProcess.ProgramOf<Workers>(Argument));
         try

@@ -18,13 +18,22 @@ groups:
           description: "Usually, the nodes run different versions of the application. Search its log for 'is dropped': the line names the sender and the type."
 
       - alert: ActorUdpRequestsUnanswered
-        # A deployment only delays requests for a moment. If tokens are your timeouts, add the outcome cancelled.
-        expr: sum by (actorudp_node_address, actorudp_recipient) (actorudp_request_overdue) + sum by (actorudp_node_address, actorudp_recipient) (increase(actorudp_request_ended_total{actorudp_request_outcome=~"timed_out"}[1m])) > 2 + 0.01 * sum by (actorudp_node_address, actorudp_recipient) (increase(actorudp_request_ended_total[1m]))
+        # The node decides that. It reports the problem until 30 to 60 s after the last timeout.
+        expr: sum by (actorudp_node_address, actorudp_recipient) (actorudp_problems{actorudp_problem_kind="requests_unanswered",actorudp_problem_level="bad"}) > 0
         for: 90s
         labels: { severity: critical }
         annotations:
           summary: "Requests of {{ $labels.actorudp_node_address }} to {{ $labels.actorudp_recipient }} get no answer in time."
           description: "That node's dashboard shows their types and nodes. If all nodes are affected, check what the recipient waits for, such as its database."
+
+      - alert: ActorUdpProblem
+        # The kinds without an alert of their own.
+        expr: sum by (actorudp_node_address, actorudp_problem_kind) (actorudp_problems{actorudp_problem_kind=~"not_joined|shut_down|feature_off|actors_fail|udp_limited"}) > 0
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.actorudp_node_address }} has a lasting problem: {{ $labels.actorudp_problem_kind }}."
+          description: "That node's dashboard and health check describe it, and link to what helps."
 
       - alert: ActorUdpPeersDisconnected
         expr: sum by (actorudp_node_address) (actorudp_peer_disconnected) > 0

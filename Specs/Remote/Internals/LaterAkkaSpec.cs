@@ -2,6 +2,8 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.Loader;
 using System.Text;
+using ActorUdp.Diagnostics;
+using ActorUdp.Endpoints;
 using ActorUdp.Remote;
 using ActorUdp.Remote.Internals;
 
@@ -35,6 +37,12 @@ public sealed class LaterAkkaSpec
     }
 
     [Theory]
+    [InlineData("IMessageExtractor", "The separation of shards")]
+    [InlineData("timeoutCancellation", "The recognition of long polls")]
+    public async Task A_feature_is_checked_before_its_first_use(string renamed, string feature) =>
+        Assert.Contains(await new OtherAkka(renamed).StartAsync(""), line => line.StartsWith(feature, StringComparison.Ordinal));
+
+    [Theory]
     [InlineData("_theStash", Traces, $"^{Traces} doesn't work with Akka .* lacks the field .*_theStash. Turn it off")]
     [InlineData("enable-ssl", "", "^akka.actor.provider = .* lacks the setting .*enable-ssl. Use an earlier Akka")]
     public async Task A_feature_that_cannot_work_refuses_the_start(string renamed, string settings, string message)
@@ -64,7 +72,7 @@ public sealed class LaterAkkaSpec
         Assert.Null(akka.FastMessages());
     }
 
-    /// <summary>Runs in an <see cref="OtherAkka"/>. Returns the warnings of the start.</summary>
+    /// <summary>Runs in an <see cref="OtherAkka"/>. Returns the warnings of the start, each of which must be a problem.</summary>
     private static async Task<string[]> StartAndStopAsync(string settings)
     {
         var system = ActorSystem.Create("later", $$"""
@@ -80,7 +88,10 @@ public sealed class LaterAkkaSpec
         {
             NodeWiring.Of(system)!.Local.Log.Warning(Warnings.Last);
             await Eventually.Holds(() => Warnings.Lines.Contains(Warnings.Last), () => "The last line isn't logged.");
-            return [.. Warnings.Lines.Where(line => line.Contains("doesn't work with", StringComparison.Ordinal))];
+            string[] lines = [.. Warnings.Lines.Where(line => line.Contains("doesn't work with", StringComparison.Ordinal))];
+            var problems = NodeProblems.Of(UdpTransport.Get(system).Core).Where(problem => problem.Kind == NodeProblemKind.FeatureOff);
+            Assert.Equal(lines.Order().Select(line => Problem.Warning(NodeProblemKind.FeatureOff, line)), problems.OrderBy(problem => problem.Text));
+            return lines;
         }
         finally
         {

@@ -15,7 +15,7 @@ public sealed class StatisticsSpec : NodesSpec
     [InlineData(Remoting.Udp, "")]
     [InlineData(Remoting.Udp, "actor-udp.traces = on")]
     [InlineData(Remoting.DotNetty, "")]
-    public async Task Requests_to_other_nodes_are_counted_by_how_they_end(Remoting remoting, string settings)
+    public async Task Requests_are_counted_by_how_they_end(Remoting remoting, string settings)
     {
         RemoteNode a = Start("a", Remoting.Udp, settings), b = Start("b", remoting);
         b.Echo("echo");
@@ -30,11 +30,16 @@ public sealed class StatisticsSpec : NodesSpec
         await cancel.CancelAsync();
         _ = nobody.Ask(1, cancel.Token);
 
-        await HasEnded(a, 5);
+        await HasEnded(a, 6);
         var node = $"127.0.0.1:{b.Address.Port}";
         Assert.Equal(
-            [("Int32", "/user/customers/*", node, new(0, 0, 1, 2)), ("String", "/user/echo", node, new Outcomes(1, 1, 0, 0))],
-            Read(a).Requests.SkipLast(1).OrderBy(row => row.Type).Select(row => (row.Type, row.Recipient, row.Node, row.Total)));
+            [
+                ("Int32", "/user/customers/*", node, new(0, 0, 1, 2)),
+                ("String", "/user/echo", node, new(1, 1, 0, 0)),
+                ("String", "/user/local", MessageReport.ThisNode, new Outcomes(1, 0, 0, 0)),
+            ],
+            Read(a).Requests.SkipLast(1).OrderBy(row => row.Recipient).Select(row => (row.Type, row.Recipient, row.Node, row.Total)));
+        Assert.DoesNotContain(Read(a, Audience.Metrics).Requests, row => row.Recipient == "/user/local");
     }
 
     [Fact]
@@ -103,7 +108,8 @@ public sealed class StatisticsSpec : NodesSpec
     public void They_can_be_turned_off() =>
         Assert.Null(NodeWiring.Of(Start("a", Remoting.Udp, "actor-udp.statistics = off").System)!.ForTransport.ReadStatistics());
 
-    private static MessageReport Read(RemoteNode node) => NodeWiring.Of(node.System)!.Sender.Statistics!.Read();
+    private static MessageReport Read(RemoteNode node, Audience audience = Audience.Page) =>
+        NodeWiring.Of(node.System)!.Sender.Statistics!.Read(audience);
 
     private static Task HasEnded(RemoteNode node, int requests) => Eventually.Holds(
         () => Read(node).Requests.Sum(row => row.Total.All) >= requests,

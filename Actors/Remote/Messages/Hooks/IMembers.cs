@@ -36,6 +36,8 @@ internal sealed record MemberFacts(Address Address, AkkaUid Uid)
 
     public bool IsDown { get; init; }
 
+    public bool IsExiting { get; init; }
+
     /// <summary>Whether it isn't Up yet, and doesn't count for a majority.</summary>
     public bool IsJoining { get; init; }
 }

@@ -21,4 +21,6 @@ internal interface IStatistics
     void OnShardChosen(object message, string type, string shard, string entity);
 
     MessageReport Read(Audience audience = Audience.Page);
+
+    IEnumerable<Problem> Problems();
 }

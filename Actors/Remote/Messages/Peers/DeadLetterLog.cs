@@ -47,10 +47,16 @@ internal sealed class DeadLetterLog(LocalNode local, LaneChoice lanes)
                 _ => new DeadLetter(message, from, recipient),
             },
             from);
-        if (why.IsKnown || local.IsShutDown)
+        if (local.IsShutDown)
             return;
-        var content = Envelopes.Open(message);
+        var content = Envelopes.Open(message) ?? message;
         var isAboutType = why.Reason is UnsentReason.NotSerializable or UnsentReason.MessageTooLarge;
+
+        // Akka keeps sending some of its own messages to nodes that have ended.
+        if (isAboutType || ActorInternals.IsOfApplication(content.GetType()))
+            local.Core.Reports.Discarded.OnUnsent(content.GetType(), why.Reason, why.Cause);
+        if (why.IsKnown)
+            return;
         if (_lines.Value.IsDue(recipient.Path.Address, HashCode.Combine(why.Reason, isAboutType ? content.GetType() : null)))
         {
             var path = message is ActorSelectionMessage selection ? UdpActorRef.PathOf(selection, recipient.Path.ToString()) : recipient.Path.ToString();

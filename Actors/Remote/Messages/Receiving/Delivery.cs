@@ -191,18 +191,22 @@ internal sealed class Delivery(
             && _settings.TrustedSelectionPaths.Contains(UdpActorRef.PathOf(selection, anchor: ""))
         : message is not IPossiblyHarmful;
 
-    private void DropFailed(Exception cause, InboundPart recipient, InboundPart type, ReadOnlySpan<byte> payload) =>
-        DropFailed(cause, $"{UnreadableType.Describe(type, payload)} for {recipient.Path}", UnreadableType.Distinguish(type, payload, cause));
+    private void DropFailed(Exception cause, InboundPart recipient, InboundPart type, ReadOnlySpan<byte> payload)
+    {
+        var name = UnreadableType.Describe(type, payload);
+        DropFailed(cause, $"{name} for {recipient.Path}", UnreadableType.Distinguish(type, payload, cause), name);
+    }
 
     /// <summary>Serializers and actor references may throw any exception for bytes from the network.</summary>
-    private void DropFailed(Exception cause, string detail, string subject) =>
+    private void DropFailed(Exception cause, string detail, string subject, string? type = null) =>
         Drop(
             cause is SerializationException ? MessageDropReason.UnknownType : MessageDropReason.DeserializationFailed,
             $"{detail}: {cause.Message}{(cause.InnerException is null ? "" : $" {cause.GetBaseException().Message}")}",
-            subject);
+            subject,
+            type);
 
-    private void Drop(MessageDropReason reason, string detail, string subject = "") =>
-        _local.Core.Reports.OnDropped(new MessageDropped(peer.Link.Peer, reason, detail), subject);
+    private void Drop(MessageDropReason reason, string detail, string subject = "", string? type = null) =>
+        _local.Core.Reports.OnDropped(new MessageDropped(peer.Link.Peer, reason, detail), subject, type);
 }
 
 /// <summary>What is known about the type of a message that can't be deserialized.</summary>

@@ -25,6 +25,7 @@ internal sealed class PeerEventTranslator(PeerLink link)
         {
             case ConnectionEventKind.Connected:
                 link.NodeName = happened.Text;
+                link.HasShutDown = false;
                 link.Core.Peers.Refused.OnConnected(link.Peer, isInbound: false);
                 Publish(new PeerConnected(Peer, happened.PeerUid, happened.Text));
                 link.Waits.SetUnavailable(null);
@@ -70,6 +71,7 @@ internal sealed class PeerEventTranslator(PeerLink link)
                 Publish(new Watermark(Peer, ChannelKinds.Of(happened.Lane), happened.IsHighWatermark ? WatermarkLevel.High : WatermarkLevel.Low));
                 break;
             case ConnectionEventKind.ClosedByPeer:
+                link.HasShutDown = happened.Close == CloseReason.Shutdown;
                 Publish(new PeerClosed(Peer, happened.Close));
                 SetUnavailable(UnavailableReason.Closed, $" ({happened.Close})");
                 break;

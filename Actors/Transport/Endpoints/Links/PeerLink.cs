@@ -133,6 +133,9 @@ internal sealed class PeerLink : EndpointLink
         set => Volatile.Write(ref _portClosedAt, value.Value);
     }
 
+    /// <summary>Whether the peer has said that it shuts down, and isn't back.</summary>
+    public bool HasShutDown { get; set; }
+
     /// <summary>The peer's node name; empty before the first connection.</summary>
     public string NodeName { get; set; } = "";
 

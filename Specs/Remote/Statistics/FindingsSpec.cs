@@ -1,6 +1,7 @@
 using ActorUdp.Diagnostics;
+using ActorUdp.Remote.Statistics;
 
-namespace ActorUdp.Specs.Dashboard;
+namespace ActorUdp.Specs.Remote.Statistics;
 
 public sealed class FindingsSpec
 {
@@ -19,24 +20,24 @@ public sealed class FindingsSpec
     [Fact]
     public void Each_incident_is_named_and_missing_answers_come_first() => Assert.Equal(
         [
-            new("Requests to stock at b:1: 7 open for more than 5 s, 2 timed out", IsBad: true),
-            new("b:1 answers requests to orders 10 times more slowly than other nodes"),
-            new Finding("The entity orders/1/ada has 90 % of the bytes that this node sends for entities"),
+            "bad: Requests to stock at b:1: 7 open for more than 5 s, 2 timed out.",
+            "warning: b:1 answers requests to orders 10 times more slowly than other nodes.",
+            "warning: The entity orders/1/ada has 90 % of the bytes that this node sends for entities.",
         ],
-        Findings.In(new()
+        Lines(new()
         {
             Requests =
             [
                 Row("a:1", 0.005), Row("b:1", 0.05), Row("a:1", 0.005) with { Recipient = "stock" },
-                Row("b:1", 0.005) with { Recipient = "stock", Overdue = 7, Recent = new(100, 0, 2, 0) },
+                Row("b:1", 0.005) with { Recipient = "stock", Overdue = 7, Stuck = 7, Recent = new(100, 0, 2, 0) },
             ],
             Entities = [Entity("orders/1/ada", 900_000), Entity(MessageReport.Others, 100_000)],
         }));
 
     [Fact]
     public void An_entity_is_named_once_for_the_direction_with_more_bytes() => Assert.Equal(
-        [new("The entity orders/1/ada has 90 % of the bytes that this node receives for entities")],
-        Findings.In(new()
+        ["warning: The entity orders/1/ada has 90 % of the bytes that this node receives for entities."],
+        Lines(new()
         {
             Entities = [Entity("orders/1/ada", 80_000), Entity(MessageReport.Others, 20_000)],
             ReceivedEntities = [Entity("orders/1/ada", 900_000), Entity(MessageReport.Others, 100_000)],
@@ -57,6 +58,9 @@ public sealed class FindingsSpec
 
         Assert.Equal(Findings.In(new() { Requests = rows }), Findings.In(new() { Requests = [.. Enumerable.Reverse(rows)] }));
     }
+
+    private static IEnumerable<string> Lines(MessageReport report) =>
+        Findings.In(report).Select(problem => $"{problem.Level}: {problem.PrivateText ?? problem.Text}");
 
     private static RequestFigures Row(string node, double seconds) =>
         new("Order", "orders", node) { Recent = new(100, 0, 0, 0), TimesNow = new(100, seconds, seconds, seconds) };

@@ -1,15 +1,10 @@
 using ActorUdp.Diagnostics;
 
-namespace ActorUdp.Dashboard;
+namespace ActorUdp.Remote.Statistics;
 
-/// <summary>A sentence for the page's headline. It is bad if 1 % of a recipient's requests get no answer.</summary>
-internal sealed record Finding(string Text, bool IsBad = false);
-
-/// <summary>Says what stands out in the statistics of a node.</summary>
+/// <summary>Finds problems in the statistics of a node.</summary>
 internal static class Findings
 {
-    private const int Maximum = 3;
-
     // A difference below that of a busy machine says little about a node.
     private const int LeastAnswers = AnswerTimes.Enough, SlowFactor = 4;
     private const double LeastDelay = 0.002;
@@ -18,36 +13,40 @@ internal static class Findings
     private const double HotShare = 2 / 3.0, LeastByteRate = 10_000;
 
     /// <summary>The most important findings first.</summary>
-    public static Finding[] In(MessageReport report)
+    public static Problem[] In(MessageReport report)
     {
         var recipients = report.Requests.GroupBy(row => row.Recipient)
-            .OrderByDescending(rows => rows.Sum(row => row.Overdue + row.Recent.TimedOut))
+            .OrderByDescending(rows => rows.Sum(row => row.Stuck + row.Recent.TimedOut))
             .ThenBy(rows => rows.Key, StringComparer.Ordinal).ToArray();
-        Finding?[] all = [.. recipients.Select(Unanswered), .. recipients.Select(SlowNode), HotEntity(report)];
-        return [.. all.OfType<Finding>().Take(Maximum)];
+        Problem?[] all = [.. recipients.Select(Unanswered), .. recipients.Select(SlowNode), HotEntity(report)];
+        return [.. all.OfType<Problem>()];
     }
 
-    private static Finding? Unanswered(IGrouping<string, RequestFigures> rows)
+    // A refusal is an answer. It is bad if 1 % of the requests get none.
+    private static Problem? Unanswered(IGrouping<string, RequestFigures> rows)
     {
-        // Applications also cancel and refuse some requests when all is well.
-        long Many(long count) => 10 * count >= Math.Max(rows.Sum(row => row.Recent.All), 10 * LeastAnswers) ? count : 0;
-        (long Count, string What)[] problems =
+        (long Count, string What)[] counts =
         [
-            (rows.Sum(row => row.Overdue), $"open for more than {MessageReport.OverdueSeconds} s"),
+            (rows.Sum(row => row.Stuck), $"open for more than {MessageReport.OverdueSeconds} s"),
             (rows.Sum(row => row.Recent.TimedOut), "timed out"),
-            (Many(rows.Sum(row => row.Recent.Cancelled)), "cancelled"),
-            (Many(rows.Sum(row => row.Recent.Failed)), "failed"),
+            (rows.Sum(GivenUp), "cancelled"),
         ];
-        if (problems.Where(one => one.Count > 0).Select(one => $"{one.Count} {one.What}").ToArray() is not [_, ..] parts)
+        if (counts.Where(one => one.Count > 0).Select(one => $"{one.Count} {one.What}").ToArray() is not [_, ..] parts)
             return null;
-        var nodes = rows.Where(row => row.Overdue > 0 || row.Recent.All > row.Recent.Answered).Select(row => row.Node).Distinct();
+        var nodes = rows.Where(row => row.Stuck + row.Recent.TimedOut + GivenUp(row) > 0).Select(row => row.Node).Distinct();
         var where = nodes.ToArray() is [not (MessageReport.Others or MessageReport.ThisNode) and var only] ? $" at {only}" : "";
-        var isBad = 100 * problems.Sum(one => one.Count) >= rows.Sum(row => row.Recent.All);
-        return new($"Requests to {rows.Key}{where}: {string.Join(", ", parts)}", isBad);
+        var isBad = 100 * counts.Sum(one => one.Count) >= rows.Sum(row => row.Recent.All);
+        var text = $"Requests to {rows.Key}{where}: {string.Join(", ", parts)}.";
+        return Problem.BadOrNote(isBad, NodeProblemKind.RequestsUnanswered, text) with { Recipient = rows.Key };
     }
+
+    // Callers also cancel some requests when all is well. If they cancel most, their tokens are their timeouts.
+    private static long GivenUp(RequestFigures row) => AreMostCancelled(row.Now) || AreMostCancelled(row.Recent) ? row.Recent.Cancelled : 0;
+
+    private static bool AreMostCancelled(Outcomes ended) => ended.Cancelled >= LeastAnswers && 2 * ended.Cancelled > ended.All;
 
     // Only equal requests are compared. Those that stay on this node need no network, so they are no measure for others.
-    private static Finding? SlowNode(IGrouping<string, RequestFigures> rows) => (
+    private static Problem? SlowNode(IGrouping<string, RequestFigures> rows) => (
         from row in rows
         where row.TimesNow.Count >= LeastAnswers
         let others = rows.Where(other => other.Type == row.Type && other.Node != row.Node
@@ -61,10 +60,10 @@ internal static class Findings
         let factor = row.TimesNow.P50 / usual
         orderby factor descending
         let node = row.Node == MessageReport.ThisNode ? "This node" : row.Node
-        select new Finding($"{node} answers requests to {rows.Key} {factor:0} times more slowly than other nodes"))
+        select Problem.Note(NodeProblemKind.NodeSlow, $"{node} answers requests to {rows.Key} {factor:0} times more slowly than other nodes."))
         .FirstOrDefault();
 
-    private static Finding? HotEntity(MessageReport report) => (
+    private static Problem? HotEntity(MessageReport report) => (
         from direction in new[] { (Verb: "sends", Rows: report.Entities), (Verb: "receives", Rows: report.ReceivedEntities) }
         from row in direction.Rows
         where row.Name != MessageReport.Others && row.ByteRate >= LeastByteRate
@@ -73,7 +72,7 @@ internal static class Findings
         // An application may have only one entity.
         where share >= HotShare && direction.Rows.Count(other => other.Messages > 0) > 1
         orderby row.ByteRate descending
-        select new Finding(
-            $"The entity {row.Name} has {Math.Floor(100 * share)} % of the bytes that this node {direction.Verb} for entities"))
+        let rest = $"has {Math.Floor(100 * share)} % of the bytes that this node {direction.Verb} for entities."
+        select Problem.Note(NodeProblemKind.EntityHot, $"One entity {rest}") with { PrivateText = $"The entity {row.Name} {rest}" })
         .FirstOrDefault();
 }

@@ -1,0 +1,100 @@
+using ActorUdp.Configuration;
+using ActorUdp.Diagnostics;
+using ActorUdp.Endpoints;
+
+namespace ActorUdp.Remote;
+
+/// <summary>Finds out whether this node has joined, whether its messages use UDP, and whether all nodes answer. Thread-safe.</summary>
+internal sealed class ConnectionProblems(
+    LocalNode local, RemotePeers peers, PeerStatuses statuses, DepartedNodes departed, OtherProtocols protocols, ClusterFeatures? cluster)
+{
+    private bool WantsUdp => local.Settings.Path != PathKind.Tcp;
+
+    public IEnumerable<Problem> Find()
+    {
+        // All else would follow from it.
+        if (WhyCutOff() is { } fatal)
+            return [fatal];
+
+        // Clients come and go, and their networks aren't this node's problem.
+        RemotePeer[] nodes = [.. peers.Where(peer => !statuses.IsClient(peer) && !statuses.IsBypassed(peer))];
+        var known = statuses.Of(nodes);
+        Problem?[] all = [cluster?.MembershipProblem, OfTcp(known), .. OfAnswers(nodes, known), .. nodes.Select(OfThrottle)];
+        return all.OfType<Problem>();
+    }
+
+    private static Problem? OfThrottle(RemotePeer peer) => peer.ThrottleProblem is { } text ? Problem.Warning(NodeProblemKind.UdpLimited, text) : null;
+
+    private static string Names(IEnumerable<RemotePeerStatus> nodes) => NodeProblems.Names(nodes.Select(node => node.Address));
+
+    private Problem? WhyCutOff()
+    {
+        if (cluster?.JoinProblem is { } cause)
+            return Problem.Fatal(NodeProblemKind.NotJoined, $"This node hasn't joined the cluster: {cause}.");
+        if (ClosedPort() is { } port)
+            return local.AllowsTcp ? null : Problem.Fatal(NodeProblemKind.PortClosed, $"This node can't exchange messages. {port}");
+        if (protocols.Problem is { } mismatch && statuses.Of(peers).All(peer => peer.Path == RemotePath.None))
+            return Problem.Fatal(NodeProblemKind.NodeMissing, mismatch);
+        return null;
+    }
+
+    private string? ClosedPort() => local.Core.Listener is { IsOpen: false } listener && WantsUdp
+        ? $"UDP port {listener.LocalEndPoint.Port} isn't open. {listener.Failure?.Advice} This node tries again each second."
+        : null;
+
+    private Problem? OfTcp(RemotePeerStatus[] known)
+    {
+        if (ClosedPort() is { } port)
+            return Problem.Warning(NodeProblemKind.PortClosed, $"Messages use TCP. {port}");
+        var names = Names(known.Where(peer => peer.Path == RemotePath.Tcp && WantsUdp));
+        return names is "" ? null : Problem.Warning(NodeProblemKind.UsesTcp, ReasonText.OfTcp(names));
+    }
+
+    // Never fatal: this node works, and a load balancer must not remove all nodes because one has failed.
+    private IEnumerable<Problem> OfAnswers(RemotePeer[] nodes, RemotePeerStatus[] known)
+    {
+        if (Names(known.Where(peer => peer.State == RemotePeerState.Busy)) is not "" and var busy)
+            yield return Problem.Warning(NodeProblemKind.NodeBusy, ReasonText.OfBusy(busy));
+        var awaited = nodes.Where(IsAwaited).Select(peer => peer.Address).ToHashSet();
+        var unreachable = (cluster?.Members ?? []).Where(member => member.IsUnreachable).Select(member => member.Address).ToHashSet();
+        List<RemotePeerStatus> missing = [];
+        foreach (var peer in known)
+        {
+            var isBusy = peer.State == RemotePeerState.Busy;
+            var isMissing = !isBusy && (awaited.Contains(peer.Address) || statuses.IsSilent(peer.Address));
+            if (isBusy || isMissing)
+                unreachable.Remove(peer.Address);
+            if (RefusalOf(peer.Address, isMissing) is { } refusal)
+                yield return Missing(refusal, isBad: isMissing && IsNeeded(peer.Address));
+            else if (isMissing)
+                missing.Add(peer);
+        }
+        foreach (var group in missing.GroupBy(peer => peer.State == RemotePeerState.Ended))
+            yield return Missing(ReasonText.OfMissing(Names(group), haveEnded: group.Key), group.Any(peer => IsNeeded(peer.Address)));
+
+        // They lack ActorUdp, or only other members miss them.
+        if (NodeProblems.Names(unreachable.Where(IsNeeded)) is not "" and var others)
+            yield return Missing($"Akka regards {others} as unreachable.", isBad: true);
+    }
+
+    private static Problem Missing(string text, bool isBad) => new(NodeProblemKind.NodeMissing, text, isBad, ProblemHealth.Degraded);
+
+    // Akka still sends some messages to nodes that have just left.
+    private bool IsAwaited(RemotePeer peer) => peer.IsMissing
+        && !statuses.AwaitsTcp(peer)
+        && !departed.HasLeft(peer.Name, within: (long)local.Provider.RemoteSettings.RetryGateClosedFor.TotalNanoseconds);
+
+    // A cluster also calls seed nodes that don't run, and former members.
+    private bool IsNeeded(Address node) =>
+        cluster is null || cluster.Members.Any(member => member.Address.Equals(node) && !member.IsExiting);
+
+    private string? RefusalOf(Address node, bool isMissing)
+    {
+        var refused = AkkaAddresses.TryToPeer(node, out var name) ? local.Links.Refused.Find(name) : null;
+        if (refused is not null && (refused.IsInbound || isMissing))
+            return $"A connection with {node} has failed: {refused.Text}.";
+        if (isMissing && peers.Find(node)?.Snapshot.Link?.Waits.OnSecondPath is { } open)
+            return $"{open.Text}. Check that the node is running, its log, and that both nodes use TLS or neither.";
+        return null;
+    }
+}

@@ -1,0 +1,78 @@
+using System.Reflection;
+using ActorUdp.Diagnostics;
+
+namespace ActorUdp.Remote.Statistics;
+
+/// <summary>
+/// Counts the failures of actors and the dropped messages that Akka publishes. It only keeps types, because the text of an
+/// exception may contain data. It has no mailbox, which a flood of failures could fill. Thread-safe.
+/// </summary>
+internal sealed class AkkaReports(LocalNode local, Labels labels) : MinimalActorRef
+{
+    // An actor that fails once or twice has recovered, as Akka intends.
+    private const int LeastFailures = 3;
+
+    private readonly RecentCases<(string Actors, Type Exception)> _failures = new(local.Clock);
+    private readonly RecentCases<(string Recipient, Type Message)> _dropped = new(local.Clock);
+
+    public override ActorPath Path { get; } = local.Provider.RootPath / "actor-udp-reports";
+
+    public override IActorRefProvider Provider => local.System.Provider;
+
+    public void Subscribe()
+    {
+        foreach (var type in (Type[])[typeof(Error), typeof(Warning), typeof(Dropped), typeof(DeadLetter)])
+            local.System.EventStream.Subscribe(this, type);
+    }
+
+    public IEnumerable<Problem> Problems()
+    {
+        foreach (var ((actors, exception), count) in _failures.Read().Where(one => one.Count >= LeastFailures))
+            yield return Problem.Warning(NodeProblemKind.ActorsFail, $"Actors of {actors}: {count} failures with {exception.Name}.");
+        foreach (var ((recipient, type), count) in _dropped.Read())
+            yield return Problem.Note(NodeProblemKind.MessagesDiscarded, $"Messages of type {ShortText.Of(type)}: {count} dropped by {recipient}.");
+    }
+
+    protected override void TellInternal(object message, IActorRef sender)
+    {
+        switch (message)
+        {
+            case LogEvent { Cause: { } cause, LogSource: { } source } line when IsFailure(line):
+                OnFailure(source, cause);
+                break;
+            case Dropped { Message: { } content, Recipient: { } recipient }:
+                OnDropped(Labels.TypeOf(content), recipient);
+                break;
+
+            // The region's buffer is full, for example. Other dead letters are common in a healthy application.
+            case DeadLetter { Message: { } content } letter
+                when TracedSender.Remove(letter.Sender) is ActorRefWithCell region && labels.IsRegion(region):
+                OnDropped(Labels.TypeOf(content), region);
+                break;
+        }
+    }
+
+    // An actor whose journal fails logs that itself, and stops.
+    private static bool IsFailure(LogEvent line) => line.LogClass is { } writer
+        && (writer.IsAssignableTo(typeof(SupervisorStrategy)) || (line is Error && ActorInternals.IsPersistent(writer)));
+
+    private void OnFailure(string source, Exception cause)
+    {
+        if (!ActorPath.TryParse(source.Trim('[', ']'), out var actor))
+            return;
+        var path = actor.ToStringWithoutAddress();
+        if (labels.IsSharded(path) || actor.Elements is ["user", ..])
+            _failures.Add((labels.OfRecipient(path), Unwrap(cause).GetType()));
+    }
+
+    private void OnDropped(Type type, IActorRef recipient)
+    {
+        if (ActorInternals.IsOfApplication(type))
+            _dropped.Add((labels.OfRecipient(recipient), type));
+    }
+
+    private static Exception Unwrap(Exception cause) =>
+        cause is (AkkaException or AggregateException or TypeLoadException or TargetInvocationException) and { InnerException: { } inner }
+            ? Unwrap(inner)
+            : cause;
+}

@@ -1,0 +1,47 @@
+using ActorUdp.Configuration;
+using ActorUdp.Diagnostics;
+using ActorUdp.Security;
+
+namespace ActorUdp.Endpoints;
+
+/// <summary>Makes the list of what is wrong with a node now. Nothing else judges that. Thread-safe.</summary>
+internal static class NodeProblems
+{
+    private const int MostNames = 5;
+
+    public static Problem ShutDown { get; } = Problem.Fatal(NodeProblemKind.ShutDown, "The actor system has shut down. Restart this process.");
+
+    public static Problem[] Of(TransportCore core) => core.System.WhenTerminated.IsCompleted
+        ? [ShutDown]
+        : [.. OfKeys(core.Tls), .. core.Remoting?.Problems() ?? [], .. OfChannels(core), .. core.Reports.Discarded.Problems()];
+
+    /// <summary>Lists some nodes in a sentence.</summary>
+    public static string Names<T>(IEnumerable<T> nodes)
+    {
+        string[] names = [.. nodes.Select(node => $"{node}").Distinct().Order(StringComparer.Ordinal)];
+        var first = string.Join(", ", names.Take(MostNames));
+        return names.Length > MostNames ? $"{first} and {names.Length - MostNames} more" : first;
+    }
+
+    private static IEnumerable<Problem> OfKeys(TlsContext? tls)
+    {
+        if (tls?.Expiry is { IsNear: true } expiry)
+            yield return Problem.BadOrNote(expiry.IsPast, NodeProblemKind.Keys, $"{expiry}");
+        if (tls?.Problem is { Text: var problem })
+            yield return Problem.Warning(NodeProblemKind.Keys, $"{problem.TrimEnd('.')}. Correct the keys before this node restarts.");
+    }
+
+    // The health check is about Akka's messages, so these don't change its status.
+    private static IEnumerable<Problem> OfChannels(TransportCore core)
+    {
+        var links = core.Peers.Where(link => (link.Node is null || link.IsKept) && link is { IsResting: false, HasShutDown: false })
+            .Where(link => link.Node?.IsUsed != true)
+            .ToLookup(link => link.Connection.State == OutboundState.Established);
+        var missing = links[false].Where(link => link.Waits.Unavailable is not null);
+        if (Names(missing.Select(link => link.Name.HostAndPort)) is not "" and var unreachable)
+            yield return new(NodeProblemKind.NodeMissing, $"Channels can't reach {unreachable}.", IsBad: true, ProblemHealth.Healthy);
+        var detours = links[true].Where(link => link.UsesTcp && link.Peer.WebSocketUri is null && core.Settings.Path != PathKind.Tcp);
+        if (Names(detours.Select(link => link.Name.HostAndPort)) is not "" and var overTcp)
+            yield return Problem.Note(NodeProblemKind.UsesTcp, ReasonText.OfTcp(overTcp));
+    }
+}

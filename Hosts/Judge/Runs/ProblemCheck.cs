@@ -1,0 +1,40 @@
+using ActorUdp.Diagnostics;
+using ActorUdp.Endpoints;
+using ActorUdp.TestKit;
+
+namespace ActorUdp.Judge.Runs;
+
+/// <summary>Compares the nodes' lists of problems with the harm of a run: green must mean well, and red trouble.</summary>
+internal sealed class ProblemCheck(SimulatedNetwork network, Ledger ledger)
+{
+    private double _timeouts;
+    private string? _firstRed;
+    private bool _hasMissed;
+
+    /// <summary>Call it each second.</summary>
+    public void Look(IEnumerable<SimulatedNode> all)
+    {
+        var nodes = all.Where(node => node.IsRunning).ToLookup(node => node.IsAkkaAlone);
+        var problems = nodes[false].SelectMany(node => NodeProblems.Of(node.Udp.Core).Select(problem => (node.Name, Problem: problem))).ToList();
+        if (problems.Find(one => one.Problem.IsBad) is ({ } name, var red))
+            _firstRed ??= $"{name} is red at {Outcomes.Format(network.Elapsed.TotalSeconds)} s: {red.Text}";
+
+        // Requests time out after 5 s, so this is at most 6 s after the failure began. A caller with Akka alone has no list.
+        var hasFailed = ledger[Outcome.Timeouts] > _timeouts;
+        var areCallersSeen = !nodes[true].Any(node => node.Name == Stage.FrontName || !node.HasCluster);
+        _timeouts = ledger[Outcome.Timeouts];
+        if (hasFailed && areCallersSeen && !_hasMissed && !problems.Exists(one => one.Problem.Kind == NodeProblemKind.RequestsUnanswered))
+        {
+            _hasMissed = true;
+            ledger.Count(Outcome.WrongColor, "requests time out, and no node shows that");
+        }
+    }
+
+    /// <param name="hasFailure">Whether a node or the network has failed. That is harm, also if no caller has noticed it.</param>
+    public void Close(bool hasFailure)
+    {
+        var isHarmless = !hasFailure && ledger.IsComplete && Outcomes.All.All(outcome => outcome.IsTime() || ledger[outcome] == 0);
+        if (isHarmless && _firstRed is not null)
+            ledger.Count(Outcome.WrongColor, $"nothing does harm, but {_firstRed}");
+    }
+}
