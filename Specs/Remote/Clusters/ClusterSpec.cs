@@ -61,7 +61,11 @@ public sealed class ClusterSpec : IAsyncLifetime
     public async Task A_member_that_is_downed_is_quarantined_and_may_return_after_a_restart(Remoting remoting)
     {
         await using var cluster = new ClusterOfNodes(pause: "3 s");
-        RemoteNode a = await cluster.Add(remoting), b = await cluster.Add(remoting), downed = await cluster.Add(remoting);
+
+        // Akka's own remoting publishes no quarantine while it dials the node again. So its gate must outlast the removal.
+        var gate = remoting == Remoting.DotNetty ? "akka.remote.retry-gate-closed-for = 20 s" : "";
+        RemoteNode a = await cluster.Add(remoting, settings: gate), b = await cluster.Add(remoting, settings: gate);
+        var downed = await cluster.Add(remoting);
         TestProbe[] events = [a.Subscribe(typeof(QuarantinedEvent)), b.Subscribe(typeof(QuarantinedEvent))];
 
         Cluster.Get(a.System).Down(downed.Address);

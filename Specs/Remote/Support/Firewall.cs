@@ -14,7 +14,6 @@ internal sealed class Firewall
     private readonly Clock _clock = new();
     private readonly ConcurrentBag<Socket> _sockets = [];
     private volatile bool _isClosed;
-    private bool _isAttached;
     private Action? _beforeDatagram;
 
     public bool IsClosed
@@ -54,9 +53,8 @@ internal sealed class Firewall
     public SerializationSetup Setup => SerializationSetup.Create(system =>
     {
         // Akka calls it again when its settings change.
-        if (!_isAttached)
+        if (TransportEnvironment.Of(system).Time != _clock)
         {
-            _isAttached = true;
             IDatagramNetwork network = Nat is null ? Network : new NatNetwork(Network, Nat);
             TransportEnvironment.Attach(system, TransportEnvironment.System with { Network = network, Time = _clock });
         }

@@ -41,11 +41,11 @@ internal sealed class RemoteNode : IAsyncDisposable
     {
         var config = ConfigurationFactory.ParseString(settings).WithFallback(Configuration(remoting, port, isClustered));
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
-        return new RemoteNode(ActorSystem.Create(name, firewall is null ? setup : setup.And(firewall.Setup)));
+        return Start(name, firewall is null ? setup : setup.And(firewall.Setup));
     }
 
     /// <summary>Starts a node with a whole configuration.</summary>
-    public static RemoteNode Start(string name, Config config) => new(ActorSystem.Create(name, config));
+    public static RemoteNode Start(string name, Config config) => Start(name, ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config)));
 
     public static Config Configuration(Remoting remoting, int port, bool isClustered)
     {
@@ -131,6 +131,24 @@ internal sealed class RemoteNode : IAsyncDisposable
         if (port is not null)
             FormerPorts.Keep(port.Value);
     }
+
+    // For port 0, the system only finds a free TCP port. Another spec may have the UDP port with that number.
+    private static RemoteNode Start(string name, ActorSystemSetup setup)
+    {
+        while (true)
+        {
+            var system = ActorSystem.Create(name, setup);
+            if (!HasTakenPortByChance(system))
+                return new(system);
+            system.Terminate().Wait(_timeout);
+        }
+    }
+
+    private static bool HasTakenPortByChance(ActorSystem system) =>
+        NodeWiring.Of(system)?.Local is { Core.Listener.Failure: not null } local
+        && local.Config.GetConfig(local.Section) is var address
+        && address.GetInt("port") == 0
+        && address.GetInt("public-port") == 0;
 
     /// <summary>Replies with each message.</summary>
     public sealed class EchoActor : UntypedActor
