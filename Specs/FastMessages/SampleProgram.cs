@@ -22,6 +22,9 @@ internal static class SampleProgram
           stdout-loglevel = WARNING
           actor.provider = "ActorUdp.Remote.UdpRemoteActorRefProvider, ActorUdp.Remote"
           remote.dot-netty.tcp { hostname = 127.0.0.1, port = {{port}} }
+
+          # Types become JSON if the receiver hasn't compiled them by then. On a busy machine, hundreds of them take long.
+          remote.dot-netty.tcp.connection-timeout = 60 s
         }
         """));
 

@@ -15,7 +15,7 @@ internal sealed partial class SampleReport(IReadOnlyList<Sample> samples, string
     [
         .. log.Split('\n')
             .Where(line => line.Contains(typeof(SampleReport).Namespace!, StringComparison.Ordinal) && !line.Contains("isn't delivered", StringComparison.Ordinal)
-                && !line.StartsWith("Cause: ", StringComparison.Ordinal))
+                && !line.StartsWith("Cause: ", StringComparison.Ordinal) && !line.StartsWith("   at ", StringComparison.Ordinal))
             .Select(line => Prefix().Replace(line, "")),
     ];
 
