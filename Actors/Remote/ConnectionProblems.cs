@@ -65,15 +65,15 @@ internal sealed class ConnectionProblems(
             if (isBusy || isMissing)
                 unreachable.Remove(peer.Address);
             if (RefusalOf(peer.Address, isMissing) is { } refusal)
-                yield return Missing(refusal, isBad: isMissing && IsNeeded(peer.Address));
+                yield return Missing(refusal, isBad: isMissing && DoesHarm(peer.Address));
             else if (isMissing)
                 missing.Add(peer);
         }
         foreach (var group in missing.GroupBy(peer => peer.State == RemotePeerState.Ended))
-            yield return Missing(ReasonText.OfMissing(Names(group), haveEnded: group.Key), group.Any(peer => IsNeeded(peer.Address)));
+            yield return Missing(ReasonText.OfMissing(Names(group), haveEnded: group.Key), group.Any(peer => DoesHarm(peer.Address)));
 
         // They lack ActorUdp, or only other members miss them.
-        if (NodeProblems.Names(unreachable.Where(IsNeeded)) is not "" and var others)
+        if (NodeProblems.Names(unreachable.Where(DoesHarm)) is not "" and var others)
             yield return Missing($"Akka regards {others} as unreachable.", isBad: true);
     }
 
@@ -84,9 +84,10 @@ internal sealed class ConnectionProblems(
         && !statuses.AwaitsTcp(peer)
         && !departed.HasLeft(peer.Name, within: (long)local.Provider.RemoteSettings.RetryGateClosedFor.TotalNanoseconds);
 
-    // A cluster also calls seed nodes that don't run, and former members.
-    private bool IsNeeded(Address node) =>
-        cluster is null || cluster.Members.Any(member => member.Address.Equals(node) && !member.IsExiting);
+    // Messages wait through a short silence. A cluster also calls seed nodes that don't run, and former members.
+    private bool DoesHarm(Address node) => cluster is null
+        ? local.Core.Reports.Discarded.HasGivenUp
+        : cluster.Members.Any(member => member.Address.Equals(node) && member is { IsUnreachable: true, IsExiting: false });
 
     private string? RefusalOf(Address node, bool isMissing)
     {

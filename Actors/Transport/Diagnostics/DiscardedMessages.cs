@@ -8,6 +8,9 @@ internal sealed class DiscardedMessages(TransportClock clock)
     private readonly RecentCases<(Type Type, UnsentReason Reason, Type? Exception)> _unsent = new(clock);
     private readonly RecentCases<(string? Type, MessageDropReason Reason)> _dropped = new(clock);
 
+    /// <summary>Whether some were for a node that couldn't be reached.</summary>
+    public bool HasGivenUp => Array.Exists(_unsent.Read(), one => one.What.Reason == UnsentReason.NoAnswer);
+
     public void OnUnsent(Type type, UnsentReason reason, Exception? cause) =>
         _unsent.Add((type, reason, cause?.GetBaseException().GetType()));
 
