@@ -84,10 +84,10 @@ internal sealed class ConnectionProblems(
         && !statuses.AwaitsTcp(peer)
         && !departed.HasLeft(peer.Name, within: (long)local.Provider.RemoteSettings.RetryGateClosedFor.TotalNanoseconds);
 
-    // Messages wait through a short silence. A cluster also calls seed nodes that don't run, and former members.
+    // Messages wait through a short silence. A cluster also calls seed nodes that don't run, and members on their way out.
     private bool DoesHarm(Address node) => cluster is null
         ? local.Core.Reports.Discarded.HasGivenUp
-        : cluster.Members.Any(member => member.Address.Equals(node) && member is { IsUnreachable: true, IsExiting: false });
+        : cluster.Members.Any(member => member.Address.Equals(node) && member is { IsUnreachable: true, IsExiting: false, IsDown: false });
 
     private string? RefusalOf(Address node, bool isMissing)
     {
