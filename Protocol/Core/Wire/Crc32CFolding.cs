@@ -27,8 +27,8 @@ internal static class Crc32CFolding
     private const ulong Far1024 = 0x6992_CEA2, Near1024 = 0x0D3B_6092;
     private const ulong Far2048 = 0xDCB1_7AA4, Near2048 = 0xB9E0_2B86;
 
-    /// <summary>Whether the processor has the necessary instructions.</summary>
-    public static bool IsSupported => Pclmulqdq.V256.IsSupported && Sse42.X64.IsSupported;
+    /// <summary>Whether the processor has the necessary instructions. Before AVX2, processors multiplied too slowly.</summary>
+    public static bool IsSupported => Pclmulqdq.IsSupported && Avx2.IsSupported && Sse42.X64.IsSupported;
 
     /// <summary>Continues a checksum with the data that fills whole vectors.</summary>
     /// <param name="crc">The CRC register.</param>
@@ -37,7 +37,9 @@ internal static class Crc32CFolding
     /// <returns>The new CRC register.</returns>
     public static uint Update(uint crc, ReadOnlySpan<byte> data, out int done)
     {
-        var folded = Pclmulqdq.V512.IsSupported ? Fold512(crc, data, out done) : Fold256(crc, data, out done);
+        var folded = Pclmulqdq.V512.IsSupported ? Fold512(crc, data, out done)
+            : Pclmulqdq.V256.IsSupported ? Fold256(crc, data, out done)
+            : Fold128(crc, data, out done);
         return BitOperations.Crc32C(BitOperations.Crc32C(0, folded[0]), folded[1]);
     }
 
@@ -89,6 +91,26 @@ internal static class Crc32CFolding
             a = Fold(a, step, blocks[at]);
         done = at * Vector256<byte>.Count;
         return Fold(a.GetLower(), Pair(Far128, Near128), a.GetUpper());
+    }
+
+    private static Vector128<ulong> Fold128(uint crc, ReadOnlySpan<byte> data, out int done)
+    {
+        var blocks = MemoryMarshal.Cast<byte, Vector128<ulong>>(data);
+        var a = blocks[0] ^ Vector128.CreateScalar((ulong)crc);
+        var b = blocks[1];
+        var c = blocks[2];
+        var d = blocks[3];
+        var step = Pair(Far512, Near512);
+        for (blocks = blocks[4..]; blocks.Length >= 4; blocks = blocks[4..])
+        {
+            a = Fold(a, step, blocks[0]);
+            b = Fold(b, step, blocks[1]);
+            c = Fold(c, step, blocks[2]);
+            d = Fold(d, step, blocks[3]);
+        }
+        done = data.Length - (data.Length % (4 * Vector128<byte>.Count));
+        step = Pair(Far128, Near128);
+        return Fold(Fold(Fold(a, step, b), step, c), step, d);
     }
 
     private static Vector128<ulong> Pair(ulong far, ulong near) => Vector128.Create(far, near);

@@ -45,7 +45,16 @@ internal static class VarInt
             length = 1;
             return true;
         }
-        return TryReadLong(source, out value, out length);
+        if (source.Length > 1 && source[0] < 0x80)
+        {
+            value = BinaryPrimitives.ReadUInt16BigEndian(source) & 0x3FFFUL;
+            length = 2;
+            return true;
+        }
+
+        // With its own results, so that the caller's can stay in registers.
+        (value, length) = ReadLong(source);
+        return length > 0;
     }
 
     /// <summary>Writes the shortest encoding of a value.</summary>
@@ -53,6 +62,7 @@ internal static class VarInt
     /// <param name="value">At most <see cref="MaxValue"/>.</param>
     /// <returns>The number of bytes written.</returns>
     /// <exception cref="ArgumentOutOfRangeException">The value is too large or the target too short.</exception>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Write(Span<byte> target, ulong value)
     {
         var length = Length(value);
@@ -74,22 +84,10 @@ internal static class VarInt
         return length;
     }
 
-    private static bool TryReadLong(ReadOnlySpan<byte> source, out ulong value, out int length)
+    private static (ulong Value, int Length) ReadLong(ReadOnlySpan<byte> source) => source switch
     {
-        value = 0;
-        length = 0;
-        if (source.IsEmpty)
-            return false;
-        var needed = 1 << (source[0] >> 6);
-        if (source.Length < needed)
-            return false;
-        value = needed switch
-        {
-            2 => BinaryPrimitives.ReadUInt16BigEndian(source) & 0x3FFFUL,
-            4 => BinaryPrimitives.ReadUInt32BigEndian(source) & 0x3FFF_FFFFUL,
-            _ => BinaryPrimitives.ReadUInt64BigEndian(source) & MaxValue,
-        };
-        length = needed;
-        return true;
-    }
+        [< 0xC0, ..] and { Length: >= 4 } => (BinaryPrimitives.ReadUInt32BigEndian(source) & 0x3FFF_FFFFUL, 4),
+        { Length: >= 8 } => (BinaryPrimitives.ReadUInt64BigEndian(source) & MaxValue, 8),
+        _ => default,
+    };
 }
