@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Globalization;
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
 using System.Text;
 using System.Text.Json;
 using Newtonsoft.Json;
@@ -200,19 +201,13 @@ internal sealed class JsonInput : IDisposable
             return null;
         }
         rest = rest[1..];
-        var end = rest.IndexOfAny((byte)'"', (byte)'\\');
-        if (end < 0)
-            return Fail<string>();
-        if (rest[end] == '"')
+        if (LengthOfShortText(rest) is >= 0 and var length)
         {
-            _at += end + 2;
-            return Encoding.UTF8.GetString(rest[..end]);
+            // It is the same as UTF-8 for these bytes, and needn't check them again.
+            _at += length + 2;
+            return Encoding.Latin1.GetString(rest[..length]);
         }
-        // Throws for invalid text and for halves of surrogate pairs, which Newtonsoft replaces.
-        var reader = new Utf8JsonReader(Rest, isFinalBlock: false, default);
-        reader.Read();
-        _at += (int)reader.BytesConsumed;
-        return reader.GetString();
+        return ReadAnyText(rest);
     }
 
     public bool ReadBoolean()
@@ -227,13 +222,9 @@ internal sealed class JsonInput : IDisposable
 
     public long ReadInt64()
     {
-        if (!Utf8Parser.TryParse(Rest, out long value, out var length)
-            || Rest[..length] is [(byte)'+', ..] or [(byte)'0', _, ..] or [(byte)'-', (byte)'0', _, ..])
-        {
-            return Fail<long>();
-        }
+        var (value, length) = JsonNumber.ReadPositive(Rest);
         _at += length;
-        return value;
+        return length > 0 ? value : ReadAnyInt64();
     }
 
     public ulong ReadUInt64()
@@ -316,6 +307,48 @@ internal sealed class JsonInput : IDisposable
     public DateTime ReadDateTime() => JsonTime.TryRead(SimpleText(), out DateTime value) ? value : Fail<DateTime>();
 
     public DateTimeOffset ReadDateTimeOffset() => JsonTime.TryRead(SimpleText(), out DateTimeOffset value) ? value : Fail<DateTimeOffset>();
+
+    /// <summary>Finds the quotation mark within one vector. Returns -1 unless only unescaped ASCII precedes it.</summary>
+    private static int LengthOfShortText(ReadOnlySpan<byte> text)
+    {
+        if (text.Length < Vector128<byte>.Count)
+            return -1;
+        var start = Vector128.Create(text);
+        var quotes = Vector128.Equals(start, Vector128.Create((byte)'"'));
+        var escapes = Vector128.Equals(start, Vector128.Create((byte)'\\'));
+
+        // Bytes beyond ASCII have their highest bit set, too.
+        var first = BitOperations.TrailingZeroCount((quotes | escapes | start).ExtractMostSignificantBits());
+        return first < Vector128<byte>.Count && text[first] == '"' ? first : -1;
+    }
+
+    private string? ReadAnyText(ReadOnlySpan<byte> rest)
+    {
+        var end = rest.IndexOfAny((byte)'"', (byte)'\\');
+        if (end < 0)
+            return Fail<string>();
+        if (rest[end] == '"')
+        {
+            _at += end + 2;
+            return Encoding.UTF8.GetString(rest[..end]);
+        }
+        // Throws for invalid text and for halves of surrogate pairs, which Newtonsoft replaces.
+        var reader = new Utf8JsonReader(Rest, isFinalBlock: false, default);
+        reader.Read();
+        _at += (int)reader.BytesConsumed;
+        return reader.GetString();
+    }
+
+    private long ReadAnyInt64()
+    {
+        if (!Utf8Parser.TryParse(Rest, out long value, out var length)
+            || Rest[..length] is [(byte)'+', ..] or [(byte)'0', _, ..] or [(byte)'-', (byte)'0', _, ..])
+        {
+            return Fail<long>();
+        }
+        _at += length;
+        return value;
+    }
 
     private ReadOnlySpan<byte> NumberToken()
     {

@@ -28,6 +28,15 @@ internal static class JsonNumber
             && !IsOctal(token)
             && double.TryParse(token, NumberStyles.Float, CultureInfo.InvariantCulture, out value));
 
+    /// <summary>Reads up to 18 digits, the first of which isn't 0. The length is 0 if the bytes begin with anything else.</summary>
+    public static (long Value, int Length) ReadPositive(ReadOnlySpan<byte> bytes)
+    {
+        var (value, length) = (0L, 0);
+        for (; length < bytes.Length && char.IsAsciiDigit((char)bytes[length]); length++)
+            value = (10 * value) + (bytes[length] - '0');
+        return length is > 0 and <= 18 && bytes[0] != '0' ? (value, length) : default;
+    }
+
     /// <summary>Reads a decimal like -12.50 with up to 18 digits. .NET's parser takes several times as long.</summary>
     /// <returns>Its length; 0 if the bytes begin with anything else.</returns>
     public static int ReadShort(ReadOnlySpan<byte> bytes, out decimal value)

@@ -21,8 +21,11 @@ internal sealed class JsonOutput : IDisposable
     // The longest number is a decimal with 31 characters. The text around a value of Akka's converter has 9.
     private const int MaximumNumber = 64;
 
+    // For so few characters, one loop is faster than a search and a copy with vectors.
+    private const int ShortText = 12;
+
     private static readonly SearchValues<char> _plain =
-        SearchValues.Create([.. Enumerable.Range(' ', 95).Select(c => (char)c).Where(c => c is not ('"' or '\\'))]);
+        SearchValues.Create([.. Enumerable.Range(0, 128).Select(c => (char)c).Where(IsPlain)]);
 
     private static readonly SearchValues<char> _escaped =
         SearchValues.Create([.. Enumerable.Range(0, ' ').Select(c => (char)c), '"', '\\', '\u0085', '\u2028', '\u2029']);
@@ -100,8 +103,11 @@ internal sealed class JsonOutput : IDisposable
         _length += bytes.Length;
     }
 
-    /// <summary>Writes a constant of compiled code, which can't pass spans.</summary>
-    public void WriteName(byte[] name) => WriteRaw(name);
+    public void WriteName(JsonName name)
+    {
+        name.CopyTo(Reserve(name.Length));
+        _length += name.Length;
+    }
 
     /// <summary>Writes bytes as a text in Base64.</summary>
     public void WriteBase64(ReadOnlySpan<byte> bytes)
@@ -139,20 +145,9 @@ internal sealed class JsonOutput : IDisposable
     public void Write(string? value)
     {
         if (value is null)
-        {
             WriteNull();
-            return;
-        }
-        if (value.AsSpan().ContainsAnyExcept(_plain))
-        {
+        else if (!TryWritePlain(value))
             WriteEscaped(value);
-            return;
-        }
-        var target = Reserve(value.Length + 2);
-        target[0] = (byte)'"';
-        Ascii.FromUtf16(value, target[1..], out _);
-        target[value.Length + 1] = (byte)'"';
-        _length += value.Length + 2;
     }
 
     public void Write(bool value) => WriteRaw(value ? "true"u8 : "false"u8);
@@ -218,6 +213,36 @@ internal sealed class JsonOutput : IDisposable
     public void Write(DateTime value) => _length += JsonTime.Write(Reserve(MaximumNumber), value);
 
     public void Write(DateTimeOffset value) => _length += JsonTime.Write(Reserve(MaximumNumber), value);
+
+    private static bool IsPlain(char letter) => letter is >= ' ' and <= '~' and not ('"' or '\\');
+
+    private static bool TryCopyPlain(string text, Span<byte> target)
+    {
+        for (var i = 0; i < text.Length; i++)
+        {
+            if (!IsPlain(text[i]))
+                return false;
+            target[i] = (byte)text[i];
+        }
+        return true;
+    }
+
+    /// <returns>False if the text needs more than one byte for a character.</returns>
+    private bool TryWritePlain(string text)
+    {
+        var isLong = text.Length > ShortText;
+        if (isLong && text.AsSpan().ContainsAnyExcept(_plain))
+            return false;
+        var target = Reserve(text.Length + 2);
+        if (isLong)
+            Ascii.FromUtf16(text, target[1..], out _);
+        else if (!TryCopyPlain(text, target[1..]))
+            return false;
+        target[0] = (byte)'"';
+        target[text.Length + 1] = (byte)'"';
+        _length += text.Length + 2;
+        return true;
+    }
 
     private void WriteEscaped(ReadOnlySpan<char> text)
     {

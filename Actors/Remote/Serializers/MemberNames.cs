@@ -6,7 +6,7 @@ namespace ActorUdp.Remote.Serializers;
 internal sealed class MemberNames(JsonObjectContract contract, IEnumerable<JsonMember> members)
 {
     // With the comma before and the colon after them.
-    private readonly byte[][] _names = [.. members.Select(member => member.Name)];
+    private readonly JsonName[] _names = [.. members.Select(member => member.Name)];
 
     /// <summary>Reads the name of the next member. Akka writes them in the order of the contract.</summary>
     /// <param name="input">The input.</param>
@@ -14,12 +14,23 @@ internal sealed class MemberNames(JsonObjectContract contract, IEnumerable<JsonM
     /// <returns>Its index; -1: the object ends.</returns>
     public int Next(JsonInput input, int last)
     {
+        var next = last + 1;
+        if (next < _names.Length && _names[next].Begins(input.Rest))
+        {
+            input.Skip(_names[next].Length);
+            return next;
+        }
+        return input.TrySkip("}"u8) ? -1 : Search(input, last);
+    }
+
+    private int Search(JsonInput input, int last)
+    {
         while (!input.TrySkip("}"u8))
         {
             var rest = input.Rest;
             for (var i = last + 1; i < _names.Length; i++)
             {
-                if (rest.StartsWith(_names[i]))
+                if (_names[i].Begins(rest))
                 {
                     input.Skip(_names[i].Length);
                     return i;
