@@ -69,6 +69,9 @@ internal sealed class EnvelopePart
     /// <summary>What follows the <see cref="Container"/>.</summary>
     public string Name { get; } = "";
 
+    /// <summary>Whether this object has ever had a number, in any table.</summary>
+    public bool WasNumbered => _number is not null;
+
     /// <summary>The container of a path.</summary>
     public static EnvelopePart ContainerOf(string path) =>
         new(Encoding.UTF8.GetBytes(path, 0, path.LastIndexOf('/') + 1), PartKind.Container);

@@ -68,12 +68,17 @@ internal sealed class NumberTable(ByteLog queue, ulong epoch, NumberBudget budge
     /// <param name="hasShortForm">Whether its name and its container's number can replace a number of its own.</param>
     public AssignedNumber? NumberOf(EnvelopePart part, bool hasShortForm)
     {
+        var hasLost = part.Kind != PartKind.Lasting && _wasSwept && !Wins(hasShortForm ? OddsWithShortForm : OddsInFull);
+
+        // Only an equal part could have a number. That isn't worth encoding and searching the whole path of each entity.
+        if (hasLost && hasShortForm && !part.WasNumbered)
+            return null;
         var content = new Content(part.Bytes, part.Hash, part.Kind);
         if (_byContent.TryGetValue(content, out var known))
             return known;
         if (part.Kind == PartKind.Lasting)
             return Taken < Envelope.MaximumNumber ? Assign(content, Envelope.MaximumNumber) : null;
-        if (_wasSwept && !Wins(hasShortForm ? OddsWithShortForm : OddsInFull))
+        if (hasLost)
             return null;
 
         // Outside the lock, because the budget may sweep all tables.

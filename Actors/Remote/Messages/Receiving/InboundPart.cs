@@ -71,6 +71,7 @@ internal sealed class InboundPart
     /// <summary>The actor, if it is known, runs at this node, and gets all messages in its mailbox.</summary>
     public ActorRefWithCell? LocalActor
     {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         get
         {
             // A cast, or a call through the interface, showed in the profile of each message.
@@ -187,7 +188,7 @@ internal sealed class InboundPart
         if (!refs.Local.Provider.HasAddress(parent.Address))
         {
             var uid = long.Parse(_name.AsSpan(_uid), CultureInfo.InvariantCulture);
-            return new UdpActorRef(refs, refs.Local.DefaultAddress, new ChildActorPath(parent, _name![..(_uid - 1)], uid));
+            return UdpActorRef.Received(refs, new ChildActorPath(parent, _name![..(_uid - 1)], uid));
         }
         var part = _beside.More.LocalParent ??= new(_beside.Container.ToArray()) { Keeps = Keeping.NoActor };
         return (part.Actor(refs, temporary) as ActorRefWithCell)?.GetSingleChild(_name) as ActorRefWithCell;
@@ -203,7 +204,7 @@ internal sealed class InboundPart
             return provider.ResolveActorRefWithLocalAddress(Path, provider.DefaultAddress);
         return provider.HasAddress(path.Address)
             ? (IInternalActorRef)provider.ResolveActorRef(path)
-            : new UdpActorRef(refs, provider.DefaultAddress, path);
+            : UdpActorRef.Received(refs, path);
     }
 
     /// <summary>The path of this actor's parent; null if it is invalid.</summary>

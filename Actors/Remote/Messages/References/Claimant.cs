@@ -54,6 +54,9 @@ internal sealed class Claimant(LocalNode local, PeerAddress name, PeerAddress al
     public static IEnumerable<Claimant> At(PeerTable links, PeerAddress name) =>
         links.DialersAt(name).Select(link => (link.RemotingState as Origin)?.Claimant).OfType<Claimant>().Distinct();
 
+    /// <summary>The process whose message this thread delivers, if it claims an address.</summary>
+    public static Claimant? Sending(Address address) => Origin.Current?.Claimant is { } from && from.Claims(address) ? from : null;
+
     /// <summary>Whether a reference in one of its messages is to its own actor. The first such one names its actor system.</summary>
     public bool Claims(Address address)
     {

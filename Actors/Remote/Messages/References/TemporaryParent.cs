@@ -22,7 +22,7 @@ internal sealed class TemporaryParent(RemoteRefs refs, ActorPath path, EnvelopeP
     public Asker Asker => asker ?? new(0, refs.Local.Clock.Now.Value);
 
     /// <summary>The process that has sent the path, if it claims the address in it.</summary>
-    public Claimant? Claimant { get; } = Origin.Current?.Claimant is { } from && from.Claims(path.Address) ? from : null;
+    public Claimant? Claimant { get; } = Claimant.Sending(path.Address);
 
     public Address LocalAddress { get; } = refs.Local.DefaultAddress;
 

@@ -8,13 +8,17 @@ namespace ActorUdp.Remote.Messages;
 /// <summary>A reference to an actor of another node. Knows its process, its lane and the encoded form of its path.</summary>
 internal class UdpActorRef : RemoteActorRef
 {
-    private const string SupervisorPath = "/system/actor-udp";
-    private const string DaemonPath = RemotingInternals.Daemon;
+    private const string SupervisorName = "actor-udp";
+    private const int UnknownLane = -1;
 
     private readonly RemoteRefs _refs;
     private readonly TemporaryParent? _parent;
-    private readonly Sequence _sequence;
+    private readonly string? _caller;
     private object? _cachedPeer;
+
+    // The first message computes them, because most senders of received messages never get one. An empty region is none.
+    private int _lane = UnknownLane;
+    private string? _region;
 
     // The last result of Bound. A connection gives each reference a number of its own.
     private UdpActorRef? _bound;
@@ -31,12 +35,10 @@ internal class UdpActorRef : RemoteActorRef
     {
         _refs = refs;
         Introducer = Origin.Current?.Link.Introducer;
-        var elements = path.ToStringWithoutAddress();
-        Lane = refs.Lanes.LaneOf(elements);
-        _sequence = refs.Lanes.SequenceOf(elements);
-        IsSupervisor = elements == SupervisorPath;
-        IsDaemon = elements == DaemonPath;
-        Asker = IsTemporary(path) && !Callers.IsUnique(path.Name) ? Asker.Unknown : null;
+        IsSupervisor = path is { Depth: 2, Name: SupervisorName, Parent.Name: RemotingInternals.Guardian };
+        IsDaemon = path.Depth == 1 && path.ToStringWithoutAddress() == RemotingInternals.Daemon;
+        _caller = IsTemporary(path) ? path.Name : null;
+        Asker = _caller is null || Callers.IsUnique(_caller) ? null : Asker.Unknown;
     }
 
     /// <summary>A reference to an actor that waits for the answer to an <c>Ask</c>. Each is used once, so this must be cheap.</summary>
@@ -50,8 +52,8 @@ internal class UdpActorRef : RemoteActorRef
         Introducer = Origin.Current?.Link.Introducer;
         _parent = parent;
         _cachedPeer = Introducer is null ? null : parent.CachedPeer;
-        Lane = refs.Lanes.LaneOfCaller(name);
-        _sequence = new(Region: null, name);
+        _lane = refs.Lanes.LaneOfCaller(name);
+        _caller = name;
         Encoded = new EnvelopePart(parent.Encoded, name, PartKind.Caller);
         Asker = Callers.IsUnique(name) ? null : parent.Asker;
         Claimant = parent.Claimant;
@@ -64,7 +66,7 @@ internal class UdpActorRef : RemoteActorRef
     public Claimant? Claimant { get; private set; }
 
     /// <summary>The lane for messages to this actor, unless a large one moves them to a side lane.</summary>
-    public int Lane { get; }
+    public int Lane => _lane == UnknownLane ? Locate().Lane : _lane;
 
     /// <summary>
     /// Whether this is the transport's supervisor at another node. Messages to it always take Akka's own remoting, because they decide how the
@@ -76,10 +78,10 @@ internal class UdpActorRef : RemoteActorRef
     public bool IsDaemon { get; }
 
     /// <summary>Whether this is the caller of an <c>Ask</c>, which never reads the sender of its answer.</summary>
-    public bool IgnoresSender => _sequence is { Region: null, Name: { } caller } && Callers.IgnoresSender(caller);
+    public bool IgnoresSender => _caller is not null && Callers.IgnoresSender(_caller);
 
     /// <summary>Whether this is the caller of an <c>Ask</c>.</summary>
-    public bool IsCaller => _sequence.Name is not null;
+    public bool IsCaller => _caller is not null;
 
     /// <summary>The connection whose messages have named this actor; null if the application has.</summary>
     public Introducer? Introducer { get; }
@@ -125,6 +127,10 @@ internal class UdpActorRef : RemoteActorRef
     public static bool IsTemporary(ActorPath path) =>
         path.Parent is { Name: RemotingInternals.Temporary } parent && parent.Parent is RootActorPath;
 
+    /// <summary>A new reference for a path in the message that this thread delivers. It is <see cref="Bound"/> already.</summary>
+    public static UdpActorRef Received(RemoteRefs refs, ActorPath path) =>
+        new(refs, refs.Local.DefaultAddress, path) { Claimant = Claimant.Sending(path.Address) };
+
     /// <summary>This reference with its <see cref="Claimant"/>, if this thread delivers a message of that process.</summary>
     public UdpActorRef Bound()
     {
@@ -146,7 +152,7 @@ internal class UdpActorRef : RemoteActorRef
     {
         var sequence = message is ActorSelectionMessage selection
             ? _refs.Lanes.SequenceOf(PathOf(selection, Path.ToStringWithoutAddress()))
-            : _sequence;
+            : OwnSequence();
         return sequence.Region is null ? sequence : _refs.Lanes.Shards.SequenceOf(message, sender, Path, sequence.Region);
     }
 
@@ -175,5 +181,22 @@ internal class UdpActorRef : RemoteActorRef
         if (path.Parent is not ChildActorPath)
             return new(Encoding.UTF8.GetBytes(text), PartKind.Actor);
         return EnvelopePart.OfPath(text, EnvelopePart.ContainerOf(text), IsTemporary(path) ? PartKind.Caller : PartKind.Actor);
+    }
+
+    private Sequence OwnSequence()
+    {
+        if (_caller is not null)
+            return new(Region: null, _caller);
+        var region = _region ?? Locate().Region;
+        return region.Length == 0 ? default : new(region, Name: null);
+    }
+
+    // Threads that call it at the same time write the same values.
+    private (int Lane, string Region) Locate()
+    {
+        var path = Path.ToStringWithoutAddress();
+        _lane = _refs.Lanes.LaneOf(path);
+        _region = _refs.Lanes.SequenceOf(path).Region ?? "";
+        return (_lane, _region);
     }
 }
