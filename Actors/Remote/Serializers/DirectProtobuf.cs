@@ -15,7 +15,9 @@ namespace ActorUdp.Remote.Serializers;
 internal sealed class DirectProtobuf(ActorSystem system)
 {
     private readonly Serialization _serialization = system.Serialization;
-    private readonly ConcurrentDictionary<Type, KnownType> _types = new();
+
+    // By the handles of the types, which are compared without virtual calls. Akka keeps these types loaded.
+    private readonly ConcurrentDictionary<nint, KnownType> _types = new();
 
     /// <summary>Reads a message with the result of <see cref="ParserOf"/>.</summary>
     public static bool TryRead(MessageParser parser, ReadOnlySpan<byte> payload, [NotNullWhen(true)] out object? message)
@@ -45,8 +47,8 @@ internal sealed class DirectProtobuf(ActorSystem system)
             var serializer = _serialization.FindSerializerForType(type);
             if (serializer.GetType() != typeof(ProtobufSerializer))
                 return null;
-            if (!_types.TryGetValue(type, out known))
-                _types[type] = known = new(TypePart.Of(serializer.Identifier, Serialization.ManifestFor(serializer, message)));
+            if (!_types.TryGetValue(type.TypeHandle.Value, out known))
+                _types[type.TypeHandle.Value] = known = new(TypePart.Of(serializer.Identifier, Serialization.ManifestFor(serializer, message)));
             if (!known.Attempts.MayTry() || (length = message.CalculateSize()) > target.Length)
                 return null;
             message.WriteTo(target[..length]);

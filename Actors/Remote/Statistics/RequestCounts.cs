@@ -57,7 +57,8 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
             return;
         state.IsLocal = false;
         state.Recipient = Labels.TargetOf(message, recipient);
-        if (Labels.TypeOf(message) is var type && type != state.Type && ActorInternals.IsOfApplication(type))
+        var type = Labels.TypeOf(message);
+        if (type != state.Type && ActorInternals.IsOfApplication(type))
             Volatile.Write(ref state.Type, type);
 
         // It may have ended already, for example in the buffer of a proxy. With this fence, either this call or TryRemove sees that.

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using System.Text;
 using ActorUdp.Protocol.Wire;
 
@@ -37,11 +38,15 @@ internal readonly struct OutboundReference
     /// <param name="allowsSiblings">Whether the receiver understands names.</param>
     /// <param name="target">Has room for <see cref="MaximumKnownLength"/> bytes.</param>
     /// <returns>The number of bytes; 0 if the part needs more.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int TryWriteKnown(EnvelopePart part, NumberTable table, bool allowsSiblings, Span<byte> target)
     {
         var quick = part.QuickNumberIn(table);
-        if (quick != 0)
-            return VarInt.Write(target, 2 * (ulong)quick);
+        return quick != 0 ? VarInt.Write(target, 2 * (ulong)quick) : TryLookUpAndWrite(part, table, allowsSiblings, target);
+    }
+
+    private static int TryLookUpAndWrite(EnvelopePart part, NumberTable table, bool allowsSiblings, Span<byte> target)
+    {
         var container = allowsSiblings ? part.Container : null;
         if (part.NumberIn(table, hasShortForm: container is not null) is { } own)
             return own.IsAnnounced ? VarInt.Write(target, 2 * (ulong)own.Number) : 0;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ActorUdp.Messaging;
 using ActorUdp.Protocol.Wire;
 
@@ -56,6 +57,7 @@ internal sealed class HeaderReader(KeptSenders kept)
                 : null;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool TryReadKnown(
         ReadOnlySpan<byte> bytes, ref int position, InboundNumbers<InboundPart> numbers, out InboundPart? part)
     {

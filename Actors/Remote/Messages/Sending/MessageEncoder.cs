@@ -159,9 +159,11 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
 
     private EnvelopePart EncodedPathOf(IActorRef sender)
     {
-        if (sender is UdpActorRef remote)
+        // First, because a test for a class is slow if it fails.
+        var hasCell = sender is ActorRefWithCell;
+        if (!hasCell && sender is UdpActorRef remote)
             return remote.Encoded;
-        if (sender is not ActorRefWithCell && sender.Path is var path && IsTemporary(sender, path))
+        if (!hasCell && sender.Path is var path && IsTemporary(sender, path))
         {
             // Nothing may remember the sender of an Ask.
             _temporaryActors ??= EnvelopePart.ContainerOf($"{local.DefaultAddress}/{RemotingInternals.Temporary}/");

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ActorUdp.Messaging;
 using Google.Protobuf;
 
@@ -80,6 +81,14 @@ internal sealed class MessageSender
             Statistics?.OnSerialized(outgoing, length);
             return;
         }
+        EncodeAndQueue(peer, outgoing, lane, direct, isAside);
+    }
+
+    // A method of its own, so that a message without a record needn't clear the stack for several of them.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void EncodeAndQueue(RemotePeer peer, in Outgoing outgoing, int lane, DirectLane? direct, bool isAside)
+    {
+        var (message, sender, recipient, sequence) = outgoing;
         var record = _encoder.Encode(message, sender, recipient, peer, direct, out var size);
         Statistics?.OnSerialized(outgoing, size);
         if (record.Payload is null)
