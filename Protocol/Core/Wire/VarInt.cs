@@ -84,6 +84,7 @@ internal static class VarInt
         return length;
     }
 
+    // Only for what TryRead has left: a longer form than two bytes, or a truncated one.
     private static (ulong Value, int Length) ReadLong(ReadOnlySpan<byte> source) => source switch
     {
         [< 0xC0, ..] and { Length: >= 4 } => (BinaryPrimitives.ReadUInt32BigEndian(source) & 0x3FFF_FFFFUL, 4),
