@@ -68,7 +68,9 @@ internal sealed class NumberTable(ByteLog queue, ulong epoch, NumberBudget budge
     /// <param name="hasShortForm">Whether its name and its container's number can replace a number of its own.</param>
     public AssignedNumber? NumberOf(EnvelopePart part, bool hasShortForm)
     {
-        var hasLost = part.Kind != PartKind.Lasting && _wasSwept && !Wins(hasShortForm ? OddsWithShortForm : OddsInFull);
+        var mustDraw = part.Kind != PartKind.Lasting && _wasSwept;
+        var odds = hasShortForm ? OddsWithShortForm : OddsInFull;
+        var hasLost = mustDraw && !Wins(odds);
 
         // Only an equal part could have a number. That isn't worth encoding and searching the whole path of each entity.
         if (hasLost && hasShortForm && !part.WasNumbered)

@@ -160,17 +160,21 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
     private EnvelopePart EncodedPathOf(IActorRef sender)
     {
         // First, because a test for a class is slow if it fails.
-        var hasCell = sender is ActorRefWithCell;
-        if (!hasCell && sender is UdpActorRef remote)
+        if (sender is ActorRefWithCell)
+            return RememberedPathOf(sender);
+        if (sender is UdpActorRef remote)
             return remote.Encoded;
-        if (!hasCell && sender.Path is var path && IsTemporary(sender, path))
-        {
-            // Nothing may remember the sender of an Ask.
-            _temporaryActors ??= EnvelopePart.ContainerOf($"{local.DefaultAddress}/{RemotingInternals.Temporary}/");
-            return new EnvelopePart(_temporaryActors, path.Name, PartKind.Caller);
-        }
-        return _senders.GetOrAdd(sender, static (actor, encoder) => encoder.EncodePath(actor), this);
+        var path = sender.Path;
+        if (!IsTemporary(sender, path))
+            return RememberedPathOf(sender);
+
+        // Nothing may remember the sender of an Ask.
+        _temporaryActors ??= EnvelopePart.ContainerOf($"{local.DefaultAddress}/{RemotingInternals.Temporary}/");
+        return new EnvelopePart(_temporaryActors, path.Name, PartKind.Caller);
     }
+
+    private EnvelopePart RememberedPathOf(IActorRef sender) =>
+        _senders.GetOrAdd(sender, static (actor, encoder) => encoder.EncodePath(actor), this);
 
     // The reference to an actor whose Ask has ended has a parent of its own.
     private bool IsTemporary(IActorRef sender, ActorPath path) => ReferenceEquals(path.Parent, local.Provider.TempContainer.Path)
