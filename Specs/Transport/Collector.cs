@@ -24,6 +24,13 @@ public sealed class Collector<T>
         return collector;
     }
 
+    /// <summary>Fails if something has been received and not been taken yet, and names it.</summary>
+    public void AssertNoMore()
+    {
+        if (_received.Reader.TryPeek(out var more))
+            Assert.Fail($"Unexpected: {more}");
+    }
+
     public async Task<T> Next()
     {
         using var late = new CancellationTokenSource(_patience);

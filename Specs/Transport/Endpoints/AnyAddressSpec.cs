@@ -79,7 +79,7 @@ public sealed class AnyAddressSpec
         var after = server.Udp.Core.Inbound.Single().Path;
         Assert.Equal(before.Source, after.Source);
         Assert.NotEqual(PathAddress.LocalOf(before.Source), PathAddress.LocalOf(after.Source));
-        Assert.False(connected.HasMore);
+        connected.AssertNoMore();
     }
 
     [LinuxSocketFact]

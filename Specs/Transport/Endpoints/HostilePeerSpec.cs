@@ -29,7 +29,7 @@ public sealed class HostilePeerSpec
             Assert.Equal("after " + i, await inbox.NextText());
         }
         Assert.NotNull(node.Udp.Core.Connections.Find(connection));
-        Assert.False(events.HasMore);
+        events.AssertNoMore();
     }
 
     [Theory]
@@ -49,7 +49,7 @@ public sealed class HostilePeerSpec
         claimant.Run(() => claimant.Connection.State == OutboundState.Closed);
 
         Assert.Equal(peer.Address, (await left.Next()).Peer);
-        Assert.False(closed.HasMore);
+        closed.AssertNoMore();
     }
 
     [Theory]
@@ -80,7 +80,7 @@ public sealed class HostilePeerSpec
             Assert.Equal("second", await inbox.NextText());
         }
         await connected.Next();
-        Assert.False(connected.HasMore);
+        connected.AssertNoMore();
         time.Pass(TimeSpan.FromSeconds(10));
         var warning = (await warnings.Next()).ToString();
         Assert.Contains($"2 nodes advertise the same address {first.Address.HostAndPort}", warning, StringComparison.Ordinal);
@@ -132,7 +132,7 @@ public sealed class HostilePeerSpec
         other.Socket.SendTo(retry.AsSpan(0, length), node.EndPoint);
 
         peer.Run(() => peer.Messages == 2);
-        Assert.False(events.HasMore);
+        events.AssertNoMore();
     }
 
     [Theory]

@@ -34,7 +34,7 @@ public sealed class PacketFaultSpec
             Assert.Equal(Message(i), (await inbox.Next()).Payload);
         await sending;
         Assert.True(await a.Udp.FlushAsync(relay.Address, TimeSpan.FromSeconds(20)));
-        Assert.False(inbox.HasMore);
+        inbox.AssertNoMore();
         Assert.True(relay.Trains > 0);
         Assert.True(b.Udp.Counters.Of(Verdict.BadChecksum) > 0);
         Assert.True(a.Udp.Peers()[0].Statistics.PacketsLost > 0);
@@ -69,8 +69,8 @@ public sealed class PacketFaultSpec
         Assert.True(sent > 0);
         Assert.True(b.Udp.Counters.DatagramsReceived > received);
         Assert.True(b.Udp.Counters.DatagramsRefused > 0);
-        Assert.False(restarts.HasMore);
-        Assert.False(rebound.HasMore);
+        restarts.AssertNoMore();
+        rebound.AssertNoMore();
     }
 
     /// <summary>Sends trains of random bytes, some with a valid packet header. Returns the number of datagrams sent.</summary>

@@ -34,7 +34,7 @@ public abstract class RefusedIncarnationSpec(bool isUnix)
         var inbox = b.Named("inbox");
 
         Assert.Equal((1, UndeliveredReason.Rejected), ((await undelivered.Next()) is var report ? (report.Count, report.Reason) : default));
-        Assert.False(inbox.HasMore);
+        inbox.AssertNoMore();
     }
 
     [Fact]

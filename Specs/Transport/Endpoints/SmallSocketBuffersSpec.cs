@@ -23,7 +23,7 @@ public sealed class SmallSocketBuffersSpec
             SocketBufferClamped[] reports = [await clamped.Next(), await clamped.Next()];
             Assert.Equal(["receive", "send"], reports.Select(e => e.Buffer).Order());
             Assert.All(reports, e => Assert.InRange(e.Granted, 1, 8 * 1024));
-            Assert.False(clamped.HasMore);
+            clamped.AssertNoMore();
         }
     }
 
@@ -60,7 +60,9 @@ public sealed class SmallSocketBuffersSpec
             Receive(small, Messages, 100),
             Receive(large, LargeMessages, LargeSize));
         Assert.True(await from.Udp.FlushAsync(to.Address, TimeSpan.FromSeconds(20)));
-        Assert.False(small.HasMore || large.HasMore || undelivered.HasMore);
+        small.AssertNoMore();
+        large.AssertNoMore();
+        undelivered.AssertNoMore();
     }
 
     private static async Task Send(PeerChannel channel, int count, int size)

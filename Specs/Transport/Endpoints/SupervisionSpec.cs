@@ -63,7 +63,9 @@ public abstract class SupervisionSpec(bool isUnix) : IAsyncLifetime
         });
 
         Assert.Equal(Failures + 1, attempts);
-        Assert.False(restarted.HasMore || peerRestarted.HasMore || undelivered.HasMore);
+        restarted.AssertNoMore();
+        peerRestarted.AssertNoMore();
+        undelivered.AssertNoMore();
     }
 
     [Fact]
@@ -104,7 +106,7 @@ public abstract class SupervisionSpec(bool isUnix) : IAsyncLifetime
         _a.Open(c, "inbox").TrySend("hello");
 
         Assert.Equal("hello", await inbox.NextText());
-        Assert.False(restarted.HasMore);
+        restarted.AssertNoMore();
     }
 
     [Fact]
@@ -203,7 +205,7 @@ public abstract class SupervisionSpec(bool isUnix) : IAsyncLifetime
             Assert.Equal(Text(i), await inbox.NextText());
         }
         await sending;
-        Assert.False(inbox.HasMore);
+        inbox.AssertNoMore();
     }
 
     private static async Task Send(PeerChannel channel)

@@ -26,7 +26,7 @@ public sealed class UnusablePathSpec
             await rejections.Next();
         }
         Assert.Equal($"{b.Address} rejected the connection ({reason}). Its answer: \"{text}\".", (await log.Next()).Message.ToString());
-        Assert.False(log.HasMore);
+        log.AssertNoMore();
         Assert.False(a.Udp.Peers().Single().UsesTcp);
     }
 

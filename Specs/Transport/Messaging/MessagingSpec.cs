@@ -166,7 +166,7 @@ public abstract class MessagingSpec(bool isUnix) : IAsyncLifetime
         }
         Assert.Contains("is dropped: UnknownRecipient \"line\\u000afeed\"", (await warnings.Next()).ToString(), StringComparison.Ordinal);
         Assert.Contains("is dropped: UnknownRecipient \"nobody\"", (await warnings.Next()).ToString(), StringComparison.Ordinal);
-        Assert.False(warnings.HasMore);
+        warnings.AssertNoMore();
     }
 
     [Fact]

@@ -79,7 +79,7 @@ public sealed class PayloadHandlerSpec : IAsyncLifetime
         Assert.Equal(1, _b.Udp.Counters.Of(MessageDropReason.HandlerFailed));
         Assert.True(await _a.Udp.FlushAsync(_b.Address, TimeSpan.FromSeconds(20)));
         Assert.Equal(1, _b.Udp.Counters.MessagesDelivered);
-        Assert.False(restarts.HasMore);
+        restarts.AssertNoMore();
     }
 
     [Fact]

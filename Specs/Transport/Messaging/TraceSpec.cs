@@ -97,7 +97,7 @@ public sealed class TraceSpec : IDisposable
             a.Open(b, "orders").TrySend("hello");
         Assert.Equal(MessageDropReason.HandlerFailed, (await drops.Next()).Reason);
         Assert.True(await a.Udp.FlushAsync(b.Address, TimeSpan.FromSeconds(20)));
-        Assert.False(restarts.HasMore);
+        restarts.AssertNoMore();
     }
 
     [Fact]
