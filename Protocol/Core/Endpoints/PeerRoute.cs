@@ -126,7 +126,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     private bool _isUrgent;
     private bool _holdsRefusal;
     private bool _wasMissing;
-    private bool _wasRefusing;
+    private bool _wasBackingOff;
     private bool _wasProving;
 
     /// <summary>Whether this node can send over UDP.</summary>
@@ -221,10 +221,13 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
 
         // A Retry or a rejection shows that the peer runs. From the next dial on, it must answer again.
         var isProving = connection.State == OutboundState.Proving;
-        var isRefusing = Facts.IsRejecting && connection.State == OutboundState.BackingOff;
-        if (isRefusing || _wasRefusing || (isProving && !_wasProving) || connection.IsHandshakeAnswered(now))
+        var isBackingOff = connection.State == OutboundState.BackingOff;
+
+        // The facts may be a turn older than the state of the connection.
+        var isRefusing = Facts.IsRejecting && (isBackingOff || _wasBackingOff);
+        if (isRefusing || (isProving && !_wasProving) || connection.IsHandshakeAnswered(now))
             _silentSince = now.Value;
-        (_wasRefusing, _wasProving) = (isRefusing, isProving);
+        (_wasBackingOff, _wasProving) = (isBackingOff, isProving);
     }
 
     /// <summary>The network reported that nobody listens at the peer's UDP port.</summary>

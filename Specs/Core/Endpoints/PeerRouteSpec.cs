@@ -1,4 +1,5 @@
 using ActorUdp.Protocol;
+using ActorUdp.Specs.Core.Support;
 
 namespace ActorUdp.Specs.Core.Endpoints;
 
@@ -45,6 +46,32 @@ public sealed class PeerRouteSpec
     [Fact]
     public void Channels_give_UDP_a_whole_second() =>
         Assert.Equal(At(1), new PeerRoute(patience: null, At(0)) { Facts = _facts }.NextTimeout);
+
+    [Fact]
+    public void The_pause_after_a_rejection_is_no_silence_however_late_the_turns_are()
+    {
+        for (var seed = 0; seed < 100; seed++)
+        {
+            var random = new Random(seed);
+            var wired = new Wired(dialer: new(11, "another cluster", "dialer", ""));
+            var route = new PeerRoute(patience: null, wired.Now) { Facts = _facts };
+            wired.Outbound.Open(wired.Now);
+            wired.Exchange();
+            route.Observe(wired.Outbound, wired.Now);
+            route.Facts = _facts with { IsRejecting = true };
+
+            while (wired.Outbound.State == OutboundState.BackingOff)
+            {
+                wired.Pass(TimeSpan.FromMilliseconds(random.Next(8_000)));
+                wired.Outbound.OnTimeout(wired.Now);
+                route.Observe(wired.Outbound, wired.Now);
+                Assert.Equal(RouteWork.None, route.Poll(wired.Now));
+            }
+
+            Assert.Equal(OutboundState.Dialing, wired.Outbound.State);
+            Assert.Equal(wired.Now + TimeSpan.FromSeconds(1), route.NextTimeout);
+        }
+    }
 
     [Fact]
     public void A_peer_that_has_dialed_on_the_second_path_is_answered_there_at_once()

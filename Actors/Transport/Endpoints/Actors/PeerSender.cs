@@ -63,6 +63,7 @@ internal sealed class PeerSender : EndpointActor, ISender
         if (_link.Waits.NeedsAcknowledgement)
             connection.Hurry();
         connection.IsMuted = !_socket.IsReady(connection, now);
+        _link.SecondPath.AwaitsUdpSocket = _socket.IsOpening;
         // A Retry also shows that the address has received a Hello.
         if (connection.IsPathValidated || connection.State == OutboundState.Proving)
             _link.DialLimits.OnAnswered();

@@ -42,6 +42,11 @@ internal sealed class PeerSocket(PeerLink link) : IDisposable
     /// <summary>When <see cref="IsReady"/> must be called again after it has returned false.</summary>
     public long RetryAt { get; private set; }
 
+    /// <summary>
+    /// Whether a turn on the thread pool will open a socket. Answers to datagrams that leave before would be lost with the old one.
+    /// </summary>
+    public bool IsOpening => _next is not null && (_socket is null || MustReplaceSocket);
+
     private bool IsBroken => _own is not null && ReferenceEquals(_broken, _own.Socket);
 
     private bool MustReplaceSocket => _own is not null && (_search.IsSocketOld || IsBroken || _own.Socket.LocalEndPoint is UnixEndPoint { Exists: false });
@@ -75,7 +80,7 @@ internal sealed class PeerSocket(PeerLink link) : IDisposable
         if (_search.Poll(connection, _socket is not null, IsBroken, now) is { } avoidsCurrent)
             Resolve(avoidsCurrent);
         SetAddressee(connection);
-        var isReady = _socket is not null && !_search.MustWait(now);
+        var isReady = _socket is not null && !IsOpening && !_search.MustWait(now);
         RetryAt = isReady ? Deadline.Never : _search.NextTimeout(now);
         return isReady;
     }

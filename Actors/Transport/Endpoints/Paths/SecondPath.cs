@@ -28,6 +28,9 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
     /// <summary>Whether the system refused to send even the smallest Hello over UDP, because of its size.</summary>
     public bool HasSmallMtu { get; set; }
 
+    /// <summary>Whether the peer can't be asked over UDP, because the turn that opens the sender's socket hasn't run yet.</summary>
+    public bool AwaitsUdpSocket { get; set; } = true;
+
     /// <summary>Where the peer has answered a probe over UDP, until the sender's socket uses that address.</summary>
     public Resolved? Answered { get; set; }
 

@@ -27,7 +27,7 @@ internal sealed class TcpSecondPath(PeerLink link) : SecondPath(link)
     public override RouteFacts Facts => new()
     {
         AllowsSecondPath = IsGateway || (Core.Protocols != PathKind.Udp && Link.Peer is { IsUnadvertised: false, UnixPath: null }),
-        PausedUntil = _pausedUntil,
+        PausedUntil = PausedUntil,
         IsRejecting = Link.Waits.Unavailable?.Reason is UnavailableReason.Rejected or UnavailableReason.TlsFailed,
     };
 
@@ -36,6 +36,9 @@ internal sealed class TcpSecondPath(PeerLink link) : SecondPath(link)
     public override bool IsClosed => Detour?.Socket is StreamSocket { IsClosed: true };
 
     private bool IsGateway => Link.Peer.NeedsConnection;
+
+    // A peer that hasn't been asked isn't silent. So UDP goes first, however long this process takes to open its socket.
+    private long? PausedUntil => AllowsUdp && AwaitsUdpSocket ? Core.Clock.Now.Value + PeerRoute.HeadStart : _pausedUntil;
 
     public override void Try()
     {
