@@ -207,6 +207,15 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         return true;
     }
 
+    /// <summary>A turn of the owner begins. The time by which it is late is no silence, because the peer wasn't asked again.</summary>
+    /// <param name="due">When the turn was due. Work that the last turn has left undone waits for something else, and isn't late.</param>
+    /// <param name="now">The current time.</param>
+    public void OnTurn(MonotonicNanos due, MonotonicNanos now)
+    {
+        if (due.Value > _polledAt && due.Value < now.Value)
+            _silentSince += now.Value - due.Value;
+    }
+
     /// <summary>The connection responds or doesn't.</summary>
     public void Observe(bool responds, MonotonicNanos now) => Fire(responds ? Answered : Silent, now);
 

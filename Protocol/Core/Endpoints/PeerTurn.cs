@@ -104,6 +104,8 @@ internal sealed class PeerTurn(Owner owner, PeerRouting routing, ProtocolSetting
     public bool Run(ISender sender, OutboundConnection connection, MonotonicNanos now)
     {
         owner.Check();
+        if (!routing.Route.Responds && NextTimeout(connection) is { } due)
+            routing.Route.OnTurn(due, now);
         if (MustOpen(sender, connection))
             connection.Open(now);
         var more = sender.Receive(now);

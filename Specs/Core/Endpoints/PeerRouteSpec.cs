@@ -48,6 +48,41 @@ public sealed class PeerRouteSpec
         Assert.Equal(At(1), new PeerRoute(patience: null, At(0)) { Facts = _facts }.NextTimeout);
 
     [Fact]
+    public void Pauses_of_this_process_neither_shorten_nor_prolong_the_time_of_the_peer()
+    {
+        for (var seed = 0; seed < 100; seed++)
+        {
+            var random = new Random(seed);
+            var route = new PeerRoute(patience: null, At(0)) { Facts = _facts };
+            var now = At(0);
+            long paused = 0;
+
+            while (route.Poll(now) == RouteWork.None && now.Value - paused <= Seconds(1))
+            {
+                var nextHello = now.Value + random.NextInt64(1, Seconds(1));
+                var due = Math.Min(nextHello, route.NextTimeout!.Value.Value);
+                var pause = random.Next(2) * random.NextInt64(Seconds(3));
+                paused += pause;
+                now = new(due + pause);
+                route.OnTurn(new(due), now);
+            }
+
+            Assert.Equal(Seconds(1), now.Value - paused);
+            Assert.Equal(SecondPathUse.Now, route.OnSecondPathFound(now));
+        }
+    }
+
+    [Fact]
+    public void A_Hello_that_the_socket_holds_back_does_not_delay_the_second_path()
+    {
+        _route.Poll(At(0.1));
+
+        _route.OnTurn(due: At(0.05), At(0.2));
+
+        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(At(0.2)));
+    }
+
+    [Fact]
     public void The_pause_after_a_rejection_is_no_silence_however_late_the_turns_are()
     {
         for (var seed = 0; seed < 100; seed++)
