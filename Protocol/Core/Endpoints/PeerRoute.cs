@@ -212,8 +212,12 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     /// <param name="now">The current time.</param>
     public void OnTurn(MonotonicNanos due, MonotonicNanos now)
     {
-        if (due.Value > _polledAt && due.Value < now.Value)
-            _silentSince += now.Value - due.Value;
+        var late = now.Value - due.Value;
+        if (late <= 0 || due.Value <= _polledAt)
+            return;
+
+        // After a turn that has failed, the next one reports the same delay again.
+        _silentSince = Math.Min(_silentSince + late, now.Value);
     }
 
     /// <summary>The connection responds or doesn't.</summary>

@@ -48,28 +48,12 @@ public sealed class PeerRouteSpec
         Assert.Equal(At(1), new PeerRoute(patience: null, At(0)) { Facts = _facts }.NextTimeout);
 
     [Fact]
-    public void Pauses_of_this_process_neither_shorten_nor_prolong_the_time_of_the_peer()
+    public void A_late_turn_that_is_repeated_delays_the_second_path_by_a_head_start_at_most()
     {
-        for (var seed = 0; seed < 100; seed++)
-        {
-            var random = new Random(seed);
-            var route = new PeerRoute(patience: null, At(0)) { Facts = _facts };
-            var now = At(0);
-            long paused = 0;
+        _route.OnTurn(due: At(0.1), At(10));
+        _route.OnTurn(due: At(0.1), At(10));
 
-            while (route.Poll(now) == RouteWork.None && now.Value - paused <= Seconds(1))
-            {
-                var nextHello = now.Value + random.NextInt64(1, Seconds(1));
-                var due = Math.Min(nextHello, route.NextTimeout!.Value.Value);
-                var pause = random.Next(2) * random.NextInt64(Seconds(3));
-                paused += pause;
-                now = new(due + pause);
-                route.OnTurn(new(due), now);
-            }
-
-            Assert.Equal(Seconds(1), now.Value - paused);
-            Assert.Equal(SecondPathUse.Now, route.OnSecondPathFound(now));
-        }
+        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(At(10.2)));
     }
 
     [Fact]

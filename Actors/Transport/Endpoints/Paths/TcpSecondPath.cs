@@ -37,7 +37,7 @@ internal sealed class TcpSecondPath(PeerLink link) : SecondPath(link)
 
     private bool IsGateway => Link.Peer.NeedsConnection;
 
-    // A peer that hasn't been asked isn't silent. So UDP goes first, however long this process takes to open its socket.
+    // UDP goes first, however long this process takes to open its socket. Only the lookups of a slow name run side by side.
     private long? PausedUntil => AllowsUdp && AwaitsUdpSocket ? Core.Clock.Now.Value + PeerRoute.HeadStart : _pausedUntil;
 
     public override void Try()
