@@ -234,11 +234,12 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
 
         // A Retry or a rejection shows that the peer runs. From the next dial on, it must answer again.
         var isProving = connection.State == OutboundState.Proving;
+        var hasGotRetry = isProving && !_wasProving;
         var isBackingOff = connection.State == OutboundState.BackingOff;
 
         // The facts may be a turn older than the state of the connection.
         var isRefusing = Facts.IsRejecting && (isBackingOff || _wasBackingOff);
-        if (isRefusing || (isProving && !_wasProving) || connection.IsHandshakeAnswered(now))
+        if (isRefusing || hasGotRetry || connection.IsHandshakeAnswered(now))
             _silentSince = now.Value;
         (_wasBackingOff, _wasProving) = (isBackingOff, isProving);
     }
