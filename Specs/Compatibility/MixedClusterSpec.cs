@@ -30,6 +30,9 @@ public class MixedClusterSpec
         new("0.6.0", "UDP", Compresses: true, Traces: false, ReleaseIsFirst: false),
         new("0.6.0", "TCP", Compresses: false, Traces: true, ReleaseIsFirst: true),
         new("0.6.0", "TLS", Compresses: false, Traces: false, ReleaseIsFirst: true),
+        new("0.7.0", "UDP", Compresses: false, Traces: true, ReleaseIsFirst: true),
+        new("0.7.0", "TCP", Compresses: true, Traces: false, ReleaseIsFirst: false),
+        new("0.7.0", "TLS", Compresses: true, Traces: true, ReleaseIsFirst: false),
     ];
 
     private static readonly Options[] _gateways =
@@ -39,6 +42,7 @@ public class MixedClusterSpec
         new("0.4.0", "gateway", Compresses: true, Traces: true, ReleaseIsFirst: true),
         new("0.5.0", "gateway", Compresses: false, Traces: false, ReleaseIsFirst: false),
         new("0.6.0", "gateway", Compresses: true, Traces: true, ReleaseIsFirst: true),
+        new("0.7.0", "gateway", Compresses: false, Traces: false, ReleaseIsFirst: false),
     ];
 
     public static TheoryData<string> WithGateways => Builds.Since("0.2.0");
