@@ -9,6 +9,7 @@ internal sealed class AssignedNumber(long tableKey, int number)
     private volatile bool _isRetired;
     private bool _isUsed = true;
     private bool _hasSurvived;
+    private bool _wasMissed;
 
     public long TableKey => tableKey;
 
@@ -38,6 +39,15 @@ internal sealed class AssignedNumber(long tableKey, int number)
         // Many cores read this object, so it is seldom written.
         if (!_isUsed)
             _isUsed = true;
+        return true;
+    }
+
+    /// <summary>Whether a table has retired this number. Only the first call says so.</summary>
+    public bool IsMissedIn(NumberTable table)
+    {
+        if (tableKey != table.Key || !_isRetired || _wasMissed)
+            return false;
+        _wasMissed = true;
         return true;
     }
 

@@ -27,6 +27,9 @@ internal enum PartKind : byte
 /// </remarks>
 internal sealed class EnvelopePart
 {
+    /// <summary>After so many uses without a number, a path is busy. They cost about as much as a new number.</summary>
+    public const int BusyUses = 16;
+
     private const int NumberBits = 16;
 
     private byte[]? _bytes;
@@ -37,6 +40,9 @@ internal sealed class EnvelopePart
     // Its first number, and those on other channels.
     private AssignedNumber? _number;
     private AssignedNumber?[]? _numberOn;
+
+    // Its uses without a number since it was last busy. Not guarded: two threads may count as one.
+    private byte _uses;
 
     /// <param name="bytes">The full encoding. Must not change.</param>
     /// <param name="kind">What it is.</param>
@@ -85,17 +91,18 @@ internal sealed class EnvelopePart
     /// <param name="hasShortForm">Whether the name and the container's number can be sent instead.</param>
     public AssignedNumber? NumberIn(NumberTable table, bool hasShortForm = false)
     {
-        var stamp = table.Stamp;
-        if (_number is { } first && first.TryUse(table))
-        {
-            // Many cores read this object, so it is seldom written.
-            if (first.IsAnnounced && QuickNumberIn(table) == 0)
-                Volatile.Write(ref _announced, (stamp << NumberBits) + first.Number);
-            return first;
-        }
-        if (_numberOn?[table.Slot] is { } other && other.TryUse(table))
-            return other;
-        return hasShortForm && Kind == PartKind.Caller ? null : LookUp(table, hasShortForm);
+        if (RememberedIn(table) is { } remembered)
+            return remembered;
+        return hasShortForm && Kind == PartKind.Caller ? null : LookUp(table, hasShortForm, CountUse(table));
+    }
+
+    /// <summary>Returns the number of the <see cref="Container"/>; null if it has none at the moment.</summary>
+    public AssignedNumber? ContainerNumberIn(NumberTable table)
+    {
+        // The number only pays if several actors share it. So the further uses of one actor don't count for it.
+        if (_uses <= 1)
+            return Container!.NumberIn(table);
+        return Container!.RememberedIn(table) ?? Container.LookUp(table, hasShortForm: false, NumberNeed.None);
     }
 
     /// <summary>Returns the part's number if it is announced, and was already used since the last sweep; otherwise 0.</summary>
@@ -112,9 +119,30 @@ internal sealed class EnvelopePart
         return hash.ToHashCode();
     }
 
-    private AssignedNumber? LookUp(NumberTable table, bool hasShortForm)
+    private AssignedNumber? RememberedIn(NumberTable table)
     {
-        if (table.NumberOf(this, hasShortForm) is not { } number || !number.TryUse(table))
+        var stamp = table.Stamp;
+        if (_number is { } first && first.TryUse(table))
+        {
+            // Many cores read this object, so it is seldom written.
+            if (first.IsAnnounced && QuickNumberIn(table) == 0)
+                Volatile.Write(ref _announced, (stamp << NumberBits) + first.Number);
+            return first;
+        }
+        return _numberOn?[table.Slot] is { } other && other.TryUse(table) ? other : null;
+    }
+
+    private NumberNeed CountUse(NumberTable table)
+    {
+        if (_number?.IsMissedIn(table) == true || _numberOn?[table.Slot]?.IsMissedIn(table) == true)
+            return NumberNeed.Returned;
+        _uses = (byte)((_uses + 1) % BusyUses);
+        return _uses == 0 ? NumberNeed.Busy : NumberNeed.Unknown;
+    }
+
+    private AssignedNumber? LookUp(NumberTable table, bool hasShortForm, NumberNeed need)
+    {
+        if (table.NumberOf(this, hasShortForm, need) is not { } number || !number.TryUse(table))
             return null;
         ref var place = ref _number is null or { IsRetired: true }
             ? ref _number

@@ -13,12 +13,14 @@ internal sealed class NumberBudget(Func<IEnumerable<NumberTable>> tables)
     private int _paths;
     private long _refusals;
 
+    public bool IsUsedUp => Volatile.Read(ref _paths) >= MaximumPaths;
+
     public void Add(int paths) => Interlocked.Add(ref _paths, paths);
 
     /// <summary>Whether another path may get a number. Call it without the lock of a table.</summary>
     public bool HasRoom()
     {
-        if (Volatile.Read(ref _paths) < MaximumPaths)
+        if (!IsUsedUp)
             return true;
 
         // Lanes that have become idle, and connections that have ended, return nothing by themselves.

@@ -3,15 +3,40 @@ using ActorUdp.Protocol;
 
 namespace ActorUdp.Messaging;
 
+/// <summary>How much a part without a number needs one.</summary>
+internal enum NumberNeed
+{
+    /// <summary>It only takes the number of an equal part.</summary>
+    None,
+
+    /// <summary>It may be used only a few times.</summary>
+    Unknown,
+
+    /// <summary>It was used many times.</summary>
+    Busy,
+
+    /// <summary>It is used again after its number was retired.</summary>
+    Returned,
+}
+
 /// <summary>
 /// The numbers that a sender assigns to headings or senders on one lane of one connection. A lasting part keeps its number. A path
 /// only has one while it is in use, so the tables at both ends don't grow with actors that have stopped. Thread-safe.
 /// </summary>
 /// <remarks>
-/// A path without a number draws for one at each use, so busy ones soon win. After some wins, a sweep retires the numbers that
-/// weren't used since the last sweep. It also revises the send queue, which then refuses what other threads have written with them.
-/// They are free when the peer has acknowledged all earlier messages, because those may have to be read again. Until then, the
-/// table only grows for a path that wins twice in a row.
+/// <para>
+/// A path gets a number when it is <see cref="EnvelopePart.BusyUses">busy</see>. It also draws for one at each use, because equal
+/// paths may be different objects, which can't count their uses.
+/// </para>
+/// <para>
+/// After some wins, a sweep retires the numbers that weren't used since the last sweep. If such a path is used again, the sweep
+/// was too early. The path then gets a number at once, and the next sweep is put off. So any set of busy paths keeps its numbers.
+/// </para>
+/// <para>
+/// A sweep also revises the send queue, which then refuses what other threads have written with retired numbers. These are free
+/// when the peer has acknowledged all earlier messages, because those may have to be read again. Until then, the table only grows
+/// for a busy path.
+/// </para>
 /// </remarks>
 /// <param name="queue">The lane's send queue.</param>
 /// <param name="epoch">The connection's epoch.</param>
@@ -49,7 +74,6 @@ internal sealed class NumberTable(ByteLog queue, ulong epoch, NumberBudget budge
     private int _highest;
     private int _paths;
     private int _winsUntilSweep = FirstPaths;
-    private int? _lastWinner;
     private bool _wasSwept;
 
     /// <summary>Identifies the table in this process. Newer tables have higher keys.</summary>
@@ -66,36 +90,37 @@ internal sealed class NumberTable(ByteLog queue, ulong epoch, NumberBudget budge
     /// <summary>Returns the number of a part, and may assign one. Null: it has none at the moment.</summary>
     /// <param name="part">The part.</param>
     /// <param name="hasShortForm">Whether its name and its container's number can replace a number of its own.</param>
-    public AssignedNumber? NumberOf(EnvelopePart part, bool hasShortForm)
+    /// <param name="need">What is known about its use.</param>
+    public AssignedNumber? NumberOf(EnvelopePart part, bool hasShortForm, NumberNeed need)
     {
-        var mustDraw = part.Kind != PartKind.Lasting && _wasSwept;
-        var odds = hasShortForm ? OddsWithShortForm : OddsInFull;
-        var hasLost = mustDraw && !Wins(odds);
+        // 1. Find out whether it deserves a number.
+        var room = hasShortForm ? RoomWithShortForm : RoomInFull;
+        var isBusy = need >= NumberNeed.Busy && Taken < room && !budget.IsUsedUp;
+        var wins = isBusy || (need != NumberNeed.None && Wins(part, hasShortForm));
 
-        // Only an equal part could have a number. That isn't worth encoding and searching the whole path of each entity.
-        if (hasLost && hasShortForm && !part.WasNumbered)
+        // 2. Only an equal part could have a number. That isn't worth encoding and searching the whole path of each entity.
+        if (!wins && hasShortForm && !part.WasNumbered)
             return null;
         var content = new Content(part.Bytes, part.Hash, part.Kind);
         if (_byContent.TryGetValue(content, out var known))
             return known;
         if (part.Kind == PartKind.Lasting)
             return Taken < Envelope.MaximumNumber ? Assign(content, Envelope.MaximumNumber) : null;
-        if (hasLost)
+        if (!wins)
             return null;
 
-        // Outside the lock, because the budget may sweep all tables.
+        // 3. Make room, and assign. The budget is asked outside the lock, because it may sweep all tables.
         var isAffordable = _paths < FirstPaths || budget.HasRoom();
         lock (_lock)
         {
-            var isBusy = content.Hash == _lastWinner;
-            _lastWinner = content.Hash;
             var maySweep = TryFreeRetired();
             if (!maySweep && !isBusy)
                 return null;
-            _winsUntilSweep--;
+            var hasReturned = isBusy && need == NumberNeed.Returned;
+            _winsUntilSweep += hasReturned ? 1 : -1;
             if (maySweep && _winsUntilSweep < 0)
                 Sweep();
-            return isAffordable ? Assign(content, hasShortForm ? RoomWithShortForm : RoomInFull) : null;
+            return isAffordable ? Assign(content, room) : null;
         }
     }
 
@@ -139,11 +164,14 @@ internal sealed class NumberTable(ByteLog queue, ulong epoch, NumberBudget budge
             return _byContent.Concat(_retired ?? []).ToDictionary(known => known.Value.Number, known => known.Key.Bytes);
     }
 
-    // A linear congruential generator. Counting would never choose some of the paths that take turns.
-    private bool Wins(int odds)
+    private bool Wins(EnvelopePart part, bool hasShortForm)
     {
+        if (part.Kind == PartKind.Lasting || !_wasSwept)
+            return true;
+
+        // A linear congruential generator. Counting would never choose some of the paths that take turns.
         _random = (_random * 1_664_525) + 1_013_904_223;
-        return _random < uint.MaxValue / (uint)odds;
+        return _random < uint.MaxValue / (uint)(hasShortForm ? OddsWithShortForm : OddsInFull);
     }
 
     private AssignedNumber? Assign(in Content content, int room)

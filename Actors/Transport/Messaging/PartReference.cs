@@ -28,7 +28,7 @@ internal readonly struct OutboundReference
         var container = allowsSiblings && part?.Bytes.Length <= Envelope.MaximumNumberedLength ? part.Container : null;
         var own = part?.NumberIn(table, hasShortForm: container is not null);
         _container = own is null ? container : null;
-        _number = own ?? container?.NumberIn(table);
+        _number = _container is null ? own : part!.ContainerNumberIn(table);
         _isAnnounced = _number is { IsAnnounced: true };
     }
 
@@ -52,7 +52,7 @@ internal readonly struct OutboundReference
             return own.IsAnnounced ? VarInt.Write(target, 2 * (ulong)own.Number) : 0;
         if (container is null || container.Bytes.Length > Envelope.MaximumNumberedLength - MaximumName)
             return 0;
-        if (container.NumberIn(table) is not { IsAnnounced: true, Number: var number })
+        if (part.ContainerNumberIn(table) is not { IsAnnounced: true, Number: var number })
             return 0;
         var length = VarInt.Write(target, InboundReference.FirstSibling + (2 * (ulong)number));
         if (Ascii.FromUtf16(part.Name, target.Slice(length + 1, MaximumName), out var name) != OperationStatus.Done)

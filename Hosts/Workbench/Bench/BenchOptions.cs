@@ -110,10 +110,13 @@ internal sealed record BenchOptions
     public bool Asks { get; init; }
 
     /// <summary>
-    /// The number of actors that get Protobuf messages in turn, one way or as requests. 0: one actor counts, and each client has
+    /// The number of actors that get messages in turn, one way or as requests. 0: one actor counts, and each client has
     /// an actor that answers.
     /// </summary>
     public int Recipients { get; init; }
+
+    /// <summary>Whether each of the <see cref="Recipients"/> has a parent of its own.</summary>
+    public bool HaveOwnParents { get; init; }
 
     /// <summary>The number of sharded entities that are asked in turn. 0: none.</summary>
     public int Entities { get; init; }

@@ -100,6 +100,46 @@ public sealed class RetiredNumbersSpec
         Assert.InRange(_tables[^1].ToParts().Count, 450, 500);
     }
 
+    [Fact]
+    public void Busy_paths_keep_their_numbers_whatever_their_parents_and_their_order()
+    {
+        var random = new Random((int)SpecSeed.Value);
+        for (var draw = 0; draw < 20; draw++)
+        {
+            var count = random.Next(50, 700);
+            var siblings = random.GetItems([1, 1, 3, count], 1)[0];
+            var takeTurns = random.Next(2) == 0;
+            var table = new NumberTable(_queue, Epoch, new(() => []));
+            EnvelopePart[] paths = [.. Enumerable.Range(0, count).Select(name => Child($"/user/{name / siblings}/{name}"))];
+
+            var unnumbered = 0;
+            for (var sent = 0; sent < 60 * count; sent++)
+            {
+                var hasNumber = Send(table, paths[takeTurns ? sent % count : random.Next(count)]);
+                unnumbered += hasNumber || sent < 50 * count ? 0 : 1;
+
+                // Other actors come and go meanwhile.
+                if (sent % 10 == 0)
+                    Send(table, Child($"/user/requests/{sent}"));
+            }
+
+            Assert.True(
+                unnumbered <= count / 10,
+                $"Of {10 * count} messages, {unnumbered} have no number ({siblings} siblings, in turns: {takeTurns}).");
+        }
+
+        static EnvelopePart Child(string path) => EnvelopePart.OfPath(path, EnvelopePart.ContainerOf(path), PartKind.Actor);
+    }
+
+    /// <summary>Writes a path as a message does. Returns whether that needs only its number.</summary>
+    private static bool Send(NumberTable table, EnvelopePart path)
+    {
+        var length = OutboundReference.TryWriteKnown(path, table, allowsSiblings: true, new byte[OutboundReference.MaximumKnownLength]);
+        if (length == 0)
+            new OutboundReference(path, table, allowsSiblings: true).OnSent();
+        return length is 1 or 2;
+    }
+
     private static EnvelopePart Path(int name) => new(BitConverter.GetBytes(name), PartKind.Actor);
 
     private static void Retire(NumberTable table) => Assert.Equal([1, 0], (int[])[table.Sweep(), table.Sweep()]);

@@ -55,6 +55,8 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
         .. WithEntities,
         new("entity-tells", $"Sharding: {100 * Actors:#,0} entities answer one actor, {Callers} at a time, requests/s",
             o => WithEntities[1].Options(o) with { Tells = true }),
+        new("busy-actors", $"one way to {10 * Actors:#,0} actors under their own parents, messages/s",
+            o => OneWay.Options(o) with { Recipients = 10 * Actors, HaveOwnParents = true }),
         .. WithProtobuf,
     ];
 

@@ -32,8 +32,11 @@ internal sealed class RemoteReceiver(BenchOptions options, NodePlace place) : Re
         system.ActorOf(echo, PingResponder.Recipient);
         for (var client = 0; client < MaximumClients; client++)
             system.ActorOf(echo, EchoOf(client));
+        var props = options.Kind == BenchKind.PingPong ? echo : counter;
+        if (options.HaveOwnParents)
+            props = Props.Create<Parent>(props);
         for (var recipient = 0; recipient < options.Recipients; recipient++)
-            system.ActorOf(options.Kind == BenchKind.PingPong ? echo : counter, RecipientOf(recipient));
+            system.ActorOf(props, NameOf(recipient));
         return end;
     }
 
@@ -44,6 +47,19 @@ internal sealed class RemoteReceiver(BenchOptions options, NodePlace place) : Re
     /// <summary>The name of the actor that answers a client.</summary>
     public static string EchoOf(int client) => $"echo{client}";
 
-    /// <summary>The name of one of <see cref="BenchOptions.Recipients"/>.</summary>
-    public static string RecipientOf(int recipient) => $"actor{recipient}";
+    /// <summary>The path of one of <see cref="BenchOptions.Recipients"/>, below <c>/user</c>.</summary>
+    public static string RecipientOf(int recipient, BenchOptions options) =>
+        options.HaveOwnParents ? $"{NameOf(recipient)}/{Parent.Child}" : NameOf(recipient);
+
+    private static string NameOf(int recipient) => $"actor{recipient}";
+
+    /// <summary>Has one child, like a <c>BackoffSupervisor</c>.</summary>
+    private sealed class Parent : UntypedActor
+    {
+        public const string Child = "worker";
+
+        public Parent(Props child) => Context.ActorOf(child, Child);
+
+        protected override void OnReceive(object message) => Unhandled(message);
+    }
 }

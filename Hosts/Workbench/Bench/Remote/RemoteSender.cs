@@ -36,8 +36,7 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
         {
             var target = await (RemoteReceiver.ExtractorOf(options) is null ? end.FindAsync(CountingActor.Recipient) : end.JoinAsync());
             var create = options.InEnvelopes ? number => CountingRegion.Envelop(format.Create(number)) : format.Create;
-            end._targets = options.Recipients == 0 ? [target] : await Task.WhenAll(
-                Enumerable.Range(0, options.Recipients).Select(recipient => end.FindAsync(RemoteReceiver.RecipientOf(recipient))));
+            end._targets = options.Recipients == 0 ? [target] : await end.FindRecipientsAsync();
             var entities = options.Kind == BenchKind.Region ? CountingRegion.Entities : 1;
             end._teller = node.System.ActorOf(Props.Create<TellingActor>(end._targets, create, entities, options));
             end._timing = await end.FindAsync(TimingActor.Recipient);
@@ -164,5 +163,13 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
                 // Akka's TCP transport loses messages if a connection can't be opened at once.
             }
         }
+    }
+
+    private async Task<IActorRef[]> FindRecipientsAsync()
+    {
+        List<IActorRef> found = [];
+        foreach (var some in Enumerable.Range(0, options.Recipients).Chunk(1_000))
+            found.AddRange(await Task.WhenAll(some.Select(recipient => FindAsync(RemoteReceiver.RecipientOf(recipient, options)))));
+        return [.. found];
     }
 }
