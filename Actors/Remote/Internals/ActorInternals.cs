@@ -141,6 +141,7 @@ internal static class ActorInternals
         {
             IsPlain = !CanBeOvertaken(actor),
             MayBeTimer = MayBeTimer(cell, instance),
+            FirstStashed = stashed > 0 ? FirstStashed(instance) : null,
         };
     }
 
@@ -179,6 +180,19 @@ internal static class ActorInternals
         AkkaEntry.Persistence);
 
     private static bool IsPersistent(IActorRef actor) => actor is ActorRefWithCell { Underlying.Props.Type: var type } && IsPersistent(type);
+
+    /// <param name="owner">An actor, or the stash of a persistent actor, which wraps that of the application.</param>
+    private static StashedMessage? FirstStashed(object owner)
+    {
+        foreach (var stash in FieldsOf(owner.GetType()).Select(field => field.GetValue(owner)).OfType<IStash>())
+        {
+            if (stash is AbstractStash plain && MessagesOf(plain).First is { Value: var first })
+                return new(first.Message, first.Sender);
+            if (IsOfAkka(stash.GetType()) && FirstStashed(stash) is { } wrapped)
+                return wrapped;
+        }
+        return null;
+    }
 
     private static bool MayBeTimer(ActorCell cell, ActorBase instance) =>
         instance is IWithTimers && (cell.Sender is null || cell.Sender.Equals(cell.System.DeadLetters));

@@ -94,11 +94,72 @@ public sealed class FamilyDrainSpec
         Assert.Equal((1_500, 3_000), Leave(_ => default, at => new(at / 1_500, IsRunning: true)));
 
     [Fact]
+    public void A_steady_stream_is_no_backlog_whatever_its_pace_and_wherever_it_waits()
+    {
+        var random = new Random((int)SpecSeed.Value);
+        for (var draw = 0; draw < 300; draw++)
+        {
+            var open = 1 + (int)Math.Pow(500, random.NextDouble());
+            var each = (int)Math.Pow(500, random.NextDouble());
+            var isStashed = random.Next(2) == 0;
+            var isOfChild = random.Next(2) == 0;
+            var requests = Requests(Endless / each);
+
+            var served = (isOfChild ? Leave(_ => default, Stream) : Leave(Stream)).Served;
+
+            // Two rounds for a short stream, or three periods for a long one.
+            var limit = open * each <= 100 && each >= 10 ? 100 : 4_000;
+            Assert.True(served <= limit, $"{open} requests of {each} ms (stash: {isStashed}, child: {isOfChild}) cost {served} ms.");
+
+            // The next request is on its way for a moment.
+            ActorLoad Stream(int at)
+            {
+                var waiting = open - (at % 70 == 30 ? 1 : 0);
+                return isStashed
+                    ? new(3 * (at / each), Kept: waiting) { FirstStashed = requests[at / each] }
+                    : new(at / each, IsRunning: true, Queued: waiting);
+            }
+        }
+    }
+
+    [Fact]
+    public void Replies_do_not_make_a_slow_stash_look_like_a_stream()
+    {
+        var requests = Requests(3);
+
+        Assert.Equal((12_000, 0), Leave(at => at < 12_000 ? new(at / 80, Kept: 3 - (at / 4_000)) { FirstStashed = requests[at / 4_000] } : default));
+    }
+
+    [Fact]
+    public void A_backlog_that_shrinks_slowly_is_served_until_the_drain_is_long_enough()
+    {
+        var served = Leave(at => new(at / 100, Kept: Math.Max(0, 30 + (at / 110) - (at / 100)))).Served;
+
+        Assert.InRange(30 + (served / 110) - (served / 100), 10, 24);
+    }
+
+    [Fact]
+    public void Short_backlogs_of_changing_families_do_not_cause_rounds_for_ever()
+    {
+        var at = 0;
+        var families = new Families<int>(_ => [], family => new(at / 700, IsRunning: true, Queued: at / 700 % 2 == family ? 1 : 0));
+        var backlogs = new Backlogs<int>(families, () => [0, 1]);
+
+        while (at < Endless && !backlogs.AreWorkedOff(at * MonotonicNanos.PerMillisecond))
+            at += 10;
+
+        Assert.InRange(at, 0, 3_000);
+    }
+
+    [Fact]
     public void A_stash_that_nothing_empties_is_stuck() => Assert.InRange(Leave(_ => new(0, Kept: 5)).Served, 3_000, 3_010);
 
     [Fact]
     public void A_recovery_is_not_stuck() =>
         Assert.Equal((7_000, 0), Leave(at => at < 7_000 ? new(0, Kept: 5, IsRecovering: true) : default));
+
+    private static StashedMessage[] Requests(int count) =>
+        [.. Enumerable.Range(0, count + 1).Select(_ => new StashedMessage(new(), Sender: null))];
 
     private static int Drain(Func<int, ActorLoad> entity, Func<int, ActorLoad>? child = null) => Wait(entity, child, serves: false).Closed;
 

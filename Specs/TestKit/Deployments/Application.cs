@@ -134,6 +134,9 @@ internal sealed record Application(string[] Nodes, int[] Leaving, params Stage[]
 
     public int Entities { get; init; } = 1;
 
+    /// <summary>Whether the youngest node sends a new order for each finished one, until the leaving nodes have ended.</summary>
+    public bool IsSteady { get; init; }
+
     /// <summary>Whether all shards begin on the oldest node with their role. Otherwise, Akka places them.</summary>
     public bool IsOnOldest { get; init; } = true;
 

@@ -28,6 +28,8 @@ internal sealed class ApplicationRun
     private readonly ConcurrentDictionary<(int Node, int Stage), IActorRef> _entrances = [];
     private readonly ConcurrentDictionary<(int Node, string Phase), TimeSpan> _begun = [];
     private readonly ConcurrentQueue<string> _warnings = [];
+    private volatile bool _replacesOrders;
+    private int _replaced;
 
     private ApplicationRun(Application application, SimulatedNetwork network) =>
         (_application, _network) = (application, network);
@@ -41,7 +43,7 @@ internal sealed class ApplicationRun
     public double Duration { get; private set; }
 
     /// <summary>The orders that haven't passed the last stage.</summary>
-    public int Unfinished => (_application.Orders * _application.Entities) - Finished;
+    public int Unfinished => (_application.Orders * _application.Entities) + _replaced - Finished;
 
     /// <summary>The unfinished orders that the first stage has accepted.</summary>
     public int HalfDone => Count(0, OrderStep.Accepted) - Finished;
@@ -89,6 +91,7 @@ internal sealed class ApplicationRun
         await _network.Advance(TimeSpan.FromSeconds(1));
         _steps.Clear();
 
+        _replacesOrders = application.IsSteady;
         await _network.AtOnce(() =>
         {
             for (var number = 0; number < application.Orders; number++)
@@ -99,6 +102,7 @@ internal sealed class ApplicationRun
         _network.Alone(() => Array.ForEach(application.Leaving, index => Leave(index, nodes[index].System)));
         _network.ReadReports();
         await _network.Until(() => application.Leaving.All(index => !nodes[index].IsRunning), _limit);
+        _replacesOrders = false;
         Duration = (_network.Elapsed - start).TotalSeconds;
         _network.ReadReports();
 
@@ -116,6 +120,12 @@ internal sealed class ApplicationRun
     {
         for (var entity = 0; entity < _application.Entities; entity++)
             _entrances[(node, 0)].Tell(new Order($"{entity}", number), ActorRefs.NoSender);
+    }
+
+    private void Replace(Order finished)
+    {
+        var next = finished with { Number = _application.Orders + Interlocked.Increment(ref _replaced) };
+        _entrances[(_application.Nodes.Length - 1, 0)].Tell(next, ActorRefs.NoSender);
     }
 
     private void Leave(int node, ActorSystem system)
@@ -180,8 +190,12 @@ internal sealed class ApplicationRun
             if (!node.IsRunning)
                 return;
             _steps.Enqueue((order, number, step));
-            if (step == OrderStep.Passed)
-                _entrances.GetValueOrDefault((index, number + 1))?.Tell(order, ActorRefs.NoSender);
+            if (step != OrderStep.Passed)
+                return;
+            if (_entrances.TryGetValue((index, number + 1), out var next))
+                next.Tell(order, ActorRefs.NoSender);
+            else if (_replacesOrders)
+                Replace(order);
         }
     }
 

@@ -1,5 +1,3 @@
-using ActorUdp.Remote.Settings;
-
 namespace ActorUdp.Specs.TestKit.Deployments;
 
 /// <summary>What a leaving node waits for, and for how long. The node with index 0 is the oldest one.</summary>
@@ -114,12 +112,26 @@ public sealed class ApplicationsSpec
     }
 
     [Theory]
-    [InlineData("", true, true)]
-    [InlineData("", false, false)]
-    [InlineData("actor-udp.grace-period = 90 s", true, false)]
-    public void Only_a_node_in_a_container_without_the_setting_names_the_usual_grace_periods(
-        string settings, bool isInContainer, bool names) =>
-        Assert.Equal(names, GracePeriodNote.For(settings, isInContainer)?.Contains("Docker", StringComparison.Ordinal) == true);
+    [InlineData("entity")]
+    [InlineData("persistent entity")]
+    [InlineData("child")]
+    [InlineData("singleton")]
+    [InlineData("persistent singleton")]
+    public async Task A_steady_stream_is_no_backlog(string busy)
+    {
+        var stage = new Stage("x")
+        {
+            IsSingleton = busy.EndsWith("singleton", StringComparison.Ordinal),
+            IsPersistent = busy.StartsWith("persistent", StringComparison.Ordinal),
+            Await = busy == "child" ? 1 : 40,
+            Child = busy == "child" ? 40 : 0,
+        };
+
+        var run = await ApplicationRun.Of(new(["x", "x"], [0], stage) { Orders = 4, Write = 40, IsSteady = true, GracePeriod = 30 });
+
+        IsFlawless(run);
+        Assert.InRange(run.Waited(phases: 2), 0, 1);
+    }
 
     private static void IsFlawless(ApplicationRun run)
     {

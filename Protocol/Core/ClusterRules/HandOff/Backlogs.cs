@@ -14,9 +14,16 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
 
     // The families of this round that aren't done.
     private readonly Dictionary<TActor, Backlog> _open = [];
-    private readonly HashSet<TActor> _overloaded = [];
+    private readonly HashSet<TActor> _endless = [];
     private long _roundAt;
+    private int _rounds;
     private bool _needsRound = true;
+
+    /// <summary>How long the longest backlog will last if it keeps its pace; <see cref="long.MaxValue"/> if one doesn't shrink.</summary>
+    public long TimeLeft => _endless.Count > 0 ? long.MaxValue : _open.Values.Select(one => one.TimeLeft).DefaultIfEmpty().Max();
+
+    // In each round, one of many busy families has a short backlog by chance. That must not cause rounds for ever.
+    private long CausesRound => _rounds == 1 ? Long : HandOffLimits.Close;
 
     public bool AreWorkedOff(long now)
     {
@@ -24,28 +31,27 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
             BeginRound(now);
         foreach (var (head, backlog) in _open)
         {
-            var work = families.Look([head], now);
+            var work = families.Look([head], now, backlog.Trend.Observe);
+            var kind = backlog.Trend.EndLook(now);
             backlog.Observe(work, now);
-            _needsRound |= work.Backlog > 0 && now - _roundAt >= Long;
-            if (backlog.KeepsGrowing)
-                _overloaded.Add(head);
-            if (backlog.KeepsGrowing || backlog.IsOver(work))
+            _needsRound |= work.Backlog > 0 && now - _roundAt >= CausesRound;
+            if (kind == BacklogKind.Endless)
+                _endless.Add(head);
+            if (kind != BacklogKind.Backlog || backlog.IsOver(work))
                 _open.Remove(head);
         }
         return _open.Count == 0 && !_needsRound;
     }
 
-    /// <summary>How long the longest backlog will last if it keeps its pace; <see cref="long.MaxValue"/> if one doesn't shrink.</summary>
-    public long TimeLeft => _overloaded.Count > 0 ? long.MaxValue : _open.Values.Select(one => one.TimeLeft).DefaultIfEmpty().Max();
-
     /// <summary>The families whose backlog has lasted, and is still there.</summary>
-    public HashSet<TActor> Unfinished(long now) => now - _roundAt >= Long ? [.. _overloaded, .. _open.Keys] : [.. _overloaded];
+    public HashSet<TActor> Unfinished(long now) => now - _roundAt >= Long ? [.. _endless, .. _open.Keys] : [.. _endless];
 
     private void BeginRound(long now)
     {
         _roundAt = now;
+        _rounds++;
         _needsRound = false;
-        foreach (var head in list().Except(_overloaded))
+        foreach (var head in list().Except(_endless))
             _open[head] = new(now);
     }
 
@@ -53,12 +59,9 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
     {
         private readonly long _beganAt = beganAt;
         private long _seenAt = beganAt;
-        private (FamilyWork Work, long At)? _sample;
         private int? _first;
-        private int _growths;
 
-        /// <summary>Whether requests arrive faster than they are handled. Serving on would only add to what is lost.</summary>
-        public bool KeepsGrowing => _growths >= 2;
+        public BacklogTrend<TActor> Trend { get; } = new(beganAt);
 
         public long TimeLeft { get; private set; }
 
@@ -69,16 +72,6 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
             TimeLeft = work.Backlog == 0 ? 0 : done > 0 ? (now - _beganAt) / done * work.Backlog : long.MaxValue;
             if (work.Backlog > 0)
                 _seenAt = now;
-            if (_sample is var (earlier, at))
-            {
-                if (now - at < MonotonicNanos.PerSecond)
-                    return;
-
-                // A request may also become many messages for a child.
-                var hasGrown = work.Backlog > earlier.Backlog && work.OfHeads >= earlier.OfHeads;
-                _growths = hasGrown ? _growths + 1 : 0;
-            }
-            _sample = (work, now);
         }
 
         /// <summary>Handlers that have begun after the backlog are ordinary work, for which the drain has time.</summary>

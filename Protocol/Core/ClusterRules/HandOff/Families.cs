@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 
 namespace ActorUdp.Protocol;
 
@@ -17,16 +18,29 @@ internal readonly record struct ActorLoad(
     int Turns, bool IsRunning = false, int Queued = 0, int Kept = 0, bool HasOwnWork = false, bool IsOwn = false,
     bool IsWrapper = false, bool IsRecovering = false, bool IsPlain = false, bool MayBeTimer = false)
 {
-    public int Work => Queued + Kept + (IsRunning ? 1 : 0);
+    /// <summary>The oldest message in its stash; null if that is empty.</summary>
+    public StashedMessage? FirstStashed { get; init; }
+
+    /// <summary>How many messages wait.</summary>
+    public int Backlog => Queued + Kept;
+
+    public int Work => Backlog + (IsRunning ? 1 : 0);
+}
+
+/// <summary>Tells one message from the next. It compares references, because <c>Equals</c> is code of the application.</summary>
+internal readonly record struct StashedMessage(object? Message, object? Sender)
+{
+    public bool Equals(StashedMessage other) => ReferenceEquals(Message, other.Message) && ReferenceEquals(Sender, other.Sender);
+
+    public override int GetHashCode() => RuntimeHelpers.GetHashCode(Message);
 }
 
 /// <summary>What entities or singletons have left to do, together with their descendants.</summary>
 /// <param name="Backlog">How many messages wait.</param>
-/// <param name="OfHeads">How many of those wait for the entities or singletons themselves.</param>
 /// <param name="HandlerSince">When the oldest running handler of a request was first seen; null: none runs.</param>
 /// <param name="HasRequests">Whether a stop message would overtake a request.</param>
 /// <param name="IsBusy">Whether there is any work, also that of timers and loops.</param>
-internal readonly record struct FamilyWork(int Backlog, int OfHeads, long? HandlerSince, bool HasRequests, bool IsBusy);
+internal readonly record struct FamilyWork(int Backlog, long? HandlerSince, bool HasRequests, bool IsBusy);
 
 /// <summary>
 /// Looks at actors and their descendants. An actor that hasn't begun a message for <see cref="HandOffLimits.Close"/> is stuck, for
@@ -42,15 +56,18 @@ internal sealed class Families<TActor>(Func<TActor, IEnumerable<TActor>> childre
 
     /// <param name="heads">The entities or singletons.</param>
     /// <param name="now">The current time.</param>
-    public FamilyWork Look(IEnumerable<TActor> heads, long now)
+    /// <param name="observe">Gets each actor whose work counts.</param>
+    public FamilyWork Look(IEnumerable<TActor> heads, long now, Action<TActor, ActorLoad>? observe = null)
     {
         var members = heads.SelectMany(head => FamilyOf(head, isHead: true, isEntity: true)).ToList();
         var work = default(FamilyWork);
         foreach (var (actor, isHead, _, load) in members)
         {
             var since = SinceOf(actor, load, now);
-            if (now - since < HandOffLimits.Close || load.IsRecovering)
-                work = Add(work, load, isHead, since);
+            if (now - since >= HandOffLimits.Close && !load.IsRecovering)
+                continue;
+            work = Add(work, load, isHead, since);
+            observe?.Invoke(actor, load);
         }
 
         // A second look, because a child may have answered its parent during the first.
@@ -61,11 +78,10 @@ internal sealed class Families<TActor>(Func<TActor, IEnumerable<TActor>> childre
 
     private static FamilyWork Add(FamilyWork work, in ActorLoad load, bool isHead, long since)
     {
-        var backlog = load.Queued + load.Kept;
+        var backlog = load.Backlog;
         var isHandling = load is { IsRunning: true, IsOwn: false };
         return new(
             work.Backlog + backlog,
-            work.OfHeads + (isHead ? backlog : 0),
             isHandling ? Math.Min(work.HandlerSince ?? since, since) : work.HandlerSince,
             work.HasRequests || ((backlog > 0 || isHandling) && CanBeOvertaken(load, isHead)),
             work.IsBusy || load.Work > 0 || load.HasOwnWork);
