@@ -33,6 +33,15 @@ internal sealed class RaisedLimits(Config config)
     /// <summary>How many bytes of messages may wait for all nodes together.</summary>
     public long Waiting { get; } = Math.Max(RemoteDefaults.MaximumWaiting, RoomFor(Largest(config, "maximum-frame-size").Bytes));
 
+    /// <summary>How many bytes of messages all regions and proxies may hold: a sixteenth of the memory.</summary>
+    public long Held => Waiting / 8;
+
+    /// <summary>
+    /// How many bytes of messages may wait for a node whose ports are closed, in its overflow queue and again in its send queues.
+    /// DotNetty keeps none, so this only has to bridge a restart.
+    /// </summary>
+    public long ForClosedPorts => Math.Min(Waiting / 32, 16 << 20);
+
     /// <summary>How long Akka waits for the first answer of a node.</summary>
     public TimeSpan FirstAnswer
     {

@@ -53,6 +53,10 @@ internal sealed class AkkaLink(
     /// <summary>The process that the link was last connected to.</summary>
     public AkkaUid Uid => AkkaUid.In(Link.Connection.RemoteUid);
 
+    // A node without ActorUdp has no UDP port, and one that has just accepted a connection over TCP may still answer.
+    private bool IsPortClosed => Link.IsPortClosed && Link.Route is { Responds: false, State: not RouteState.Plain }
+        && Link.SecondPath.Facts.IsRefused;
+
     /// <summary>The node of a link. Only its sender's turn may call this.</summary>
     public static new AkkaLink Of(PeerLink other) => (AkkaLink)LinkPeers.Of(other);
 
@@ -159,6 +163,7 @@ internal sealed class AkkaLink(
             Publish(peer);
             reports.CheckThrottle(peer);
             Router.Decide(peer);
+            LimitIfPortIsClosed(peer);
             if (queue.Move(Link.Route.State))
             {
                 more = true;
@@ -286,6 +291,16 @@ internal sealed class AkkaLink(
         };
         if (state.Responds() && !known.IsConnected)
             reports.OnConnected(peer, usesUdp: !Link.Route.UsesSecondPath && !Link.UsesTcp);
+    }
+
+    /// <summary>Messages for a process that has ended must not exhaust the memory of this one.</summary>
+    private void LimitIfPortIsClosed(RemotePeer peer)
+    {
+        var isClosed = IsPortClosed;
+        if (isClosed != peer.Snapshot.IsPortClosed)
+            peer.Snapshot = peer.Snapshot with { IsPortClosed = isClosed };
+        if (isClosed)
+            peer.OverflowQueue.LimitForClosedPort();
     }
 
     /// <summary>A system that is connected to Akka's own remoting is asked at once. It may have no open port.</summary>

@@ -140,6 +140,7 @@ internal sealed class AkkaSecondPath(
 
     private void OnAccepted(MonotonicNanos began, MonotonicNanos now)
     {
+        IsPortClosed = false;
         if (_question is null || _expectedSince is null)
         {
             _expectedSince = now.Value;
@@ -161,6 +162,8 @@ internal sealed class AkkaSecondPath(
 
     private void OnChecked(PortCheck result, MonotonicNanos began, MonotonicNanos now)
     {
+        IsPortClosed = result.IsClosed;
+
         // The question would open a connection of Akka, which stays until one of the nodes ends.
         var isProving = Link.Route.State == RouteState.Asked && Link.Connection.State == OutboundState.Proving;
         var hasAnswered = Link.Route.State == RouteState.Udp || (isProving && Link.AnsweredAt >= began);

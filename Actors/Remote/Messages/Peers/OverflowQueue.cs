@@ -1,3 +1,4 @@
+using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
@@ -139,6 +140,22 @@ internal sealed class OverflowQueue(
         return count;
     }
 
+    /// <summary>
+    /// Gives up the application's messages if too many wait for a node whose port is closed. New ones are never refused for that
+    /// reason, because the node may just have restarted.
+    /// </summary>
+    public void LimitForClosedPort()
+    {
+        var limit = local.Limits.ForClosedPorts;
+        if (limits.Bytes <= limit)
+            return;
+
+        // A part of a checkpoint stays, because the same process may answer again.
+        var records = Remove(held => held is { Lane: not LaneIds.Control, Message: { IsSystem: false, Checkpoint: null } });
+        var why = $"nothing listens at its node's port, and more than {SettingUnits.Format(limit)} of messages have waited";
+        limits.GiveUp(records, new(UnsentReason.NoAnswer, why));
+    }
+
     /// <summary>Refuses all later messages, and gives up those that are being prepared. The caller gives up the others.</summary>
     public void Refuse(Rejection why, MonotonicNanos now)
     {
@@ -184,6 +201,8 @@ internal sealed class OverflowQueue(
         {
             return isAdmitted == false && Drop(held, Rejection.AskerEnded);
         }
+        if (known.IsPortClosed && held.Lane != LaneIds.Control && QueuedBytes(known.Link!) >= local.Limits.ForClosedPorts)
+            return false;
         try
         {
             if (record.Choice is { } choice)
@@ -256,6 +275,8 @@ internal sealed class OverflowQueue(
 
         bool IsOutdated(Held<OutboundWireRecord> held) => held.Message.Reader is { } reader && reader.Uid != current.Uid;
     }
+
+    private long QueuedBytes(Endpoints.PeerLink link) => Enumerable.Range(0, local.Protocol.LaneCount).Sum(link.Connection.QueuedBytes);
 
     // A flow only leads to its own process.
     private ClaimWay WayOf(in OutboundWireRecord record) => peer.Claimant is null ? Claims.WayOf(record.Claimant) : ClaimWay.Address;

@@ -27,6 +27,9 @@ internal sealed record PeerSnapshot
     /// <summary>Whether it has stopped answering although messages wait for it.</summary>
     public bool IsSilent { get; init; }
 
+    /// <summary>Whether nothing listens at its address. Few messages may wait for it then.</summary>
+    public bool IsPortClosed { get; init; }
+
     /// <summary>When the last message began to wait for a connection, in nanoseconds on the transport's clock.</summary>
     public long HeldAt { get; init; } = Never;
 

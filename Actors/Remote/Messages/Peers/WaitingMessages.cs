@@ -13,6 +13,9 @@ internal sealed class WaitingMessages(LocalNode local, KnownPeer peer, WaitingMe
     private long _bytes;
     private int _unpublished;
 
+    /// <summary>What the limits count at the moment.</summary>
+    public long Bytes => Volatile.Read(ref _bytes);
+
     /// <summary>Whether messages were given up whose dead letters aren't published yet. The limits still count them.</summary>
     public bool HasDeadLetters => Volatile.Read(ref _unpublished) > 0;
 

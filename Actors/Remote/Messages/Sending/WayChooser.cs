@@ -15,6 +15,10 @@ internal sealed class WayChooser(RemotePeers peers, PassiveConnections passive)
         if (WayOf(peer, known, recipient, lane) != Way.Connection)
             return false;
 
+        // The overflow queue limits the memory for such a node.
+        if (known.IsPortClosed)
+            return false;
+
         // An answer must not reach a later process than the one that has asked.
         return recipient?.Asker is not { } asker || known.Incarnation?.Lifetime.Admits(asker) == true;
     }

@@ -118,7 +118,13 @@ internal sealed class PeerLink : EndpointLink
     public bool CarriesAnswers { get; set; }
 
     /// <summary>Whether the peer's closed UDP port shows that its process has ended.</summary>
-    public bool HasEnded => Waits.Unavailable?.Reason == UnavailableReason.Refused && !NeedsTcp && !MayRun && !IsOnlyClaimed;
+    public bool HasEnded => IsRefused && !NeedsTcp;
+
+    /// <summary>Whether the port that the peer needs is closed, also if that is its TCP port.</summary>
+    public bool IsPortClosed => IsRefused && (!NeedsTcp || SecondPath.IsPortClosed);
+
+    // Datagrams are refused, and the peer isn't heard in another way.
+    private bool IsRefused => Waits.Unavailable?.Reason == UnavailableReason.Refused && !MayRun && !IsOnlyClaimed;
 
     // No process has ever answered at the address, but one that claims it is connected.
     private bool IsOnlyClaimed => Connection.RemoteUid == 0 && Array.Exists(Core.Peers.DialersAt(Peer), dialer => dialer.IsActive);

@@ -43,6 +43,9 @@ internal abstract class SecondPath(PeerLink link) : ISecondPath
     /// <summary>Whether the TCP port has accepted a connection, on which no answer has arrived.</summary>
     public bool IsPortOpen => Problem?.Reason == UnavailableReason.Refused;
 
+    /// <summary>Whether the peer's TCP port has refused the last attempt.</summary>
+    public bool IsPortClosed { get; protected set; }
+
     public abstract RouteFacts Facts { get; }
 
     public virtual bool AllowsUdp => !Core.Listener.IsDisabled;
