@@ -33,7 +33,7 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
     // Null if lossless-hand-off is off, or can't work.
     private HandOffContext? _handOff;
 
-    // Null without that, and if hold-messages is off.
+    // Null without that, and if this node holds no messages.
     private MessageHolding? _holding;
 
     public long HeldMessages => _holding?.HeldMessages ?? 0;
@@ -103,8 +103,8 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
         const string Consequence = "The feature is off, so messages may be lost when a shard moves.";
         if (!settings.LosslessHandOff || !node.Local.Checks.Works(HandOffInternals.Feature(node.Local.System), Consequence))
             return Features.None;
-        if (settings.HoldMessages)
-            _holding = new MessageHolding(node.Local, this, node.Shards, node.Traces, node.Quarantines.Removed);
+        if (MessageHolding.IsOn(settings))
+            _holding = new MessageHolding(node.Local, this, node.Shards, node.Traces, node.Quarantines.Removed, node.Encoder);
         _handOff = new HandOffContext(node.Local, node.Peers, node.Traces)
         {
             BeforeFilter = _holding is null ? null : _holding.Wrap,
@@ -125,7 +125,7 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
         if (_handOff is not null)
         {
             node.Local.System.SystemActorOf(OrdinaryDispatcher.For(AkkaProps.Create<NodeFilter.Actor>()), NodeFilter.Name);
-            if (GracePeriodNote.For(node.Local.System.Settings.Config, GracePeriodNote.IsInContainer) is { } note)
+            if (GracePeriodNote.For(node.Local.Settings) is { } note)
                 node.Local.Log.Info(note);
         }
         if (!node.Local.Settings.FastFailover)

@@ -337,6 +337,9 @@ public sealed partial class SimulatedNetwork
             {
                 Time = _time.Provider,
                 Network = network,
+
+                // A seed has the same result in a container.
+                Platform = Configuration.Platform.Machine,
                 Random = new SeededIds(Seed, $"{name}#{incarnation}"),
             });
         }

@@ -26,7 +26,7 @@ internal sealed class HandOffContext
     public ITraces? Traces { get; }
 
     /// <summary>Lets another feature change the queue from which a filter takes its messages. Optional.</summary>
-    public Func<MailboxType, FilteredActor, MailboxType>? BeforeFilter { get; init; }
+    public Func<MailboxType, FilteredActor, Props, MailboxType>? BeforeFilter { get; init; }
 
     /// <summary>Whether fast failover is about to remove a member that has crashed.</summary>
     public required Func<MonotonicNanos, bool> IsRemovalNear { get; init; }
@@ -82,7 +82,7 @@ internal sealed class HandOffContext
             ImmutableInterlocked.Update(ref _filters, filters => filters.Add(MailboxFilter.Of(created)!));
         return created;
 
-        MailboxType WithFilter(MailboxType inner) => new FilteredQueue.Type(BeforeFilter?.Invoke(inner, kind) ?? inner, actor => kind switch
+        MailboxType WithFilter(MailboxType inner) => new FilteredQueue.Type(BeforeFilter?.Invoke(inner, kind, props) ?? inner, actor => kind switch
         {
             FilteredActor.Region => new RegionFilter(this, actor, relay!),
             FilteredActor.Proxy => new ProxyFilter(this, actor, relay!),

@@ -1,5 +1,7 @@
+using ActorUdp.Configuration;
 using ActorUdp.Protocol;
 using Akka.Dispatch.MessageQueues;
+using HeldMessage = ActorUdp.Protocol.HeldMessage<Akka.Actor.Envelope, Akka.Actor.IActorRef>;
 
 namespace ActorUdp.Remote.Holding;
 
@@ -12,9 +14,6 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
     /// <summary>The shard of all messages of a singleton's proxy.</summary>
     public const string Singleton = "";
 
-    // Half of Akka's default buffer of a region, which gets them while a shard has no home.
-    private const int MostMessages = 50_000;
-
     private const int RememberedHomes = 100;
     private const string Question = "actor-udp-home";
 
@@ -22,8 +21,10 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
 
     private readonly MessageHolding _holding;
     private readonly IActorRef _self;
+    private readonly int _bufferSize;
     private readonly SilentHomes<Envelope, IActorRef> _homes;
-    private readonly Queue<Envelope> _released = new();
+    private readonly Queue<(Envelope Envelope, string? Shard)> _released = new();
+    private readonly BorrowedRoom _borrowed;
 
     // The last homes whose node was removed.
     private readonly Queue<IActorRef> _ended = new();
@@ -37,14 +38,22 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
     // Whether there is work before the next message of the inner queue: a poll, or released messages.
     private volatile bool _hasWork;
     private bool _stops;
+    private bool _isPassingOn;
 
-    // How many of the held messages a proxy would have buffered itself. They are the last ones.
-    private int _insteadOfBuffer;
-
-    public HoldingQueue(MessageHolding holding, IActorRef self, IMessageQueue inner, bool isOfSingleton)
+    /// <param name="holding">The feature.</param>
+    /// <param name="self">The region or proxy.</param>
+    /// <param name="inner">The queue that it would have anyway.</param>
+    /// <param name="isOfSingleton">Whether it is a singleton's proxy.</param>
+    /// <param name="bufferSize">Its <c>buffer-size</c>.</param>
+    public HoldingQueue(MessageHolding holding, IActorRef self, IMessageQueue inner, bool isOfSingleton, int bufferSize)
     {
-        (_holding, _self, Inner, IsOfSingleton) = (holding, self, inner, isOfSingleton);
-        _homes = new(this, MonotonicNanos.ToNanos(holding.Local.Settings.GiveUpTimeout), MostMessages);
+        _holding = holding;
+        _self = self;
+        Inner = inner;
+        IsOfSingleton = isOfSingleton;
+        _bufferSize = bufferSize;
+        _homes = new(this, MonotonicNanos.ToNanos(holding.Longest), bufferSize, holding.Memory);
+        _borrowed = new(bufferSize, Drop);
     }
 
     public IMessageQueue Inner { get; }
@@ -58,13 +67,12 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
 
     public int Count => Inner.Count;
 
-    // It would drop the oldest of more than a thousand messages.
+    // A proxy would drop the oldest messages without a report.
     bool IHoldingActor<Envelope, IActorRef>.WaitsForNextHome => IsOfSingleton;
 
     private ActorCell Cell => (ActorCell)((ActorRefWithCell)_self).Underlying;
 
-    // A proxy without a singleton would drop the oldest messages without a report.
-    private int Room => LacksSingleton ? new HandOffInternals.ProxyState(ActorInternals.ActorOf(Cell)).BufferSize : int.MaxValue;
+    private HandOffInternals.RegionState? Region => ActorInternals.ActorOf(Cell) is { } region ? new(region) : null;
 
     private bool LacksSingleton => IsOfSingleton && !Cell.IsTerminated
         && ActorInternals.ActorOf(Cell) is { } proxy && new HandOffInternals.ProxyState(proxy).Singleton is null;
@@ -97,7 +105,9 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
     /// <summary>The actor is about to send a message of the application. Returns whether it waits instead.</summary>
     public bool TryHold(string shard, IActorRef home, Envelope envelope)
     {
-        if (MustEnd || !_homes.TryHold(shard, home, envelope, Now))
+        if (_isPassingOn || MustEnd)
+            return false;
+        if (!_homes.TryHold(shard, home, envelope, Now))
             return false;
         FollowHomes();
         return true;
@@ -115,52 +125,84 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
     // A new process at its address would answer the transport, too.
     void IHoldingActor<Envelope, IActorRef>.Ask(IActorRef home) => home.Tell(new Identify(Question), _self);
 
-    void IHoldingActor<Envelope, IActorRef>.Release(List<Envelope> messages, IActorRef home)
+    long IHoldingActor<Envelope, IActorRef>.SizeOf(Envelope message) => _holding.SizeOf(message.Message);
+
+    void IHoldingActor<Envelope, IActorRef>.Release(List<HeldMessage> messages)
     {
-        // Such a caller may have repeated its request. Without this feature, the request would be lost, too.
-        var hasEnded = HasEnded(home);
-        var saved = hasEnded ? messages.Count - _insteadOfBuffer : 0;
-        var isUnwanted = messages.Index().ToLookup(one => one.Index < saved && HasGivenUp(one.Item.Sender), one => one.Item);
-        _insteadOfBuffer = 0;
-        var excess = Math.Max(0, isUnwanted[false].Count() - Room);
-        foreach (var envelope in isUnwanted[true].Concat(isUnwanted[false].Take(excess)))
-            Drop(envelope);
-        foreach (var envelope in isUnwanted[false].Skip(excess))
+        var hasEnded = messages.Select(held => held.Home).Distinct().ToDictionary(home => home, HasEnded);
+        foreach (var held in messages)
         {
-            // Without this feature, the actor would have sent it before its end.
-            if (Cell.IsTerminated && !hasEnded)
-                Send(envelope, home);
+            // Without this feature, it would have gone to the process that has ended.
+            var isSaved = hasEnded[held.Home] && !WasBuffered(held);
+
+            // Such a caller may have repeated its request.
+            if (isSaved && HasGivenUp(held.Message.Sender))
+                Drop(held.Message);
+            else if (Cell.IsTerminated && !hasEnded[held.Home])
+                Send(held);
             else
-                _released.Enqueue(envelope);
+                _released.Enqueue((held.Message, IsOfSingleton ? null : held.Shard));
         }
     }
 
-    void IHoldingActor<Envelope, IActorRef>.OnLimit(IActorRef home, int count) => _holding.Local.Log.Warning(
-        "{Recipient} has held {Count} messages since {Node} stopped responding. It has reached its limit of {Limit}, and passes "
-            + "them on. They may be lost (docs/guide/crashes.md#what-a-crash-loses).",
-        _self.Path.ToStringWithoutAddress(), count, home.Path.Address, _homes.IsFull ? "messages" : "time");
-
-    private static void Send(Envelope envelope, IActorRef home)
+    void IHoldingActor<Envelope, IActorRef>.PassOn(HeldMessage oldest)
     {
+        if (WasBuffered(oldest) || HasEnded(oldest.Home))
+            Drop(oldest.Message);
+        else
+            Send(oldest);
+    }
+
+    void IHoldingActor<Envelope, IActorRef>.OnLimit(IActorRef home, HoldingLimit limit) => _holding.Local.Log.Warning(
+        "{Recipient} holds messages since {Node} stopped responding. {Limit} They may be lost "
+            + "(docs/guide/crashes.md#hold-messages-for-entities-and-singletons).",
+        _self.Path.ToStringWithoutAddress(), home.Path.Address, Describe(limit));
+
+    /// <summary>Whether a proxy would have put a message into its own buffer, instead of sending it.</summary>
+    private static bool WasBuffered(in HeldMessage held) => held.Size == 0;
+
+    private string Describe(HoldingLimit limit) => limit switch
+    {
+        HoldingLimit.Time => $"It has reached its limit of {SettingUnits.Format(_holding.Longest)}, and passes them on.",
+        HoldingLimit.Buffer => $"It has reached its limit of {_bufferSize} messages (buffer-size), and passes the oldest ones on.",
+        _ => $"It has reached its limit of memory, {SettingUnits.Format(_holding.Memory.Limit)}, and passes the oldest ones on.",
+    };
+
+    /// <summary>Sends a message as the actor would have done without this feature.</summary>
+    private void Send(in HeldMessage held)
+    {
+        var envelope = held.Message;
         using var scope = new TraceScope((envelope.Sender as TracedSender)?.Trace);
-        home.Tell(envelope.Message, TracedSender.Remove(envelope.Sender));
+        _isPassingOn = true;
+        held.Home.Tell(envelope.Message, TracedSender.Remove(envelope.Sender));
+        _isPassingOn = false;
     }
 
     private bool TryTakeReleased(out Envelope envelope)
     {
+        _homes.Trim();
         if (_homes.IsActive && MustEnd)
             ReleaseFirst(_homes.ReleaseAll);
-        else if (_homes.IsFull || (_hasWork && _released.Count == 0))
-            ReleaseFirst(() => _homes.Poll(Now));
-        var isTaken = _released.TryDequeue(out envelope);
-        _hasWork = isTaken;
-        return isTaken;
+        else if (_hasWork && _released.Count == 0)
+            Poll();
+        _hasWork = _released.TryDequeue(out var next);
+        envelope = next.Envelope;
+        if (next.Shard is { } shard && Region is { } region)
+            _borrowed.BeforeReleased(region, shard, envelope);
+        return _hasWork;
+    }
+
+    private void Poll()
+    {
+        if (_borrowed.Exists && Region is { } region)
+            _borrowed.ForgetDelivered(region);
+        ReleaseFirst(() => _homes.Poll(Now));
     }
 
     // Held messages are earlier than those that are released, but not processed yet.
     private void ReleaseFirst(Action release)
     {
-        Envelope[] later = [.. _released];
+        var later = _released.ToArray();
         _released.Clear();
         release();
         Array.ForEach(later, _released.Enqueue);
@@ -176,18 +218,19 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
                 return PassesControl(envelope);
             _ordinary = ReferenceEquals(content, message) ? message.GetType() : null;
         }
+        if (_borrowed.Exists && Region is { } region)
+            _borrowed.MakeRoom(region);
 
         // A proxy without a singleton would buffer it, and send it before the held ones.
-        if (_timer is null || !LacksSingleton || !_homes.TryAppend(Singleton, envelope, Now))
+        if (_timer is null || !LacksSingleton)
             return true;
-        _insteadOfBuffer++;
-        return false;
+        return !_homes.TryAppend(Singleton, envelope, Now);
     }
 
     private bool PassesControl(in Envelope envelope)
     {
         // It may change a home.
-        _hasWork = _homes.IsActive;
+        _hasWork = _homes.IsActive || _borrowed.Exists;
         var kind = HandOffInternals.KindOf(envelope.Message.GetType());
         switch (envelope.Message)
         {
@@ -206,7 +249,7 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
             case var last when last is PoisonPill || kind == ShardingMessage.GracefulShutdown:
                 _stops = true;
                 if (_homes.IsActive)
-                    _released.Enqueue(envelope);
+                    _released.Enqueue((envelope, Shard: null));
                 return !_homes.IsActive;
             default:
                 return true;

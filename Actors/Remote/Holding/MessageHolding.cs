@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using ActorUdp.Configuration;
+using ActorUdp.Protocol;
 using Akka.Cluster;
 using Akka.Dispatch.MessageQueues;
 
@@ -10,24 +12,40 @@ namespace ActorUdp.Remote.Holding;
 /// </summary>
 internal sealed class MessageHolding
 {
+    // A fast failover takes less. A busy actor soon catches up with what has arrived in that time.
+    private static readonly TimeSpan _shortWait = TimeSpan.FromSeconds(3);
+
     private readonly ConcurrentDictionary<IActorRef, HoldingQueue> _queues = new(ReferenceEqualityComparer.Instance);
     private readonly IMembers _members;
     private readonly IShards _shards;
     private readonly ITraces? _traces;
     private readonly BlockedIncarnations _removed;
+    private readonly MessageEncoder _encoder;
 
     // The silent members, and the queues that hold messages.
     private int _reasons;
 
-    public MessageHolding(LocalNode local, IMembers members, IShards shards, ITraces? traces, BlockedIncarnations removed)
+    public MessageHolding(
+        LocalNode local, IMembers members, IShards shards, ITraces? traces, BlockedIncarnations removed, MessageEncoder encoder)
     {
-        (Local, _members, _shards, _traces, _removed) = (local, members, shards, traces, removed);
+        Local = local;
+        _members = members;
+        _shards = shards;
+        _traces = traces;
+        _removed = removed;
+        _encoder = encoder;
         Silent = new(members, AddReasons);
+        Memory = new(local.Limits.Held);
     }
 
     public LocalNode Local { get; }
 
     public SilentMembers Silent { get; }
+
+    public HeldMemory Memory { get; }
+
+    /// <summary>For how long messages may wait for one home.</summary>
+    public TimeSpan Longest => Local.Settings.HoldsMessagesLong ? Local.Settings.GiveUpTimeout : _shortWait;
 
     /// <summary>Whether <see cref="TryTake"/> must be called.</summary>
     public bool IsActive => Volatile.Read(ref _reasons) != 0;
@@ -42,9 +60,31 @@ internal sealed class MessageHolding
 
     private CoordinatedShutdown Shutdown => field ??= CoordinatedShutdown.Get(Local.System);
 
+    /// <summary>Whether a node holds messages. Without fast failover, no actor moves within the short wait.</summary>
+    public static bool IsOn(UdpSettings settings) => settings.HoldsMessagesLong || (settings.HoldMessages && settings.FastFailover);
+
     /// <summary>Adds a <see cref="HoldingQueue"/> to the mailbox of a region or proxy.</summary>
-    public MailboxType Wrap(MailboxType mailbox, FilteredActor kind) =>
-        kind is FilteredActor.Region or FilteredActor.Proxy ? new Wrapped(this, mailbox, kind == FilteredActor.Proxy) : mailbox;
+    public MailboxType Wrap(MailboxType mailbox, FilteredActor kind, Props props) =>
+        kind is FilteredActor.Region or FilteredActor.Proxy
+            ? new Wrapped(this, mailbox, kind == FilteredActor.Proxy, HandOffInternals.BufferSizeOf(props))
+            : mailbox;
+
+    /// <summary>Estimates the memory of a message from its serialized form, in bytes. The result is positive.</summary>
+    public long SizeOf(object message)
+    {
+        const int Overhead = 64;
+        try
+        {
+            // An object needs about twice as much as its payload.
+            var payload = _encoder.SerializeByDefault(message).Payload;
+            return Overhead + (message is byte[]? payload.Length : 2L * payload.Length);
+        }
+        catch (Exception)
+        {
+            // The failure is reported when the message is sent.
+            return Overhead;
+        }
+    }
 
     /// <summary>An actor sends a message to another node. Returns whether it waits instead.</summary>
     public bool TryTake(object message, IActorRef? sender, UdpActorRef recipient)
@@ -67,9 +107,10 @@ internal sealed class MessageHolding
 
     public void OnEnded(IActorRef actor) => _queues.TryRemove(actor, out _);
 
-    private sealed class Wrapped(MessageHolding holding, MailboxType inner, bool isOfSingleton) : MailboxType(null, null)
+    private sealed class Wrapped(MessageHolding holding, MailboxType inner, bool isOfSingleton, int bufferSize)
+        : MailboxType(null, null)
     {
         public override IMessageQueue Create(IActorRef owner, ActorSystem system) =>
-            holding._queues[owner] = new(holding, owner, inner.Create(owner, system), isOfSingleton);
+            holding._queues[owner] = new(holding, owner, inner.Create(owner, system), isOfSingleton, bufferSize);
     }
 }

@@ -2,19 +2,16 @@ using ActorUdp.Configuration;
 
 namespace ActorUdp.Remote.Settings;
 
-/// <summary>Tells a node in a container that the default of <c>grace-period</c> may be longer than that of its platform.</summary>
+/// <summary>Tells the operator of a container which <c>grace-period</c> the node assumes.</summary>
 internal static class GracePeriodNote
 {
-    /// <summary>.NET's images, Kubernetes and Podman set these variables, and Docker creates the file.</summary>
-    public static bool IsInContainer => File.Exists("/.dockerenv") || Array.Exists(
-        ["DOTNET_RUNNING_IN_CONTAINER", "KUBERNETES_SERVICE_HOST", "container"],
-        name => Environment.GetEnvironmentVariable(name) is not (null or "" or "false"));
-
     /// <summary>The line for the log; null: none.</summary>
-    public static string? For(Config config, bool isInContainer) =>
-        isInContainer && !SettingKeys.SectionOf(config).HasPath("grace-period")
-            ? "This node runs in a container, and assumes that it may live for 30 s after SIGTERM, as in Kubernetes. By default, "
-                + "Docker only allows 10 s. Set actor-udp.grace-period to the time that your platform allows "
-                + "(docs/guide/deployments.md#how-long-a-node-needs-to-stop)."
-            : null;
+    public static string? For(UdpSettings settings)
+    {
+        if (settings.IsGracePeriodSet || settings.Platform == Platform.Machine)
+            return null;
+        return $"This node runs {settings.Platform.Place}, so it assumes that it may live for "
+            + $"{SettingUnits.Format(settings.GracePeriod)} after SIGTERM. If your platform allows another time, set "
+            + "actor-udp.grace-period (docs/guide/deployments.md#how-long-a-node-needs-to-stop).";
+    }
 }

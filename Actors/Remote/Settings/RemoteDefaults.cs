@@ -69,6 +69,7 @@ internal static class RemoteDefaults
         var defaults = AddressOf(config.GetConfig(section), local.DefaultAddress) with
         {
             PrefersIPv6 = TransportSections.PrefersIPv6(config),
+            Platform = TransportEnvironment.Of(local.System).Platform,
         };
         UdpSettings.ThrowIfAny(
             [.. CheckAddress(defaults, section).Select(problem => TransportSections.AsWritten(local.System.Settings.Config, problem))]);

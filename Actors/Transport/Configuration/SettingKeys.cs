@@ -51,7 +51,7 @@ internal static class SettingKeys
             foreach (var property in typeof(UdpSettings).GetProperties())
             {
                 if (property.GetCustomAttribute<SettingAttribute>(inherit: false) is { } setting)
-                    keys.Add(setting.Key, new(setting.Key, SettingKind.Of(property.PropertyType, setting), property));
+                    keys.Add(setting.Key, new(setting, property));
             }
             Add(UdpSettings.DefaultConfig().GetValue(Section), "", keys);
         }

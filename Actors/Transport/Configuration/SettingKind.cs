@@ -18,6 +18,9 @@ namespace ActorUdp.Configuration;
 internal sealed record SettingKind(
     string Allowed, Func<string, object?> Parse, Func<object, bool> IsAllowed, Func<object, string> Format, bool IsSecret = false, bool IsList = false)
 {
+    /// <summary>The value of a key that leaves the choice to the node.</summary>
+    public const string Auto = "auto";
+
     private const int MaximumNameBytes = 255;
     private const int MaximumHostLength = 253;
     private const int MinimumSecretLength = 16;
@@ -41,6 +44,7 @@ internal sealed record SettingKind(
         TextSettingAttribute { Kind: TextKind.Password } text => Text($"text, or empty for {text.EmptyMeans}", _ => true, isSecret: true),
         TextSettingAttribute { Kind: TextKind.Names } text => Names(text.EmptyMeans!),
         TextSettingAttribute text => Secret(text.EmptyMeans!),
+        _ when Nullable.GetUnderlyingType(type) is { } chosen => OrAuto(Of(chosen, setting)),
         _ when type == typeof(bool) => Boolean(),
         _ when type.IsEnum => Choice(type),
         { MayBeOff: true } => OrOff(Duration(setting.Minimum!, setting.Maximum!)),
@@ -126,6 +130,14 @@ internal sealed record SettingKind(
         Parse = text => Boolean().Parse(text) is false ? TimeSpan.Zero : duration.Parse(text),
         IsAllowed = value => TimeSpan.Zero.Equals(value) || duration.IsAllowed(value),
         Format = value => TimeSpan.Zero.Equals(value) ? "off" : duration.Format(value),
+    };
+
+    private static SettingKind OrAuto(SettingKind chosen) => chosen with
+    {
+        Allowed = $"{Auto}, or {chosen.Allowed}",
+        Parse = text => text == Auto ? Auto : chosen.Parse(text),
+        IsAllowed = value => value is Auto || chosen.IsAllowed(value),
+        Format = value => value is Auto ? Auto : chosen.Format(value),
     };
 
     private static SettingKind Host(string what, string? emptyMeans, Func<string, bool> isAllowed) => Text(

@@ -10,6 +10,10 @@ public sealed record UdpSettings : ProtocolSettings
 {
     private const string ReferenceResource = "ActorUdp.akka.hocon";
 
+    // Null stands for the value "auto".
+    private readonly TimeSpan? _gracePeriod;
+    private readonly bool? _holdMessages;
+
     /// <summary>The address or host name that the listener binds to.</summary>
     [TextSetting("hostname", TextKind.HostOrSocket)]
     public string Hostname { get; init; } = "127.0.0.1";
@@ -136,18 +140,22 @@ public sealed record UdpSettings : ProtocolSettings
 
     /// <summary>
     /// How long the platform lets a node live after SIGTERM. <see cref="LosslessHandOff"/> only waits while the rest of it is
-    /// enough for Akka's own steps.
+    /// enough for Akka's own steps. Unless it is set, an Akka node assumes 10 s in a container outside Kubernetes, and 30 s
+    /// elsewhere.
     /// </summary>
     [Setting("grace-period", "1 s", "1 h")]
-    public TimeSpan GracePeriod { get; init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan GracePeriod { get => _gracePeriod ?? Platform.GracePeriod; init => _gracePeriod = value; }
 
     /// <summary>Whether Akka.Cluster.Sharding loses no message when a shard moves.</summary>
     [Setting("lossless-hand-off")]
     public bool LosslessHandOff { get; init; } = true;
 
-    /// <summary>Whether messages for entities and singletons wait while their node doesn't respond.</summary>
+    /// <summary>
+    /// Whether messages for entities and singletons wait while their node doesn't respond. If you set it to true, they wait until
+    /// the actor runs elsewhere. Unless it is set, they only wait with <see cref="FastFailover"/>, and for at most 3 s.
+    /// </summary>
     [Setting("hold-messages")]
-    public bool HoldMessages { get; init; } = true;
+    public bool HoldMessages { get => _holdMessages ?? true; init => _holdMessages = value; }
 
     /// <summary>Whether messages between Akka's actors continue the trace of their sender. Only for Akka.Remote.</summary>
     [Setting("traces")]
@@ -236,6 +244,14 @@ public sealed record UdpSettings : ProtocolSettings
 
     /// <summary>The setting <c>dns-use-ipv6</c> of the transport that has this node's address. Null without Akka.Remote.</summary>
     internal bool? PrefersIPv6 { get; init; }
+
+    /// <summary>Decides the <see cref="GracePeriod"/> unless that is set.</summary>
+    internal Platform Platform { get; init; } = Platform.Machine;
+
+    internal bool IsGracePeriodSet => _gracePeriod is not null;
+
+    /// <summary>Whether <see cref="HoldMessages"/> is set, and true.</summary>
+    internal bool HoldsMessagesLong => _holdMessages == true;
 
     /// <summary>The reference configuration, akka.hocon, with section <c>actor-udp</c> at its root.</summary>
     public static Config DefaultConfig()

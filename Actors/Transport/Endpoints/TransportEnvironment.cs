@@ -1,12 +1,13 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using ActorUdp.Configuration;
 using ActorUdp.Sockets;
 
 namespace ActorUdp.Endpoints;
 
 /// <summary>
-/// Clock, network and random numbers of a transport. The default is the machine's; tests attach another one before the transport
-/// starts. Immutable and thread-safe.
+/// Clock, network, platform and random numbers of a transport. The default is the machine's; tests attach another one before the
+/// transport starts. Immutable and thread-safe.
 /// </summary>
 internal sealed record TransportEnvironment
 {
@@ -17,6 +18,8 @@ internal sealed record TransportEnvironment
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     public IDatagramNetwork Network { get; init; } = SystemNetwork.Instance;
+
+    public Platform Platform { get; init; } = Platform.OfProcess;
 
     /// <summary>Source of unpredictable IDs. Thread-safe.</summary>
     public RandomNumberGenerator Random { get; init; } = RandomNumberGenerator.Create();

@@ -2,15 +2,16 @@ using ActorUdp.Protocol;
 
 namespace ActorUdp.Specs.Core.Holding;
 
-/// <summary>Shard 1 is at home a, which is silent. Shard 2 is at home b.</summary>
+/// <summary>Shard 1 is at home a, which is silent. Shard 2 is at home b. A message is its own size.</summary>
 public sealed class SilentHomesSpec
 {
     private const long Second = MonotonicNanos.PerSecond;
 
     private readonly Region _region = new();
+    private readonly HeldMemory _memory = new(limit: 100);
     private readonly SilentHomes<int, string> _homes;
 
-    public SilentHomesSpec() => _homes = new(_region, longest: 60 * Second, most: 5);
+    public SilentHomesSpec() => _homes = new(_region, longest: 60 * Second, most: 5, _memory);
 
     [Fact]
     public void Only_messages_for_the_silent_home_wait()
@@ -60,20 +61,56 @@ public sealed class SilentHomesSpec
         Assert.Equal(goOn, _region.Released is [1]);
     }
 
-    [Theory]
-    [InlineData(5, 0)]
-    [InlineData(2, 60)]
-    public void At_a_limit_they_go_on_and_the_same_silence_holds_no_more(int count, int seconds)
+    [Fact]
+    public void At_the_limit_of_time_they_go_on_and_the_same_silence_holds_no_more()
     {
-        Hold([.. Enumerable.Range(0, count)]);
+        Hold(1, 2);
 
-        _homes.Poll(seconds * Second);
-        _homes.Poll(seconds * Second);
+        _homes.Poll(60 * Second);
+        _homes.Poll(60 * Second);
 
-        Assert.Equal(Enumerable.Range(0, count), _region.Released);
-        Assert.Equal([count], _region.Limits);
-        Assert.False(_homes.TryHold("1", "a", 9, seconds * Second));
+        Assert.Equal([1, 2], _region.Released);
+        Assert.Equal([HoldingLimit.Time], _region.Limits);
+        Assert.False(_homes.TryHold("1", "a", 9, 60 * Second));
     }
+
+    [Theory]
+    [InlineData(1, 5, "Buffer")]
+    [InlineData(40, 2, "Memory")]
+    public void Without_room_the_oldest_of_any_shard_is_passed_on(int first, int room, string limit)
+    {
+        _region.Homes["2"] = "a";
+        int[] messages = [.. Enumerable.Range(first, 8)];
+
+        foreach (var message in messages)
+        {
+            Assert.True(_homes.TryHold($"{1 + (message % 2)}", "a", message, 0));
+            _homes.Trim();
+        }
+        _homes.ReleaseAll();
+
+        Assert.Equal(messages[..^room], _region.PassedOn);
+        Assert.Equal(messages[^room..], _region.Released);
+        Assert.Equal(limit, $"{Assert.Single(_region.Limits)}");
+        _memory.Add(_memory.Limit);
+        Assert.False(_memory.IsExceeded);
+    }
+
+    [Fact]
+    public void What_the_actor_would_have_buffered_does_not_give_way_for_lack_of_memory()
+    {
+        Hold(1);
+        Assert.True(_homes.TryAppend("1", 500, 0));
+        _memory.Add(_memory.Limit + 1);
+
+        _homes.Trim();
+
+        Assert.Equal([1], _region.PassedOn);
+    }
+
+    [Fact]
+    public void An_actor_without_a_buffer_holds_nothing() =>
+        Assert.False(new SilentHomes<int, string>(_region, Second, most: 0, _memory).TryHold("1", "a", 1, 0));
 
     private void Hold(params int[] messages) => Assert.All(messages, message => Assert.True(_homes.TryHold("1", "a", message, 0)));
 
@@ -87,7 +124,9 @@ public sealed class SilentHomesSpec
 
         public List<int> Released { get; } = [];
 
-        public List<int> Limits { get; } = [];
+        public List<int> PassedOn { get; } = [];
+
+        public List<HoldingLimit> Limits { get; } = [];
 
         public bool WaitsForNextHome { get; set; }
 
@@ -97,8 +136,12 @@ public sealed class SilentHomesSpec
 
         public void Ask(string home) => Asked.Add(home);
 
-        public void Release(List<int> messages, string home) => Released.AddRange(messages);
+        public long SizeOf(int message) => message;
 
-        public void OnLimit(string home, int count) => Limits.Add(count);
+        public void Release(List<HeldMessage<int, string>> messages) => Released.AddRange(messages.Select(held => held.Message));
+
+        public void PassOn(HeldMessage<int, string> oldest) => PassedOn.Add(oldest.Message);
+
+        public void OnLimit(string home, HoldingLimit limit) => Limits.Add(limit);
     }
 }

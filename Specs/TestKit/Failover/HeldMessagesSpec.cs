@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ActorUdp.Remote;
 using ActorUdp.Specs.TestKit.Support;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
@@ -9,7 +10,7 @@ namespace ActorUdp.Specs.TestKit.Failover;
 /// <summary>Node b sends numbers to the singleton and to an entity of node a, and a stops responding. Each entity has a shard.</summary>
 public sealed class HeldMessagesSpec : IAsyncLifetime
 {
-    private const string Singleton = "singleton";
+    private const string Singleton = "singleton", Long = "actor-udp.hold-messages = on";
 
     private static readonly TimeSpan _noticed = TimeSpan.FromMilliseconds(200);
 
@@ -32,9 +33,11 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
     [Theory]
     [InlineData("on", 1_500)]
     [InlineData("off", 0)]
+    [InlineData("auto", 0)]
+    [InlineData("auto, actor-udp.fast-failover = on", 0)]
     public async Task They_reach_the_next_home_in_order_but_requests_that_have_ended_do_not(string setting, int count)
     {
-        await StartAndCutOff($"actor-udp.hold-messages = {setting}");
+        await StartAndCutOff($"akka.cluster.singleton-proxy.buffer-size = 2000, actor-udp.hold-messages = {setting}");
         await _network.Crash("a");
 
         await Send(1_500);
@@ -51,6 +54,42 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
         Assert.Equal(Enumerable.Range(1, count), HandledBy(Singleton));
     }
 
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(20, 5)]
+    [InlineData(20, 30)]
+    public async Task They_only_get_the_room_that_later_messages_leave_in_the_buffers_of_Akka(int size, int later)
+    {
+        const int Held = 50;
+        var ofRegion = Math.Max(size, 10);
+        await StartAndCutOff($"{Long}, akka.cluster {{ singleton-proxy.buffer-size = {size}, sharding.buffer-size = {ofRegion} }}");
+        await _network.Crash("a");
+        await Send(Held);
+        await _network.Until(() => Cluster.Get(_network["b"].System).State.Members.Count == 2, TimeSpan.FromMinutes(1));
+        await _network.Advance(TimeSpan.FromSeconds(5));
+
+        await SendFrom(Held + 1, later, _entity, Singleton);
+        await _network.Advance(TimeSpan.FromSeconds(30));
+
+        // A proxy drops its oldest messages, and a region refuses new ones.
+        Assert.Equal(Enumerable.Range(1, Held + later).TakeLast(size), HandledBy(Singleton));
+        Assert.Equal(Enumerable.Range(1, Held + Math.Min(later, ofRegion)).TakeLast(ofRegion), HandledBy(_entity));
+    }
+
+    [Fact]
+    public async Task They_use_a_limited_part_of_the_memory()
+    {
+        const int Messages = 1_000;
+        await StartAndCutOff();
+        await _network.Crash("a");
+        var document = new byte[GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16 / (Messages - 3)];
+
+        await _network.AtOnce(() => Enumerable.Repeat(document, Messages).ToList().ForEach(_proxy.Tell));
+        await _network.Advance(_noticed);
+
+        Assert.InRange(NodeWiring.Of(_network["b"].System)!.Cluster!.HeldMessages, Messages / 2, Messages - 3);
+    }
+
     [Fact]
     public async Task With_fast_failover_they_arrive_soon_although_a_new_shard_is_used()
     {
@@ -65,10 +104,14 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
         Assert.Equal([1, 2, 3], HandledBy(_bystander));
     }
 
-    [Fact]
-    public async Task They_go_on_when_the_node_responds_again()
+    [Theory]
+    [InlineData(Long)]
+    [InlineData("actor-udp.fast-failover = on")]
+    [InlineData($"{Long}, akka.cluster {{ singleton-proxy.buffer-size = 0, sharding.buffer-size = 10 }}")]
+    [InlineData($"{Long}, akka.cluster {{ singleton-proxy.buffer-size = 30, sharding.buffer-size = 30 }}")]
+    public async Task They_go_on_when_the_node_responds_again(string settings)
     {
-        await StartAndCutOff();
+        await StartAndCutOff(settings);
         await Send(100);
 
         _network.HealAll();
@@ -111,13 +154,13 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
     public async Task At_the_limit_they_go_on_in_order_and_other_shards_keep_working()
     {
         const int Count = 55_000;
-        await StartAndCutOff();
+        await StartAndCutOff($"{Long}, akka.cluster.sharding.buffer-size = 50000");
 
         await Send(Count, _entity);
         await Send(1, _bystander);
 
         Assert.Equal([1], HandledBy(_bystander));
-        Assert.Contains(_warnings, warning => warning.Contains("has held 50000 messages", StringComparison.Ordinal));
+        Assert.Contains(_warnings, warning => warning.Contains("its limit of 50000 messages", StringComparison.Ordinal));
         _network.HealAll();
         await _network.Advance(TimeSpan.FromSeconds(3));
         Assert.Equal(Enumerable.Range(0, Count + 1), HandledBy(_entity));
@@ -141,7 +184,7 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
     }
 
     /// <summary>Number 0 is on its way when node a is cut off.</summary>
-    private async Task StartAndCutOff(string settings = "")
+    private async Task StartAndCutOff(string settings = Long)
     {
         await StartAll(settings);
         _network.Isolate("a");
@@ -149,11 +192,13 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
         await _network.Advance(_noticed);
     }
 
-    private async Task Send(int count, params string[] actors)
+    private Task Send(int count, params string[] actors) => SendFrom(1, count, actors);
+
+    private async Task SendFrom(int first, int count, params string[] actors)
     {
         await _network.AtOnce(() =>
         {
-            foreach (var number in Enumerable.Range(1, count))
+            foreach (var number in Enumerable.Range(first, count))
                 Array.ForEach(actors is [] ? [_entity, Singleton] : actors, actor => Tell(actor, number));
         });
         await _network.Advance(_noticed);

@@ -101,6 +101,7 @@ public sealed class ReferenceConfigurationSpec
     private static string OtherValue(UdpSettingKey key) => key.ValueIn(new()) switch
     {
         TimeSpan { Ticks: 0 } => "60 s",
+        SettingKind.Auto => key.Property.PropertyType == typeof(bool) ? "on" : "30 s",
         TimeSpan value => SettingUnits.Format(value * 1.5),
         bool value => value ? "off" : "on",
         string => "\"another-text-of-some-length\"",

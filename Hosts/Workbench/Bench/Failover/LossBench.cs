@@ -60,6 +60,7 @@ internal sealed class LossBench(BenchOptions options, CancellationToken cancelle
                 result.Failure, result.Transport, $"{result.Sent:#,0}", $"{result.Lost:#,0}",
                 result.LastLostSeconds is { } seconds ? $"{seconds:0.000} s" : "", $"{result.Disordered:#,0}",
             ]));
+        Output.Line("ActorUdp has fast-failover = on for kill -9, and hold-messages = on for the cut.");
         if (_missing is not [])
             Output.Line($"No network was cut, because that needs {string.Join(", ", _missing)}.");
     }
@@ -72,7 +73,9 @@ internal sealed class LossBench(BenchOptions options, CancellationToken cancelle
 
     private async Task<Result> MeasureAsync(LabPlan? lab, bool isCut, bool isUdp)
     {
-        var settings = isUdp ? $"actor-udp.fast-failover = on\n{options.Settings}" : "";
+        // Fast failover can't help if the network fails.
+        var feature = isCut ? "hold-messages" : "fast-failover";
+        var settings = isUdp ? $"actor-udp.{feature} = on\n{options.Settings}" : "";
         var service = new ServicePlan([Traffic.Queries], Entities, Shards: 30);
         using var cluster = new ProcessCluster(new(isUdp, settings, service), cancelled, hasLedger: true);
         Member[] senders = [AddOn(cluster, lab?.HostA, LabPlan.ClientAddress), AddOn(cluster, lab?.HostA, LabPlan.ClientAddress)];
