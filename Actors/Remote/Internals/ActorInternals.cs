@@ -181,17 +181,26 @@ internal static class ActorInternals
 
     private static bool IsPersistent(IActorRef actor) => actor is ActorRefWithCell { Underlying.Props.Type: var type } && IsPersistent(type);
 
-    /// <param name="owner">An actor, or the stash of a persistent actor, which wraps that of the application.</param>
+    /// <summary>The oldest message in an actor's stash. That of the application comes before that of Akka.Persistence.</summary>
+    /// <param name="owner">An actor, or the stash of a persistent actor, which wraps those two.</param>
     private static StashedMessage? FirstStashed(object owner)
     {
-        foreach (var stash in FieldsOf(owner.GetType()).Select(field => field.GetValue(owner)).OfType<IStash>())
-        {
-            if (stash is AbstractStash plain && MessagesOf(plain).First is { Value: var first })
-                return new(first.Message, first.Sender);
-            if (IsOfAkka(stash.GetType()) && FirstStashed(stash) is { } wrapped)
-                return wrapped;
-        }
-        return null;
+        var stashes = FieldsOf(owner.GetType()).Select(field => field.GetValue(owner)).OfType<IStash>().ToArray();
+        if (Array.Find(stashes, stash => stash is not AbstractStash && IsOfAkka(stash.GetType())) is { } wrapper)
+            return FirstStashed(wrapper);
+        return stashes.OfType<AbstractStash>().Select(FirstIn).FirstOrDefault(first => first is not null);
+    }
+
+    private static StashedMessage? FirstIn(AbstractStash stash)
+    {
+        var messages = MessagesOf(stash);
+        if (messages.First is not { } node)
+            return null;
+
+        // UnstashAll gives a message a new place. But if one object is sent again and again, only its place tells it from the next.
+        var first = new StashedMessage(node.Value.Message, node.Value.Sender);
+        var last = messages.Last?.Value;
+        return first == new StashedMessage(last?.Message, last?.Sender) ? new(node, Sender: null) : first;
     }
 
     private static bool MayBeTimer(ActorCell cell, ActorBase instance) =>

@@ -94,13 +94,15 @@ public sealed class FamilyDrainSpec
         Assert.Equal((1_500, 3_000), Leave(_ => default, at => new(at / 1_500, IsRunning: true)));
 
     [Fact]
-    public void A_steady_stream_is_no_backlog_whatever_its_pace_and_wherever_it_waits()
+    public void A_steady_stream_that_fits_into_the_drain_is_no_backlog_whatever_its_pace_and_wherever_it_waits()
     {
         var random = new Random((int)SpecSeed.Value);
         for (var draw = 0; draw < 300; draw++)
         {
-            var open = 1 + (int)Math.Pow(500, random.NextDouble());
             var each = (int)Math.Pow(500, random.NextDouble());
+
+            // Looks are 10 ms apart, so a stash seems no faster than that.
+            var open = 1 + (int)Math.Pow((2_000 / Math.Max(each, 10)) - 2, random.NextDouble());
             var isStashed = random.Next(2) == 0;
             var isOfChild = random.Next(2) == 0;
             var requests = Requests(Endless / each);
@@ -137,6 +139,10 @@ public sealed class FamilyDrainSpec
 
         Assert.InRange(30 + (served / 110) - (served / 100), 10, 24);
     }
+
+    [Fact]
+    public void A_long_backlog_is_served_although_it_stays_level_for_a_while() =>
+        Assert.Equal((10_000, 0), Leave(at => new(at / 100, Kept: Math.Clamp(100 - (at / 100), 0, 60))));
 
     [Fact]
     public void Short_backlogs_of_changing_families_do_not_cause_rounds_for_ever()

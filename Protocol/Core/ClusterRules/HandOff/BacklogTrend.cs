@@ -3,14 +3,14 @@ namespace ActorUdp.Protocol;
 /// <summary>What the waiting messages of a family are.</summary>
 internal enum BacklogKind
 {
-    /// <summary>They may get fewer, so waiting can help.</summary>
+    /// <summary>They get fewer, or are too many for the drain. Waiting can help.</summary>
     Backlog,
 
-    /// <summary>Each has only waited for a moment, so the drain has enough time for them.</summary>
+    /// <summary>New ones replace those that are handled, and the drain has enough time for them.</summary>
     Stream,
 
-    /// <summary>New ones arrive as fast as they are handled, or faster. Waiting doesn't help.</summary>
-    Endless,
+    /// <summary>New ones arrive faster than they are handled. Serving on would only add to what is lost.</summary>
+    Overload,
 }
 
 /// <summary>
@@ -33,6 +33,9 @@ internal sealed class BacklogTrend<TActor>(long beganAt)
     private long _periodAt = beganAt;
     private bool _isFirstLook = true;
     private int _withoutGain;
+
+    /// <summary>Whether an actor has worked a backlog off, also if a stream has remained.</summary>
+    public bool HasFallen { get; private set; }
 
     /// <summary>Call it for each actor of the family, and then <see cref="EndLook"/>.</summary>
     public void Observe(TActor actor, ActorLoad load)
@@ -58,20 +61,33 @@ internal sealed class BacklogTrend<TActor>(long beganAt)
 
     private BacklogKind Judge(long now)
     {
-        if (now - _periodAt <= Period && _waiting.TrueForAll(actor => actor.HasTurnedOver))
-            return BacklogKind.Stream;
-        if (now - _periodAt < Period)
+        var elapsed = now - _periodAt;
+        var hasTurnedOver = elapsed <= Period && _waiting.TrueForAll(actor => actor.HasTurnedOver);
+        if (elapsed < Period && !hasTurnedOver)
             return BacklogKind.Backlog;
+        var falls = _waiting.Exists(actor => actor.FallsClearly);
+        HasFallen |= falls;
+        if (hasTurnedOver)
+            return BacklogKind.Stream;
 
         // The period lasts until a slow actor has shown its pace.
-        var gains = _waiting.Exists(actor => actor.Gains);
-        if (!gains && _waiting.Exists(actor => actor.IsUnchanged))
+        if (!falls && _waiting.Exists(actor => actor.IsUnchanged))
             return BacklogKind.Backlog;
-        _withoutGain = gains ? 0 : _withoutGain + 1;
+
+        var tooLong = _waiting.FindAll(actor => !actor.FitsIntoDrain(elapsed));
+        var waitingHelps = falls || tooLong.Exists(actor => !actor.Grows);
+        _withoutGain = waitingHelps ? 0 : _withoutGain + 1;
+        BeginPeriod(now);
+        if (_withoutGain < PeriodsWithoutGain)
+            return BacklogKind.Backlog;
+        return tooLong.Count == 0 ? BacklogKind.Stream : BacklogKind.Overload;
+    }
+
+    private void BeginPeriod(long now)
+    {
         _periodAt = now;
         foreach (var actor in _actors.Values)
             actor.BeginPeriod();
-        return _withoutGain >= PeriodsWithoutGain ? BacklogKind.Endless : BacklogKind.Backlog;
     }
 
     /// <summary>The waiting messages of one actor in the current period.</summary>
@@ -80,34 +96,30 @@ internal sealed class BacklogTrend<TActor>(long beganAt)
         // A stream varies a little. So a backlog only falls clearly if it loses one for so many messages that the actor takes.
         private const int TakenForEachGain = 8;
 
-        // What an actor takes in so many periods fits into the drain.
-        private const int PeriodsOfDrain = (int)(HandOffLimits.SingletonClose / Period);
-
         private ActorLoad _last = first;
         private int _atStart = atStart;
-        private int _lowest = first.Backlog;
-        private bool _hasNewLow;
         private int _peak;
         private int _taken;
 
         /// <summary>Whether it has taken as many messages as have ever waited. Those that wait now have arrived meanwhile.</summary>
         public bool HasTurnedOver => _taken >= _peak;
 
-        /// <summary>Whether it is working a backlog off. A slow gain only counts while the rest is too long for the drain.</summary>
-        public bool Gains => FallsClearly || (_hasNewLow && _peak > (long)PeriodsOfDrain * _taken);
+        /// <summary>Whether it is working a backlog off.</summary>
+        public bool FallsClearly => Fall > 0 && Fall * TakenForEachGain >= _taken;
+
+        public bool Grows => Fall < 0;
 
         public bool IsUnchanged => _taken == 0 && Fall == 0;
 
         private long Fall => _atStart - _last.Backlog;
 
-        private bool FallsClearly => Fall > 0 && Fall * TakenForEachGain >= _taken;
+        /// <summary>Whether the drain would be long enough for its messages, at its pace in this period.</summary>
+        public bool FitsIntoDrain(long elapsed) => (double)(_peak + 1) * elapsed <= (double)_taken * HandOffLimits.SingletonClose;
 
         public void Observe(in ActorLoad load)
         {
             _taken += TakenSince(_last, load);
             _peak = Math.Max(_peak, load.Backlog);
-            _hasNewLow |= load.Backlog < _lowest;
-            _lowest = Math.Min(_lowest, load.Backlog);
             _last = load;
         }
 
@@ -116,7 +128,6 @@ internal sealed class BacklogTrend<TActor>(long beganAt)
             _atStart = _last.Backlog;
             _peak = _last.Backlog;
             _taken = 0;
-            _hasNewLow = false;
         }
 
         private static int TakenSince(in ActorLoad earlier, in ActorLoad load)

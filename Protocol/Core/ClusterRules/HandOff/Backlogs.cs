@@ -14,13 +14,13 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
 
     // The families of this round that aren't done.
     private readonly Dictionary<TActor, Backlog> _open = [];
-    private readonly HashSet<TActor> _endless = [];
+    private readonly HashSet<TActor> _overloaded = [];
     private long _roundAt;
     private int _rounds;
     private bool _needsRound = true;
 
     /// <summary>How long the longest backlog will last if it keeps its pace; <see cref="long.MaxValue"/> if one doesn't shrink.</summary>
-    public long TimeLeft => _endless.Count > 0 ? long.MaxValue : _open.Values.Select(one => one.TimeLeft).DefaultIfEmpty().Max();
+    public long TimeLeft => _overloaded.Count > 0 ? long.MaxValue : _open.Values.Select(one => one.TimeLeft).DefaultIfEmpty().Max();
 
     // In each round, one of many busy families has a short backlog by chance. That must not cause rounds for ever.
     private long CausesRound => _rounds == 1 ? Long : HandOffLimits.Close;
@@ -34,24 +34,26 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
             var work = families.Look([head], now, backlog.Trend.Observe);
             var kind = backlog.Trend.EndLook(now);
             backlog.Observe(work, now);
-            _needsRound |= work.Backlog > 0 && now - _roundAt >= CausesRound;
-            if (kind == BacklogKind.Endless)
-                _endless.Add(head);
-            if (kind != BacklogKind.Backlog || backlog.IsOver(work))
-                _open.Remove(head);
+            if (kind == BacklogKind.Backlog && !backlog.IsOver(work))
+                continue;
+            _open.Remove(head);
+            if (kind == BacklogKind.Overload)
+                _overloaded.Add(head);
+            var wasOnlyStream = kind == BacklogKind.Stream && !backlog.Trend.HasFallen;
+            _needsRound |= !wasOnlyStream && backlog.SeenFor >= CausesRound;
         }
         return _open.Count == 0 && !_needsRound;
     }
 
     /// <summary>The families whose backlog has lasted, and is still there.</summary>
-    public HashSet<TActor> Unfinished(long now) => now - _roundAt >= Long ? [.. _endless, .. _open.Keys] : [.. _endless];
+    public HashSet<TActor> Unfinished(long now) => now - _roundAt >= Long ? [.. _overloaded, .. _open.Keys] : [.. _overloaded];
 
     private void BeginRound(long now)
     {
         _roundAt = now;
         _rounds++;
         _needsRound = false;
-        foreach (var head in list().Except(_endless))
+        foreach (var head in list().Except(_overloaded))
             _open[head] = new(now);
     }
 
@@ -64,6 +66,9 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
         public BacklogTrend<TActor> Trend { get; } = new(beganAt);
 
         public long TimeLeft { get; private set; }
+
+        /// <summary>The time until the last look that has found waiting messages.</summary>
+        public long SeenFor => _seenAt - _beganAt;
 
         public void Observe(in FamilyWork work, long now)
         {
