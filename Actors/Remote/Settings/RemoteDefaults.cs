@@ -28,6 +28,8 @@ internal static class RemoteDefaults
     /// <summary>The defaults if messages to all nodes together may use so many bytes.</summary>
     public static UdpSettings For(long waiting) => new()
     {
+        Platform = Platform.OfProcess,
+
         // Actors with large messages share a lane with few others.
         OrdinaryLanes = Lanes,
 

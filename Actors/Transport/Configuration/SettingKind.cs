@@ -134,7 +134,7 @@ internal sealed record SettingKind(
 
     private static SettingKind OrAuto(SettingKind chosen) => chosen with
     {
-        Allowed = $"{Auto}, or {chosen.Allowed}",
+        Allowed = chosen.Allowed.Contains(" or ", StringComparison.Ordinal) ? $"{Auto}, {chosen.Allowed}" : $"{Auto}, or {chosen.Allowed}",
         Parse = text => text == Auto ? Auto : chosen.Parse(text),
         IsAllowed = value => value is Auto || chosen.IsAllowed(value),
         Format = value => value is Auto ? Auto : chosen.Format(value),
