@@ -150,6 +150,7 @@ internal static class Builds
             .. Directory.GetFiles(_program, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal),
             .. Directory.GetFiles(Readme.Repository, "Directory.*").Order(StringComparer.Ordinal),
             Path.Combine(Readme.Repository, "Hosts", "Directory.Build.props"),
+            Path.Combine(Readme.Repository, "Specs", "Support", "Ports.cs"),
         ];
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(files.Select(File.ReadAllText)))), 0, 8);
     }

@@ -121,7 +121,7 @@ public sealed class StatusSpec
             """));
         var address = ((ExtendedActorSystem)dotNetty).Provider.DefaultAddress;
         var builder = WebNode.NewServer();
-        builder.Services.AddAkka("shop", akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp()
+        builder.Services.AddAkka("shop", akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp()
             .AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Append));
         await using var server = builder.Build();
         server.MapActorUdp();

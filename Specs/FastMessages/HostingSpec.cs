@@ -42,7 +42,7 @@ public sealed class HostingSpec
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddAkka("shop", akka =>
         {
-            configure(akka.WithRemoting("127.0.0.1", 0));
+            configure(akka.WithRemoting("127.0.0.1", Ports.Reserve()));
             akka.AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Append);
         });
         var host = builder.Build();

@@ -42,7 +42,7 @@ internal sealed class Node : IAsyncDisposable
           }
           remote.dot-netty.tcp {
             hostname = "127.0.0.1"
-            port = {{port}}
+            port = {{(port == 0 ? Ports.Reserve() : port)}}
           }
         }
         """);

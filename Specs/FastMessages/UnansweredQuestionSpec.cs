@@ -11,7 +11,7 @@ namespace ActorUdp.Specs.FastMessages;
 public sealed class UnansweredQuestionSpec : IAsyncLifetime, IDisposable
 {
     // The sender's public port. Nobody answers there.
-    private readonly Socket _port = UdpPort.Take(out _);
+    private readonly Socket _port = Ports.OccupyUdp(out _);
     private readonly Node _sender;
     private readonly Node _receiver = Node.Start($"{Node.Fast}\nakka.remote.use-passive-connections = off");
     private readonly TestProbe _probe;

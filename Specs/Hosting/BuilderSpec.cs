@@ -46,7 +46,7 @@ public sealed class BuilderSpec
         for (var run = 0; run < 12; run++)
         {
             // Disposing fails before this timeout.
-            var node = await HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp()
+            var node = await HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp()
                 .AddHocon("akka.coordinated-shutdown.phases.cluster-shutdown.timeout = 10 m", HoconAddMode.Prepend));
             var cluster = Akka.Cluster.Cluster.Get(node.System);
 
@@ -62,7 +62,7 @@ public sealed class BuilderSpec
         // 30 s is the default of akka.hocon, but not with Akka.Remote.
         await using var node = await HostedNode.Start(akka => akka
             .WithActorUdp(settings => settings with { GiveUpTimeout = TimeSpan.FromSeconds(30), NodeName = "till" })
-            .WithRemoting("127.0.0.1", 0)
+            .WithRemoting("127.0.0.1", Ports.Reserve())
             .AddHocon("actor-udp { node-name = other, cluster-id = shop }", HoconAddMode.Append));
 
         var settings = UdpTransport.Get(node.System).Settings;
@@ -79,7 +79,7 @@ public sealed class BuilderSpec
         await using var node = await HostedNode.Start(akka => akka
             .AddHocon($"actor-udp.traces = {configured}", HoconAddMode.Append)
             .WithActorUdp(options => options.Traces = option)
-            .WithRemoting("127.0.0.1", 0));
+            .WithRemoting("127.0.0.1", Ports.Reserve()));
 
         Assert.Equal(isOn, UdpTransport.Get(node.System).Settings.Traces);
         Assert.Equal(isOn, node.System.Scheduler is not Akka.Actor.HashedWheelTimerScheduler);
@@ -90,7 +90,7 @@ public sealed class BuilderSpec
     {
         await using var node = await HostedNode.Start(akka => akka
             .AddHocon("akka.cluster.leader-actions-interval = 1s", HoconAddMode.Prepend)
-            .WithRemoting("127.0.0.1", 0)
+            .WithRemoting("127.0.0.1", Ports.Reserve())
             .WithClustering()
             .WithActorUdp(options => options.FastFailover = true));
 
@@ -109,7 +109,7 @@ public sealed class BuilderSpec
     {
         await using var node = await HostedNode.Start(akka => ActorUdpConfigurationBuilderExtensions
             .WithActorUdp(akka, settings => settings with { NodeName = "till", ClusterId = "a" }, null!, settings => settings with { ClusterId = "b" })
-            .WithRemoting("127.0.0.1", 0));
+            .WithRemoting("127.0.0.1", Ports.Reserve()));
 
         var settings = UdpTransport.Get(node.System).Settings;
         Assert.Equal(("till", "b"), (settings.NodeName, settings.ClusterId));
@@ -119,7 +119,7 @@ public sealed class BuilderSpec
     public async Task Invalid_settings_are_reported_with_their_key()
     {
         var e = await Assert.ThrowsAsync<ConfigurationException>(() => HostedNode.Start(
-            akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp(settings => settings with { OrdinaryLanes = 3 })));
+            akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp(settings => settings with { OrdinaryLanes = 3 })));
 
         Assert.Contains("actor-udp.ordinary-lanes = 3", e.Message, StringComparison.Ordinal);
     }
@@ -128,7 +128,7 @@ public sealed class BuilderSpec
     [Trait("Category", "Slow")]
     public async Task Nodes_find_each_other_with_Akka_Discovery_and_Akka_Management()
     {
-        var ports = FreePorts.Find(2);
+        int[] ports = [Ports.Reserve(), Ports.Reserve()];
 
         await using HostedNode first = await Discover(ports[0], ports), second = await Discover(ports[1], ports);
 
@@ -141,7 +141,7 @@ public sealed class BuilderSpec
     public async Task A_node_that_the_discovered_cluster_refuses_starts_no_other_one_and_says_why()
     {
         // The lowest address may start a cluster.
-        int[] ports = [.. FreePorts.Find(2).Order()];
+        int[] ports = [.. new[] { Ports.Reserve(), Ports.Reserve() }.Order()];
 
         // It only answers probes. If its own search found it as the only member, Akka would crash on an empty list of seed nodes.
         await using var running = await Discover(ports[1], ports, searches: false);
@@ -160,7 +160,7 @@ public sealed class BuilderSpec
 
     private static Task<HostedNode> Discover(
         int port, int[] ports, string clusterId = "default", bool searches = true) => HostedNode.Start(akka => akka
-        .WithRemoting("127.0.0.1", 0)
+        .WithRemoting("127.0.0.1", Ports.Reserve())
         .WithClustering()
         .WithClusterBootstrap(
             options =>
@@ -182,7 +182,7 @@ public sealed class BuilderSpec
             _ = call switch
             {
                 "udp" => akka.WithActorUdp(),
-                "remoting" => akka.WithRemoting("127.0.0.1", 0),
+                "remoting" => akka.WithRemoting("127.0.0.1", Ports.Reserve()),
                 _ => akka.WithClustering(),
             };
         }

@@ -59,7 +59,7 @@ public sealed class ConfigurationSectionSpec
     public async Task Without_settings_all_have_their_defaults(string json)
     {
         UdpSettings expected, actual;
-        await using (var node = await HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp()))
+        await using (var node = await HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp()))
             expected = UdpTransport.Get(node.System).Settings;
         actual = await Settings(Json(json));
         Assert.Equal(expected with { Port = 0, PublicPort = 0 }, actual with { Port = 0, PublicPort = 0 });
@@ -71,7 +71,7 @@ public sealed class ConfigurationSectionSpec
         IConfiguration configuration = Json("""{ "ActorUdp": { "NodeName": "section", "ClusterId": "default" } }""");
         await using var node = await HostedNode.Start(akka => akka
             .AddHocon("actor-udp { cluster-id = hocon, give-up-timeout = 1 m }", HoconAddMode.Prepend)
-            .WithRemoting("127.0.0.1", 0)
+            .WithRemoting("127.0.0.1", Ports.Reserve())
             .WithActorUdp(configuration.GetSection("ActorUdp"))
             .WithActorUdp(settings => settings with { NodeName = "code" }));
 
@@ -124,7 +124,7 @@ public sealed class ConfigurationSectionSpec
     {
         Warnings? log = null;
         await using var node = await HostedNode.Start(akka => akka
-            .WithRemoting("127.0.0.1", 0)
+            .WithRemoting("127.0.0.1", Ports.Reserve())
             .AddHocon(Warnings.Settings, HoconAddMode.Prepend)
             .AddStartup((system, _) => log = new Warnings(system))
             .WithActorUdp(Json($$"""{ "ActorUdp": {{section}} }""").GetSection("ActorUdp")));
@@ -149,7 +149,7 @@ public sealed class ConfigurationSectionSpec
             ["ActorUdp:Tls:Certificate:Path"] = folder.Path,
             ["ActorUdp:Tls:PeerNames:0"] = "node",
         }).AddInMemoryCollection(trustedCa is null ? [] : [new("ActorUdp:Tls:TrustedCa", folder[trustedCa])]).Build();
-        Task<HostedNode> Start() => HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp(configuration.GetSection("ActorUdp")));
+        Task<HostedNode> Start() => HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp(configuration.GetSection("ActorUdp")));
 
         await using HostedNode a = await Start(), b = await Start();
 
@@ -167,7 +167,7 @@ public sealed class ConfigurationSectionSpec
     private static async Task<UdpSettings> Settings(IConfiguration configuration)
     {
         await using var node = await HostedNode.Start(
-            akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp(configuration.GetSection("ActorUdp")));
+            akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp(configuration.GetSection("ActorUdp")));
         return UdpTransport.Get(node.System).Settings;
     }
 }

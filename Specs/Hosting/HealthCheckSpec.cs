@@ -11,7 +11,7 @@ public sealed class HealthCheckSpec
     {
         await using var other = await HostedNode.StartRemoting();
         await using var node = await HostedNode.Start(
-            akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp(options => options.Path = Configuration.PathKind.Tcp));
+            akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp(options => options.Path = Configuration.PathKind.Tcp));
         await node.Reach(other);
 
         await AssertHealth(node, HealthStatus.Healthy, "Messages use TCP (actor-udp.path).");
@@ -20,7 +20,7 @@ public sealed class HealthCheckSpec
     [Fact]
     public async Task A_taken_UDP_port_makes_both_nodes_degraded()
     {
-        using var other = UdpPort.Take(out var port);
+        using var other = Ports.OccupyUdp(out var port);
         await using HostedNode first = await HostedNode.StartRemoting(), second = await HostedNode.StartRemoting(port);
         await first.Reach(second);
         await first.HasPath(second, RemotePath.Tcp);
@@ -33,7 +33,7 @@ public sealed class HealthCheckSpec
     [Fact]
     public async Task A_taken_UDP_port_makes_a_node_without_TCP_unhealthy()
     {
-        using var other = UdpPort.Take(out var port);
+        using var other = Ports.OccupyUdp(out var port);
         await using var node = await HostedNode.Start(akka => akka.WithActorUdp().AddHocon(
             $$"""
             akka.remote {
@@ -72,7 +72,7 @@ public sealed class HealthCheckSpec
                 TransportEnvironment.Attach(system, TransportEnvironment.System with { Time = time });
             return [];
         });
-        await using var node = await HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp().AddSetup(clock));
+        await using var node = await HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp().AddSetup(clock));
         var other = await HostedNode.StartRemoting();
         await node.Reach(other);
         var address = other.Address;
@@ -107,7 +107,7 @@ public sealed class HealthCheckSpec
     public async Task A_replaced_provider_is_unhealthy()
     {
         await using var node = await HostedNode.Start(akka => akka
-            .WithRemoting("127.0.0.1", 0).WithActorUdp().WithActorRefProvider(ProviderSelection.Remote.Instance));
+            .WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp().WithActorRefProvider(ProviderSelection.Remote.Instance));
 
         await AssertHealth(node, HealthStatus.Unhealthy, "Call WithActorUdp() after");
     }

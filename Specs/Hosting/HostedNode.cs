@@ -49,8 +49,8 @@ internal sealed class HostedNode : IAsyncDisposable
     }
 
     /// <summary>Starts a node with remoting on any port, and nothing else.</summary>
-    public static Task<HostedNode> StartRemoting(int port = 0) =>
-        Start(akka => akka.WithRemoting("127.0.0.1", port).WithActorUdp());
+    public static Task<HostedNode> StartRemoting(int? port = null) =>
+        Start(akka => akka.WithRemoting("127.0.0.1", port ?? Ports.Reserve()).WithActorUdp());
 
     /// <summary>Sends a message to another node and waits for the answer.</summary>
     public async Task Reach(HostedNode other)

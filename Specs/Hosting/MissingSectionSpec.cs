@@ -18,7 +18,7 @@ public sealed class MissingSectionSpec
         using var certificate = authority.Issue("node", ["localhost", "127.0.0.1"]);
         IConfiguration settings = new ConfigurationBuilder().AddInMemoryCollection().Build();
         Task<HostedNode> Start() => HostedNode.Start(akka => akka
-            .WithRemoting("127.0.0.1", 0)
+            .WithRemoting("127.0.0.1", Ports.Reserve())
             .WithActorUdp(options =>
             {
                 options.Settings = defaults => defaults with { NodeName = "till" };

@@ -76,7 +76,7 @@ public sealed partial class MonitoringSpec
     private static async Task<List<Series>> Scrape()
     {
         await using HostedNode a = await HostedNode.StartRemoting(), b = await HostedNode.StartRemoting();
-        var port = FreePorts.Find(1)[0];
+        var port = Ports.Reserve();
         string[] args = [$"--PrivatePort={port}"];
         var builder = WebApplication.CreateBuilder(args);
         builder.Logging.ClearProviders();
@@ -90,7 +90,7 @@ public sealed partial class MonitoringSpec
         await app.StartAsync();
         using var authority = new CertificateAuthority("root");
         using var certificate = authority.Issue("node");
-        await using var withTls = await HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp(
+        await using var withTls = await HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp(
             options => options.Tls = new() { Certificate = () => certificate, TrustedAuthorities = [authority.Certificate] }));
         await a.Reach(b);
         await a.HasPath(b, RemotePath.Udp);

@@ -28,7 +28,7 @@ public sealed class OptionsSpec
         await using var node = await HostedNode.Start(akka => akka
             .AddHocon("actor-udp { node-name = hocon, cluster-id = hocon, application-version = 3, batch-io = off }",
                 HoconAddMode.Prepend)
-            .WithRemoting("127.0.0.1", 0)
+            .WithRemoting("127.0.0.1", Ports.Reserve())
             .WithActorUdp(options =>
             {
                 options.Configuration = section;

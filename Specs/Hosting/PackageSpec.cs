@@ -56,7 +56,7 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
         await UseFeed();
         await Run("dotnet", "new", "console", "--name", "Shop", "--output", ".", "--no-restore");
         await Run("dotnet", "add", "package", "ActorUdp.Hosting", "--version", feed.Version);
-        var port = FreePorts.Find(1)[0];
+        var port = Ports.Reserve();
         File.WriteAllText(_folder["Program.cs"], Readme.Block("csharp").Replace("9000", $"{port}", StringComparison.Ordinal));
         File.WriteAllText(_folder["Observer.cs"], Observer);
         await Run("dotnet", "build", "--output", "program");

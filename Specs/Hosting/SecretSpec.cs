@@ -56,7 +56,7 @@ public sealed class SecretSpec
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration.AddInMemoryCollection([new(key, _secret)]);
-        builder.Services.AddAkka("shop", akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp());
+        builder.Services.AddAkka("shop", akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp());
         using var host = builder.Build();
 
         var error = await Assert.ThrowsAsync<ConfigurationException>(() => host.StartAsync());
@@ -152,5 +152,5 @@ public sealed class SecretSpec
         new ConfigurationBuilder().AddInMemoryCollection([new($"ActorUdp:{key}", value)]).Build().GetSection("ActorUdp");
 
     private static Task<HostedNode> Start(Action<ActorUdpOptions> configure) =>
-        HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp(configure));
+        HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp(configure));
 }

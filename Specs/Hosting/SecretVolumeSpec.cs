@@ -21,7 +21,7 @@ public sealed class SecretVolumeSpec
         Update(volume, "..1", before, first);
         Array.ForEach(_files, file => File.CreateSymbolicLink(volume[file], $"..data/{file}"));
         await using var node = await HostedNode.Start(akka => akka
-            .WithRemoting("127.0.0.1", 0)
+            .WithRemoting("127.0.0.1", Ports.Reserve())
             .WithActorUdp(udp =>
             {
                 udp.Tls = TlsOptions.FromFolder(volume.Path);

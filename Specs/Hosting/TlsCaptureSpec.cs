@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Text;
 using ActorUdp.Security;
 using ActorUdp.TestKit;
@@ -34,9 +35,9 @@ public sealed class TlsCaptureSpec
     private static async Task<IEnumerable<string>> Capture(RemotePath path, TlsOptions? tls)
     {
         // If a node can't open its UDP port, messages to it use TCP.
-        int port = 0, otherPort = 0;
-        using var taken = path == RemotePath.Tcp ? UdpPort.Take(out port) : null;
-        using var otherTaken = path == RemotePath.Tcp ? UdpPort.Take(out otherPort) : null;
+        int port = Ports.Reserve(), otherPort = Ports.Reserve();
+        using var taken = path == RemotePath.Tcp ? Ports.Bind(SocketType.Dgram, port) : null;
+        using var otherTaken = path == RemotePath.Tcp ? Ports.Bind(SocketType.Dgram, otherPort) : null;
         await using HostedNode node = await Start(port, tls), other = await Start(otherPort, tls);
         using var capture = new LoopbackCapture(node.Address.Port!.Value, other.Address.Port!.Value);
 

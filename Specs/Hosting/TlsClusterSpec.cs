@@ -134,7 +134,7 @@ public sealed class TlsClusterSpec : IDisposable
         await using var a = await Start("a");
         if (certificate is not null)
             Write("x", certificate, _old);
-        await using var x = certificate is null ? await HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp().AddHocon(Warnings.Settings, HoconAddMode.Prepend))
+        await using var x = certificate is null ? await HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp().AddHocon(Warnings.Settings, HoconAddMode.Prepend))
             : certificate.NotAfter < DateTime.Now ? await StartLate("x")
             : await Start("x");
         await IsRefused(x, a, reason, reasonThere);
@@ -156,9 +156,9 @@ public sealed class TlsClusterSpec : IDisposable
     }
 
     /// <summary>Starts a node that joins the cluster of another one, or begins a new cluster.</summary>
-    private async Task<HostedNode> Start(string name, HostedNode? seed = null, int port = 0)
+    private async Task<HostedNode> Start(string name, HostedNode? seed = null, int? port = null)
     {
-        var node = await HostedNode.Start(akka => Configure(akka, name).WithRemoting("127.0.0.1", port).WithClustering());
+        var node = await HostedNode.Start(akka => Configure(akka, name).WithRemoting("127.0.0.1", port ?? Ports.Reserve()).WithClustering());
         Akka.Cluster.Cluster.Get(node.System).Join((seed ?? node).Address);
         return node;
     }

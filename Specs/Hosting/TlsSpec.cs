@@ -25,7 +25,7 @@ public sealed class TlsSpec : IDisposable
     public async Task Options_in_code_apply_to_UDP_and_TCP()
     {
         void Configure(AkkaConfigurationBuilder akka) => akka
-            .WithRemoting("127.0.0.1", 0)
+            .WithRemoting("127.0.0.1", Ports.Reserve())
             .WithActorUdp(options => options.Tls = new TlsOptions { Certificate = () => _certificate, TrustedAuthorities = [_authority.Certificate] });
 
         await Check(Configure);
@@ -35,7 +35,7 @@ public sealed class TlsSpec : IDisposable
     public async Task The_setup_of_Akkas_TCP_transport_applies_to_UDP()
     {
         void Configure(AkkaConfigurationBuilder akka) => akka
-            .WithRemoting("127.0.0.1", 0)
+            .WithRemoting("127.0.0.1", Ports.Reserve())
             .WithActorUdp()
             .AddHocon("akka.remote.dot-netty.tcp.enable-ssl = on", HoconAddMode.Prepend)
             .AddSetup(new DotNettySslSetup(_certificate, false, true, CertificateValidation.PinnedCertificate(_certificate.Thumbprint)));
@@ -49,7 +49,7 @@ public sealed class TlsSpec : IDisposable
         Warnings? log = null;
 
         await using var node = await HostedNode.Start(akka => akka
-            .WithRemoting("127.0.0.1", 0)
+            .WithRemoting("127.0.0.1", Ports.Reserve())
             .AddHocon(Warnings.Settings, HoconAddMode.Prepend)
             .AddStartup((system, _) => log = new Warnings(system))
             .AddSetup(new DotNettySslSetup(_certificate, suppressValidation: false))
@@ -82,7 +82,7 @@ public sealed class TlsSpec : IDisposable
     public async Task Host_names_are_checked_over_TCP_too()
     {
         using var misnamed = _authority.Issue("node", ["shop.example"]);
-        using Socket taken = UdpPort.Take(out var port), otherTaken = UdpPort.Take(out var otherPort);
+        using Socket taken = Ports.OccupyUdp(out var port), otherTaken = Ports.OccupyUdp(out var otherPort);
         Task<HostedNode> Start(int port, X509Certificate2 certificate) => HostedNode.Start(akka => akka
             .WithRemoting("127.0.0.1", port)
             .WithActorUdp(options =>
@@ -115,7 +115,7 @@ public sealed class TlsSpec : IDisposable
                   ssl { suppress-validation = on, certificate.common-name = "{{name}}" }
                 }
                 """;
-            await Check(akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp().AddHocon(settings, HoconAddMode.Prepend));
+            await Check(akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp().AddHocon(settings, HoconAddMode.Prepend));
         }
         finally
         {

@@ -63,6 +63,6 @@ public sealed class UnassignedSectionSpec
     }
 
     private static Task<HostedNode> Start(Action<AkkaConfigurationBuilder> configure, string? secret) => HostedNode.Start(
-        akka => configure(akka.WithRemoting("127.0.0.1", 0)),
+        akka => configure(akka.WithRemoting("127.0.0.1", Ports.Reserve())),
         configuration: new() { ["ActorUdp:NodeName"] = "section", ["ActorUdp:Tls:Secret"] = secret });
 }

@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using ActorUdp.Specs.MultiProcess.Support;
@@ -161,19 +159,6 @@ public sealed class SendFailuresSpec
     {
         if (isUnix && OperatingSystem.IsLinux())
             return $"unix:{folder["node.sock"]}";
-        while (true)
-        {
-            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-            var port = Random.Shared.Next(10_000, 32_000);
-            try
-            {
-                socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
-                return $"127.0.0.1:{port}";
-            }
-            catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
-            {
-                // Another process uses it.
-            }
-        }
+        return $"127.0.0.1:{Ports.Reserve()}";
     }
 }

@@ -1,5 +1,4 @@
 using ActorUdp.Specs.TestKit.Support;
-using Akka.Event;
 
 namespace ActorUdp.Specs.TestKit;
 

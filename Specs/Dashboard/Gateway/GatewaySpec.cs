@@ -78,7 +78,7 @@ public sealed class GatewaySpec
     public async Task The_actor_system_of_Akka_Hosting_is_found()
     {
         var builder = WebNode.NewServer();
-        builder.Services.AddAkka("shop", akka => akka.WithRemoting("127.0.0.1", 0).WithActorUdp()
+        builder.Services.AddAkka("shop", akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp()
             .AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Append));
         await using var server = builder.Build();
         server.MapActorUdpGateway("/cluster");

@@ -10,11 +10,8 @@ namespace ActorUdp.Specs.MultiProcess.Support;
 /// <param name="hasRelay">Whether the others reach it only through a <see cref="UdpRelay"/>.</param>
 internal sealed class ClusterMember(string name, bool hasRelay) : IDisposable
 {
-    // Below the range of ephemeral ports, so that no other socket gets them while the process is away.
-    private static int _lastPort = Random.Shared.Next(20_000, 30_000);
-
-    private readonly IPEndPoint _listen = new(IPAddress.Loopback, Interlocked.Increment(ref _lastPort));
-    private readonly int _relayPort = Interlocked.Increment(ref _lastPort);
+    private readonly IPEndPoint _listen = new(IPAddress.Loopback, Ports.Reserve());
+    private readonly int _relayPort = Ports.Reserve();
     private UdpRelay? _relay;
 
     // On a busy machine, processes pause for longer than the demo accepts, and would down each other.

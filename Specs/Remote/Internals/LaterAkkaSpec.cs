@@ -77,7 +77,7 @@ public sealed class LaterAkkaSpec
     {
         var system = ActorSystem.Create("later", $$"""
             akka.actor.provider = "ActorUdp.Remote.UdpClusterActorRefProvider, ActorUdp.Remote"
-            akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
+            akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = {{Ports.Reserve()}} }
             akka.loglevel = warning
             akka.stdout-loglevel = warning
             akka.stdout-logger-class = "{{typeof(Warnings).AssemblyQualifiedName}}"

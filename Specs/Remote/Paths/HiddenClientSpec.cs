@@ -14,7 +14,7 @@ public sealed class HiddenClientSpec : SecretsSpec
     [InlineData(Remoting.DotNetty, true, "auto", RemotePath.AkkaRemote)]
     public async Task Answers_stored_senders_selections_and_death_watch_work(Remoting remoting, bool hasSecret, string path, RemotePath expected)
     {
-        using var silent = UdpPort.Take(out var port);
+        using var silent = Ports.OccupyUdp(out var port);
         var secret = !hasSecret ? "" : Write("both", Old) + (remoting == Remoting.DotNetty ? "actor-udp.tls.mode = accept\n" : "");
         var server = Start("server", Remoting.Udp, secret);
         var client = Start("client", remoting, $"{secret}actor-udp.path = {path}\nakka.remote.dot-netty.tcp.public-port = {port}");
@@ -61,7 +61,7 @@ public sealed class HiddenClientSpec : SecretsSpec
     [Fact]
     public async Task A_client_with_DotNetty_keeps_its_answers_when_one_with_ActorUdp_claims_its_address()
     {
-        using var silent = UdpPort.Take(out var port);
+        using var silent = Ports.OccupyUdp(out var port);
         var hidden = $"akka.remote.dot-netty.tcp.public-port = {port}";
 
         // The end of Akka's patience must not be what makes the server ask again.

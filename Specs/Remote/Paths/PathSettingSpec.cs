@@ -97,7 +97,7 @@ public sealed class PathSettingSpec : TwoPathsSpec
     [Fact]
     public async Task A_node_offers_no_idle_connection_while_its_UDP_port_is_taken()
     {
-        using var other = UdpPort.Take(out var number);
+        using var other = Ports.OccupyUdp(out var number);
         var node = Start("a", port: number);
         using var port = new FailoverPort(UdpTransport.Get(node.System).Core, node.System.Log, node.Uid);
         var request = new FailoverMessage.Request(node.Uid, 1, 0);

@@ -43,7 +43,7 @@ public sealed class PathSpec : TwoPathsSpec
     [Trait("Category", "Slow")]
     public async Task A_node_without_its_UDP_port_uses_TCP_until_the_port_is_free()
     {
-        using var other = UdpPort.Take(out var port);
+        using var other = Ports.OccupyUdp(out var port);
         RemoteNode a = Start("a"), b = Start("b", port: port);
 
         var messages = NumberedMessages.BothWays(a, b);

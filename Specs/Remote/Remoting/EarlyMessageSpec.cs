@@ -16,7 +16,7 @@ public sealed class EarlyMessageSpec : NodesSpec
         var (asker, associated) = (other.Probe(), other.Subscribe(typeof(AssociatedEvent)));
         var config = ConfigurationFactory.ParseString($$"""
             akka.actor.provider = "ActorUdp.Remote.Udp{{provider}}ActorRefProvider, ActorUdp.Remote"
-            akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
+            akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = {{Ports.Reserve()}} }
             akka.loggers = ["{{typeof(EarlyLogger).AssemblyQualifiedName}}"]
             akka { stdout-loglevel = OFF, logger-startup-timeout = 60 s }
             """);

@@ -52,7 +52,7 @@ public sealed class StartSpec
         var system = ActorSystem.Create("start", $$"""
             akka.actor.provider = "{{provider}}"
             akka.actor.serializers.counted = "{{typeof(CountedSerializer).AssemblyQualifiedName}}"
-            akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
+            akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = {{Ports.Reserve()}} }
             akka.loglevel = warning
             """);
         await system.Terminate();
@@ -61,7 +61,7 @@ public sealed class StartSpec
 
     private static Task StartAndStopAsync(string settings) => ActorSystem.Create("start", $$"""
         akka.actor.provider = "ActorUdp.Remote.UdpClusterActorRefProvider, ActorUdp.Remote"
-        akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
+        akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = {{Ports.Reserve()}} }
         akka.loglevel = warning
         {{settings}}
         """).Terminate();

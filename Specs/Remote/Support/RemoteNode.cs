@@ -63,7 +63,7 @@ internal sealed class RemoteNode : IAsyncDisposable
               actor.provider = "{{provider}}"
               remote.dot-netty.tcp {
                 hostname = "127.0.0.1"
-                port = {{port}}
+                port = {{(port == 0 ? Ports.Reserve() : port)}}
 
                 # Each thread of DotNetty uses processor time, also while it is idle or ends.
                 server-socket-worker-pool { pool-size-min = 1, pool-size-max = 1 }
@@ -121,34 +121,11 @@ internal sealed class RemoteNode : IAsyncDisposable
     {
         NodeWiring.Of(System)?.Local.Core.Dispose();
         await Provider.Transport.Shutdown().WaitAsync(_timeout);
-        FormerPorts.Keep(Address.Port!.Value);
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        var port = ((ExtendedActorSystem)System).Provider.DefaultAddress.Port;
-        await System.Terminate().WaitAsync(_timeout);
-        if (port is not null)
-            FormerPorts.Keep(port.Value);
-    }
+    public async ValueTask DisposeAsync() => await System.Terminate().WaitAsync(_timeout);
 
-    // For port 0, the system only finds a free TCP port. Another spec may have the UDP port with that number.
-    private static RemoteNode Start(string name, ActorSystemSetup setup)
-    {
-        while (true)
-        {
-            var system = ActorSystem.Create(name, setup);
-            if (!HasTakenPortByChance(system))
-                return new(system);
-            system.Terminate().Wait(_timeout);
-        }
-    }
-
-    private static bool HasTakenPortByChance(ActorSystem system) =>
-        NodeWiring.Of(system)?.Local is { Core.Listener.Failure: not null } local
-        && local.Config.GetConfig(local.Section) is var address
-        && address.GetInt("port") == 0
-        && address.GetInt("public-port") == 0;
+    private static RemoteNode Start(string name, ActorSystemSetup setup) => new(ActorSystem.Create(name, setup));
 
     /// <summary>Replies with each message.</summary>
     public sealed class EchoActor : UntypedActor

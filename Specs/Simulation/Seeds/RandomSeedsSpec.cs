@@ -12,7 +12,7 @@ namespace ActorUdp.Specs.Simulation.Seeds;
 public class RandomSeedsSpec(ITestOutputHelper output)
 {
     private const int FixedSeeds = 300;
-    private const int NewSeeds = 500;
+    private const int FurtherSeeds = 500;
 
     [Fact]
     public void Fixed_seeds_pass_and_contain_every_kind_of_fault()
@@ -27,8 +27,7 @@ public class RandomSeedsSpec(ITestOutputHelper output)
     }
 
     [Fact]
-    public void New_seeds_pass() =>
-        Run(Random.Shared.Next(1_000_000, int.MaxValue - NewSeeds), NewSeeds);
+    public void Further_seeds_pass() => Run(1_000_000 + (int)SpecSeed.Value, FurtherSeeds);
 
     /// <summary>Changes to the simulator can give these seeds other faults than those that once failed.</summary>
     [Theory]

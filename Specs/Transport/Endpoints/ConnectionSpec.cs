@@ -287,11 +287,7 @@ public sealed class ConnectionSpec
         await disconnected.WaitAsync(TimeSpan.FromSeconds(20));
     }
 
-    private static PeerAddress FreeAddress(bool isUnix)
-    {
-        using var socket = new MuteSocket(isUnix);
-        return socket.Address;
-    }
+    private static PeerAddress FreeAddress(bool isUnix) => isUnix ? Node.NewAddress(isUnix) : new("127.0.0.1", Ports.Reserve());
 
     /// <summary>It isn't an actor, so it is called while the event is published.</summary>
     private sealed class Subscriber(Action onEvent) : MinimalActorRef

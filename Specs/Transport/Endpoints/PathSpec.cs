@@ -128,7 +128,7 @@ public sealed class PathSpec
         await using var a = Node.Start("a");
 
         // A free TCP port may be the UDP port of another spec's node. A connected socket keeps its port, but refuses others.
-        using var udp = UdpPort.Take(out var port);
+        using var udp = Ports.OccupyUdp(out var port);
         udp.Connect(udp.LocalEndPoint!);
         var closed = new PeerAddress("127.0.0.1", port);
 

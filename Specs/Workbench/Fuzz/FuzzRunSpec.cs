@@ -16,12 +16,12 @@ public sealed class FuzzRunSpec : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_short_run_over_every_target_with_a_fresh_seed_is_clean()
+    public async Task A_short_run_over_every_target_is_clean()
     {
         // CorpusSpec and `actorudp fuzz` check the processor time.
         FuzzTarget[] targets = [.. FuzzTargets.All.Select(target => target with { TimeBound = TimeSpan.MaxValue })];
 
-        var result = await Run(Fuzzing(targets) with { Seed = (ulong)Random.Shared.Next(), CasesEach = 1_500 });
+        var result = await Run(Fuzzing(targets) with { Seed = SpecSeed.Value, CasesEach = 1_500 });
 
         Assert.True(result.Failure is null, $"seed {result.Seed}: {result.Failure}");
         Assert.All(result.Targets, t => Assert.Equal(2 * 1_500, t.Cases));

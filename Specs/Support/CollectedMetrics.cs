@@ -5,7 +5,7 @@ using Microsoft.Extensions.Diagnostics.Metrics.Testing;
 namespace ActorUdp.Specs;
 
 /// <summary>Collects the metrics of ActorUdp, as an exporter does.</summary>
-internal sealed class CollectedMetrics : IDisposable
+public sealed class CollectedMetrics : IDisposable
 {
     private readonly MeterListener _listener = new();
     private readonly ConcurrentDictionary<Instrument, IDisposable> _collectors = [];

@@ -1,7 +1,7 @@
 namespace ActorUdp.Specs;
 
 /// <summary>A fact that needs signals, file modes, or symbolic links without a privilege.</summary>
-internal sealed class UnixFactAttribute : FactAttribute
+public sealed class UnixFactAttribute : FactAttribute
 {
     public UnixFactAttribute() => Skip = OperatingSystem.IsWindows() ? "it needs the signals or files of Unix" : null;
 }

@@ -6,7 +6,7 @@ namespace ActorUdp.Specs;
 /// The system's clock, but a spec can skip the time that it would have to wait. Unlike virtual time, it also runs by itself,
 /// which nodes with real sockets need. Thread-safe.
 /// </summary>
-internal sealed class SkippingTime : TimeProvider
+public sealed class SkippingTime : TimeProvider
 {
     private readonly ConcurrentDictionary<Alarm, bool> _alarms = [];
     private long _skipped;

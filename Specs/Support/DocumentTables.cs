@@ -1,7 +1,7 @@
 namespace ActorUdp.Specs;
 
 /// <summary>The tables of a document in docs. A comment before each table contains its name.</summary>
-internal sealed class DocumentTables
+public sealed class DocumentTables
 {
     private const string Marker = "<!-- spec: ";
     private const string MarkerEnd = " -->";

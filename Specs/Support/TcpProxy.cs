@@ -4,29 +4,18 @@ using System.Net.Sockets;
 namespace ActorUdp.Specs;
 
 /// <summary>Forwards a TCP port of loopback to a node, like the proxy of a service mesh. It reserves both ports.</summary>
-internal sealed class TcpProxy : IDisposable
+public sealed class TcpProxy : IDisposable
 {
-    // Bound, so that no other spec gets the ports. They don't listen, so Linux lets other sockets do that.
-    private readonly Socket _front = Bind(0), _back = Bind(0);
     private CancellationTokenSource _running = null!;
 
-    public TcpProxy()
-    {
-        (Port, NodePort) = (((IPEndPoint)_front.LocalEndPoint!).Port, ((IPEndPoint)_back.LocalEndPoint!).Port);
-        if (!OperatingSystem.IsLinux())
-        {
-            _front.Dispose();
-            _back.Dispose();
-        }
-        Start();
-    }
+    public TcpProxy() => Start();
 
     /// <summary>The settings of the node behind it.</summary>
     public string Settings => $"akka.remote.dot-netty.tcp {{ port = {NodePort}, public-port = {Port} }}\n";
 
-    public int Port { get; }
+    public int Port { get; } = Ports.Reserve();
 
-    public int NodePort { get; }
+    public int NodePort { get; } = Ports.Reserve();
 
     /// <summary>Bytes for the node wait until this task has completed.</summary>
     public Task Gate { get; set; } = Task.CompletedTask;
@@ -39,23 +28,11 @@ internal sealed class TcpProxy : IDisposable
     /// <summary>Closes the port and all connections.</summary>
     public void Stop() => _running.Cancel();
 
-    public void Dispose()
-    {
-        Stop();
-        _front.Dispose();
-        _back.Dispose();
-    }
-
-    private static Socket Bind(int port)
-    {
-        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
-        return socket;
-    }
+    public void Dispose() => Stop();
 
     private async Task AcceptAsync(CancellationToken stopped)
     {
-        using var listener = Bind(Port);
+        using var listener = Ports.Bind(SocketType.Stream, Port);
         using var closing = stopped.Register(listener.Dispose);
         listener.Listen();
         while (true)

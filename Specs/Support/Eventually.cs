@@ -1,7 +1,7 @@
 namespace ActorUdp.Specs;
 
 /// <summary>Waits for a state that no event announces.</summary>
-internal static class Eventually
+public static class Eventually
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 

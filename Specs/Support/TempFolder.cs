@@ -1,7 +1,7 @@
 namespace ActorUdp.Specs;
 
 /// <summary>A temporary folder, deleted when disposed.</summary>
-internal sealed class TempFolder : IDisposable
+public sealed class TempFolder : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("actorudp-spec-").FullName;
 

@@ -3,7 +3,7 @@ using System.Text;
 namespace ActorUdp.Specs;
 
 /// <summary>Text messages over channels.</summary>
-internal static class TextMessages
+public static class TextMessages
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
 

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace ActorUdp.Specs;
 
 /// <summary>Content that is computed, not stored. The same positions always have the same bytes.</summary>
-internal sealed class GeneratedContent(long length) : Stream
+public sealed class GeneratedContent(long length) : Stream
 {
     public override bool CanRead => true;
 

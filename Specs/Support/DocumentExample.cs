@@ -1,7 +1,7 @@
 namespace ActorUdp.Specs;
 
 /// <summary>Examples of the documents that specs compile and run. They are equal to the letter.</summary>
-internal static class DocumentExample
+public static class DocumentExample
 {
     /// <summary>Returns the code between the lines <c>// &lt;name&gt;</c> and <c>// &lt;/name&gt;</c>, without their indentation.</summary>
     /// <param name="file">The path of the file below the folder Specs.</param>

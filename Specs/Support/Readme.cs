@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace ActorUdp.Specs;
 
 /// <summary>The code of README.md. Specs run it, so that users can copy it.</summary>
-internal static partial class Readme
+public static partial class Readme
 {
     /// <summary>The folder of the repository.</summary>
     public static string Repository { get; } = FindRepository();
