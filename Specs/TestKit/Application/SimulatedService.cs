@@ -9,7 +9,7 @@ using Akka.Cluster;
 namespace ActorUdp.Specs.TestKit.Application;
 
 /// <summary>A cluster in virtual time that runs the <see cref="OrderService"/> with all kinds of traffic.</summary>
-internal sealed class SimulatedService(SimulatedNetwork network, string settings) : IAsyncDisposable
+internal sealed class SimulatedService(SimulatedNetwork network, string settings) : SimulatedCluster(network)
 {
     private const int Rate = 50;
 
@@ -21,11 +21,9 @@ internal sealed class SimulatedService(SimulatedNetwork network, string settings
     private readonly List<OrderService> _staying = [];
 
     public SimulatedService(int seed, string settings)
-        : this(new SimulatedNetwork(seed, SimulatedTime.Virtual, _limit), settings)
+        : this(NewNetwork(seed), settings)
     {
     }
-
-    public SimulatedNetwork Network { get; } = network;
 
     public SimulatedDatabase Database { get; } = network.CreateDatabase();
 
@@ -47,9 +45,8 @@ internal sealed class SimulatedService(SimulatedNetwork network, string settings
     /// <param name="own">Settings of this node only.</param>
     public async Task Join(string name, string seedNode, string own = "")
     {
-        var system = Network.CreateNode(name, $$"""
-            akka { actor.provider = cluster, loggers = [], log-dead-letters = off, cluster.roles = [worker] }
-            akka.cluster.sharding { role = worker, state-store-mode = ddata, distributed-data.durable.keys = [] }
+        var system = CreateMember(name, $$"""
+            akka.cluster { roles = [worker], sharding.role = worker }
             {{AkkasTimes.Settings}}
             {{Journal.Settings}}
             {{settings}}
@@ -66,7 +63,7 @@ internal sealed class SimulatedService(SimulatedNetwork network, string settings
         });
         _staying[^1].Start();
         var cluster = Cluster.Get(system);
-        cluster.Join(Cluster.Get(Network[seedNode].System).SelfAddress);
+        cluster.Join(this[seedNode].SelfAddress);
         await Until(() => cluster.SelfMember.Status == MemberStatus.Up);
     }
 
@@ -93,9 +90,9 @@ internal sealed class SimulatedService(SimulatedNetwork network, string settings
         Note(name, $"leaves {by}");
         _staying.RemoveAll(service => service.Node == name);
         if (by is null)
-            Network.Alone(() => CoordinatedShutdown.Get(Network[name].System).Run(CoordinatedShutdown.ClrExitReason.Instance));
+            BeginShutdown(name);
         else
-            Cluster.Get(Network[by].System).Leave(Cluster.Get(Network[name].System).SelfAddress);
+            this[by].Leave(this[name].SelfAddress);
     }
 
     public bool IsShuttingDown(string name) => CoordinatedShutdown.Get(Network[name].System).ShutdownReason is not null;
@@ -118,8 +115,6 @@ internal sealed class SimulatedService(SimulatedNetwork network, string settings
             await Work(1.5 * Cart.Patience, rate: 0);
         return Ledger.Judge(_entries.Where(entry => !(entry.Request?.SentAt < since)));
     }
-
-    public ValueTask DisposeAsync() => Network.DisposeAsync();
 
     private void OnEnded(string name)
     {

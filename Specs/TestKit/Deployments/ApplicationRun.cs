@@ -10,7 +10,7 @@ using Akka.Cluster.Tools.Singleton;
 namespace ActorUdp.Specs.TestKit.Deployments;
 
 /// <summary>Runs the deployment of an <see cref="Application"/> in virtual time, and keeps what has happened.</summary>
-internal sealed class ApplicationRun
+internal sealed class ApplicationRun : SimulatedCluster
 {
     private static readonly TimeSpan _limit = TimeSpan.FromMinutes(5);
 
@@ -23,7 +23,6 @@ internal sealed class ApplicationRun
     ];
 
     private readonly Application _application;
-    private readonly SimulatedNetwork _network;
     private readonly ConcurrentQueue<(Order Order, int Stage, OrderStep Step)> _steps = [];
     private readonly ConcurrentDictionary<(int Node, int Stage), IActorRef> _entrances = [];
     private readonly ConcurrentDictionary<(int Node, string Phase), TimeSpan> _begun = [];
@@ -31,13 +30,13 @@ internal sealed class ApplicationRun
     private volatile bool _replacesOrders;
     private int _replaced;
 
-    private ApplicationRun(Application application, SimulatedNetwork network) =>
-        (_application, _network) = (application, network);
+    private ApplicationRun(Application application)
+        : base(NewNetwork(seed: 1)) => _application = application;
 
     /// <summary>The warnings about losses.</summary>
     public string[] Warnings { get; private set; } = [];
 
-    public Duplicate[] Duplicates => _network.Lives.Duplicates;
+    public Duplicate[] Duplicates => Network.Lives.Duplicates;
 
     /// <summary>The seconds until the last leaving node has ended.</summary>
     public double Duration { get; private set; }
@@ -55,8 +54,7 @@ internal sealed class ApplicationRun
 
     public static async Task<ApplicationRun> Of(Application application, bool isOn = true)
     {
-        await using var network = new SimulatedNetwork(seed: 1, SimulatedTime.Virtual, TimeSpan.FromMinutes(2));
-        var run = new ApplicationRun(application, network);
+        await using var run = new ApplicationRun(application);
         await run.Deploy($"lossless-hand-off = {(isOn ? "on" : "off")}, grace-period = {application.GracePeriod} s");
         return run;
     }
@@ -72,46 +70,46 @@ internal sealed class ApplicationRun
     private async Task Deploy(string settings)
     {
         var application = _application;
-        _network.CreateDatabase().Delay = TimeSpan.FromMilliseconds(application.Write);
+        Network.CreateDatabase().Delay = TimeSpan.FromMilliseconds(application.Write);
         List<SimulatedNode> nodes = [];
         for (var index = 0; index < application.Nodes.Length; index++)
         {
             nodes.Add(StartNode(index, settings));
             var cluster = Cluster.Get(nodes[^1].System);
             cluster.Join(Cluster.Get(nodes[0].System).SelfAddress);
-            await _network.Until(() => cluster.SelfMember.Status == MemberStatus.Up, _limit);
-            _network.ReadReports();
+            await Network.Until(() => cluster.SelfMember.Status == MemberStatus.Up, _limit);
+            Network.ReadReports();
         }
-        await _network.Advance(TimeSpan.FromSeconds(3));
+        await Network.Advance(TimeSpan.FromSeconds(3));
 
         // Through each node, so that all know where the first stage is.
         int[] senders = [.. _entrances.Keys.Select(entrance => entrance.Node).Distinct().Order()];
-        await _network.AtOnce(() => Array.ForEach(senders, sender => Send(sender, -1 - sender)));
-        await _network.Until(() => Finished == senders.Length * application.Entities, _limit);
-        await _network.Advance(TimeSpan.FromSeconds(1));
+        await Network.AtOnce(() => Array.ForEach(senders, sender => Send(sender, -1 - sender)));
+        await Network.Until(() => Finished == senders.Length * application.Entities, _limit);
+        await Network.Advance(TimeSpan.FromSeconds(1));
         _steps.Clear();
 
         _replacesOrders = application.IsSteady;
-        await _network.AtOnce(() =>
+        await Network.AtOnce(() =>
         {
             for (var number = 0; number < application.Orders; number++)
                 Send(senders[number % senders.Length], number);
         });
-        await _network.Advance(TimeSpan.FromMilliseconds(application.Lead));
-        var start = _network.Elapsed;
-        _network.Alone(() => Array.ForEach(application.Leaving, index => Leave(index, nodes[index].System)));
-        _network.ReadReports();
-        await _network.Until(() => application.Leaving.All(index => !nodes[index].IsRunning), _limit);
+        await Network.Advance(TimeSpan.FromMilliseconds(application.Lead));
+        var start = Network.Elapsed;
+        Network.Alone(() => Array.ForEach(application.Leaving, index => Leave(index, nodes[index].System)));
+        Network.ReadReports();
+        await Network.Until(() => application.Leaving.All(index => !nodes[index].IsRunning), _limit);
         _replacesOrders = false;
-        Duration = (_network.Elapsed - start).TotalSeconds;
-        _network.ReadReports();
+        Duration = (Network.Elapsed - start).TotalSeconds;
+        Network.ReadReports();
 
         // Until nothing has happened for longer than Akka needs to repeat a request.
         for (var seen = -1; Unfinished > 0 && seen != _steps.Count;)
         {
             seen = _steps.Count;
-            await _network.Advance(TimeSpan.FromSeconds(application.IsGuaranteed ? 30 : 6));
-            _network.ReadReports();
+            await Network.Advance(TimeSpan.FromSeconds(application.IsGuaranteed ? 30 : 6));
+            Network.ReadReports();
         }
         Warnings = [.. _warnings.Where(line => line.Contains("may be lost", StringComparison.Ordinal))];
     }
@@ -136,7 +134,7 @@ internal sealed class ApplicationRun
         {
             shutdown.AddTask(phase, "note", () =>
             {
-                _begun[(node, phase)] = _network.Elapsed;
+                _begun[(node, phase)] = Network.Elapsed;
                 return Task.FromResult(Done.Instance);
             });
         }
@@ -146,11 +144,9 @@ internal sealed class ApplicationRun
     private SimulatedNode StartNode(int index, string settings)
     {
         var roles = _application.Nodes[index];
-        var node = _network.CreateNode($"n{index}", $$"""
-            akka { actor.provider = cluster, loggers = [], log-dead-letters = off }
+        var node = CreateMember($"n{index}", $$"""
             akka.cluster.roles = [{{string.Join(',', roles.ToCharArray())}}]
-            akka.cluster.sharding { state-store-mode = ddata, passivate-idle-entity-after = off, rebalance-interval = 1 h }
-            akka.cluster.sharding.distributed-data.durable.keys = []
+            akka.cluster.sharding { passivate-idle-entity-after = off, rebalance-interval = 1 h }
             {{AkkasTimes.Settings}}
             {{Journal.Settings}}
             actor-udp { {{settings}} }
@@ -168,7 +164,7 @@ internal sealed class ApplicationRun
         var sharding = ClusterSharding.Get(system);
         if (!stage.IsSingleton)
         {
-            var extractor = new StrictExtractor(_network, HashCodeMessageExtractor.Create(10, message => (message as Order)?.Entity));
+            var extractor = new StrictExtractor(Network, HashCodeMessageExtractor.Create(10, message => (message as Order)?.Entity));
             var options = ClusterShardingSettings.Create(system).WithRole(stage.Role);
             var placement = _application.IsOnOldest ? new Placement("a") : sharding.DefaultShardAllocationStrategy(options);
             return hosts
@@ -182,7 +178,7 @@ internal sealed class ApplicationRun
             ClusterSingletonProxy.Props($"/user/{name}", ClusterSingletonProxySettings.Create(system).WithRole(stage.Role)),
             $"proxy{number}");
 
-        Props PropsOf() => stage.PropsOf(new(OnStep, _network.Clock));
+        Props PropsOf() => stage.PropsOf(new(OnStep, Network.Clock));
 
         void OnStep(Order order, OrderStep step)
         {

@@ -11,7 +11,7 @@ namespace ActorUdp.Specs.TestKit.Deployments;
 /// A cluster in virtual time whose nodes send numbered commands to sharded entities. It finds those that are lost, repeated or
 /// overtaken, and entities that exist twice. Nodes whose names begin with p only have a proxy.
 /// </summary>
-internal sealed class DeployedCluster(SimulatedNetwork network, string settings) : IAsyncDisposable
+internal sealed class DeployedCluster(SimulatedNetwork network, string settings) : SimulatedCluster(network)
 {
     public const string Type = "orders";
 
@@ -28,11 +28,9 @@ internal sealed class DeployedCluster(SimulatedNetwork network, string settings)
     private int _sent;
 
     public DeployedCluster(int seed, string settings)
-        : this(new SimulatedNetwork(seed, SimulatedTime.Virtual, _limit), settings)
+        : this(NewNetwork(seed), settings)
     {
     }
-
-    public SimulatedNetwork Network { get; } = network;
 
     public SimulatedDatabase Database { get; } = network.CreateDatabase();
 
@@ -67,11 +65,9 @@ internal sealed class DeployedCluster(SimulatedNetwork network, string settings)
     /// <summary>Starts a node, and waits until it is Up.</summary>
     public async Task Join(string name, string own = "")
     {
-        var node = Network.CreateNode(name, $$"""
-            akka { actor.provider = cluster, loggers = [], log-dead-letters = off }
+        var node = CreateMember(name, $$"""
             akka.cluster.roles = [{{(name[0] == 'p' ? "front" : "worker")}}]
-            akka.cluster.sharding { role = worker, state-store-mode = ddata, passivate-idle-entity-after = off,
-                distributed-data.durable.keys = [], rebalance-interval = 1 s }
+            akka.cluster.sharding { role = worker, passivate-idle-entity-after = off, rebalance-interval = 1 s }
             {{AkkasTimes.Settings}}
             {{Journal.Settings}}
             {{LongJob.Settings}}
@@ -105,7 +101,7 @@ internal sealed class DeployedCluster(SimulatedNetwork network, string settings)
     {
         Staying.Remove(name);
         _leaving.Add(name);
-        Network.Alone(() => CoordinatedShutdown.Get(Network[name].System).Run(CoordinatedShutdown.ClrExitReason.Instance));
+        BeginShutdown(name);
     }
 
     public async Task AllHaveLeft() =>
@@ -126,8 +122,6 @@ internal sealed class DeployedCluster(SimulatedNetwork network, string settings)
             (to ?? ClusterSharding.Get(Network[from].System).ShardRegion(Type)).Tell(command, ActorRefs.NoSender);
         }
     }
-
-    public string[] ActorsOn(string name) => Network.ActorsOn(name);
 
     /// <summary>Advances the time in small steps.</summary>
     /// <returns>Whether the condition has become true.</returns>
@@ -162,9 +156,7 @@ internal sealed class DeployedCluster(SimulatedNetwork network, string settings)
         }
     }
 
-    public ValueTask DisposeAsync() => Network.DisposeAsync();
-
-    private Address AddressOf(string name) => Cluster.Get(Network[name].System).SelfAddress;
+    private Address AddressOf(string name) => this[name].SelfAddress;
 
     private T Read<T>(Func<T> read)
     {

@@ -10,7 +10,7 @@ namespace ActorUdp.Specs.TestKit.Failover;
 /// <summary>
 /// A cluster in virtual time whose nodes keep asking sharded entities and a singleton. It notes where these exist.
 /// </summary>
-internal sealed class ShopCluster(int seed, string settings, bool isThorough = false) : IAsyncDisposable
+internal sealed class ShopCluster(int seed, string settings, bool isThorough = false) : SimulatedCluster(NewNetwork(seed, isThorough))
 {
     public const string On = "actor-udp.fast-failover = on\n";
     public const string Off = "actor-udp { fast-failover = off, lossless-hand-off = off, busy-node-patience = off }\n";
@@ -26,10 +26,6 @@ internal sealed class ShopCluster(int seed, string settings, bool isThorough = f
     private readonly ConcurrentDictionary<string, Action> _askers = [];
     private readonly ConcurrentQueue<(string Node, TimeSpan At, object Event)> _events = [];
 
-    public SimulatedNetwork Network { get; } = new(seed, SimulatedTime.Virtual, TimeSpan.FromMinutes(2)) { IsThorough = isThorough };
-
-    public IEnumerable<SimulatedNode> Running => Network.Nodes.Where(node => node.IsRunning);
-
     /// <summary>The singleton's own margin; zero: that of the cluster.</summary>
     public TimeSpan SingletonMargin { get; init; }
 
@@ -44,8 +40,6 @@ internal sealed class ShopCluster(int seed, string settings, bool isThorough = f
     private static IEnumerable<string> Ids => Enumerable.Range(0, Entities).Select(number => $"{number}").Append(Singleton);
 
     private static Props EntityProps => Props.Create<Entity>().WithDispatcher(LongJob.Dispatcher);
-
-    public Cluster this[string name] => Cluster.Get(Network[name].System);
 
     public static async Task<ShopCluster> Start(int nodes, string settings)
     {
@@ -75,8 +69,7 @@ internal sealed class ShopCluster(int seed, string settings, bool isThorough = f
     public void Join(string name, string own = "", string seed = "a") => Network.Alone(() => Ask(Create(name, own, seed)));
 
     /// <summary>Begins the orderly shutdown of a node, as SIGTERM does.</summary>
-    public void Leave(string name) =>
-        Network.Alone(() => CoordinatedShutdown.Get(Network[name].System).Run(CoordinatedShutdown.ClrExitReason.Instance));
+    public void Leave(string name) => BeginShutdown(name);
 
     /// <summary>Advances the time, and checks a condition after each event.</summary>
     /// <returns>Whether the condition has become true.</returns>
@@ -126,9 +119,6 @@ internal sealed class ShopCluster(int seed, string settings, bool isThorough = f
     public bool IsUp(string name) => Running.All(node => this[node.Name].State.Members.Any(
         member => member.UniqueAddress.Equals(this[name].SelfUniqueAddress) && member.Status == MemberStatus.Up));
 
-    /// <summary>The entities on a node, and the singleton if it is there.</summary>
-    public string[] ActorsOn(string name) => Network.ActorsOn(name);
-
     public T[] Events<T>(string? node = null) =>
         [.. _events.Where(happened => node is null || happened.Node == node).Select(happened => happened.Event).OfType<T>()];
 
@@ -160,20 +150,17 @@ internal sealed class ShopCluster(int seed, string settings, bool isThorough = f
     /// <summary>A node asks all entities and the singleton, as it does twice a second.</summary>
     public void AskAll(string name) => _askers[name]();
 
-    public async ValueTask DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
         foreach (var node in Running.ToArray())
             await Crash(node.Name);
-        await Network.DisposeAsync();
+        await base.DisposeAsync();
     }
 
     private SimulatedNode Create(string name, string? own, string seed)
     {
-        var node = Network.CreateNode(name, $$"""
-            akka.actor.provider = cluster
-            akka { loggers = [], log-dead-letters = off }
-            akka.cluster.sharding { state-store-mode = ddata, passivate-idle-entity-after = off,
-                distributed-data.durable.keys = [] }
+        var node = CreateMember(name, $$"""
+            akka.cluster.sharding.passivate-idle-entity-after = off
             {{LongJob.Settings}}
             {{settings}}
             {{own}}
