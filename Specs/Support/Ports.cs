@@ -35,7 +35,8 @@ public static class Ports
 
     public static Socket Bind(SocketType type, int port)
     {
-        var socket = new Socket(AddressFamily.InterNetwork, type, ProtocolType.Unspecified);
+        // Only a socket that names TCP may return to a port whose connections have just ended.
+        var socket = new Socket(AddressFamily.InterNetwork, type, type == SocketType.Stream ? ProtocolType.Tcp : ProtocolType.Udp);
         try
         {
             socket.Bind(new IPEndPoint(IPAddress.Loopback, port));

@@ -4,6 +4,8 @@ namespace ActorUdp.Specs.Remote;
 [Trait("Category", "Slow")]
 public sealed class ReusedConfigurationSpec
 {
+    private const string AnyPort = "akka.remote.dot-netty.tcp.port = 0";
+
     [Theory]
     [InlineData(Remoting.DotNetty, false, "")]
     [InlineData(Remoting.Udp, false, "")]
@@ -11,7 +13,7 @@ public sealed class ReusedConfigurationSpec
     [InlineData(Remoting.Udp, true, "actor-udp { cluster-id = shop, ordinary-lanes = 4 }")]
     public async Task Each_system_has_an_address_of_its_own(Remoting remoting, bool isClustered, string settings)
     {
-        await using var first = RemoteNode.Start("first", remoting, settings, isClustered: isClustered);
+        await using var first = RemoteNode.Start("first", remoting, $"{AnyPort}\n{settings}", isClustered: isClustered);
         await using var second = RemoteNode.Start("second", first.System.Settings.Config);
         await using var third = RemoteNode.Start("third", second.System.Settings.Config);
 
