@@ -1,9 +1,11 @@
-# README's two commands on each system, and each part of .ci/run as a job of its own on Debian.
+# README's two commands on each system, and .ci/run on Debian. Each night, that has the option --all.
 name: README
 on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
   workflow_dispatch:
 permissions:
   contents: read
@@ -27,23 +29,9 @@ jobs:
           global-json-file: global.json
       - run: ${{ matrix.command }} demo
       - run: ${{ matrix.command }} test
-  parts:
-    runs-on: ubuntu-latest
-    timeout-minutes: 5
-    outputs:
-      list: ${{ steps.list.outputs.list }}
-    steps:
-      - uses: actions/checkout@v4
-      - id: list
-        run: echo "list=$(.ci/run --list | jq -cRn '[inputs]')" >>"$GITHUB_OUTPUT"
   check:
-    needs: parts
-    strategy:
-      fail-fast: false
-      matrix:
-        part: ${{ fromJSON(needs.parts.outputs.list) }}
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 150
     # The emulators are Debian's packages, and the lab creates network namespaces.
     container:
       image: debian:12
@@ -58,9 +46,8 @@ jobs:
         with:
           global-json-file: global.json
       - uses: actions/cache@v4
-        if: contains(matrix.part, 'release')
         with:
           path: ~/.cache/actorudp/releases
-          key: ${{ matrix.part }}-${{ hashFiles('Specs/Compatibility/releases.txt', 'Specs/Compatibility/Program/**', 'Directory.*') }}
-          restore-keys: ${{ matrix.part }}-
-      - run: .ci/run ${{ matrix.part }}
+          key: releases-${{ github.event_name }}-${{ hashFiles('Specs/Compatibility/releases.txt', 'Specs/Compatibility/Program/**', 'Specs/Support/Ports.cs', 'Directory.*') }}
+          restore-keys: releases-
+      - run: .ci/run ${{ github.event_name == 'schedule' && '--all' || '' }}

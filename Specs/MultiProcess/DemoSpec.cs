@@ -4,9 +4,10 @@ using ActorUdp.Specs.MultiProcess.Support;
 
 namespace ActorUdp.Specs.MultiProcess;
 
-/// <summary>The demo verifies its steps itself. .ci/run also runs it without TLS.</summary>
+/// <summary>The demo verifies its steps itself. `.ci/run --all` also runs it without TLS.</summary>
 [Collection(Heavy.Name)]
 [Trait("Subject", "Tools")]
+[Trait("Guards", "Change")]
 public sealed class DemoSpec
 {
     [Fact]

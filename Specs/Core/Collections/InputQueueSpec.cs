@@ -2,6 +2,7 @@ using ActorUdp.Protocol;
 
 namespace ActorUdp.Specs.Core.Collections;
 
+[Trait("Guards", "Change")]
 public sealed class InputQueueSpec
 {
     [Fact]

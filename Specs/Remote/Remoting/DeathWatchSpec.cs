@@ -3,6 +3,7 @@ using ActorUdp.Remote;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Actors that watch actors of other nodes.</summary>
+[Trait("Guards", "Change")]
 public sealed class DeathWatchSpec : NodesSpec
 {
     // Nodes that don't answer are noticed soon. A node that is noticed too early doesn't change what these specs expect.
