@@ -21,8 +21,15 @@ internal sealed class BorrowedRoom(int bufferSize, Action<Envelope> drop)
     /// <summary>The region is about to process a message that was held.</summary>
     public void BeforeReleased(RegionState region, string shard, Envelope envelope)
     {
+        var isBuffered = !region.Homes.ContainsKey(shard);
+        if (!isBuffered && !Exists)
+            return;
+
+        // Without borrowers, nobody has counted the messages that the region has buffered.
+        if (!Exists)
+            _free = 0;
         MakeRoom(region);
-        if (!region.Homes.ContainsKey(shard))
+        if (isBuffered)
             _borrowers.Enqueue((shard, envelope));
     }
 

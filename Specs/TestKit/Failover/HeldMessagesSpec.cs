@@ -32,6 +32,7 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("on", 1_500)]
     [InlineData("off", 0)]
     [InlineData("auto", 0)]
@@ -56,6 +57,7 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(0, 0)]
     [InlineData(20, 5)]
     [InlineData(20, 30)]
@@ -78,6 +80,26 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
     }
 
     [Fact]
+    public async Task They_also_give_way_to_messages_that_were_buffered_since_an_earlier_outage()
+    {
+        const int Size = 20, Buffered = 10, Held = 15;
+        await StartAndCutOff($"{Long}, akka.cluster.sharding.buffer-size = {Size}");
+        await Send(1, _entity);
+        _network.HealAll();
+        await _network.Advance(TimeSpan.FromSeconds(5));
+        await _network.Crash("a");
+        await _network.Advance(_noticed);
+
+        // The coordinator has ended, too, so a new shard gets no home.
+        await Send(Buffered, "new");
+        await SendFrom(2, Held, _entity);
+        await _network.Advance(TimeSpan.FromSeconds(70));
+
+        Assert.Equal(Enumerable.Range(1, Buffered), HandledBy("new"));
+        Assert.Equal([0, 1, .. Enumerable.Range(2, Held).TakeLast(Size - Buffered)], HandledBy(_entity));
+    }
+
+    [Fact]
     public async Task They_use_a_limited_part_of_the_memory()
     {
         const int Messages = 1_000;
@@ -92,6 +114,7 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task With_fast_failover_they_arrive_soon_although_a_new_shard_is_used()
     {
         await StartAll("actor-udp.fast-failover = on");
@@ -106,6 +129,7 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Long)]
     [InlineData("actor-udp.fast-failover = on")]
     [InlineData($"{Long}, akka.cluster {{ singleton-proxy.buffer-size = 0, sharding.buffer-size = 10 }}")]
@@ -123,6 +147,7 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task They_go_on_when_the_region_and_the_proxy_are_stopped()
     {
         await StartAndCutOff();
@@ -137,6 +162,7 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task They_go_on_when_the_sender_leaves()
     {
         await StartAndCutOff();
