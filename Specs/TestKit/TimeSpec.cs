@@ -158,6 +158,24 @@ public sealed class TimeSpec : NetworkSpec
         Assert.Equal(["block"], All<string>(probe));
     }
 
+    /// <summary>On a busy machine, a lock or the thread pool can take that long.</summary>
+    [Fact]
+    public async Task An_actor_that_waits_for_a_moment_keeps_its_place_in_the_order()
+    {
+        var a = Network.CreateNode("a");
+        List<string> order = [];
+        var slow = a.System.ActorOf(Props.Create(() => new Waiter(Ms(300), order)));
+        var fast = a.System.ActorOf(Props.Create(() => new Waiter(TimeSpan.Zero, order)));
+
+        await Network.AtOnce(() =>
+        {
+            slow.Tell("first");
+            fast.Tell("second");
+        });
+
+        Assert.Equal(["first", "second"], order);
+    }
+
     [Fact]
     public async Task Virtual_time_does_not_wait_for_real_time()
     {
@@ -215,6 +233,16 @@ public sealed class TimeSpec : NetworkSpec
             held.Set();
             hold.Wait(Long);
             Sender.Tell(message);
+        }
+    }
+
+    private sealed class Waiter(TimeSpan realTime, List<string> order) : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+            Thread.Sleep(realTime);
+            lock (order)
+                order.Add((string)message);
         }
     }
 

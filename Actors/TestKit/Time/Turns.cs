@@ -14,13 +14,12 @@ internal sealed class Turns : IDisposable
 {
     private static readonly TimeSpan _watchInterval = TimeSpan.FromMilliseconds(10);
 
-    // If an actor blocks for this time, others run at the same time, and their order becomes random. While the test's own code
-    // runs beside the actors, the order is random anyway.
-    private static readonly TimeSpan _blocked = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan _blockedOutsideOfPump = _watchInterval;
+    // Code that blocks may wait for an actor. After this time, the actors run beside it, and their order becomes random. A shorter
+    // wait may be one for a lock or for the thread pool, which takes long on a busy machine, and must not change the order.
+    private static readonly TimeSpan _firstBlock = TimeSpan.FromSeconds(2);
 
-    // An action of Alone may wait for an actor without a task. After this time, the actors run beside it.
-    private static readonly TimeSpan _blockedCaller = TimeSpan.FromSeconds(2);
+    // Once the order is random, waiting long gains nothing.
+    private static readonly TimeSpan _laterBlock = TimeSpan.FromMilliseconds(100);
 
     [ThreadStatic]
     private static Turns? _entered;
@@ -47,6 +46,7 @@ internal sealed class Turns : IDisposable
     private long _takenWhenWatched;
     private TimeSpan _stalled;
     private TimeSpan _blockedFor;
+    private TimeSpan _blockLimit;
 
     // The thread in Alone, whether its action holds the actors back, and what that waits for.
     private volatile Thread? _caller;
@@ -58,9 +58,12 @@ internal sealed class Turns : IDisposable
     /// <param name="random">Akka's random numbers outside of actors.</param>
     public Turns(TimeSpan patience, AkkaRandom random)
     {
-        (_patience, _random) = (patience, random);
+        _patience = patience;
+        _random = random;
+        _blockLimit = patience > 2 * _firstBlock ? _firstBlock : _laterBlock;
         using (ExecutionContext.SuppressFlow())
-            _watch = new Timer(_ => Watch(), null, _watchInterval, _watchInterval);
+            _watch = new Timer(_ => OnTimer());
+        _watch.Change(_watchInterval, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Whether a simulation controls this thread.</summary>
@@ -281,7 +284,7 @@ internal sealed class Turns : IDisposable
             while (_awaited is not null)
             {
                 Monitor.Wait(_lock, _watchInterval);
-                if (_running == 0 || _blockedFor >= _blocked)
+                if (_running == 0 || TryGiveUpOrder())
                     CheckAwaited();
             }
         }
@@ -325,7 +328,7 @@ internal sealed class Turns : IDisposable
         {
             _running++;
             new Thread(() => Enter(RunOthers, end: Return)) { IsBackground = true }.UnsafeStart();
-            while (!hasReturned && !(_blockedFor >= _blocked && IsOver()))
+            while (!hasReturned && !(TryGiveUpOrder() && IsOver()))
                 Monitor.Wait(_lock, _watchInterval);
         }
 
@@ -434,7 +437,7 @@ internal sealed class Turns : IDisposable
     private void AwaitRest()
     {
         var end = Environment.TickCount64 + _patience.TotalMilliseconds;
-        while ((_running > 0 || HasWork) && _blockedFor < 10 * _blocked && Environment.TickCount64 < end)
+        while ((_running > 0 || HasWork) && _blockedFor < _firstBlock && Environment.TickCount64 < end)
             Monitor.Wait(_lock, _watchInterval);
     }
 
@@ -499,6 +502,22 @@ internal sealed class Turns : IDisposable
         },
         end: () => _running--);
 
+    // The lock is held. Returns whether others may run beside the actors that block.
+    private bool TryGiveUpOrder()
+    {
+        if (_blockedFor < _blockLimit)
+            return false;
+        _blockLimit = _laterBlock;
+        return true;
+    }
+
+    // Each call plans the next one. On a busy machine, those of a periodic timer would come in bursts, and count time twice.
+    private void OnTimer()
+    {
+        Watch();
+        _watch.Change(_watchInterval, Timeout.InfiniteTimeSpan);
+    }
+
     private void Watch()
     {
         // A thread that only waits for the lock must not look blocked.
@@ -509,7 +528,7 @@ internal sealed class Turns : IDisposable
         lock (_lock)
         {
             _callerBlockedFor = isCallerBlocked && HasWork && !MayRun ? _callerBlockedFor + _watchInterval : TimeSpan.Zero;
-            _isHeld &= _callerBlockedFor < _blockedCaller;
+            _isHeld &= _callerBlockedFor < _firstBlock;
 
             // A thread may wait for a task that it has started.
             Collect();
@@ -525,7 +544,10 @@ internal sealed class Turns : IDisposable
             // Only if all threads are blocked. On a busy machine, a turn can take long without blocking, and another thread would
             // change the order.
             _blockedFor = isBlocked && threads.Length == _running ? _blockedFor + _watchInterval : TimeSpan.Zero;
-            if (_blockedFor >= (_pumped || _caller is not null ? _blocked : _blockedOutsideOfPump) && MayRun)
+
+            // While the test's own code runs beside the actors, the order is random anyway.
+            var hasOrder = _pumped || _caller is not null;
+            if (MayRun && (hasOrder ? TryGiveUpOrder() : _blockedFor > TimeSpan.Zero))
                 StartWorker(isAwaited: true);
             if (_stalled >= _patience)
                 _stuck.TrySetResult();
