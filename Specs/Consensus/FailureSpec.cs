@@ -227,6 +227,7 @@ public sealed class FailureSpec : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_snapshot_that_its_engine_never_finishes_keeps_the_circuit_of_messages_closed()
     {
         using var folder = new TempFolder();

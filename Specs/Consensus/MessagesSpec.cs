@@ -1,4 +1,3 @@
-using ActorUdp.Specs.Transport.Security;
 using ActorUdp.TestKit;
 
 namespace ActorUdp.Specs.Consensus;
@@ -18,6 +17,7 @@ public sealed class MessagesSpec : IDisposable
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Twenty_heartbeats_then_one_big_message_all_arrive(bool usesTls)

@@ -21,6 +21,7 @@ public sealed class SnapshotSpec : IDisposable
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(0)]
     [InlineData(Chunk / 2)]
     [InlineData(Chunk - 1)]
@@ -124,6 +125,7 @@ public sealed class SnapshotSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_replica_that_is_removed_while_its_snapshot_arrives_refuses_the_rest_and_keeps_nothing()
     {
         (var a, var b) = Pair();
@@ -174,6 +176,7 @@ public sealed class SnapshotSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task All_64_snapshots_to_a_node_can_be_replaced_at_once()
     {
         (var a, var b) = Pair();

@@ -71,6 +71,7 @@ public sealed class RollingChangeSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_without_the_setting_notices_nothing()
     {
         await using Node a = Node.Start(Node.Fast), b = Node.Start();

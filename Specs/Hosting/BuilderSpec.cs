@@ -12,6 +12,7 @@ namespace ActorUdp.Specs.Hosting;
 public sealed class BuilderSpec
 {
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData("udp remoting clustering")]
     [InlineData("udp clustering remoting")]
     [InlineData("remoting udp clustering")]
@@ -30,6 +31,7 @@ public sealed class BuilderSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData("udp remoting")]
     [InlineData("remoting udp")]
     public async Task Remoting_without_a_cluster_uses_UDP(string order)
@@ -71,6 +73,7 @@ public sealed class BuilderSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(true, "off", true)]
     [InlineData(false, "on", false)]
     [InlineData(null, "on", true)]
@@ -138,6 +141,7 @@ public sealed class BuilderSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task A_node_that_the_discovered_cluster_refuses_starts_no_other_one_and_says_why()
     {
         // The lowest address may start a cluster.

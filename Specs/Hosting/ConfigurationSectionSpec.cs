@@ -52,6 +52,7 @@ public sealed class ConfigurationSectionSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData("{}")]
     [InlineData("""{ "ActorUdp": {} }""")]
     [InlineData("""{ "ActorUdp": null }""")]
@@ -133,6 +134,7 @@ public sealed class ConfigurationSectionSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(null)]
     [InlineData("bundle")]
     public async Task TLS_applies_to_UDP_and_TCP(string? trustedCa)

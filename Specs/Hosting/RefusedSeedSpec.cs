@@ -84,6 +84,7 @@ public sealed class RefusedSeedSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task The_health_check_does_not_blame_the_network_if_a_TCP_port_accepts_connections()
     {
         await using HostedNode other = await Start(OnlyTcp, Write("other", _old, _old)), node = await Start();

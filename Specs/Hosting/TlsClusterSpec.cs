@@ -91,10 +91,12 @@ public sealed class TlsClusterSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_with_another_name_is_refused() => await IsRefused(
         _old.Issue("x", ["127.0.0.1"]), "it is for x, 127.0.0.1, but actor-udp.tls.peer-names here allows only shop.example", "the certificate has none of the required names");
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_with_an_expired_certificate_is_refused() => await IsRefused(
         _old.Issue("x", _hosts, notAfter: DateTimeOffset.UtcNow.AddMinutes(-1)), "it expired on", "the certificate has expired");
 

@@ -11,6 +11,7 @@ public sealed class ClosedPortSpec : NetworkSpec
     private readonly byte[] _document = new byte[MiB];
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("auto")]
     [InlineData("udp")]
     [InlineData("tcp")]

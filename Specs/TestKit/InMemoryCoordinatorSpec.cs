@@ -18,6 +18,7 @@ public sealed class InMemoryCoordinatorSpec : NetworkSpec
         """;
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData("", "", true)]
     [InlineData("actor-udp.lossless-hand-off = off", "", true)]
     [InlineData("akka.persistence.journal.plugin = own-journal", "", true)]

@@ -42,6 +42,7 @@ public sealed class OtherModulesSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task A_SinkRef_carries_all_elements_in_order()
     {
         var (offered, received) = StreamRefs.SinkRef<int>().ToMaterialized(Sink.Seq<int>(), Keep.Both).Run(_a.Materializer());
@@ -53,6 +54,7 @@ public sealed class OtherModulesSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task Akka_Delivery_carries_all_messages_in_order()
     {
         var received = new TaskCompletionSource<List<int>>(TaskCreationOptions.RunContinuationsAsynchronously);

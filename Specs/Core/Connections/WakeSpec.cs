@@ -111,6 +111,7 @@ public class WakeSpec
     /// send, and no earlier timeout.
     /// </summary>
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(CongestionControl.Fixed, 1)]
     [InlineData(CongestionControl.Fixed, 2)]
     [InlineData(CongestionControl.Cubic, 3)]

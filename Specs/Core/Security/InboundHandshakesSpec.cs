@@ -78,6 +78,7 @@ public class InboundHandshakesSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(1)]
     [InlineData(100)]
     [InlineData(10_000)]

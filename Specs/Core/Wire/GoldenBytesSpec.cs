@@ -84,13 +84,13 @@ public class GoldenBytesSpec
     [Theory]
     [MemberData(nameof(Names))]
     public void Writers_make_the_golden_bytes(string name) =>
-        Assert.Equal(Convert.ToHexString(GoldenFile.Load(name).Bytes), Convert.ToHexString(_writers[name]()));
+        Assert.Equal(Convert.ToHexString(GoldenFile.Load<GoldenBytesSpec>(name).Bytes), Convert.ToHexString(_writers[name]()));
 
     [Theory]
     [MemberData(nameof(Names))]
     public void Readers_understand_the_golden_bytes(string name)
     {
-        var golden = GoldenFile.Load(name);
+        var golden = GoldenFile.Load<GoldenBytesSpec>(name);
         Assert.Equal(golden.Reads, Read(name, golden.Bytes));
     }
 
@@ -100,13 +100,13 @@ public class GoldenBytesSpec
     {
         if (name == "frame-padding")
             return;
-        var golden = GoldenFile.Load(name);
+        var golden = GoldenFile.Load<GoldenBytesSpec>(name);
         for (var length = 0; length < golden.Bytes.Length; length++)
             Assert.NotEqual(golden.Reads, Read(name, golden.Bytes[..length]));
     }
 
     [Fact]
-    public void Every_golden_file_has_a_writer() => Assert.Equal(_writers.Keys.Order(), GoldenFile.Names.Order());
+    public void Every_golden_file_has_a_writer() => Assert.Equal(_writers.Keys.Order(), GoldenFile.NamesOf<GoldenBytesSpec>().Order());
 
     [Fact]
     public void Every_type_has_a_golden_file()
@@ -120,7 +120,7 @@ public class GoldenBytesSpec
         foreach (var type in types)
         {
             var name = Regex.Replace(type, "(?<=[a-z])(?=[A-Z])", "-").ToLowerInvariant();
-            Assert.True(GoldenFile.Names.Contains(name), $"Add Specs/Core/Wire/Golden/{name}.txt, and its writer to GoldenBytesSpec.");
+            Assert.True(GoldenFile.NamesOf<GoldenBytesSpec>().Contains(name), $"Add Specs/Core/Wire/Golden/{name}.txt, and its writer to GoldenBytesSpec.");
         }
     }
 

@@ -154,9 +154,9 @@ public class WireDocumentSpec
 
     /// <summary>The golden messages of streams, ordered by type.</summary>
     private static IEnumerable<(byte[] Bytes, StreamFields Fields)> StreamMessages() =>
-        from name in GoldenFile.Names
+        from name in GoldenFile.NamesOf<WireDocumentSpec>()
         where name.StartsWith("stream-", StringComparison.Ordinal)
-        let bytes = GoldenFile.Load(name).Bytes
+        let bytes = GoldenFile.Load<WireDocumentSpec>(name).Bytes
         orderby bytes[0]
         select (bytes, StreamFields.Read(bytes)!);
 

@@ -137,12 +137,13 @@ public class WirePropertySpec
         ReadEverything, 3_000);
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public void Mutated_golden_bytes_result_in_a_verdict() => Check(
-        from name in Gen.Elements(GoldenFile.Names.ToArray())
+        from name in Gen.Elements(GoldenFile.NamesOf<WirePropertySpec>().ToArray())
         from places in Gen.Choose(0, 1 << 16).ArrayOf().Where(p => p.Length < 10)
         from values in Gen.Choose(0, 255).ArrayOf(10)
         from cut in Gen.Choose(0, 20)
-        select Mutate(GoldenFile.Load(name).Bytes, places, values, cut),
+        select Mutate(GoldenFile.Load<WirePropertySpec>(name).Bytes, places, values, cut),
         ReadEverything, 3_000);
 
     [Fact]

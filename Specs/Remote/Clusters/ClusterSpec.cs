@@ -1,5 +1,4 @@
 using ActorUdp.Remote;
-using Akka.Cluster;
 
 namespace ActorUdp.Specs.Remote.Clusters;
 
@@ -52,32 +51,6 @@ public sealed class ClusterSpec : IAsyncLifetime
             await AssertPaths([remoting, remoting, remoting]);
         }
         _cluster.AssertAlwaysReachable();
-    }
-
-    [Theory]
-    [Trait("Category", "Slow")]
-    [InlineData(Remoting.Udp)]
-    [InlineData(Remoting.DotNetty)]
-    public async Task A_member_that_is_downed_is_quarantined_and_may_return_after_a_restart(Remoting remoting)
-    {
-        await using var cluster = new ClusterOfNodes(pause: "3 s");
-
-        // Akka's own remoting publishes no quarantine while it dials the node again. So its gate must outlast the removal.
-        var gate = remoting == Remoting.DotNetty ? "akka.remote.retry-gate-closed-for = 20 s" : "";
-        RemoteNode a = await cluster.Add(remoting, settings: gate), b = await cluster.Add(remoting, settings: gate);
-        var downed = await cluster.Add(remoting);
-        TestProbe[] events = [a.Subscribe(typeof(QuarantinedEvent)), b.Subscribe(typeof(QuarantinedEvent))];
-
-        Cluster.Get(a.System).Down(downed.Address);
-
-        foreach (var probe in events)
-        {
-            var quarantined = await probe.ExpectMsgAsync<QuarantinedEvent>(_timeout);
-            Assert.Equal((downed.Address, downed.Uid), (quarantined.Address, quarantined.Uid));
-        }
-        await downed.System.WhenTerminated.WaitAsync(_timeout);
-        var restarted = await cluster.Replace(downed, remoting);
-        await Task.WhenAll(restarted.Reaches(a), a.Reaches(restarted));
     }
 
     private async Task AssertPaths(Remoting[] kinds)

@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using ActorUdp.Endpoints;
 using ActorUdp.Sockets;
-using ActorUdp.Specs.Transport;
 
 namespace ActorUdp.Specs.Remote.Clusters;
 

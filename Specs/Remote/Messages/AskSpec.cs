@@ -1,7 +1,5 @@
 using System.Text;
 using ActorUdp.Remote.Messages;
-using ActorUdp.Specs.Transport;
-using ActorUdp.Specs.Transport.Endpoints;
 
 namespace ActorUdp.Specs.Remote;
 

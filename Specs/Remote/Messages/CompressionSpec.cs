@@ -1,7 +1,6 @@
 using System.Net;
 using ActorUdp.Messaging;
 using ActorUdp.Remote.Messages;
-using ActorUdp.Specs.Transport;
 using K4os.Compression.LZ4;
 
 namespace ActorUdp.Specs.Remote;
@@ -16,6 +15,7 @@ public sealed class CompressionSpec : NodesSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(Lz4, true)]
     [InlineData(Off, false)]
     public async Task Messages_are_compressed_if_both_nodes_allow_it(string receiver, bool isCompressed)

@@ -1,6 +1,5 @@
 using System.Net;
 using ActorUdp.Remote.Messages;
-using ActorUdp.Specs.Transport;
 using Envelope = ActorUdp.Messaging.Envelope;
 
 namespace ActorUdp.Specs.Remote;

@@ -14,6 +14,7 @@ public sealed class ManySendersSpec : NodesSpec
     private static readonly string[] _prefixes = ["", "cart-", "a%20b", "a.b:c@", new('x', 55), new('x', 150), new('x', 600)];
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Each_sender_arrives_with_its_own_path_and_gets_its_answers()
     {
         RemoteNode a = Start("a", Remoting.Udp), b = Start("b", Remoting.Udp);

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
 using ActorUdp.Remote.Messages;
-using ActorUdp.Specs.Transport;
 
 namespace ActorUdp.Specs.Remote;
 

@@ -8,6 +8,7 @@ namespace ActorUdp.Specs.Remote.Paths;
 public sealed class HiddenClientSpec : SecretsSpec
 {
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp, false, "auto", RemotePath.Udp)]
     [InlineData(Remoting.Udp, true, "auto", RemotePath.Udp)]
     [InlineData(Remoting.Udp, true, "tcp", RemotePath.Tcp)]
@@ -76,6 +77,7 @@ public sealed class HiddenClientSpec : SecretsSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_slow_node_with_DotNetty_does_not_make_Akka_serialize_messages_again()
     {
         const int Count = 300;

@@ -26,6 +26,7 @@ public sealed class TlsPathSpec : TwoPathsSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData("auto")]
     [InlineData("tcp")]
     public async Task A_node_with_path_tcp_is_reached_with_TLS(string other)

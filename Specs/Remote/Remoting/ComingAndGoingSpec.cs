@@ -29,6 +29,7 @@ public sealed class ComingAndGoingSpec
 
     /// <summary>On a busy machine, the next process may answer too late, so that nobody knows who has received the messages.</summary>
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task The_first_messages_after_a_crash_reach_the_next_process()
     {
         object[] messages = [1, "two", new string('3', 5_000), 4L];
@@ -62,6 +63,7 @@ public sealed class ComingAndGoingSpec
 
     /// <summary>Name servers return the old address of a restarted node for a while.</summary>
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(Remoting.DotNetty)]
     [InlineData(Remoting.Udp)]
     public async Task A_node_gets_answers_while_its_name_has_its_old_address(Remoting remoting)

@@ -1,14 +1,13 @@
-using ActorUdp.Remote;
-
 namespace ActorUdp.Specs.Remote;
 
-/// <summary>Actors that watch actors of other nodes.</summary>
+/// <summary>Actors that watch actors of other nodes. The project VirtualClock has further specs with failure detectors.</summary>
 [Trait("Guards", "Change")]
 public sealed class DeathWatchSpec : NodesSpec
 {
-    // Nodes that don't answer are noticed soon. A node that is noticed too early doesn't change what these specs expect.
-    private const string Settings = """
-        akka.remote.retry-gate-closed-for = 500 ms
+    // No pause of a busy machine looks like the end of a node.
+    private const string Patient = "akka.remote.watch-failure-detector.acceptable-heartbeat-pause = 1 h";
+
+    private const string Impatient = """
         akka.remote.watch-failure-detector {
           heartbeat-interval = 100 ms
           unreachable-nodes-reaper-interval = 100 ms
@@ -20,11 +19,12 @@ public sealed class DeathWatchSpec : NodesSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp)]
     [InlineData(Remoting.DotNetty)]
     public async Task Terminated_follows_all_messages_of_the_stopped_actor(Remoting remoting)
     {
-        RemoteNode a = Start("a", remoting), b = Start("b", remoting);
+        RemoteNode a = Start("a", remoting, Patient), b = Start("b", remoting, Patient);
         var watcher = a.Subscribe(typeof(DeadLetter));
 
         for (var round = 0; round < 20; round++)
@@ -62,52 +62,12 @@ public sealed class DeathWatchSpec : NodesSpec
     [InlineData(Remoting.DotNetty)]
     public async Task A_watcher_notices_that_a_node_vanishes(Remoting remoting)
     {
-        RemoteNode a = Start("a", remoting), b = Start("b", remoting);
+        RemoteNode a = Start("a", remoting, Impatient), b = Start("b", remoting);
         (var echo, var watcher) = await Watch(a, b);
 
         await b.Vanish();
 
         await watcher.ExpectTerminatedAsync(echo, _timeout);
-    }
-
-    [Theory]
-    [InlineData(Remoting.Udp)]
-    [InlineData(Remoting.DotNetty)]
-    public async Task A_restarted_node_gets_new_messages_and_none_for_actors_of_the_old_one(Remoting remoting)
-    {
-        RemoteNode a = Start("a", remoting), old = Start("b", remoting);
-        (var echo, var watcher) = await Watch(a, old);
-        await old.Vanish();
-
-        var restarted = Start("b", remoting, old.Address.Port!.Value);
-        var deadLetters = restarted.Subscribe(typeof(DeadLetter));
-        restarted.Echo("echo");
-
-        await watcher.ExpectTerminatedAsync(echo, _timeout);
-        await a.Reaches(restarted);
-        echo.Tell("old", watcher);
-        await deadLetters.FishForMessageAsync(message => message is DeadLetter { Message: "old" }, _timeout);
-        Assert.Equal("new", await (await a.Resolve(restarted, "echo")).Ask<string>("new", _timeout));
-    }
-
-    [Fact]
-    [Trait("Category", "Slow")]
-    public async Task System_messages_to_a_node_that_never_answers_are_given_up()
-    {
-        // No answer arrives, not even that nobody listens.
-        var firewall = new Firewall { IsClosed = true };
-        RemoteNode a = Start("a", Remoting.Udp, firewall: firewall), b = Start("b", Remoting.Udp);
-        await b.Vanish();
-        var missing = a.Provider.ResolveActorRef($"{b.Address}/user/echo");
-        var watcher = a.Probe();
-        await watcher.WatchAsync(missing);
-        await watcher.ExpectTerminatedAsync(missing, _timeout);
-        var peer = NodeWiring.Of(a.System)!.Peers.Find(b.Address)!;
-        Assert.True(peer.IsHolding);
-
-        firewall.Skip(TimeSpan.FromMinutes(4));
-
-        await Eventually.Holds(() => !peer.IsHolding, () => "System messages still wait.");
     }
 
     private static async Task<(IActorRef Echo, TestProbe Watcher)> Watch(RemoteNode a, RemoteNode b)
@@ -119,9 +79,6 @@ public sealed class DeathWatchSpec : NodesSpec
         Assert.Equal("hi", await echo.Ask<string>("hi", _timeout));
         return (echo, watcher);
     }
-
-    private RemoteNode Start(string name, Remoting remoting, int port = 0, Firewall? firewall = null) =>
-        Start(name, remoting, Settings, port, firewall);
 
     /// <summary>Sends a message to each target and stops.</summary>
     private sealed class Leaver(string[] targets) : UntypedActor

@@ -30,25 +30,15 @@ public sealed class LeavingSpec
         }
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Nobody_contacts_a_member_that_the_cluster_has_removed(bool isOrderly)
+    [Fact]
+    public async Task Nobody_contacts_a_member_that_has_left()
     {
-        await using var cluster = new ClusterOfNodes(pause: isOrderly ? "30 s" : "3 s");
+        await using var cluster = new ClusterOfNodes();
         var first = await cluster.Add(Remoting.Udp);
         var second = await cluster.Add(Remoting.Udp);
         var gone = await cluster.Add(Remoting.Udp);
         var address = gone.Address;
-        if (isOrderly)
-        {
-            await gone.DisposeAsync();
-        }
-        else
-        {
-            await gone.Vanish();
-            Cluster.Get(first.System).Down(address);
-        }
+        await gone.DisposeAsync();
         RemoteNode[] others = [first, second];
         await Eventually.Holds(
             () => others.All(node => Cluster.Get(node.System).State.Members.All(member => !member.Address.Equals(address))),

@@ -9,6 +9,7 @@ public sealed class LifecycleEventsSpec : NodesSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(Remoting.Udp, "")]
     [InlineData(Remoting.Udp, "akka.coordinated-shutdown.run-by-actor-system-terminate = off")]
     [InlineData(Remoting.DotNetty, "")]

@@ -31,6 +31,7 @@ public sealed class MessagingSpec : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task Messages_to_an_actor_arrive_in_order_whatever_their_size_and_type()
     {
         _b.Echo("echo");

@@ -2,7 +2,6 @@ using System.Net;
 using System.Runtime.Serialization;
 using ActorUdp.Remote;
 using ActorUdp.Remote.Messages;
-using ActorUdp.Specs.Transport;
 using Akka.Serialization;
 
 namespace ActorUdp.Specs.Remote;
@@ -113,6 +112,7 @@ public sealed class PeerTableSpec : IAsyncLifetime
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(true, false)]
     [InlineData(false, false)]
     [InlineData(false, true)]

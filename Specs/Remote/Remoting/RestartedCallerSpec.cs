@@ -13,6 +13,7 @@ public sealed class RestartedCallerSpec : NodesSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp)]
     [InlineData(Remoting.DotNetty)]
     public async Task A_stored_path_of_a_caller_names_none_of_a_later_process(Remoting remoting)
@@ -68,6 +69,7 @@ public sealed class RestartedCallerSpec : NodesSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(true, true)]

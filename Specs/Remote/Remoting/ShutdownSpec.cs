@@ -101,6 +101,7 @@ public sealed class ShutdownSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_message_to_a_node_that_has_only_sent_and_then_shut_down_causes_no_warning()
     {
         await using var a = RemoteNode.Start("a", settings: "akka.remote.retry-gate-closed-for = 1 s");
@@ -142,6 +143,7 @@ public sealed class ShutdownSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Messages_that_a_node_has_not_confirmed_when_it_shuts_down_are_not_logged()
     {
         const string WithoutTcp = """

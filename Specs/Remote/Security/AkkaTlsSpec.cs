@@ -65,6 +65,7 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData("localhost", "by name", "answered")]
     [InlineData("localhost", "by address", "refused")]
     [InlineData("localhost", "by common name", "answered")]
@@ -78,6 +79,7 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(Remoting.DotNetty)]
     [InlineData(Remoting.Udp)]
     public async Task Only_the_node_that_was_dialed_may_answer_with_a_certificate_for_servers(Remoting remoting)
@@ -92,6 +94,7 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(Remoting.DotNetty)]
     [InlineData(Remoting.Udp)]
     public async Task New_connections_use_a_renewed_certificate(Remoting remoting)

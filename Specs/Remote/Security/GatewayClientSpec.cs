@@ -3,7 +3,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Net.WebSockets;
 using ActorUdp.Sockets;
-using ActorUdp.Specs.Transport;
 
 namespace ActorUdp.Specs.Remote.Security;
 

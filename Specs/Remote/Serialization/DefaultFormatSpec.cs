@@ -23,10 +23,12 @@ public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassF
     ];
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public void Bytes_are_identical() =>
         Check(_objects, shared.Serializers.CompareBytes);
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public void Messages_are_read_with_the_same_result() =>
         Check(_objects, seed => CompareResults(shared.Serializers, seed, bytes => bytes));
 
@@ -48,6 +50,7 @@ public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassF
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public void Damaged_messages_are_read_with_the_same_result() =>
         Check(_objects, seed => CompareResults(shared.Serializers, seed, bytes => Damage(bytes, new Random(seed))));
 

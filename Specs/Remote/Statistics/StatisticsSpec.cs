@@ -13,6 +13,7 @@ public sealed class StatisticsSpec : NodesSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp, "")]
     [InlineData(Remoting.Udp, "actor-udp.traces = on")]
     [InlineData(Remoting.DotNetty, "")]

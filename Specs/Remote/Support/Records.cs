@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
 using ActorUdp.Remote.Messages;
-using ActorUdp.Specs.Transport;
 
 namespace ActorUdp.Specs.Remote;
 

@@ -1,4 +1,3 @@
-
 namespace ActorUdp.Specs.Simulation.Efficiency;
 
 /// <summary>Goodput, control latency and retransmissions on a saturated bottleneck.</summary>
@@ -31,6 +30,7 @@ public class BulkSpec
 
     /// <summary>The control message every 7.3 ms ends a flight. The spec above checks two paths with smaller flights.</summary>
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public void Acknowledgements_cover_more_packets_when_more_are_in_flight() =>
         AssertAcknowledgementsCover(6, new BulkRun(1_000, 20, 0, 1, seed: 1).Run(1).Mark().Run(2));
 
@@ -45,6 +45,7 @@ public class BulkSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
@@ -90,6 +91,7 @@ public class BulkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public void Control_messages_take_at_most_three_round_trips_and_five_milliseconds_beside_bulk()
     {
         for (var seed = 1; seed <= 4; seed++)

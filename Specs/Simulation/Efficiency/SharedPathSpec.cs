@@ -86,6 +86,7 @@ public class SharedPathSpec
 
     /// <summary>Only the way there is measured, so it loses what both ways would lose.</summary>
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [MemberData(nameof(Paths))]
     public void A_lost_request_is_repeated_before_the_next_one_reveals_the_loss(double rtt, int seed)
     {
@@ -135,6 +136,7 @@ public class SharedPathSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public void With_the_timers_of_Windows_a_node_still_gets_the_rate_of_a_policer()
     {
         var path = new LinkConditions { Policer = new Policer(2e6, 1e6), Bandwidth = 25_000_000, Queue = 1 << 20 };
@@ -144,6 +146,7 @@ public class SharedPathSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public void A_node_does_not_compete_with_its_own_queue_for_ever_after_the_bandwidth_has_fallen()
     {
         var path = new LinkConditions { Bandwidth = 2_500_000, Queue = 512 << 10 };

@@ -19,6 +19,7 @@ public class TransferSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public void A_message_of_64_MiB_arrives()
     {
         var nodes = new TwoNodes().Connected();
@@ -43,6 +44,7 @@ public class TransferSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public void A_link_that_loses_duplicates_reorders_and_damages_carries_five_megabytes_per_second()
     {
         var nodes = new TwoNodes(new LinkConditions
@@ -62,6 +64,7 @@ public class TransferSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(12_500_000, 5, 64 << 10)]
     [InlineData(1_250_000, 20, 64 << 10)]
     [InlineData(125_000_000, 1, 512 << 10)]
@@ -84,6 +87,7 @@ public class TransferSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(0.01)]
     [InlineData(0.05)]
     [InlineData(0.1)]
@@ -105,6 +109,7 @@ public class TransferSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(50_000_000, CongestionControl.Bounded)]
     [InlineData(50_000_000, CongestionControl.Cubic)]
     [InlineData(250_000_000, CongestionControl.Bounded)]

@@ -54,6 +54,7 @@ public class TraceSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public void A_cancelled_batch_returns_its_results()
     {
         using var cancellation = new CancellationTokenSource();

@@ -7,10 +7,12 @@ public sealed class ApplicationsSpec
     private static readonly Stage _stored = new("x") { IsPersistent = true };
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_slower_child_finishes_the_orders_of_its_entity() =>
         IsFlawless(await ApplicationRun.Of(new(["x", "x"], [0], _stored with { Child = 130 })));
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task An_entity_under_a_supervisor_finishes_before_it_passivates(bool isPersistent)
@@ -21,6 +23,7 @@ public sealed class ApplicationsSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_child_in_a_long_await_costs_half_a_second_for_the_shards_and_for_the_singleton()
     {
         var polls = new Stage("x") { Loop = 60_000 };
@@ -113,6 +116,7 @@ public sealed class ApplicationsSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("entity")]
     [InlineData("persistent entity")]
     [InlineData("child")]

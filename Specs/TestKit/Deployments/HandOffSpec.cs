@@ -36,6 +36,7 @@ public sealed class HandOffSpec
     });
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [MemberData(nameof(Settings))]
     public Task Messages_are_still_on_their_way_to_the_owner(bool isOn) => Check(isOn, "", async cluster =>
     {
@@ -128,6 +129,7 @@ public sealed class HandOffSpec
     });
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [MemberData(nameof(Settings))]
     public Task The_sender_leaves_together_with_the_owner(bool isOn) => Check(isOn, "", async cluster =>
     {
@@ -140,6 +142,7 @@ public sealed class HandOffSpec
     });
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [MemberData(nameof(Settings))]
     public Task The_sender_leaves_while_it_waits_for_the_owner(bool isOn) => Check(isOn, "", async cluster =>
     {
@@ -208,6 +211,7 @@ public sealed class HandOffSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task An_entity_that_does_not_finish_is_named_and_the_shard_moves()
     {
         using var metrics = new CollectedMetrics();
@@ -245,6 +249,7 @@ public sealed class HandOffSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task A_shard_that_returns_to_its_owner_starts_at_once()
     {
         await using var cluster = await Start("akka.cluster.sharding.retry-interval = 3 s");

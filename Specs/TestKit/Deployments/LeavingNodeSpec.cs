@@ -85,6 +85,7 @@ public sealed class LeavingNodeSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task Entities_keep_their_time_to_stop_after_a_long_drain()
     {
         await using var cluster = await Start();

@@ -76,6 +76,7 @@ public sealed class BusyNodeSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task The_log_says_that_a_crashed_node_has_ended()
     {
         await using var shop = await ShopCluster.Start(3, _patient);
@@ -126,6 +127,7 @@ public sealed class BusyNodeSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task Patience_ends_soon_when_a_blocked_node_is_cut_off()
     {
         await using var shop = await ShopCluster.Start(3, _patient);
@@ -141,6 +143,7 @@ public sealed class BusyNodeSpec : NetworkSpec
 
     /// <summary>Each would count the blocked node for its side, down the other one, and later win the tie against it.</summary>
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task Two_nodes_that_cannot_reach_each_other_do_not_both_count_on_a_blocked_one()
     {
         await using var shop = await ShopCluster.Start(3, _patient);
@@ -156,6 +159,7 @@ public sealed class BusyNodeSpec : NetworkSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData("a")]
     [InlineData("c")]
     public async Task Both_nodes_need_the_setting(string without)
@@ -213,6 +217,7 @@ public sealed class BusyNodeSpec : NetworkSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData("a", true)]
     [InlineData("b", true)]
     [InlineData("b", false)]
@@ -236,6 +241,7 @@ public sealed class BusyNodeSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task The_failure_detector_of_an_application_is_left_alone()
     {
         var type = typeof(OwnDetector);

@@ -47,6 +47,7 @@ public sealed class ExplanationSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task A_node_downs_itself()
     {
         await using var shop = await ShopCluster.Start(3, ShopCluster.On);
@@ -58,6 +59,7 @@ public sealed class ExplanationSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task Its_own_questions_to_a_dead_node_are_no_dead_letters()
     {
         await using var shop = await ShopCluster.Start(3, ShopCluster.On);
@@ -92,6 +94,7 @@ public sealed class ExplanationSpec : NetworkSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData("singleton", "/system/sharding/ordersCoordinator, /user/manager")]
     [InlineData("sharding", "/system/sharding/orders")]
     public async Task A_lease_must_expire(string section, string hosts)

@@ -206,6 +206,7 @@ public sealed class FailoverSpec : NetworkSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData("a")]
     [InlineData("c")]
     public async Task A_node_that_was_removed_while_it_was_paused_ends_its_actors_at_once(string victim)
@@ -221,6 +222,7 @@ public sealed class FailoverSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task A_quarantine_alone_ends_no_node()
     {
         await using var shop = await ShopCluster.Start(3, "");

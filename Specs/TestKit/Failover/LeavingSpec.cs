@@ -90,6 +90,7 @@ public sealed class LeavingSpec : NetworkSpec
     /// With these times, Akka makes the old host stop its singleton 12 s after its exit, and the next one starts at 16 s.
     /// </summary>
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task A_leaving_node_that_is_cut_off_stops_its_singleton_in_time()
     {
         await using var shop = await ShopCluster.Start(3, ShopCluster.On + AkkasTimes.Settings + """
@@ -109,6 +110,7 @@ public sealed class LeavingSpec : NetworkSpec
 
     /// <summary>After 12 s, the node is already removed.</summary>
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(1)]
     [InlineData(15)]
     public async Task A_singleton_starts_soon_if_its_host_is_killed_during_the_hand_over(int killAfter)
@@ -188,6 +190,7 @@ public sealed class LeavingSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task A_node_that_is_killed_while_it_is_joining_is_removed_soon()
     {
         await using var shop = await ShopCluster.Start(3, ShopCluster.On);

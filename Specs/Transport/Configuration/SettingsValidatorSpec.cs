@@ -1,5 +1,4 @@
 using ActorUdp.Configuration;
-using ActorUdp.Specs.Transport.Security;
 using ActorUdp.TestKit;
 
 namespace ActorUdp.Specs.Transport.Configuration;

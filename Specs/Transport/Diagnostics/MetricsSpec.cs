@@ -56,6 +56,7 @@ public sealed class MetricsSpec : IDisposable
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(1)]
     [InlineData(2)]
     public async Task At_5_percent_loss_they_report_it_within_a_fifth(int seed)

@@ -137,6 +137,7 @@ public sealed class HostilePeerSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Forged_source_addresses_get_no_more_bytes_than_they_send(bool isUnix)

@@ -41,6 +41,7 @@ public sealed class PacketFaultSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData("on", false)]
     [InlineData("off", false)]
     [InlineData("on", true)]

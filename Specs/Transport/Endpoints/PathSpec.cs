@@ -1,7 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using ActorUdp.Specs.Remote;
-using ActorUdp.Specs.Transport.Security;
 using ActorUdp.TestKit;
 
 namespace ActorUdp.Specs.Transport.Endpoints;
@@ -138,6 +136,7 @@ public sealed class PathSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task Only_another_program_listens()
     {
         using var other = Listen(IPAddress.Loopback, port: 0);
@@ -205,6 +204,7 @@ public sealed class PathSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task A_TCP_port_that_was_taken_is_opened_when_it_is_free()
     {
         using var other = Listen(IPAddress.Loopback, port: 0);

@@ -16,6 +16,7 @@ public sealed class ReturningPeerSpec
     private volatile bool _isMute;
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData("127.0.0.3")]
     [InlineData("127.0.0.2", "127.0.0.3")]
     public async Task A_peer_that_returns_at_another_address_of_its_host_name_is_reconnected(params string[] listed)
@@ -36,6 +37,7 @@ public sealed class ReturningPeerSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_peer_that_returns_with_another_reset_secret_is_reconnected(bool isUnix)

@@ -69,6 +69,7 @@ public sealed class ThreadsSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(3)]

@@ -31,6 +31,7 @@ public sealed class UnusablePathSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task A_small_MTU_is_named()
     {
         var network = new FaultyNetwork { Socket = socket => new SmallMtuSocket(socket) };
@@ -44,6 +45,7 @@ public sealed class UnusablePathSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(SocketError.NetworkUnreachable)]
     [InlineData(SocketError.HostUnreachable)]
     [InlineData(SocketError.AccessDenied)]

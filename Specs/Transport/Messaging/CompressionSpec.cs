@@ -1,6 +1,5 @@
 using System.Text;
 using ActorUdp.Messaging;
-using ActorUdp.Specs.Transport.Security;
 using ActorUdp.TestKit;
 using K4os.Compression.LZ4;
 using Envelope = ActorUdp.Messaging.Envelope;
@@ -96,6 +95,7 @@ public sealed class CompressionSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task Streams_are_compressed()
     {
         await using Node a = Node.Start("a", Lz4), b = Node.Start("b", Lz4);
@@ -157,6 +157,7 @@ public sealed class CompressionSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(5)]

@@ -1,4 +1,3 @@
-using ActorUdp.Specs.Core.Wire;
 using Envelope = ActorUdp.Messaging.Envelope;
 
 namespace ActorUdp.Specs.Transport.Messaging;
@@ -18,13 +17,13 @@ public sealed class EnvelopeGoldenSpec
     [Theory]
     [MemberData(nameof(Names))]
     public void Writers_make_the_golden_bytes(string name) =>
-        Assert.Equal(Convert.ToHexString(GoldenFile.Load(name).Bytes), Convert.ToHexString(_writers[name]()));
+        Assert.Equal(Convert.ToHexString(GoldenFile.Load<EnvelopeGoldenSpec>(name).Bytes), Convert.ToHexString(_writers[name]()));
 
     [Theory]
     [MemberData(nameof(Names))]
     public void Readers_understand_the_golden_bytes(string name)
     {
-        var golden = GoldenFile.Load(name);
+        var golden = GoldenFile.Load<EnvelopeGoldenSpec>(name);
         Assert.Equal(golden.Reads, Describe(golden.Bytes));
     }
 
@@ -32,13 +31,13 @@ public sealed class EnvelopeGoldenSpec
     [MemberData(nameof(Names))]
     public void Truncated_golden_bytes_are_read_differently(string name)
     {
-        var golden = GoldenFile.Load(name);
+        var golden = GoldenFile.Load<EnvelopeGoldenSpec>(name);
         for (var length = 0; length < golden.Bytes.Length; length++)
             Assert.NotEqual(golden.Reads, Describe(golden.Bytes[..length]));
     }
 
     [Fact]
-    public void Every_golden_file_has_a_writer() => Assert.Equal(_writers.Keys.Order(), GoldenFile.Names.Order());
+    public void Every_golden_file_has_a_writer() => Assert.Equal(_writers.Keys.Order(), GoldenFile.NamesOf<EnvelopeGoldenSpec>().Order());
 
     private static byte[] Message(int number, byte[] heading)
     {

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using ActorUdp.Messaging;
-using ActorUdp.Specs.Transport.Endpoints;
 
 namespace ActorUdp.Specs.Transport.Messaging;
 

@@ -14,6 +14,7 @@ public sealed class WaitingSendSpec : IAsyncLifetime
     public async Task DisposeAsync() => await _node.DisposeAsync();
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task A_peer_that_never_answers_ends_the_wait()
     {
         using var mute = new MuteSocket();
@@ -45,6 +46,7 @@ public sealed class WaitingSendSpec : IAsyncLifetime
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task The_end_of_the_connection_or_of_the_node_ends_the_wait(bool isNode)

@@ -138,6 +138,7 @@ public sealed class StreamFaultSpec : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_receives_64_streams_of_a_host_and_256_together()
     {
         await using var network = new SimulatedNetwork();
@@ -188,6 +189,7 @@ public sealed class StreamFaultSpec : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Streams_continue_when_their_receiver_is_replaced()
     {
         _receiver.Udp.ReceiveStreams(new StreamFolder(_folder.Path));

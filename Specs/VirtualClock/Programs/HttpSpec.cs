@@ -36,6 +36,7 @@ public sealed class HttpSpec : NetworkSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_crash_fails_an_open_request_and_a_stop_lets_it_finish(bool hasBegun)
@@ -76,6 +77,7 @@ public sealed class HttpSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task An_exception_is_logged_and_answered_with_500()
     {
         using var http = Serve("a", _ => throw new FormatException());
@@ -85,6 +87,7 @@ public sealed class HttpSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow"), Trait("Guards", "Change")]
     public async Task The_load_balancer_only_uses_ready_nodes()
     {
         using var http = Network.CreateLoadBalancer();

@@ -3,10 +3,9 @@ using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Endpoints;
 using ActorUdp.Sockets;
-using ActorUdp.Specs.Transport;
 using Akka.Serialization;
 
-namespace ActorUdp.Specs.Remote;
+namespace ActorUdp.Specs;
 
 /// <summary>Drops the datagrams that a node sends, as long as it is closed. Doesn't affect TCP. Thread-safe.</summary>
 internal sealed class Firewall

@@ -1,23 +1,24 @@
 using System.Globalization;
 
-namespace ActorUdp.Specs.Core.Wire;
+namespace ActorUdp.Specs;
 
 /// <summary>
 /// A file in Golden/. "#" starts a comment, and "=" starts a line with the expected description. Everything else is hexadecimal
 /// bytes, where "00 x 12" repeats a byte twelve times.
 /// </summary>
-internal sealed record GoldenFile(string Name, byte[] Bytes, string[] Reads)
+public sealed record GoldenFile(string Name, byte[] Bytes, string[] Reads)
 {
     private const string Folder = "golden/";
 
-    public static IEnumerable<string> Names =>
-        typeof(GoldenFile).Assembly.GetManifestResourceNames()
+    /// <summary>The files that the assembly of a spec embeds.</summary>
+    public static IEnumerable<string> NamesOf<TSpec>() =>
+        typeof(TSpec).Assembly.GetManifestResourceNames()
             .Where(name => name.StartsWith(Folder, StringComparison.Ordinal))
             .Select(name => name[Folder.Length..]);
 
-    public static GoldenFile Load(string name)
+    public static GoldenFile Load<TSpec>(string name)
     {
-        using var stream = typeof(GoldenFile).Assembly.GetManifestResourceStream(Folder + name)
+        using var stream = typeof(TSpec).Assembly.GetManifestResourceStream(Folder + name)
             ?? throw new InvalidOperationException($"No golden file '{name}'.");
         using var reader = new StreamReader(stream);
         var bytes = new List<byte>();

@@ -5,7 +5,7 @@ namespace ActorUdp.Specs;
 
 /// <summary>Compiles code as a new project does.</summary>
 /// <param name="references">A file with the path of each referenced assembly.</param>
-internal sealed class Compiler(string references)
+public sealed class Compiler(string references)
 {
     private const string ImplicitUsings = """
         global using System;

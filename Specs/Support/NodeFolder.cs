@@ -1,9 +1,9 @@
 using ActorUdp.TestKit;
 
-namespace ActorUdp.Specs.Transport.Security;
+namespace ActorUdp.Specs;
 
 /// <summary>A folder with the certificate of a node and those of its authorities, as Kubernetes mounts them.</summary>
-internal sealed class NodeFolder : IDisposable
+public sealed class NodeFolder : IDisposable
 {
     private readonly string _path = Directory.CreateTempSubdirectory("actor-udp-tls-").FullName;
 

@@ -1,8 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
+using ActorUdp.Protocol.Wire;
 using ActorUdp.Sockets;
 
-namespace ActorUdp.Specs.Transport;
+namespace ActorUdp.Specs;
 
 /// <summary>The system's sockets, with faults of the system itself. Faults between sockets are those of a <c>UdpRelay</c>.</summary>
 internal sealed class FaultyNetwork : IDatagramNetwork

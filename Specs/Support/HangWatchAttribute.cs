@@ -1,8 +1,5 @@
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using Xunit.Sdk;
-
-[assembly: ActorUdp.Specs.HangWatch]
 
 namespace ActorUdp.Specs;
 
@@ -11,13 +8,12 @@ namespace ActorUdp.Specs;
 /// <c>--blame-hang</c> does that too, but with a further process for each project.
 /// </summary>
 [AttributeUsage(AttributeTargets.Assembly)]
-internal sealed class HangWatchAttribute : BeforeAfterTestAttribute
+public sealed class HangWatchAttribute : BeforeAfterTestAttribute
 {
     private static readonly List<MethodInfo> _running = [];
     private static readonly SemaphoreSlim _progress = new(0);
 
-    /// <summary>Runs before the first fixture. It starts a thread, because a spec may block the pool.</summary>
-    [ModuleInitializer]
+    /// <summary>Starts a thread, because a spec may block the pool.</summary>
     public static void Start()
     {
         const string Variable = "ACTORUDP_HANG_SECONDS";
@@ -27,7 +23,7 @@ internal sealed class HangWatchAttribute : BeforeAfterTestAttribute
         if (seconds > 0)
             new Thread(() => Watch(seconds)) { IsBackground = true }.Start();
 
-        // Child processes may load this assembly, but run no specs.
+        // Only this call watches: neither a second one, nor one in a child process.
         Environment.SetEnvironmentVariable(Variable, null);
     }
 

@@ -1,12 +1,14 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using ActorUdp.Protocol;
+using ActorUdp.Protocol.Wire;
 using Envelope = ActorUdp.Messaging.Envelope;
 using SocketBuffers = ActorUdp.Sockets.SocketBuffers;
 using UnixEndPoint = ActorUdp.Sockets.UnixEndPoint;
 using UnixSocketFile = ActorUdp.Sockets.UnixSocketFile;
 
-namespace ActorUdp.Specs.Transport;
+namespace ActorUdp.Specs;
 
 /// <summary>
 /// A peer without actors, driven by hand over a socket of its own. It follows the protocol, but claims what a spec wants it to

@@ -2,9 +2,11 @@ using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using ActorUdp.Protocol;
+using ActorUdp.Protocol.Wire;
 using ActorUdp.Sockets;
 
-namespace ActorUdp.Specs.Transport.Endpoints;
+namespace ActorUdp.Specs;
 
 /// <summary>A listener without actors, driven by hand.</summary>
 internal sealed class ManualListener : IDisposable
