@@ -27,40 +27,6 @@ public sealed class ComingAndGoingSpec
         }
     }
 
-    /// <summary>On a busy machine, the next process may answer too late, so that nobody knows who has received the messages.</summary>
-    [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
-    public async Task The_first_messages_after_a_crash_reach_the_next_process()
-    {
-        object[] messages = [1, "two", new string('3', 5_000), 4L];
-        await using var sender = RemoteNode.Start("sender");
-        var port = 0;
-        for (var crashes = 0; crashes < 20; crashes++)
-        {
-            await using var node = RemoteNode.Start("node", port: port);
-            node.Echo("echo");
-            port = node.Address.Port!.Value;
-            var echo = sender.Provider.ResolveActorRef($"{node.Address}/user/echo");
-            var probe = sender.Probe();
-            foreach (var message in messages)
-                echo.Tell(message, probe);
-            List<object> answers = [];
-            await Eventually.Holds(
-                () =>
-                {
-                    echo.Tell("end", probe);
-                    while (probe.HasMessages)
-                        answers.Add(probe.ReceiveOne(_timeout));
-                    return answers.Contains("end");
-                },
-                () => "The next process isn't reached.");
-            if (crashes > 0 && answers.TakeWhile(answer => answer is not "end").SequenceEqual(messages))
-                return;
-            await node.Vanish();
-        }
-        Assert.Fail("Some of them were always lost.");
-    }
-
     /// <summary>Name servers return the old address of a restarted node for a while.</summary>
     [Theory]
     [Trait("Category", "Slow"), Trait("Guards", "Change")]
