@@ -2,7 +2,6 @@
 namespace ActorUdp.Specs.Consensus;
 
 /// <summary>Reports about peers that can't be reached, in virtual time.</summary>
-[Trait("Guards", "Change")]
 public sealed class FailureSpec : IAsyncDisposable
 {
     // Threads of streams run in real time. Meanwhile, much virtual time can pass.

@@ -17,7 +17,7 @@ public sealed class MessagesSpec : IDisposable
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Twenty_heartbeats_then_one_big_message_all_arrive(bool usesTls)

@@ -3,7 +3,6 @@ using System.Runtime.CompilerServices;
 namespace ActorUdp.Specs.Consensus;
 
 /// <summary>Snapshots between nodes on loopback.</summary>
-[Trait("Guards", "Change")]
 public sealed class SnapshotSpec : IDisposable
 {
     // The size of the parts in which streams are read.

@@ -7,7 +7,6 @@ namespace ActorUdp.Specs.Dashboard;
 
 /// <summary>The page in a real browser.</summary>
 [Trait("Category", "Slow")]
-[Trait("Guards", "Change")]
 public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
 {
     private const string HostileName = "<img src=x onerror=alert(1)>";

@@ -113,7 +113,7 @@ public sealed class StatusSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Shows_how_messages_to_nodes_without_ActorUdp_travel()
     {
         using var dotNetty = ActorSystem.Create("shop", ConfigurationFactory.ParseString("""
@@ -138,7 +138,7 @@ public sealed class StatusSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Says_that_the_actor_system_has_shut_down(bool isOpenBefore)

@@ -3,7 +3,6 @@ using System.Xml.Linq;
 namespace ActorUdp.Specs.Documents;
 
 /// <summary>The manual says that ActorUdp only works with Akka.NET 1.5.</summary>
-[Trait("Guards", "Change")]
 public sealed class AkkaVersionsSpec
 {
     /// <summary>For NuGet, 1.6.0-beta1 is below 1.6.0.</summary>

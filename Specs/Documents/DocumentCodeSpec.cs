@@ -3,7 +3,6 @@ using System.Reflection;
 namespace ActorUdp.Specs.Documents;
 
 /// <summary>The code of the documentation compiles when it is pasted into a new project, and its programs do what they say.</summary>
-[Trait("Guards", "Change")]
 public sealed class DocumentCodeSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromMinutes(2);

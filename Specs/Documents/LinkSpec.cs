@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 namespace ActorUdp.Specs.Documents;
 
 /// <summary>Each link to a file or a heading of this repository works. Links to web sites aren't checked.</summary>
-[Trait("Guards", "Change")]
 public sealed partial class LinkSpec
 {
     private static readonly string[] _folders = [".ci", ".github", "Actors", "docs", "Hosts", "Protocol", "Specs"];

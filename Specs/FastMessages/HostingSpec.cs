@@ -10,7 +10,7 @@ namespace ActorUdp.Specs.FastMessages;
 public sealed class HostingSpec
 {
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task One_line_selects_the_messages_of_an_assembly()
     {
         using var host = await Start(akka => akka.WithActorUdp().WithFastMessages(typeof(OrderPlaced).Assembly));

@@ -25,7 +25,7 @@ public sealed class MessagingSpec
     ];
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(Selections))]
     public async Task One_line_selects_messages(string selection)
     {

@@ -16,7 +16,7 @@ public sealed class PersistenceSpec
         """;
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Events_keep_the_default_format_when_the_same_type_is_a_fast_message()
     {
         await using Node a = Node.Start(Node.Fast + "\n" + Journal), b = Node.Start(Node.Fast);

@@ -100,7 +100,7 @@ public sealed class RecordFormatSpec
         Assert.Contains(reason, Assert.Throws<UnfitTypeException>(() => new RecordSchema(type)).Message, StringComparison.Ordinal);
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void Invalid_bytes_only_throw()
     {
         var format = new RecordFormat<OrderPlaced>(_actors, null);

@@ -6,7 +6,6 @@ using ActorUdp.Specs.FastMessages.Messages;
 namespace ActorUdp.Specs.FastMessages;
 
 /// <summary>Clusters change to fast messages, and to other versions of the messages, one node at a time.</summary>
-[Trait("Guards", "Change")]
 public sealed class RollingChangeSpec
 {
     [Fact]

@@ -14,6 +14,7 @@ public sealed class SamplesSpec
 
     /// <summary>Two nodes in this process.</summary>
     [Fact]
+    [Trait("Runs", "Audit")]
     public async Task Messages_arrive_as_they_were_sent()
     {
         const int Rounds = 5;
@@ -32,6 +33,7 @@ public sealed class SamplesSpec
 
     /// <summary>Three processes in two time zones.</summary>
     [Fact]
+    [Trait("Runs", "Audit")]
     public async Task Messages_arrive_as_they_were_sent_before_and_after_a_restart()
     {
         const int Rounds = 20;

@@ -62,7 +62,7 @@ public sealed class UnansweredQuestionSpec : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Messages_arrive_if_the_sender_shuts_down_meanwhile()
     {
         _target.Tell(OrderPlaced.Create(1));

@@ -32,6 +32,7 @@ public sealed class AkkaOptionsSpec : IDisposable
     }
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData("certificate", "certificate", "answered")]
     [InlineData("certificate", "misnamed", "answered")]
     [InlineData("certificate, checks host", "misnamed", "refused")]

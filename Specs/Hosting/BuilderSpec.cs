@@ -12,7 +12,7 @@ namespace ActorUdp.Specs.Hosting;
 public sealed class BuilderSpec
 {
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("udp remoting clustering")]
     [InlineData("udp clustering remoting")]
     [InlineData("remoting udp clustering")]
@@ -31,7 +31,7 @@ public sealed class BuilderSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("udp remoting")]
     [InlineData("remoting udp")]
     public async Task Remoting_without_a_cluster_uses_UDP(string order)
@@ -73,7 +73,7 @@ public sealed class BuilderSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(true, "off", true)]
     [InlineData(false, "on", false)]
     [InlineData(null, "on", true)]
@@ -129,6 +129,7 @@ public sealed class BuilderSpec
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task Nodes_find_each_other_with_Akka_Discovery_and_Akka_Management()
     {
         int[] ports = [Ports.Reserve(), Ports.Reserve()];
@@ -141,7 +142,7 @@ public sealed class BuilderSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_node_that_the_discovered_cluster_refuses_starts_no_other_one_and_says_why()
     {
         // The lowest address may start a cluster.

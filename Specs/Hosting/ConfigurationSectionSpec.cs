@@ -52,7 +52,7 @@ public sealed class ConfigurationSectionSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("{}")]
     [InlineData("""{ "ActorUdp": {} }""")]
     [InlineData("""{ "ActorUdp": null }""")]
@@ -134,7 +134,7 @@ public sealed class ConfigurationSectionSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(null)]
     [InlineData("bundle")]
     public async Task TLS_applies_to_UDP_and_TCP(string? trustedCa)

@@ -18,7 +18,7 @@ public sealed class HealthCheckSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_taken_UDP_port_makes_both_nodes_degraded()
     {
         using var other = Ports.OccupyUdp(out var port);
@@ -63,7 +63,7 @@ public sealed class HealthCheckSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_node_that_does_not_answer_is_named_while_there_are_messages_for_it()
     {
         var time = new SkippingTime();

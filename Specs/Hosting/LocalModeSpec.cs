@@ -11,7 +11,7 @@ public sealed class LocalModeSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task It_only_listens_on_loopback_and_still_reaches_this_machine()
     {
         await using HostedNode node = await Start(), server = await HostedNode.StartRemoting();

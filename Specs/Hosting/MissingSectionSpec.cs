@@ -8,7 +8,7 @@ namespace ActorUdp.Specs.Hosting;
 public sealed class MissingSectionSpec
 {
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(HoconAddMode.Prepend, false)]
     [InlineData(HoconAddMode.Append, false)]
     [InlineData(HoconAddMode.Prepend, true)]

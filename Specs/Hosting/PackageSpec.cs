@@ -75,6 +75,7 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
     }
 
     [Fact]
+    [Trait("Runs", "Audit")]
     public async Task One_line_gives_a_test_project_the_virtual_clock_and_changes_only_its_output()
     {
         await UseFeed();
@@ -115,6 +116,7 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
     }
 
     [Fact]
+    [Trait("Runs", "Audit")]
     public async Task The_installed_tool_runs_from_any_folder()
     {
         await Run("dotnet", "tool", "install", "ActorUdp.Cli", "--version", feed.Version, "--tool-path", "tool", "--source", feed.Path);

@@ -24,6 +24,7 @@ public sealed class RefusedSeedSpec : IDisposable
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData("here", "issued by CN=old authority")]
     [InlineData("there", "no trusted authority has issued")]
     [InlineData("only when the seed dials", "no trusted authority has issued")]
@@ -43,6 +44,7 @@ public sealed class RefusedSeedSpec : IDisposable
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData("actor-udp.application-version = 2", false, false, "ApplicationMismatch")]
     [InlineData("actor-udp.cluster-id = other", true, true, "ClusterMismatch")]
     [InlineData("", true, false, "doesn't use TLS")]
@@ -84,7 +86,7 @@ public sealed class RefusedSeedSpec : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task The_health_check_does_not_blame_the_network_if_a_TCP_port_accepts_connections()
     {
         await using HostedNode other = await Start(OnlyTcp, Write("other", _old, _old)), node = await Start();
@@ -112,6 +114,7 @@ public sealed class RefusedSeedSpec : IDisposable
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task The_first_seed_node_starts_a_cluster_once_the_other_one_has_stopped()
     {
         await using var first = await Start("actor-udp.cluster-id = other");
@@ -123,6 +126,7 @@ public sealed class RefusedSeedSpec : IDisposable
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task Akkas_time_limit_for_joining_still_applies()
     {
         await using var seed = await Found(Start());

@@ -106,7 +106,7 @@ public sealed class SecretSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("damaged", "isn't a secret")]
     [InlineData(null, "Step 1 is missing")]
     public async Task A_file_that_is_not_used_shows_in_the_health_check_and_a_metric_until_it_is_good(string? text, string cause)

@@ -13,7 +13,7 @@ public sealed class SecretVolumeSpec
     private static readonly string[] _files = ["tls.crt", "tls.key", "ca.crt"];
 
     [LinksFact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_running_node_uses_a_new_secret()
     {
         using var volume = new TempFolder();

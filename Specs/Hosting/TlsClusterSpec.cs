@@ -7,7 +7,6 @@ using Akka.Serialization;
 namespace ActorUdp.Specs.Hosting;
 
 /// <summary>A cluster whose certificates are read from folders, as Kubernetes mounts them.</summary>
-[Trait("Guards", "Change")]
 public sealed class TlsClusterSpec : IDisposable
 {
     private const int MessagesUnderWay = 100;

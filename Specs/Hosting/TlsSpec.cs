@@ -59,7 +59,7 @@ public sealed class TlsSpec : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task The_options_of_WithRemoting_apply_to_UDP()
     {
         using var folder = new TempFolder();

@@ -12,7 +12,7 @@ public sealed class WebRequestsSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("", true)]
     [InlineData("akka.coordinated-shutdown.run-by-clr-shutdown-hook = on", false)]
     [InlineData("actor-udp.lossless-hand-off = off", false)]

@@ -4,7 +4,6 @@ using ActorUdp.Workbench;
 namespace ActorUdp.Specs.MultiProcess;
 
 /// <summary>An application blocks all threads of .NET's pool. <c>BusyNodeSpec</c> has the rules, in virtual time.</summary>
-[Trait("Guards", "Change")]
 public sealed class BlockedPoolSpec
 {
     [Theory]

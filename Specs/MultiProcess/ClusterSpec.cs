@@ -3,7 +3,6 @@ using ActorUdp.Specs.MultiProcess.Support;
 namespace ActorUdp.Specs.MultiProcess;
 
 /// <summary>An Akka cluster of three processes over UDP. The one with the singleton is disconnected, and returns.</summary>
-[Trait("Guards", "Change")]
 public sealed class ClusterSpec : IDisposable
 {
     private static readonly string[] _names = ["a", "b", "c"];

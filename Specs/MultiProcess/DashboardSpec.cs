@@ -4,7 +4,6 @@ using ActorUdp.Specs.MultiProcess.Support;
 namespace ActorUdp.Specs.MultiProcess;
 
 /// <summary><c>node --dashboard</c>: the page of ActorUdp.Dashboard, for browsers on the same machine.</summary>
-[Trait("Guards", "Change")]
 public sealed class DashboardSpec
 {
     [UnixFact]

@@ -6,8 +6,6 @@ namespace ActorUdp.Specs.MultiProcess;
 
 /// <summary>The demo verifies its steps itself. `.ci/run --all` also runs it without TLS.</summary>
 [Collection(Heavy.Name)]
-[Trait("Subject", "Tools")]
-[Trait("Guards", "Change")]
 public sealed class DemoSpec
 {
     [Fact]

@@ -16,6 +16,7 @@ public sealed class FloodSpec
     private const long AllowedGrowth = 20 << 20;
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Random_and_damaged_datagrams_and_hellos_from_everywhere_neither_stop_nor_fill_a_node(bool isUnix)

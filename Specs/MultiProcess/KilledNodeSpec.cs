@@ -3,7 +3,6 @@ using ActorUdp.Specs.MultiProcess.Support;
 namespace ActorUdp.Specs.MultiProcess;
 
 /// <summary>A node is killed while it sends or receives, and started again at the same port.</summary>
-[Trait("Guards", "Change")]
 public abstract class KilledNodeSpec(bool isUnix) : IAsyncLifetime
 {
     private const int BeforeKill = 20_000;

@@ -20,6 +20,7 @@ public sealed class LostMemberSpec : IDisposable
     }
 
     [UnixFact]
+    [Trait("Runs", "Audit")]
     public async Task A_member_that_is_stopped_for_20_seconds_is_replaced()
     {
         var others = _members[..2];

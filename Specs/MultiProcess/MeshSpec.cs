@@ -35,6 +35,7 @@ public sealed class MeshSpec(ITestOutputHelper output) : IAsyncLifetime
     public Task DisposeAsync() => _scene.DisposeAsync().AsTask();
 
     [Fact]
+    [Trait("Runs", "Audit")]
     public async Task Fifty_nodes_in_a_full_mesh_deliver_every_message_once_and_in_order()
     {
         var count = Burst * _seconds;

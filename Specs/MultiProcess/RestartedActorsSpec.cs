@@ -3,7 +3,6 @@ using ActorUdp.Specs.MultiProcess.Support;
 namespace ActorUdp.Specs.MultiProcess;
 
 /// <summary>An endpoint actor fails repeatedly while messages are sent. All of them arrive once and in order.</summary>
-[Trait("Guards", "Change")]
 public abstract class RestartedActorsSpec(bool isUnix) : IAsyncLifetime
 {
     // Allows more restarts than the reference configuration, without a pause.

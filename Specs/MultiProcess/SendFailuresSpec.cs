@@ -42,6 +42,7 @@ public sealed class SendFailuresSpec
     }
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task To_another_cluster(bool isUnix)
@@ -58,6 +59,7 @@ public sealed class SendFailuresSpec
     }
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Lines_to_a_node_that_is_killed_are_reported_as_unconfirmed(bool isUnix)
@@ -85,6 +87,7 @@ public sealed class SendFailuresSpec
     }
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_file_to_a_node_that_is_killed_and_comes_back_completes(bool isUnix)
@@ -113,6 +116,7 @@ public sealed class SendFailuresSpec
     }
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_file_that_was_interrupted_continues_with_the_next_command(bool isUnix)

@@ -6,7 +6,6 @@ using ActorUdp.TestKit;
 namespace ActorUdp.Specs.MultiProcess;
 
 /// <summary>Lines and files through a relay that loses, duplicates, reorders and damages datagrams in both directions.</summary>
-[Trait("Guards", "Change")]
 public sealed class SendThroughHarmSpec
 {
     [Fact]

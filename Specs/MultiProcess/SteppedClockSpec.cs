@@ -97,6 +97,7 @@ public sealed class UnixSteppedClockSpec() : SteppedClockSpec(isUnix: true);
 public sealed class DaySteppedClockSpec
 {
     [FaketimeFact]
+    [Trait("Runs", "Audit")]
     public async Task A_clock_of_the_day_that_is_set_back_and_forth_by_hours_is_not_noticed()
     {
         await using var scene = new Scene();

@@ -52,6 +52,7 @@ public abstract class StoppedNodeSpec(bool isUnix) : IAsyncLifetime
 public abstract class StoppedReceiverSpec(bool isUnix) : StoppedNodeSpec(isUnix)
 {
     [UnixFact]
+    [Trait("Runs", "Audit")]
     public async Task A_receiver_that_is_stopped_for_ten_seconds_loses_and_doubles_nothing()
     {
         var sender = await Scene.Start(1);
@@ -72,6 +73,7 @@ public abstract class StoppedReceiverSpec(bool isUnix) : StoppedNodeSpec(isUnix)
 public abstract class StoppedSenderSpec(bool isUnix) : StoppedNodeSpec(isUnix)
 {
     [UnixFact]
+    [Trait("Runs", "Audit")]
     public async Task A_sender_that_is_stopped_for_ten_seconds_loses_and_doubles_nothing()
     {
         var sender = await Scene.Start(1);
@@ -89,6 +91,7 @@ public abstract class StoppedSenderSpec(bool isUnix) : StoppedNodeSpec(isUnix)
 public abstract class LongStoppedReceiverSpec(bool isUnix) : StoppedNodeSpec(isUnix)
 {
     [UnixFact]
+    [Trait("Runs", "Audit")]
     public async Task What_is_given_up_while_a_receiver_is_stopped_is_counted_and_new_messages_flow_after()
     {
         var sender = await Scene.Start(1, QuickToGiveUp);
@@ -120,6 +123,8 @@ public abstract class LongStoppedReceiverSpec(bool isUnix) : StoppedNodeSpec(isU
 public abstract class LongStoppedSenderSpec(bool isUnix) : StoppedNodeSpec(isUnix)
 {
     [UnixFact]
+    [Trait("Runs", "Audit")]
+    [Trait("Runs", "Audit")]
     public async Task A_sender_does_not_take_the_time_that_it_was_stopped_for_a_silence_of_its_peer()
     {
         var sender = await Scene.Start(1, QuickToGiveUp);

@@ -15,6 +15,7 @@ public sealed class TakenPortSpec : IAsyncLifetime
     public Task DisposeAsync() => _scene.DisposeAsync().AsTask();
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_node_whose_port_is_taken_fails_with_the_reason_and_the_key_and_starts_when_it_is_free(bool isUnix)

@@ -7,6 +7,7 @@ namespace ActorUdp.Specs.MultiProcess;
 public sealed class TlsSpec(TlsSpec.Authorities authorities) : IClassFixture<TlsSpec.Authorities>
 {
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Nodes_with_certificates_of_one_authority_exchange_messages_and_refuse_others(bool isUnix)

@@ -3,7 +3,6 @@ using ActorUdp.Specs.TestKit.Support;
 namespace ActorUdp.Specs.TestKit;
 
 /// <summary>Few messages wait for a process that has ended. All wait for one that is only silent.</summary>
-[Trait("Guards", "Change")]
 public sealed class ClosedPortSpec : NetworkSpec
 {
     private const int MiB = 1 << 20, Recipients = 8, Messages = 48;

@@ -14,6 +14,7 @@ public sealed class ClusterReproducibilitySpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData("actor-udp.fast-failover = off")]
     [InlineData("actor-udp.fast-failover = on")]
     public async Task The_same_seed_gives_the_same_events_at_the_same_times_and_another_seed_does_not(string settings)

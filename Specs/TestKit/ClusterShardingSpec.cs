@@ -14,7 +14,7 @@ public sealed class ClusterShardingSpec : NetworkSpec
     private static readonly TimeSpan _interval = Ms(500);
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Sharding_and_death_watch_work_despite_loss_reordering_and_duplicates()
     {
         SimulatedNode[] nodes = [.. new[] { "a", "b", "c" }.Select(name => Network.CreateNode(

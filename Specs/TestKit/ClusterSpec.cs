@@ -43,7 +43,7 @@ public sealed class ClusterSpec : NetworkSpec
 
     /// <summary>The TestKit's own system has no address, and a node may have the same system name.</summary>
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("shop", false)]
     [InlineData("test", false)]
     [InlineData("shop", true)]

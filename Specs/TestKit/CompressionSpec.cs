@@ -12,6 +12,7 @@ public sealed class CompressionSpec : NetworkSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData(0)]
     [InlineData(8)]
     public async Task Compressed_JSON_crosses_a_slow_path_at_least_two_and_a_half_times_as_fast(double jitterMs)

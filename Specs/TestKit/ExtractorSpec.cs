@@ -17,7 +17,7 @@ public sealed class ExtractorSpec : NetworkSpec
     private int _calls;
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("")]
     [InlineData("actor-udp.traces = on")]
     public async Task Each_region_asks_once_for_each_message_and_buffered_ones_keep_their_order(string settings)

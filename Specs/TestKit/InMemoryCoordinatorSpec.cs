@@ -18,7 +18,7 @@ public sealed class InMemoryCoordinatorSpec : NetworkSpec
         """;
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("", "", true)]
     [InlineData("actor-udp.lossless-hand-off = off", "", true)]
     [InlineData("akka.persistence.journal.plugin = own-journal", "", true)]

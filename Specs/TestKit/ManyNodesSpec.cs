@@ -28,6 +28,7 @@ public sealed class ManyNodesSpec(ITestOutputHelper output)
     private static readonly TimeSpan _limit = TimeSpan.FromMinutes(3);
 
     [Fact]
+    [Trait("Runs", "Audit")]
     public async Task A_large_cluster_forms_idles_with_little_traffic_and_loses_a_node()
     {
         await using var network = new SimulatedNetwork(seed: 7, SimulatedTime.Virtual, patience: _limit);

@@ -9,7 +9,7 @@ public sealed class NumbersSpec : NetworkSpec
     private const int Size = 100;
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Under_load_a_message_takes_no_more_than_eight_bytes_besides_its_payload(bool wantsReplies)

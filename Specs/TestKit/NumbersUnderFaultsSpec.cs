@@ -32,7 +32,7 @@ public sealed class NumbersUnderFaultsSpec : IDisposable
     public void Dispose() => _network.Dispose();
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task No_message_or_reply_reaches_another_recipient()
     {
         var client = _network.CreateNode("client", Configuration);

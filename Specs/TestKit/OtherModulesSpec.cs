@@ -42,7 +42,7 @@ public sealed class OtherModulesSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_SinkRef_carries_all_elements_in_order()
     {
         var (offered, received) = StreamRefs.SinkRef<int>().ToMaterialized(Sink.Seq<int>(), Keep.Both).Run(_a.Materializer());
@@ -54,7 +54,7 @@ public sealed class OtherModulesSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Akka_Delivery_carries_all_messages_in_order()
     {
         var received = new TaskCompletionSource<List<int>>(TaskCreationOptions.RunContinuationsAsynchronously);

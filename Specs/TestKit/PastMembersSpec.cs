@@ -7,7 +7,6 @@ using Akka.Cluster;
 namespace ActorUdp.Specs.TestKit;
 
 /// <summary>Akka's caches, and applications, keep references to the actors of members that will never return.</summary>
-[Trait("Guards", "Change")]
 public sealed class PastMembersSpec : NetworkSpec
 {
     [Theory]

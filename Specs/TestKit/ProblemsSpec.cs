@@ -2,6 +2,7 @@ using ActorUdp.Dashboard;
 using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
 using ActorUdp.Specs.TestKit.Support;
+using Akka.Cluster;
 using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Persistence;
@@ -164,6 +165,26 @@ public sealed class ProblemsSpec : IAsyncLifetime
     public void The_headline_counts_the_problems_that_it_leaves_out() => Assert.Equal(
         ["1", "2", "3", "6 more such problems."],
         Problem.Shown(Enumerable.Range(1, 9).Select(number => Problem.Bad(default, $"{number}"))).Select(problem => problem.Text));
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task An_unreachable_member_is_only_red_until_it_is_down()
+    {
+        var node = await StartMember();
+        var other = Cluster.Get(Network.CreateNode("b", Member).System).SelfAddress;
+        var cluster = Cluster.Get(node.System);
+        var limit = TimeSpan.FromMinutes(1);
+        await Network.Until(() => cluster.State.Members.Count(member => member.Status == MemberStatus.Up) == 2, limit);
+        await Network.Crash("b");
+        await Network.Until(IsRed, limit);
+
+        await Network.AtOnce(() => cluster.Down(other));
+
+        Assert.Equal(MemberStatus.Down, cluster.State.Members.Single(member => member.Address == other).Status);
+        Assert.False(IsRed());
+
+        bool IsRed() => Of(node).Any(problem => problem.StartsWith("bad:", StringComparison.Ordinal));
+    }
 
     [Fact]
     public async Task A_node_is_never_green_before_it_has_joined_and_stays_ready()

@@ -3,7 +3,7 @@ namespace ActorUdp.Specs.TestKit;
 public sealed class ReproducibilitySpec
 {
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task The_same_seed_gives_the_same_datagrams_at_the_same_times_and_another_seed_does_not()
     {
         var first = await Run(seed: 42);

@@ -24,7 +24,7 @@ public sealed class ShardLanesSpec : IAsyncLifetime
     public async Task DisposeAsync() => await _network.DisposeAsync();
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Other_shards_and_callers_do_not_wait_but_fences_and_later_answers_do()
     {
         await StartAsync(seed: 1);
@@ -57,6 +57,7 @@ public sealed class ShardLanesSpec : IAsyncLifetime
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Seeds))]
     public async Task Each_shard_keeps_its_order_with_mixed_sizes_lost_packets_and_moving_shards(int seed)
     {
@@ -94,7 +95,7 @@ public sealed class ShardLanesSpec : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_shard_does_not_move_before_messages_that_wait_for_the_first_connection_to_its_node()
     {
         await StartAsync(seed: 1);

@@ -5,7 +5,6 @@ namespace ActorUdp.Specs.TestKit;
 
 /// <summary>Actors that have stopped leave nothing behind in a connection.</summary>
 [Trait("Category", "Slow")]
-[Trait("Guards", "Change")]
 public sealed class ShortLivedActorsSpec : NetworkSpec
 {
     private const string Settings = "akka.actor.provider = remote\nactor-udp.ordinary-lanes = 1";

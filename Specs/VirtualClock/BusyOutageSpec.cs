@@ -11,7 +11,6 @@ namespace ActorUdp.Specs.VirtualClock;
 /// requests through the proxy of a gateway, which can't see when the client gives up.
 /// </summary>
 [Trait("Category", "Slow")]
-[Trait("Guards", "Change")]
 public sealed class BusyOutageSpec
 {
     private const int Seconds = 90, RequestsPerSecond = 20;

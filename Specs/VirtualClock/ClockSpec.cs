@@ -95,7 +95,7 @@ public sealed class ClockSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Each_wait_takes_real_time_outside_a_node()
     {
         var watch = Stopwatch.StartNew();

@@ -108,6 +108,7 @@ public sealed class SearchSpec : NetworkSpec
     [InlineData(false)]
     [InlineData(true)]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task A_finished_seed_leaves_no_network_in_memory(bool hasProgram)
     {
         List<WeakReference> networks = [];

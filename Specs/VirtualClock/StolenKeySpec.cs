@@ -25,7 +25,7 @@ public sealed class StolenKeySpec : IAsyncLifetime
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("real", true)]
     [InlineData("victim", false)]
     public async Task A_hidden_process_only_gets_the_messages_of_a_seed_node_with_a_certificate_for_its_name(string key, bool gets)

@@ -14,6 +14,7 @@ namespace ActorUdp.Specs.Applications.Bank;
 public sealed class BankSpec(ITestOutputHelper output)
 {
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData(Mistake.ReplyBeforeStoring, "was confirmed, but isn't stored")]
     [InlineData(Mistake.NoRepetition, "was never booked")]
     [InlineData(Mistake.CoordinatorInMemory, @"/account-\d ran twice")]
@@ -32,6 +33,7 @@ public sealed class BankSpec(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Runs", "Audit")]
     public Task The_search_finds_nothing_without_a_mistake() =>
         FaultSearch.Run(network => Work(network, Mistake.None), Setting("ACTORUDP_SEARCH_SEEDS", usual: 3));
 

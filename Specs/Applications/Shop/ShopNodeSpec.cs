@@ -14,6 +14,7 @@ public sealed class ShopNodeSpec : NetworkSpec
     private static readonly string[] _customers = [.. Enumerable.Range(0, 12).Select(number => $"customer-{number}")];
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData("true")]
     [InlineData("false")]
     public async Task Customers_keep_their_orders_when_the_oldest_node_crashes(string withActorUdp)

@@ -61,7 +61,7 @@ public sealed class CertificateFolderSpec : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void While_the_authority_is_replaced_nodes_trust_each_other_before_and_after_each_run()
     {
         Folder.Issue(["a", "b"], [], replacesAuthority: false);

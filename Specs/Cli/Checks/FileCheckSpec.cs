@@ -38,7 +38,7 @@ public sealed class FileCheckSpec : IDisposable
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("actor-udp.maximum-message-size = 16 mb", "There is no unit mb. Write one of B, ")]
     [InlineData("actor-udp.give-up-timeout = 1 Minute", "There is no unit Minute. Write one of ms, ")]
     [InlineData("akka.remote.retry-gate-closed-for = 1 Minute", "akka.remote.retry-gate-closed-for = 1 Minute: must be a duration such as 5 s")]
@@ -89,7 +89,7 @@ public sealed class FileCheckSpec : IDisposable
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("akka.actor.fast-messages = [Shop]", "Did you mean actor-udp.fast-messages?")]
     [InlineData("akka.remote.dot-netty.tcp.publichostname = shop", "Did you mean akka.remote.dot-netty.tcp.public-hostname?")]
     [InlineData("akka.remote.helios.tcp.publichostname = shop", "Did you mean akka.remote.helios.tcp.public-hostname?")]
@@ -104,7 +104,7 @@ public sealed class FileCheckSpec : IDisposable
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("include \"common.conf\"", "line 3: include only works if the program reads this file with ConfigurationFile.Load(path)")]
     [InlineData("akka.loggers = [\"Shop.Logger, Shop\"]", "the program needs the assembly Shop")]
     [InlineData("akka.remote.dot-netty.tcp.enable-ssl = on", "the file names no certificate")]

@@ -11,7 +11,7 @@ namespace ActorUdp.Specs.Cli.Commands;
 public sealed class GatewaySpec
 {
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("Authorization: Bearer token", ExitCode.Success)]
     [InlineData("Authorization: Bearer other", ExitCode.Failure)]
     [InlineData("Bearer token", ExitCode.Usage)]

@@ -36,7 +36,7 @@ public class LineFrameSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void Any_bytes_are_decoded_or_refused() => Check.One(
         Config.QuickThrowOnFailure.WithReplay(SpecSeed.Value, SpecSeed.Gamma),
         Prop.ForAll(ArbMap.Default.ArbFor<byte[]>(), bytes =>

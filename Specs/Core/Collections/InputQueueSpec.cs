@@ -2,7 +2,6 @@ using ActorUdp.Protocol;
 
 namespace ActorUdp.Specs.Core.Collections;
 
-[Trait("Guards", "Change")]
 public sealed class InputQueueSpec
 {
     [Fact]

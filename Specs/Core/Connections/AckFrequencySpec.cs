@@ -147,7 +147,7 @@ public class AckFrequencySpec
 
     /// <summary>Random gaps, reordered packets, batches and pauses. The limits must hold after each of them.</summary>
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]

@@ -25,7 +25,7 @@ public class ConcurrentSendSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void A_message_that_arrives_just_before_the_owner_sleeps_wakes_it()
     {
         const int Rounds = 10_000;

@@ -111,7 +111,7 @@ public class WakeSpec
     /// send, and no earlier timeout.
     /// </summary>
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(CongestionControl.Fixed, 1)]
     [InlineData(CongestionControl.Fixed, 2)]
     [InlineData(CongestionControl.Cubic, 3)]

@@ -74,7 +74,7 @@ public sealed class SuspicionSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void In_any_order_of_events_an_end_needs_a_majority_and_no_sign_of_life()
     {
         var ends = 0;

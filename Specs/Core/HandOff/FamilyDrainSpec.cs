@@ -94,7 +94,7 @@ public sealed class FamilyDrainSpec
         Assert.Equal((1_500, 3_000), Leave(_ => default, at => new(at / 1_500, IsRunning: true)));
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void A_steady_stream_that_fits_into_the_drain_is_no_backlog_whatever_its_pace_and_wherever_it_waits()
     {
         var random = new Random((int)SpecSeed.Value);

@@ -9,7 +9,7 @@ namespace ActorUdp.Specs.Core.Lanes;
 public class ByteLogSpec
 {
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void Random_operations_match_a_list_of_bytes()
     {
         Check.One(Config.QuickThrowOnFailure.WithReplay(SpecSeed.Value, SpecSeed.Gamma), Prop.ForAll<int>(MatchesModel));

@@ -4,7 +4,6 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Specs.Core.Lanes;
 
 /// <summary>Several threads append to a log while its owner reads, frees, drops, trims, limits and seals.</summary>
-[Trait("Guards", "Change")]
 public class ConcurrentLogSpec
 {
     private const int Producers = 4;

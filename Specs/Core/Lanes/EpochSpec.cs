@@ -57,7 +57,7 @@ public class EpochSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void Concurrent_producers_never_append_to_a_later_epoch()
     {
         const int Epochs = 60;

@@ -15,7 +15,7 @@ public class GatheringSpec
     private const int TrainSize = 2 * Datagram.MaximumSize;
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void Datagrams_with_references_and_with_copies_are_identical() =>
         Check.One(Config.QuickThrowOnFailure.WithReplay(SpecSeed.Value, SpecSeed.Gamma), Prop.ForAll<int>(AreIdentical));
 

@@ -49,7 +49,7 @@ public class GenerationSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void Every_message_of_concurrent_producers_is_read_in_order_in_its_epoch_or_dropped()
     {
         BringToLastGenerations(_log);

@@ -124,7 +124,7 @@ public class PacketSealSpec
 
     /// <summary>Both ends always have a common key, even if the network loses, reorders or duplicates datagrams.</summary>
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]

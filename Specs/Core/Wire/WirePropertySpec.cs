@@ -137,7 +137,7 @@ public class WirePropertySpec
         ReadEverything, 3_000);
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void Mutated_golden_bytes_result_in_a_verdict() => Check(
         from name in Gen.Elements(GoldenFile.NamesOf<WirePropertySpec>().ToArray())
         from places in Gen.Choose(0, 1 << 16).ArrayOf().Where(p => p.Length < 10)

@@ -33,7 +33,7 @@ public sealed class RefusalSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task The_error_says_that_the_certificate_is_not_trusted()
     {
         using var authority = new CertificateAuthority("authority");
@@ -133,7 +133,7 @@ public sealed class RefusalSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Behind_a_proxy_each_client_counts_on_its_own()
     {
         Assert.Contains(
@@ -151,7 +151,7 @@ public sealed class RefusalSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("")]
     [InlineData("GET / HTTP/1.1\r\n\r\n")]
     public async Task A_connection_without_a_complete_datagram_is_closed(string text)

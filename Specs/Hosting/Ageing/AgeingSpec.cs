@@ -16,6 +16,7 @@ public sealed class AgeingSpec(ITestOutputHelper output)
     private static readonly bool _isFull = Environment.GetEnvironmentVariable("ACTORUDP_AGEING") == "full";
 
     [Fact]
+    [Trait("Runs", "Audit")]
     public async Task The_heap_and_the_series_of_a_node_stop_growing()
     {
         var runs = await Task.WhenAll(Age("ActorUdp", "ActorUdp.Remote.UdpRemoteActorRefProvider, ActorUdp.Remote"), Age("DotNetty", "remote"));

@@ -7,7 +7,6 @@ namespace ActorUdp.Specs.MultiProcess.Lab;
 /// <summary>A firewall between two hosts blocks UDP or TCP. Messages take the other path.</summary>
 // One network at a time, because its names contain the number of the process.
 [Collection(nameof(LabNetwork))]
-[Trait("Guards", "Change")]
 public sealed class BlockedPathSpec
 {
     private const int Count = 500;

@@ -18,6 +18,7 @@ public sealed class FailoverSpec
         """;
 
     [LabFact]
+    [Trait("Runs", "Audit")]
     public async Task A_firewall_that_rejects_everything_removes_nobody_and_a_crash_afterwards_is_noticed()
     {
         await using var network = await LabNetwork.BuildAsync(new LabPlan(new(), Environment.ProcessId), CancellationToken.None);

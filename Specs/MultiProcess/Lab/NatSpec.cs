@@ -24,6 +24,7 @@ public sealed class NatSpec
     private static readonly TimeSpan _limit = TimeSpan.FromSeconds(120);
 
     [LabFact]
+    [Trait("Runs", "Audit")]
     public async Task Clients_with_one_address_get_all_answers_over_UDP_while_the_NAT_forgets_its_flows()
     {
         await using var network = await LabNetwork.BuildAsync(new LabPlan(new(), Environment.ProcessId), CancellationToken.None);

@@ -17,6 +17,7 @@ public sealed class PathMtuSpec
     private const string SenderAddress = "198.18.1.2";
 
     [LabFact]
+    [Trait("Runs", "Audit")]
     public async Task Ethernet_is_filled_to_the_byte()
     {
         await using var hop = await Hop.Build(mtu: 1_500);
@@ -27,6 +28,7 @@ public sealed class PathMtuSpec
     }
 
     [LabFact]
+    [Trait("Runs", "Audit")]
     public async Task Jumbo_frames_are_filled_and_a_black_hole_is_noticed_without_being_told()
     {
         // The sender uses datagrams of this size at any rate. Shorter ones, which it chooses for slow paths, would never be

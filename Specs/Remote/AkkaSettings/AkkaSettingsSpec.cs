@@ -126,13 +126,13 @@ public sealed class AkkaSettingsSpec : SettingsSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void The_check_names_each_reported_setting() => Assert.All(
         Reported.Concat(_unusable),
         setting => Assert.Contains(Check(setting), problem => $"{KeyOf(setting)}.".StartsWith($"{problem.Key}.", StringComparison.Ordinal)));
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(Tcp)]
     [InlineData(Helios)]
     public async Task A_node_logs_each_reported_setting(string section)

@@ -39,7 +39,7 @@ public sealed class NodeWarningsSpec : SettingsSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("akka.cluster.seed-nodes = [\"akka.tcp://shop@127.0.0.1:1\"]", false, "the provider has no Akka.Cluster")]
     [InlineData("actor-udp.tls.mode = use", false, "anyone can still send")]
     [InlineData($"{Tcp}.maximum-frame-size = 8 MiB, actor-udp.send-queue.overflow = 1 MiB", false, "if it has to wait")]

@@ -21,6 +21,7 @@ public sealed class BlackholeSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData(Direction.Both, true)]
     [InlineData(Direction.Send, false)]
     public async Task A_member_behind_a_blackhole_is_silent_and_learns_nothing(Direction direction, bool isAtMinority)

@@ -28,6 +28,7 @@ public sealed class ClusterSpec : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task Nodes_are_upgraded_one_at_a_time_and_downgraded_again()
     {
         for (var i = 0; i < 3; i++)

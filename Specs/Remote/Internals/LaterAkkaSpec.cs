@@ -18,6 +18,7 @@ public sealed class LaterAkkaSpec
     private static readonly string[] _optional = [AkkaEntry.Tools, AkkaEntry.Sharding, AkkaEntry.Persistence, AkkaEntry.Streams];
 
     [Fact]
+    [Trait("Runs", "Audit")]
     public async Task Each_feature_that_degrades_logs_one_warning()
     {
         var akka = new OtherAkka(
@@ -37,12 +38,14 @@ public sealed class LaterAkkaSpec
     }
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData("IMessageExtractor", "The separation of shards")]
     [InlineData("timeoutCancellation", "The recognition of long polls")]
     public async Task A_feature_is_checked_before_its_first_use(string renamed, string feature) =>
         Assert.Contains(await new OtherAkka(renamed).StartAsync(""), line => line.StartsWith(feature, StringComparison.Ordinal));
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData("_theStash", Traces, $"^{Traces} doesn't work with Akka .* lacks the field .*_theStash. Turn it off")]
     [InlineData("enable-ssl", "", "^akka.actor.provider = .* lacks the setting .*enable-ssl. Use an earlier Akka")]
     public async Task A_feature_that_cannot_work_refuses_the_start(string renamed, string settings, string message)
@@ -54,6 +57,7 @@ public sealed class LaterAkkaSpec
     }
 
     [Fact]
+    [Trait("Runs", "Audit")]
     public async Task Features_that_are_off_check_and_load_nothing()
     {
         var akka = new OtherAkka("_theStash");
@@ -63,6 +67,7 @@ public sealed class LaterAkkaSpec
     }
 
     [Fact]
+    [Trait("Runs", "Audit")]
     public async Task An_application_may_lack_the_optional_packages()
     {
         // ActorUdp looks for packages that don't exist.

@@ -11,6 +11,7 @@ public sealed class AllPairsSpec : SeedNodesSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData(false, 1)]
     [InlineData(false, 100)]
     [InlineData(true, 1)]

@@ -14,6 +14,7 @@ public sealed class ColdStartSpec : SeedNodesSpec
     private static readonly string[] _kinds = ["plain", "require"];
 
     [Fact]
+    [Trait("Runs", "Audit")]
     public async Task A_cluster_forms_if_the_other_seed_node_is_down_or_starting_or_somebody_else()
     {
         using var closed = new ClosedPorts();
@@ -64,6 +65,7 @@ public sealed class ColdStartSpec : SeedNodesSpec
     }
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_cluster_forms_beside_somebody_else_who_refuses_its_TLS(bool dropsUdp)
@@ -100,6 +102,7 @@ public sealed class ColdStartSpec : SeedNodesSpec
     }
 
     [Fact]
+    [Trait("Runs", "Audit")]
     public Task A_seed_node_that_runs_but_does_not_answer_is_waited_for_until_it_stops() => Task.WhenAll(
         from kind in (string[])["DotNetty", "plain", "require"]
         from dropsUdp in (bool[])[false, true]
@@ -116,6 +119,7 @@ public sealed class ColdStartSpec : SeedNodesSpec
         }));
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData("plain", "plain")]
     [InlineData("plain", "another cluster-id")]
     [InlineData("require", "DotNetty")]

@@ -15,7 +15,7 @@ public sealed class CompressionSpec : NodesSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(Lz4, true)]
     [InlineData(Off, false)]
     public async Task Messages_are_compressed_if_both_nodes_allow_it(string receiver, bool isCompressed)

@@ -3,7 +3,6 @@ using ActorUdp.Messaging;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>A lane has fewer numbers than a node has entities. The others are named beside an actor with a number.</summary>
-[Trait("Guards", "Change")]
 public sealed class ManySendersSpec : NodesSpec
 {
     private const int Parents = 5;

@@ -12,7 +12,7 @@ public sealed class RequestSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Each_of_many_callers_gets_its_own_answers()
     {
         await using RemoteNode a = RemoteNode.Start("a"), b = RemoteNode.Start("b");
@@ -44,7 +44,7 @@ public sealed class RequestSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("off")]
     [InlineData("lz4")]
     public async Task Records_of_all_sizes_stay_in_order_and_run_their_getters_once(string compression)
@@ -69,7 +69,7 @@ public sealed class RequestSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_serializer_that_takes_the_identifier_of_JSON_reads_all_its_messages()
     {
         await using RemoteNode a = RemoteNode.Start("a"), b = RemoteNode.Start("b");
@@ -81,7 +81,7 @@ public sealed class RequestSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp)]
     [InlineData(Remoting.DotNetty)]
     public async Task A_second_answer_is_a_dead_letter(Remoting remoting)
@@ -140,7 +140,7 @@ public sealed class RequestSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Requests_without_an_answer_are_forgotten()
     {
         await using RemoteNode a = RemoteNode.Start("a"), b = RemoteNode.Start("b");

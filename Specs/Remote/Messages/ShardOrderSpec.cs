@@ -8,7 +8,6 @@ namespace ActorUdp.Specs.Remote;
 
 /// <summary>Like the random spec in <c>ShardLanesSpec</c>, but with real threads, so that serializers can be slow.</summary>
 [Trait("Category", "Slow")]
-[Trait("Guards", "Change")]
 public sealed class ShardOrderSpec
 {
     private const int Shards = 12, Moves = 12;

@@ -50,7 +50,7 @@ public sealed class SlowConstructorSpec : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task The_code_of_messages_runs_on_other_threads()
     {
         _b.Echo("work");

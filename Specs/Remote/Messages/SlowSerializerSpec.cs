@@ -30,7 +30,7 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Only_its_shard_waits_and_what_must_follow_all_messages_of_its_region()
     {
         await BeginAsync();
@@ -89,7 +89,7 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task The_shard_with_the_same_name_in_another_region_does_not_wait()
     {
         await BeginAsync();
@@ -100,7 +100,7 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_watch_of_the_region_does_not_make_other_shards_wait()
     {
         await BeginAsync();
@@ -114,7 +114,7 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Large_messages_share_a_side_lane_whose_messages_are_confirmed_but_not_deserialized()
     {
         await BeginAsync("actor-udp.ordinary-lanes = 2");

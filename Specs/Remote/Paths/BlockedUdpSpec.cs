@@ -9,6 +9,7 @@ public sealed class BlockedUdpSpec : TwoPathsSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData(true, false)]
     [InlineData(false, true)]
     [InlineData(true, true)]

@@ -20,7 +20,7 @@ public sealed class DotNettyNodeSpec : NodesSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp)]
     [InlineData(Remoting.DotNetty)]
     public async Task Terminated_follows_the_first_messages_to_the_node(Remoting remoting)
@@ -36,7 +36,7 @@ public sealed class DotNettyNodeSpec : NodesSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Messages_to_all_actors_keep_their_order_while_the_path_is_found()
     {
         const int Backlog = 5_000, Later = 100;
@@ -144,7 +144,7 @@ public sealed class DotNettyNodeSpec : NodesSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp)]
     [InlineData(Remoting.DotNetty)]
     public async Task Messages_that_only_wait_for_a_turn_may_exceed_the_limit(Remoting remoting)

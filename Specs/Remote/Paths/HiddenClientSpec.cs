@@ -4,7 +4,6 @@ using ActorUdp.Specs.Remote.Security;
 namespace ActorUdp.Specs.Remote.Paths;
 
 /// <summary>Clients whose address has no open port, with real sockets. The TestKit's <c>ClientSpec</c> has more cases.</summary>
-[Trait("Guards", "Change")]
 public sealed class HiddenClientSpec : SecretsSpec
 {
     [Theory]

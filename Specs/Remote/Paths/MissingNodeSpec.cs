@@ -33,6 +33,7 @@ public sealed class MissingNodeSpec : TwoPathsSpec
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task A_node_that_starts_after_messages_to_it_were_given_up_is_reached_over_UDP_again()
     {
         var firewall = new Firewall { IsClosed = true };

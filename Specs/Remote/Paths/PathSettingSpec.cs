@@ -18,7 +18,7 @@ public sealed class PathSettingSpec : TwoPathsSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(Tcp)]
     [InlineData("")]
     public async Task With_tcp_a_node_has_no_UDP_socket(string other)
@@ -56,7 +56,7 @@ public sealed class PathSettingSpec : TwoPathsSpec
     public Task A_node_with_DotNetty_is_reached(string path) => Start("a", path).Reaches(Start("b", Remoting.DotNetty));
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task With_tcp_messages_do_not_wait_long_for_a_closed_port()
     {
         using var ports = new ClosedPorts();
@@ -97,7 +97,7 @@ public sealed class PathSettingSpec : TwoPathsSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_node_offers_no_idle_connection_while_its_UDP_port_is_taken()
     {
         using var other = Ports.OccupyUdp(out var number);
@@ -113,6 +113,7 @@ public sealed class PathSettingSpec : TwoPathsSpec
     /// <summary>It needs a real proxy. Nobody is downed automatically, so a false suspicion only delays it.</summary>
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task The_restart_of_a_proxy_is_no_sign_of_a_crash()
     {
         const string Failover = "actor-udp.fast-failover = on\nakka.cluster.downing-provider-class = \"\"\n";

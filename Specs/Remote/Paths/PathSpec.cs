@@ -18,6 +18,7 @@ public sealed class PathSpec : TwoPathsSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData(true, false)]
     [InlineData(false, true)]
     [InlineData(true, true)]
@@ -59,6 +60,7 @@ public sealed class PathSpec : TwoPathsSpec
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task A_node_that_connects_from_another_address_than_that_of_its_name_is_reached_over_UDP()
     {
         // The address that it connects from belongs to a NAT, which drops what arrives.

@@ -22,6 +22,7 @@ public sealed class TestAdaptersSpec : NodesSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData(Remoting.DotNetty, Remoting.DotNetty, "")]
     [InlineData(Remoting.Udp, Remoting.DotNetty, "")]
     [InlineData(Remoting.Udp, Remoting.Udp, "")]
@@ -72,6 +73,7 @@ public sealed class TestAdaptersSpec : NodesSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData(Remoting.DotNetty, Direction.Send)]
     [InlineData(Remoting.DotNetty, Direction.Receive)]
     [InlineData(Remoting.Udp, Direction.Send)]
@@ -123,6 +125,7 @@ public sealed class TestAdaptersSpec : NodesSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData(Remoting.DotNetty)]
     [InlineData(Remoting.Udp)]
     public async Task After_a_disconnection_messages_are_dead_letters_until_the_gate_opens(Remoting remoting)

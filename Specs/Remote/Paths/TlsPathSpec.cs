@@ -11,6 +11,7 @@ public sealed class TlsPathSpec : TwoPathsSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData(true, RemotePath.Udp)]
     [InlineData(false, RemotePath.Tcp)]
     public async Task The_TLS_settings_of_Akka_apply_to_both_paths(bool isUdpOpen, RemotePath path)
@@ -26,7 +27,7 @@ public sealed class TlsPathSpec : TwoPathsSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("auto")]
     [InlineData("tcp")]
     public async Task A_node_with_path_tcp_is_reached_with_TLS(string other)

@@ -52,7 +52,7 @@ public sealed class AkkaApiSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Akka_calls_the_quarantine_of_the_provider(bool isClustered)

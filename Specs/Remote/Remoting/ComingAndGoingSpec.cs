@@ -11,6 +11,7 @@ public sealed class ComingAndGoingSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData("")]
     [InlineData("akka.remote.dot-netty.tcp.maximum-frame-size = 32000b")]
     public async Task Each_restart_of_a_crashed_node_gets_its_first_reply(string settings)
@@ -29,7 +30,7 @@ public sealed class ComingAndGoingSpec
 
     /// <summary>Name servers return the old address of a restarted node for a while.</summary>
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.DotNetty)]
     [InlineData(Remoting.Udp)]
     public async Task A_node_gets_answers_while_its_name_has_its_old_address(Remoting remoting)
@@ -119,6 +120,7 @@ public sealed class ComingAndGoingSpec
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task A_closed_UDP_port_counts_although_another_program_has_the_TCP_port()
     {
         using var tcp = new TcpListener(IPAddress.Loopback, 0);

@@ -9,7 +9,7 @@ public sealed class DeadLetterSpec : NodesSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp)]
     [InlineData(Remoting.DotNetty)]
     public async Task Questions_to_a_missing_node_are_answered(Remoting remoting)
@@ -29,7 +29,7 @@ public sealed class DeadLetterSpec : NodesSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp)]
     [InlineData(Remoting.DotNetty)]
     public async Task A_message_to_a_selection_becomes_a_dead_letter_without_its_envelope(Remoting remoting)
@@ -46,7 +46,7 @@ public sealed class DeadLetterSpec : NodesSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp)]
     [InlineData(Remoting.DotNetty)]
     public async Task A_message_that_suppresses_dead_letters_is_not_one(Remoting remoting)
@@ -79,7 +79,7 @@ public sealed class DeadLetterSpec : NodesSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp)]
     [InlineData(Remoting.DotNetty)]
     public async Task Actors_of_a_missing_node_count_as_terminated(Remoting remoting)

@@ -1,7 +1,6 @@
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Actors that watch actors of other nodes. The project VirtualClock has further specs with failure detectors.</summary>
-[Trait("Guards", "Change")]
 public sealed class DeathWatchSpec : NodesSpec
 {
     // No pause of a busy machine looks like the end of a node.

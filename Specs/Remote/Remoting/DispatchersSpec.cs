@@ -6,7 +6,6 @@ using Akka.Dispatch;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>Applications choose Akka's executors and mailboxes, and block their threads.</summary>
-[Trait("Guards", "Change")]
 public sealed class DispatchersSpec : NodesSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);

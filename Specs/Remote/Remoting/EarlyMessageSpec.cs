@@ -8,7 +8,7 @@ public sealed class EarlyMessageSpec : NodesSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("Remote")]
     [InlineData("Cluster")]
     public async Task A_message_that_arrives_during_the_start_finds_the_transport(string provider)

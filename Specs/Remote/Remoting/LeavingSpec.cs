@@ -10,6 +10,7 @@ public sealed class LeavingSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData(Remoting.Udp, false)]
     [InlineData(Remoting.Udp, true)]
     [InlineData(Remoting.DotNetty, false)]

@@ -9,7 +9,7 @@ public sealed class LifecycleEventsSpec : NodesSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp, "")]
     [InlineData(Remoting.Udp, "akka.coordinated-shutdown.run-by-actor-system-terminate = off")]
     [InlineData(Remoting.DotNetty, "")]

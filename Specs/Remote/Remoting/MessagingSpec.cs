@@ -31,7 +31,7 @@ public sealed class MessagingSpec : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Messages_to_an_actor_arrive_in_order_whatever_their_size_and_type()
     {
         _b.Echo("echo");
@@ -151,6 +151,7 @@ public sealed class MessagingSpec : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task A_message_of_the_maximum_size_arrives_and_a_larger_one_is_rejected()
     {
         _b.Echo("echo");

@@ -26,6 +26,7 @@ public sealed class PeerTableSpec : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task A_node_that_only_messages_name_is_forgotten()
     {
         const int Named = 100;
@@ -112,7 +113,7 @@ public sealed class PeerTableSpec : IAsyncLifetime
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(true, false)]
     [InlineData(false, false)]
     [InlineData(false, true)]

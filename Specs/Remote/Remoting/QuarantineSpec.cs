@@ -52,6 +52,7 @@ public sealed class QuarantineSpec : NodesSpec
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task A_node_that_shuts_down_can_quarantine_others()
     {
         RemoteNode a = Start("a", Remoting.Udp), b = Start("b", Remoting.Udp), plain = Start("c", Remoting.DotNetty);

@@ -4,7 +4,6 @@ using ActorUdp.Remote.Messages;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>A process ends with open questions. The next one at its address must only get the answers to its own.</summary>
-[Trait("Guards", "Change")]
 public sealed class RestartedCallerSpec : NodesSpec
 {
     // The answers would wait for the next process, also on a busy machine.

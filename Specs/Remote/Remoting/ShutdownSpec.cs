@@ -5,7 +5,6 @@ using ActorUdp.Remote;
 namespace ActorUdp.Specs.Remote;
 
 /// <summary>The end of an actor system.</summary>
-[Trait("Guards", "Change")]
 public sealed class ShutdownSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);

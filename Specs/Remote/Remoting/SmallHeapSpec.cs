@@ -30,7 +30,7 @@ public sealed class SmallHeapSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task The_memory_of_a_backlog_returns()
     {
         const int Messages = 50_000;

@@ -10,6 +10,7 @@ public sealed class StartSpec
 {
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData("", false)]
     [InlineData("actor-udp.cluster-id = shop", true)]
     public async Task A_node_loads_the_keys_only_if_it_has_settings(string settings, bool loadsKeys)

@@ -15,6 +15,7 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData("code", "code", "answered")]
     [InlineData("code checks host", "code misnamed", "refused")]
     [InlineData("code misnamed", "code checks host", "answered")]
@@ -65,7 +66,7 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("localhost", "by name", "answered")]
     [InlineData("localhost", "by address", "refused")]
     [InlineData("localhost", "by common name", "answered")]
@@ -79,7 +80,7 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.DotNetty)]
     [InlineData(Remoting.Udp)]
     public async Task Only_the_node_that_was_dialed_may_answer_with_a_certificate_for_servers(Remoting remoting)
@@ -94,7 +95,7 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.DotNetty)]
     [InlineData(Remoting.Udp)]
     public async Task New_connections_use_a_renewed_certificate(Remoting remoting)

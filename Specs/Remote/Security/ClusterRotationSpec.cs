@@ -14,6 +14,7 @@ public sealed class ClusterRotationSpec : SecretsSpec
         """;
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData("udp")]
     [InlineData("tcp")]
     public async Task Without_step_2_the_old_secret_stays_until_no_member_uses_it(string path)
@@ -36,6 +37,7 @@ public sealed class ClusterRotationSpec : SecretsSpec
     }
 
     [Fact]
+    [Trait("Runs", "Audit")]
     public async Task Without_step_1_a_member_keeps_its_certificate_until_all_accept_the_new_one()
     {
         await using var cluster = new ClusterOfNodes();

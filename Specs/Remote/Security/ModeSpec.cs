@@ -8,7 +8,6 @@ using Akka.Cluster;
 namespace ActorUdp.Specs.Remote.Security;
 
 /// <summary>Who reaches a node with a secret, over both ports.</summary>
-[Trait("Guards", "Change")]
 public sealed class ModeSpec : SecretsSpec
 {
     private const string OnlyTcp = "actor-udp.path = tcp\n";

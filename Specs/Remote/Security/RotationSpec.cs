@@ -9,6 +9,7 @@ public sealed class RotationSpec : SecretsSpec
     [InlineData("udp")]
     [InlineData("tcp")]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task Three_steps_replace_the_secret_without_a_loss_or_a_new_connection(string path)
     {
         var (a, b, traffic) = await Connect(path, Old);

@@ -11,6 +11,7 @@ public sealed class TcpChainSpec : TlsNodesSpec
 {
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData("folder")]
     [InlineData("validator")]
     [InlineData("Akka's settings")]

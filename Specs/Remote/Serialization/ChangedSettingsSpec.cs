@@ -51,6 +51,7 @@ public sealed class ChangedSettingsSpec(DefaultFormatSpec.Shared shared) : IClas
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Changes))]
     public void A_change_has_the_same_effect_before_the_first_message_and_later(string change)
     {

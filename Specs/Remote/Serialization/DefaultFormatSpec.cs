@@ -23,22 +23,24 @@ public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassF
     ];
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void Bytes_are_identical() =>
         Check(_objects, shared.Serializers.CompareBytes);
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void Messages_are_read_with_the_same_result() =>
         Check(_objects, seed => CompareResults(shared.Serializers, seed, bytes => bytes));
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public void Messages_of_other_versions_are_read_with_the_same_result() =>
         Check(_objects, seed => CompareResults(shared.Serializers, seed, bytes => OtherVersion.Of(bytes, new Random(seed))));
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public void Nothing_changes_when_code_is_compiled_for_some_of_the_types()
     {
         using var serializers = new SerializerPair(patience: 10);
@@ -50,12 +52,13 @@ public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassF
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void Damaged_messages_are_read_with_the_same_result() =>
         Check(_objects, seed => CompareResults(shared.Serializers, seed, bytes => Damage(bytes, new Random(seed))));
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Settings))]
     public void Settings_have_the_same_effect(string settings)
     {
@@ -69,6 +72,7 @@ public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassF
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public void Newtonsofts_settings_have_the_same_effect()
     {
         using var serializers = new SerializerPair(setup: NewtonSoftJsonSerializerSetup.Create(settings => settings.DateFormatString = "yyyy"));

@@ -23,7 +23,7 @@ public sealed class InnerMessagesSpec : IAsyncLifetime
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(Containers))]
     public void A_message_inside_another_one_has_the_same_bytes(string container)
     {

@@ -17,7 +17,7 @@ public sealed class CountsSpec
     public CountsSpec() => _counts = new(new(_time), _labels, _callers);
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void Requests_without_an_answer_are_exact_while_answers_are_sampled()
     {
         var open = Enumerable.Range(0, 5_000).Select(_ => Ask()).ToArray();
@@ -129,7 +129,7 @@ public sealed class CountsSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void A_sample_counts_for_many_answers_but_for_one_time()
     {
         for (var i = 0; i < 100_000; i++)

@@ -7,7 +7,6 @@ using Newtonsoft.Json;
 namespace ActorUdp.Specs.Remote.Statistics;
 
 /// <summary>What a node counts of an application that knows nothing of it.</summary>
-[Trait("Guards", "Change")]
 public sealed class StatisticsSpec : NodesSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);

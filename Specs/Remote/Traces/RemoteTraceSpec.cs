@@ -21,7 +21,7 @@ public sealed class RemoteTraceSpec(TracedNodes nodes) : NodesSpec
             1, message => (message as ToEntity)?.Id, message => (message as ToEntity)?.Content ?? message);
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(1)]
     [InlineData(10_000)]
     [InlineData(1_000_000)]
@@ -159,7 +159,7 @@ public sealed class RemoteTraceSpec(TracedNodes nodes) : NodesSpec
     public void A_trace_without_a_message_is_invalid(byte[] record) => Assert.False(InboundWireRecord.Read(record).IsValid);
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Messages_keep_their_traces_while_a_shard_starts_and_moves()
     {
         var stopping = nodes.A.Probe();

@@ -5,6 +5,7 @@ public class BulkSpec
 {
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData(100, 1, 1, null)]
     [InlineData(100, 10, 1, null)]
     [InlineData(100, 20, 1, 5.0)]
@@ -30,7 +31,7 @@ public class BulkSpec
 
     /// <summary>The control message every 7.3 ms ends a flight. The spec above checks two paths with smaller flights.</summary>
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void Acknowledgements_cover_more_packets_when_more_are_in_flight() =>
         AssertAcknowledgementsCover(6, new BulkRun(1_000, 20, 0, 1, seed: 1).Run(1).Mark().Run(2));
 
@@ -45,7 +46,7 @@ public class BulkSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
@@ -66,6 +67,7 @@ public class BulkSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData(1)]
     [InlineData(20)]
     [InlineData(100)]
@@ -91,7 +93,7 @@ public class BulkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void Control_messages_take_at_most_three_round_trips_and_five_milliseconds_beside_bulk()
     {
         for (var seed = 1; seed <= 4; seed++)

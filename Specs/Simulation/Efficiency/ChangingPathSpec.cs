@@ -10,7 +10,7 @@ public class ChangingPathSpec
     private static readonly LinkConditions _link = new() { Bandwidth = (long)Rate, Queue = 1 << 20 };
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void A_transfer_recovers_soon_after_a_short_burst_of_other_flows() =>
         AssertShare(0.8, seed =>
         {
@@ -31,7 +31,7 @@ public class ChangingPathSpec
         });
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void A_transfer_adapts_when_a_path_begins_to_lose_packets() =>
         AssertShare(0.85 * 0.85, seed =>
         {
@@ -41,18 +41,19 @@ public class ChangingPathSpec
         });
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void A_transfer_starts_quickly_on_a_path_that_loses_a_fifth() =>
         AssertShare(0.45 * 0.8, seed => Start(_link with { Loss = LossModel.Random(0.2) }, 50, seed, seconds: 0).Run(3));
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public void Measuring_the_minimum_round_trip_time_costs_little_on_a_path_with_jitter() =>
         AssertShare(0.935, seed =>
             Start(_link with { Jitter = TimeSpan.FromMilliseconds(0.5), KeepsOrder = true }, 20, seed, seconds: 4).Run(8));
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void Requests_meet_a_short_queue_although_pauses_of_the_hosts_make_the_bandwidth_look_higher() =>
         Assert.InRange(Median(seed => Start(_link, 1, seed, seconds: 1, isBusy: true).Run(4).RequestP99), 0, 8.5);
 

@@ -12,7 +12,7 @@ public class CoarseTimerSpec
     /// <param name="megabits">The bandwidth in Mbit/s.</param>
     /// <param name="milliseconds">The RTT.</param>
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(20, 5)]
     [InlineData(100, 20)]
     [InlineData(1_000, 100)]

@@ -38,7 +38,7 @@ public class LimitedPathSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(125e3, 6e3, 0)]
     [InlineData(125e3, 100e3, 0)]
     [InlineData(500e3, 100e3, 0.01)]

@@ -15,6 +15,7 @@ public class SharedPathSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Paths))]
     public void Behind_a_policer_a_node_gets_its_rate_with_few_losses_and_quick_requests(double rtt, int seed)
     {
@@ -29,6 +30,7 @@ public class SharedPathSpec
     /// <summary>With a small bucket, the modelled TCP spends its time in timeouts even when it is alone.</summary>
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Paths))]
     public void Behind_a_policer_a_node_and_a_TCP_flow_each_get_a_quarter(double rtt, int seed)
     {
@@ -41,6 +43,7 @@ public class SharedPathSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Paths))]
     public void Beside_TCP_flows_a_node_gets_its_share_and_afterwards_the_link_with_a_short_queue(double rtt, int seed)
     {
@@ -66,6 +69,7 @@ public class SharedPathSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Paths))]
     public void Nodes_that_send_to_one_share_the_link_and_lose_little(double rtt, int seed)
     {
@@ -86,7 +90,7 @@ public class SharedPathSpec
 
     /// <summary>Only the way there is measured, so it loses what both ways would lose.</summary>
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(Paths))]
     public void A_lost_request_is_repeated_before_the_next_one_reveals_the_loss(double rtt, int seed)
     {
@@ -98,6 +102,7 @@ public class SharedPathSpec
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public void Pauses_of_the_hosts_are_not_taken_for_other_users_of_a_policer()
     {
         var path = new LinkConditions { Policer = new Policer(25e6, 25e6), Bandwidth = 250_000_000, Queue = 4 << 20 };
@@ -136,7 +141,7 @@ public class SharedPathSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void With_the_timers_of_Windows_a_node_still_gets_the_rate_of_a_policer()
     {
         var path = new LinkConditions { Policer = new Policer(2e6, 1e6), Bandwidth = 25_000_000, Queue = 1 << 20 };
@@ -146,7 +151,7 @@ public class SharedPathSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void A_node_does_not_compete_with_its_own_queue_for_ever_after_the_bandwidth_has_fallen()
     {
         var path = new LinkConditions { Bandwidth = 2_500_000, Queue = 512 << 10 };

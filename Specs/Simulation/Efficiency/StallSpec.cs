@@ -12,7 +12,7 @@ public class StallSpec
     private const int Bandwidth = 1_250_000;
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void A_transfer_between_busy_hosts_soon_uses_more_than_a_third_of_a_slow_path()
     {
         for (var seed = 1; seed <= 40; seed++)

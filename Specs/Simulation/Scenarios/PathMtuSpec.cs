@@ -36,7 +36,7 @@ public class PathMtuSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(0.01, 3)]
     [InlineData(0.1, 3)]
     [InlineData(0.2, 2)]

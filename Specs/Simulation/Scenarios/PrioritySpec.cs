@@ -59,7 +59,7 @@ public class PrioritySpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void Ordinary_lanes_share_the_bandwidth_equally()
     {
         var nodes = new TwoNodes(_hundredMegabits).Connected();

@@ -19,7 +19,7 @@ public class TransferSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void A_message_of_64_MiB_arrives()
     {
         var nodes = new TwoNodes().Connected();
@@ -44,7 +44,7 @@ public class TransferSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void A_link_that_loses_duplicates_reorders_and_damages_carries_five_megabytes_per_second()
     {
         var nodes = new TwoNodes(new LinkConditions
@@ -64,7 +64,7 @@ public class TransferSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(12_500_000, 5, 64 << 10)]
     [InlineData(1_250_000, 20, 64 << 10)]
     [InlineData(125_000_000, 1, 512 << 10)]
@@ -87,7 +87,7 @@ public class TransferSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(0.01)]
     [InlineData(0.05)]
     [InlineData(0.1)]
@@ -109,7 +109,7 @@ public class TransferSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(50_000_000, CongestionControl.Bounded)]
     [InlineData(50_000_000, CongestionControl.Cubic)]
     [InlineData(250_000_000, CongestionControl.Bounded)]

@@ -15,6 +15,7 @@ public class RandomSeedsSpec(ITestOutputHelper output)
     private const int FurtherSeeds = 500;
 
     [Fact]
+    [Trait("Runs", "Audit")]
     public void Fixed_seeds_pass_and_contain_every_kind_of_fault()
     {
         var counters = Run(0, FixedSeeds);
@@ -27,10 +28,12 @@ public class RandomSeedsSpec(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Runs", "Audit")]
     public void Further_seeds_pass() => Run(1_000_000 + (int)SpecSeed.Value, FurtherSeeds);
 
     /// <summary>Changes to the simulator can give these seeds other faults than those that once failed.</summary>
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData(200_237)] // BBR estimated the bandwidth from three control bytes
     [InlineData(81_446_750)] // BBR estimated the bandwidth from heartbeats while data waited
     [InlineData(2_038_155)] // after a decrease of the RTT, the reordering window was longer than a probe timeout

@@ -18,6 +18,7 @@ public class TraceSpec
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task Parallel_runs_do_not_affect_a_trace()
     {
         var alone = Enumerable.Range(20, 8).Select(Trace).ToArray();
@@ -54,7 +55,7 @@ public class TraceSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public void A_cancelled_batch_returns_its_results()
     {
         using var cancellation = new CancellationTokenSource();

@@ -27,7 +27,7 @@ public sealed class OrderServiceSpec(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task The_ledger_finds_the_actors_of_a_split_brain_and_the_losses_of_a_crash()
     {
         await using var service = await Start(seedOfB: "b");

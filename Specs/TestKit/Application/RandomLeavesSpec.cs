@@ -18,6 +18,7 @@ public sealed class RandomLeavesSpec(ITestOutputHelper output)
     public static TheoryData<int> Seeds => RandomDeploymentsSpec.Seeds;
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Seeds))]
     public Task Nothing_is_lost_repeated_or_overtaken(int seed) => Run(seed, async (service, random, leaving) =>
     {
@@ -27,6 +28,7 @@ public sealed class RandomLeavesSpec(ITestOutputHelper output)
     });
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Seeds))]
     public Task After_a_crash_or_a_partition_nothing_hangs_or_runs_twice(int seed) => Run(seed, async (service, random, leaving) =>
     {

@@ -9,7 +9,7 @@ public sealed class ClaimSpec : NetworkSpec
     private const string Seed = "akka.cluster.seed-nodes = [\"akka.tcp://cluster@real:9000\"]";
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(1)]
     [InlineData(400)]
     public async Task A_process_that_claims_the_address_of_a_running_node_only_gets_its_own_answers(int delay)
@@ -84,7 +84,7 @@ public sealed class ClaimSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_claim_gets_no_message_for_a_silent_member()
     {
         var server = Start("server", settings: $"{Seed}\nakka.cluster.downing-provider-class = \"\"");
@@ -104,7 +104,7 @@ public sealed class ClaimSpec : NetworkSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("neighbour")]
     [InlineData("gone")]
     public async Task A_member_joins_and_stays_although_the_name_server_has_its_old_address(string oldAddress)
@@ -126,7 +126,7 @@ public sealed class ClaimSpec : NetworkSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task The_node_at_the_source_address_of_another_one_gets_none_of_its_messages(bool isMember)
@@ -176,7 +176,7 @@ public sealed class ClaimSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Messages_keep_their_order_when_they_change_from_the_flow_to_the_address()
     {
         Party server = Start("server"), real = Start("real");
@@ -202,7 +202,7 @@ public sealed class ClaimSpec : NetworkSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_connection_outlasts_an_outage_behind_a_firewall_that_admits_no_new_flows(bool sendsMeanwhile)

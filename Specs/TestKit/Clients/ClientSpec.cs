@@ -15,7 +15,7 @@ public sealed class ClientSpec : NetworkSpec
     public ClientSpec() => _nat = Network.CreateNat("a", "b", "c");
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("a")]
     [InlineData("localhost")]
     [InlineData("unknown.example")]
@@ -31,7 +31,7 @@ public sealed class ClientSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Clients_with_one_address_are_listed_once_and_leave_the_server_healthy()
     {
         Party server = Start("server"), first = Start("a", SharedName), second = Start("b", SharedName);
@@ -68,7 +68,7 @@ public sealed class ClientSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Without_passive_connections_the_client_gets_nothing()
     {
         Party server = Start("server", settings: "akka.remote.use-passive-connections = off"), client = Start("a");
@@ -114,7 +114,7 @@ public sealed class ClientSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Clients_with_one_address_get_their_own_messages_while_the_NAT_forgets_them()
     {
         var server = Start("server");
@@ -135,7 +135,7 @@ public sealed class ClientSpec : NetworkSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(0)]
     [InlineData(2)]
     public async Task Death_watch_tells_clients_with_one_address_apart(int crashing)
@@ -156,7 +156,7 @@ public sealed class ClientSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task The_crash_of_a_watched_client_ends_its_address()
     {
         Party server = Start("server"), client = Start("a");
@@ -188,7 +188,7 @@ public sealed class ClientSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_restarted_client_gets_its_answers_and_none_for_its_last_process()
     {
         Party server = Start("server"), first = Start("a");
@@ -207,7 +207,7 @@ public sealed class ClientSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Clients_with_one_address_come_and_go_without_a_warning()
     {
         var server = Start("server");

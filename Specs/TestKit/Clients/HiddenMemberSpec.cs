@@ -5,7 +5,6 @@ namespace ActorUdp.Specs.TestKit.Clients;
 
 /// <summary>A node that can't be dialed, and that was let in, is a member like the others.</summary>
 [Trait("Category", "Slow")]
-[Trait("Guards", "Change")]
 public sealed class HiddenMemberSpec : NetworkSpec
 {
     private const string Seed = "akka.cluster.seed-nodes = [\"akka.tcp://cluster@seed:9000\"]\n";

@@ -19,6 +19,7 @@ public sealed class RandomReachSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(All), DisableDiscoveryEnumeration = true)]
     public async Task Whoever_reaches_the_server_gets_its_own_messages(int seed)
     {

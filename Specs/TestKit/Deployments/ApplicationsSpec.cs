@@ -1,7 +1,6 @@
 namespace ActorUdp.Specs.TestKit.Deployments;
 
 /// <summary>What a leaving node waits for, and for how long. The node with index 0 is the oldest one.</summary>
-[Trait("Guards", "Change")]
 public sealed class ApplicationsSpec
 {
     private static readonly Stage _stored = new("x") { IsPersistent = true };

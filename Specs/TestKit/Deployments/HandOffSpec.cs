@@ -27,6 +27,7 @@ public sealed class HandOffSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Settings))]
     public Task The_owner_sends_while_another_region_acknowledges_late(bool isOn) => Check(isOn, "", async cluster =>
     {
@@ -36,7 +37,7 @@ public sealed class HandOffSpec
     });
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(Settings))]
     public Task Messages_are_still_on_their_way_to_the_owner(bool isOn) => Check(isOn, "", async cluster =>
     {
@@ -65,6 +66,7 @@ public sealed class HandOffSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(BusyEntities))]
     public Task An_entity_has_not_finished(bool isOn, EntityKind kind) => Check(isOn, "", async cluster =>
     {
@@ -79,6 +81,7 @@ public sealed class HandOffSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Settings))]
     public Task An_entity_recovers_from_a_journal_that_is_just_starting(bool isOn) => Check(isOn, "", async cluster =>
     {
@@ -92,6 +95,7 @@ public sealed class HandOffSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Settings))]
     public Task A_shard_is_still_starting(bool isOn) => Check(isOn, Remembers, async cluster =>
     {
@@ -104,6 +108,7 @@ public sealed class HandOffSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Settings))]
     public Task A_node_gets_a_shard_while_its_request_to_leave_is_on_its_way(bool isOn) => Check(isOn, "", async cluster =>
     {
@@ -116,6 +121,7 @@ public sealed class HandOffSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Settings))]
     public Task A_node_without_shards_gets_one_while_it_leaves(bool isOn) => Check(isOn, "", async cluster =>
     {
@@ -129,7 +135,7 @@ public sealed class HandOffSpec
     });
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(Settings))]
     public Task The_sender_leaves_together_with_the_owner(bool isOn) => Check(isOn, "", async cluster =>
     {
@@ -142,7 +148,7 @@ public sealed class HandOffSpec
     });
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [MemberData(nameof(Settings))]
     public Task The_sender_leaves_while_it_waits_for_the_owner(bool isOn) => Check(isOn, "", async cluster =>
     {
@@ -156,6 +162,7 @@ public sealed class HandOffSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Settings))]
     public Task An_old_home_arrives_while_the_shard_stops(bool isOn) => Check(isOn, "", async cluster =>
     {
@@ -171,6 +178,7 @@ public sealed class HandOffSpec
     /// <summary>The steps of the move take 300 ms each: the fence, the drain, and the way of the last answer.</summary>
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData(100, true)]
     [InlineData(100, false)]
     [InlineData(400, true)]
@@ -211,7 +219,7 @@ public sealed class HandOffSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task An_entity_that_does_not_finish_is_named_and_the_shard_moves()
     {
         using var metrics = new CollectedMetrics();
@@ -234,6 +242,7 @@ public sealed class HandOffSpec
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task A_region_does_not_wait_until_the_coordinator_has_stored_the_moves_of_all_its_shards()
     {
         await using var cluster = await Start("");
@@ -249,7 +258,7 @@ public sealed class HandOffSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_shard_that_returns_to_its_owner_starts_at_once()
     {
         await using var cluster = await Start("akka.cluster.sharding.retry-interval = 3 s");
@@ -333,6 +342,7 @@ public sealed class HandOffSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData("actor-udp.traces = on")]
     [InlineData("akka.actor.serialize-messages = on")]
     [InlineData("akka.cluster.sharding.state-store-mode = persistence")]

@@ -25,6 +25,7 @@ public sealed class LeavingNodeSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData("b", "", true)]
     [InlineData("p", "actor-udp.traces = on", true)]
     [InlineData("p", "akka.actor.serialize-messages = on", true)]
@@ -43,6 +44,7 @@ public sealed class LeavingNodeSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData("")]
     [InlineData("akka.cluster.sharding.remember-entities = on")]
     public async Task The_order_holds_if_its_targets_leave_one_after_the_other(string settings)
@@ -85,7 +87,7 @@ public sealed class LeavingNodeSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Entities_keep_their_time_to_stop_after_a_long_drain()
     {
         await using var cluster = await Start();
@@ -212,6 +214,7 @@ public sealed class LeavingNodeSpec
     /// <summary>The entities have work for 2 s, and the singleton for 4 s. So each wait is cut at one of these times.</summary>
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Cuts))]
     public async Task No_actor_exists_twice_if_it_is_cut_off_during_a_wait(bool byOther, double seconds)
     {

@@ -9,7 +9,6 @@ namespace ActorUdp.Specs.TestKit.Deployments;
 /// names other seeds: 200 means the first 200, and 100-199 a range.
 /// </summary>
 [Trait("Category", "Slow")]
-[Trait("Guards", "Change")]
 public sealed class RandomDeploymentsSpec(ITestOutputHelper output)
 {
     private const int Shards = 9;

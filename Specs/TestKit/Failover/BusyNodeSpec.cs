@@ -14,6 +14,7 @@ public sealed class BusyNodeSpec : NetworkSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData("c", 10)]
     [InlineData("a", 50)]
     [InlineData("abc", 20)]
@@ -55,6 +56,7 @@ public sealed class BusyNodeSpec : NetworkSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData("pause", "It says that its whole process was paused for at least 7.")]
     [InlineData("cable", "its process ran all the time, so check the network")]
     public async Task The_log_tells_a_pause_from_a_dropped_link(string fault, string line)
@@ -76,7 +78,7 @@ public sealed class BusyNodeSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task The_log_says_that_a_crashed_node_has_ended()
     {
         await using var shop = await ShopCluster.Start(3, _patient);
@@ -90,6 +92,7 @@ public sealed class BusyNodeSpec : NetworkSpec
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task A_node_that_stays_blocked_is_removed_and_ends_when_it_wakes_up()
     {
         await using var shop = await ShopCluster.Start(3, _patient);
@@ -107,6 +110,7 @@ public sealed class BusyNodeSpec : NetworkSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData("pause")]
     [InlineData("cable")]
     [InlineData("to c")]
@@ -127,7 +131,7 @@ public sealed class BusyNodeSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Patience_ends_soon_when_a_blocked_node_is_cut_off()
     {
         await using var shop = await ShopCluster.Start(3, _patient);
@@ -143,7 +147,7 @@ public sealed class BusyNodeSpec : NetworkSpec
 
     /// <summary>Each would count the blocked node for its side, down the other one, and later win the tie against it.</summary>
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Two_nodes_that_cannot_reach_each_other_do_not_both_count_on_a_blocked_one()
     {
         await using var shop = await ShopCluster.Start(3, _patient);
@@ -159,7 +163,7 @@ public sealed class BusyNodeSpec : NetworkSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("a")]
     [InlineData("c")]
     public async Task Both_nodes_need_the_setting(string without)
@@ -175,6 +179,7 @@ public sealed class BusyNodeSpec : NetworkSpec
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task A_node_that_joins_meanwhile_waits()
     {
         await using var shop = await ShopCluster.Start(3, _patient);
@@ -193,6 +198,7 @@ public sealed class BusyNodeSpec : NetworkSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData("c", "e", 10)]
     [InlineData("c", "e", 45)]
     [InlineData("a", "e", 45)]
@@ -217,7 +223,7 @@ public sealed class BusyNodeSpec : NetworkSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("a", true)]
     [InlineData("b", true)]
     [InlineData("b", false)]
@@ -241,7 +247,7 @@ public sealed class BusyNodeSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task The_failure_detector_of_an_application_is_left_alone()
     {
         var type = typeof(OwnDetector);

@@ -11,6 +11,7 @@ public sealed class ExplanationSpec : NetworkSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData(2, "ab", "crash", "the cluster has too few members: 2 with it")]
     [InlineData(4, "abd", "crash", "too few members have a proof of its end: 2 of 4")]
     [InlineData(3, "ab", "crash", "it doesn't have actor-udp.fast-failover")]
@@ -47,7 +48,7 @@ public sealed class ExplanationSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_node_downs_itself()
     {
         await using var shop = await ShopCluster.Start(3, ShopCluster.On);
@@ -59,7 +60,7 @@ public sealed class ExplanationSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Its_own_questions_to_a_dead_node_are_no_dead_letters()
     {
         await using var shop = await ShopCluster.Start(3, ShopCluster.On);
@@ -94,7 +95,7 @@ public sealed class ExplanationSpec : NetworkSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("singleton", "/system/sharding/ordersCoordinator, /user/manager")]
     [InlineData("sharding", "/system/sharding/orders")]
     public async Task A_lease_must_expire(string section, string hosts)

@@ -14,6 +14,7 @@ public sealed class FailoverSpec : NetworkSpec
 {
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData("d", "", 1.5)]
     [InlineData("a", "", 2.5)]
     [InlineData("d", "akka.cluster.sharding.remember-entities = on", 1.5)]
@@ -131,6 +132,7 @@ public sealed class FailoverSpec : NetworkSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData(3, "", "")]
     [InlineData(2, "ab", "")]
     [InlineData(4, "abd", "")]
@@ -155,6 +157,7 @@ public sealed class FailoverSpec : NetworkSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData("abcd", "")]
     [InlineData("abc", "abc")]
     public async Task A_node_that_anybody_hears_stays_despite_false_proofs(string misled, string unreachable)
@@ -186,6 +189,7 @@ public sealed class FailoverSpec : NetworkSpec
     /// <summary>A new coordinator would at once move the shards of the node that was removed without a proof.</summary>
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Singletons_wait_while_a_node_that_was_removed_on_suspicion_may_still_run(bool restarts)
@@ -206,7 +210,7 @@ public sealed class FailoverSpec : NetworkSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("a")]
     [InlineData("c")]
     public async Task A_node_that_was_removed_while_it_was_paused_ends_its_actors_at_once(string victim)
@@ -222,7 +226,7 @@ public sealed class FailoverSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_quarantine_alone_ends_no_node()
     {
         await using var shop = await ShopCluster.Start(3, "");

@@ -8,7 +8,6 @@ using Akka.Cluster.Tools.Singleton;
 namespace ActorUdp.Specs.TestKit.Failover;
 
 /// <summary>Node b sends numbers to the singleton and to an entity of node a, and a stops responding. Each entity has a shard.</summary>
-[Trait("Guards", "Change")]
 public sealed class HeldMessagesSpec : IAsyncLifetime
 {
     private const string Singleton = "singleton", Long = "actor-udp.hold-messages = on";

@@ -67,6 +67,7 @@ public sealed class LeavingSpec : NetworkSpec
     /// <summary>The phase <c>cluster-sharding-shutdown-region</c> times out after 10 s, and then the node leaves.</summary>
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData(1)]
     [InlineData(9.5)]
     [InlineData(10.5)]
@@ -90,7 +91,7 @@ public sealed class LeavingSpec : NetworkSpec
     /// With these times, Akka makes the old host stop its singleton 12 s after its exit, and the next one starts at 16 s.
     /// </summary>
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_leaving_node_that_is_cut_off_stops_its_singleton_in_time()
     {
         await using var shop = await ShopCluster.Start(3, ShopCluster.On + AkkasTimes.Settings + """
@@ -110,7 +111,7 @@ public sealed class LeavingSpec : NetworkSpec
 
     /// <summary>After 12 s, the node is already removed.</summary>
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(1)]
     [InlineData(15)]
     public async Task A_singleton_starts_soon_if_its_host_is_killed_during_the_hand_over(int killAfter)
@@ -190,7 +191,7 @@ public sealed class LeavingSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_node_that_is_killed_while_it_is_joining_is_removed_soon()
     {
         await using var shop = await ShopCluster.Start(3, ShopCluster.On);

@@ -24,6 +24,7 @@ public sealed class RandomFaultsSpec(ITestOutputHelper output)
     public static TheoryData<int> Seeds => [.. Parse(Environment.GetEnvironmentVariable("ACTORUDP_FAILOVER_SEEDS") ?? Usual)];
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Seeds))]
     public async Task No_actor_exists_twice_or_stays_away_because_of_the_setting(int seed)
     {

@@ -56,7 +56,7 @@ public sealed class MetricsSpec : IDisposable
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(1)]
     [InlineData(2)]
     public async Task At_5_percent_loss_they_report_it_within_a_fifth(int seed)

@@ -14,7 +14,7 @@ public sealed class AnyAddressSpec
     private static readonly int[] _sizes = [10, 300_000, 100, 1_000_000, 1];
 
     [LinuxSocketTheory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("0.0.0.0", "")]
     [InlineData("0.0.0.0", "maximum-datagram-size = 1200")]
     [InlineData("0.0.0.0", "send-socket = shared")]

@@ -11,7 +11,7 @@ public sealed class BusyDialerSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(30);
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task No_dial_begins_on_the_socket_that_it_replaces()
     {
         var hellos = Channel.CreateUnbounded<Hello>();

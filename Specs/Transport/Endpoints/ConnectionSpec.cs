@@ -103,7 +103,7 @@ public sealed class ConnectionSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_peer_restart_is_reported_and_the_new_incarnation_gets_no_old_messages(bool isUnix)
@@ -272,7 +272,7 @@ public sealed class ConnectionSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_disconnect_completes_after_the_report_of_undelivered_messages()
     {
         await using var a = Node.Start("a", "actor-udp.shutdown-flush-timeout = 50 ms");

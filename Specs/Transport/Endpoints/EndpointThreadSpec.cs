@@ -39,6 +39,7 @@ public sealed class EndpointThreadSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Strategies))]
     public void No_wake_up_is_lost_while_the_thread_goes_to_sleep(IdleStrategyKind strategy)
     {

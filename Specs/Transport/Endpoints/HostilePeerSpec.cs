@@ -4,7 +4,6 @@ using System.Net.Sockets;
 namespace ActorUdp.Specs.Transport.Endpoints;
 
 /// <summary>Attackers that claim addresses, flood, replay or redirect can't harm other connections.</summary>
-[Trait("Guards", "Change")]
 public sealed class HostilePeerSpec
 {
     [Theory]

@@ -3,7 +3,6 @@ using System.Diagnostics;
 namespace ActorUdp.Specs.Transport.Endpoints;
 
 /// <summary>Hosts that use up the limits of inbound connections.</summary>
-[Trait("Guards", "Change")]
 public sealed class InboundLimitsSpec
 {
     [Theory]

@@ -94,7 +94,7 @@ public sealed class IntroductionSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_client_gets_a_reply_although_a_datagram_from_before_its_start_is_refused()
     {
         await using var node = Node.Start("node", $"path = udp, {Node.ShortShutdown}");

@@ -41,7 +41,7 @@ public sealed class PacketFaultSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("on", false)]
     [InlineData("off", false)]
     [InlineData("on", true)]

@@ -11,6 +11,7 @@ public sealed class PathSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData(true, false)]
     [InlineData(false, true)]
     [InlineData(true, true)]
@@ -136,7 +137,7 @@ public sealed class PathSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Only_another_program_listens()
     {
         using var other = Listen(IPAddress.Loopback, port: 0);
@@ -204,7 +205,7 @@ public sealed class PathSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_TCP_port_that_was_taken_is_opened_when_it_is_free()
     {
         using var other = Listen(IPAddress.Loopback, port: 0);

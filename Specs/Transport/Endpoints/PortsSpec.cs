@@ -9,7 +9,7 @@ public sealed class PortsSpec
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(20);
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("")]
     [InlineData("x")]
     [InlineData("\u00ff\u00f0AU")]

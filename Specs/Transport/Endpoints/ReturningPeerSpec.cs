@@ -16,7 +16,7 @@ public sealed class ReturningPeerSpec
     private volatile bool _isMute;
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("127.0.0.3")]
     [InlineData("127.0.0.2", "127.0.0.3")]
     public async Task A_peer_that_returns_at_another_address_of_its_host_name_is_reconnected(params string[] listed)
@@ -37,7 +37,7 @@ public sealed class ReturningPeerSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_peer_that_returns_with_another_reset_secret_is_reconnected(bool isUnix)

@@ -43,6 +43,7 @@ public sealed class ShutdownSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task An_orderly_shutdown_logs_no_error_on_either_side(bool isUnix)

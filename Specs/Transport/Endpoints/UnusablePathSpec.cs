@@ -10,6 +10,7 @@ public sealed class UnusablePathSpec
 {
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData("cluster-id = production", "ClusterMismatch", "cluster id is 'production', not 'default'")]
     [InlineData("application-version = 7", "ApplicationMismatch", "application version is 7, not 0")]
     public async Task A_refusal_is_logged_once_with_its_reason(string settings, string reason, string text)
@@ -31,7 +32,7 @@ public sealed class UnusablePathSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_small_MTU_is_named()
     {
         var network = new FaultyNetwork { Socket = socket => new SmallMtuSocket(socket) };
@@ -45,7 +46,7 @@ public sealed class UnusablePathSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(SocketError.NetworkUnreachable)]
     [InlineData(SocketError.HostUnreachable)]
     [InlineData(SocketError.AccessDenied)]

@@ -95,7 +95,7 @@ public sealed class CompressionSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Streams_are_compressed()
     {
         await using Node a = Node.Start("a", Lz4), b = Node.Start("b", Lz4);
@@ -157,7 +157,7 @@ public sealed class CompressionSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(5)]

@@ -14,7 +14,7 @@ public sealed class WaitingSendSpec : IAsyncLifetime
     public async Task DisposeAsync() => await _node.DisposeAsync();
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_peer_that_never_answers_ends_the_wait()
     {
         using var mute = new MuteSocket();
@@ -46,7 +46,7 @@ public sealed class WaitingSendSpec : IAsyncLifetime
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task The_end_of_the_connection_or_of_the_node_ends_the_wait(bool isNode)

@@ -132,7 +132,7 @@ public sealed class CertificateKeysSpec : IDisposable
 
     // A content lists the secrets, the first one for the node itself. The member uses the old secret, and may accept the new one.
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("o on no n", true, "n", "n", null)]
     [InlineData("o on no n", false, "n", "n", null)]
     [InlineData("no n", true, "n", "n", null)]

@@ -132,7 +132,7 @@ public sealed class CertificateRotationSpec : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task The_authority_is_replaced_while_nodes_connect()
     {
         using var next = new CertificateAuthority("New CA", _now.AddDays(-9), _now.AddYears(9));

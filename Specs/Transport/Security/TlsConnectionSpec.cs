@@ -100,8 +100,8 @@ public abstract class TlsConnectionSpec(bool isUnix) : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
+    [Trait("Category", "Slow")]
     public async Task Both_ends_report_a_node_that_restarts_with_a_certificate_of_another_authority()
     {
         using var other = new CertificateAuthority("other");

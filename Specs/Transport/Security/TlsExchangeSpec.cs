@@ -90,7 +90,7 @@ public sealed class TlsExchangeSpec : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task A_damaged_byte_anywhere_only_fails_the_exchange()
     {
         using var whole = new ExchangePair(_a, _b);

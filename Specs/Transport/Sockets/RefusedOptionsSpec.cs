@@ -27,7 +27,7 @@ public sealed class RefusedOptionsSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData("on")]
     [InlineData("off")]
     public async Task Nodes_use_UDP_without_each_single_option(string batches)

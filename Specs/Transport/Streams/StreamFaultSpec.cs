@@ -4,7 +4,6 @@ using ActorUdp.TestKit;
 namespace ActorUdp.Specs.Transport.Streams;
 
 /// <summary>Streams whose content, store or owner fails, ends or is slow at a bad moment.</summary>
-[Trait("Guards", "Change")]
 public sealed class StreamFaultSpec : IAsyncLifetime
 {
     private const int MiB = 1 << 20;

@@ -33,8 +33,8 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
+    [Trait("Category", "Slow")]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(256 * 1024)]
@@ -70,7 +70,7 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task Many_streams_at_once_arrive_whole()
     {
         var results = await Task.WhenAll(Enumerable.Range(1, 20).Select(i =>
@@ -127,8 +127,8 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
+    [Trait("Category", "Slow")]
     public async Task A_program_that_has_just_started_may_receive_streams_a_moment_later()
     {
         await using var node = Node.Start("node", isUnix, Settings);
@@ -289,8 +289,8 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
+    [Trait("Category", "Slow")]
     public async Task A_rate_limit_is_kept()
     {
         var limit = new StreamRateLimit(20_000_000);

@@ -21,6 +21,7 @@ public sealed class PaymentSpec(ITestOutputHelper output)
     private static readonly TimeSpan _limit = TimeSpan.FromMinutes(5);
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData(Mistake.SnapshotLacksField, "has the total")]
     [InlineData(Mistake.NoOutbox, "has no receipt")]
     [InlineData(Mistake.ReplyBeforeStoring, "is charged 0 times")]
@@ -46,6 +47,7 @@ public sealed class PaymentSpec(ITestOutputHelper output)
     }
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task The_search_finds_nothing_without_a_mistake(bool akkaAlone)

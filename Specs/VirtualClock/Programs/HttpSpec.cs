@@ -36,7 +36,7 @@ public sealed class HttpSpec : NetworkSpec
     }
 
     [Theory]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_crash_fails_an_open_request_and_a_stop_lets_it_finish(bool hasBegun)
@@ -77,7 +77,7 @@ public sealed class HttpSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task An_exception_is_logged_and_answered_with_500()
     {
         using var http = Serve("a", _ => throw new FormatException());
@@ -87,7 +87,7 @@ public sealed class HttpSpec : NetworkSpec
     }
 
     [Fact]
-    [Trait("Category", "Slow"), Trait("Guards", "Change")]
+    [Trait("Category", "Slow")]
     public async Task The_load_balancer_only_uses_ready_nodes()
     {
         using var http = Network.CreateLoadBalancer();

@@ -24,6 +24,7 @@ public sealed class ProjectionSpec
     }
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task The_search_finds_nothing_in_the_corrected_one(bool akkaAlone)

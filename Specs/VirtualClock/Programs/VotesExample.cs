@@ -9,6 +9,7 @@ namespace ActorUdp.Specs.VirtualClock.Programs;
 public sealed class VotesSpec
 {
     [Fact]
+    [Trait("Runs", "Audit")]
     public Task Each_vote_counts_once() => FaultSearch.RunThorough(seeds: 2, test: async network =>
     {
         network.CreateDatabase();

@@ -11,6 +11,7 @@ namespace ActorUdp.Specs.VirtualClock.Shop;
 public sealed class ShopSpec
 {
     [Fact]
+    [Trait("Runs", "Audit")]
     public Task No_confirmed_order_is_lost() => FaultSearch.RunThorough(PlaceOrders, seeds: 2);
 
     private static async Task PlaceOrders(SimulatedNetwork network)
