@@ -1,6 +1,4 @@
-using System.Buffers.Text;
 using System.Collections.Concurrent;
-using System.Security.Cryptography;
 using ActorUdp.Security;
 using ActorUdp.Specs.Applications.Support;
 using ActorUdp.TestKit;
@@ -28,10 +26,7 @@ public sealed class SetUpSpec : NetworkSpec
     [InlineData(false)]
     public async Task Hosts_form_a_cluster_with_their_services_and_serializers(bool withActorUdp)
     {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var numbers = key.ExportParameters(includePrivateParameters: true);
-        var secret = "actorudp-secret-" + Base64Url.EncodeToString([.. numbers.D!, .. numbers.Q.X!, .. numbers.Q.Y!]);
-        var settings = new ConfigurationManager { ["ActorUdp:Tls:Secret"] = secret };
+        var settings = new ConfigurationManager { ["ActorUdp:Tls:Secret"] = Secrets.Create() };
         foreach (var name in new[] { "a", "b" })
         {
             Network.CreateHost(name, services => services.AddSingleton(TimeProvider.System).AddAkka("app", akka =>

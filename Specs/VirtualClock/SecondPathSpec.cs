@@ -1,5 +1,8 @@
 using ActorUdp.Remote;
+using ActorUdp.Security;
 using ActorUdp.TestKit;
+using Akka.Actor;
+using Akka.Actor.Setup;
 
 namespace ActorUdp.Specs.VirtualClock;
 
@@ -26,6 +29,27 @@ public sealed class SecondPathSpec : IAsyncLifetime
         _network.BlockUdp("b", isBlocked: false);
         await _network.Until(() => PathToB() == RemotePath.Udp, TimeSpan.FromSeconds(10));
         Assert.Empty(_network.Warnings);
+    }
+
+    /// <summary>If TLS ran on the thread pool, virtual time would go on without it.</summary>
+    [Fact]
+    public async Task With_TLS_each_request_over_TCP_takes_one_round_trip()
+    {
+        var secret = Secrets.Create();
+        var setup = ActorSystemSetup.Create(
+            BootstrapSetup.Create().WithConfig(Remote + "actor-udp.path = tcp"), new TlsSetup(TlsOptions.FromSecret(() => secret)));
+        _network.Everywhere().Delay(TimeSpan.FromMilliseconds(5));
+        _network.CreateNode("a", setup);
+        _network.CreateNode("b", setup);
+        await AskB();
+        await _network.Advance(TimeSpan.FromSeconds(1));
+
+        for (var request = 0; request < 100; request++)
+        {
+            var answer = await BeginToAskB();
+            await _network.Advance(TimeSpan.FromMilliseconds(11));
+            Assert.True(answer.IsCompletedSuccessfully, $"request {request}");
+        }
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.ExceptionServices;
 using ActorUdp.Sockets;
 using ActorUdp.Sockets.Linux;
 
@@ -36,6 +37,30 @@ public sealed class BatchCallsSpec : IDisposable
 
         Assert.Equal(2_500, sent);
         Assert.Equal([[1, 2, 3], .. Bytes(2_500).Chunk(Segment)], Taken(receiver).Select(d => d.Bytes));
+    }
+
+    /// <summary>For each exception, .NET calls the application's listeners for metrics, here on the transport's thread.</summary>
+    [LinuxSocketFact]
+    public void A_socket_that_is_closed_just_before_its_turn_throws_no_exception()
+    {
+        var socket = Bind();
+        socket.Start(new Recorder());
+        var receiver = new TrainReceiver(_calls);
+        var thread = Environment.CurrentManagedThreadId;
+        List<Exception> thrown = [];
+        socket.Dispose();
+
+        AppDomain.CurrentDomain.FirstChanceException += OnThrown;
+        socket.Drain(receiver);
+        AppDomain.CurrentDomain.FirstChanceException -= OnThrown;
+
+        Assert.Empty(thrown);
+
+        void OnThrown(object? source, FirstChanceExceptionEventArgs e)
+        {
+            if (Environment.CurrentManagedThreadId == thread)
+                thrown.Add(e.Exception);
+        }
     }
 
     [LinuxSocketFact]
