@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using ActorUdp.Security;
 using ActorUdp.Specs.Applications.Support;
 using ActorUdp.TestKit;

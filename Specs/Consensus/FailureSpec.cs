@@ -167,6 +167,7 @@ public sealed class FailureSpec : IAsyncDisposable
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("cluster-id = blue", RejectReason.ClusterMismatch)]
     [InlineData("application-version = 3", RejectReason.ApplicationMismatch)]
     public async Task Nothing_is_delivered_to_another_deployment_or_version_and_both_nodes_know_why(string settings, RejectReason reason)
@@ -312,6 +313,7 @@ public sealed class FailureSpec : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task An_incomplete_snapshot_that_nobody_continues_is_removed_after_a_while()
     {
         using var folder = new TempFolder();

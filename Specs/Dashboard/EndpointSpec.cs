@@ -73,6 +73,7 @@ public sealed partial class EndpointSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("/app", "/", "app")]
     [InlineData("/app", "/udp", "app/udp")]
     [InlineData("/", "/café:1", "caf%C3%A9:1")]
@@ -92,6 +93,7 @@ public sealed partial class EndpointSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Conventions_apply_to_all_its_endpoints()
     {
         using var system = ActorSystem.Create("spec");

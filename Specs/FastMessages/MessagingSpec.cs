@@ -59,6 +59,7 @@ public sealed class MessagingSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Messages_inside_those_of_Akka_are_fast_too()
     {
         // As after the start of these extensions.
@@ -92,6 +93,7 @@ public sealed class MessagingSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Messages_that_do_not_fit_are_named_once_and_take_the_default_format()
     {
         await using Node a = Node.Start(Node.Fast), b = Node.Start(Node.Fast);

@@ -11,6 +11,7 @@ namespace ActorUdp.Specs.Hosting;
 public sealed class ConfigurationSectionSpec
 {
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("""{ "ActorUdp": { "MaximumMessageSize": "1 MiB" } }""", "maximum-message-size = 1 MiB")]
     [InlineData("""{ "ActorUdp": { "MaximumMessageSize": 1048576 } }""", "maximum-message-size = 1 MiB")]
     [InlineData("""{ "ActorUdp": { "maximum-message-size": "1 MiB" } }""", "maximum-message-size = 1 MiB")]
@@ -117,6 +118,7 @@ public sealed class ConfigurationSectionSpec
     public void The_whole_configuration_is_not_a_section() => Assert.Throws<ArgumentException>(() => Configure(Json("{}")));
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("""{ "MaximumMesageSize": 1 }""", "ActorUdp:MaximumMesageSize: unknown key, ignored. Did you mean ActorUdp:MaximumMessageSize?")]
     [InlineData("""{ "Tls": { "TrustedCas": "a" } }""", "ActorUdp:Tls:TrustedCas: unknown key, ignored. Did you mean ActorUdp:Tls:TrustedCa?")]
     [InlineData("""{ "Cats": { "and \"dogs\"": 1 } }""", "ActorUdp:Cats: unknown key, ignored")]

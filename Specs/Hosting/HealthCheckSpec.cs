@@ -7,6 +7,7 @@ namespace ActorUdp.Specs.Hosting;
 public sealed class HealthCheckSpec
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_with_path_tcp_is_healthy()
     {
         await using var other = await HostedNode.StartRemoting();

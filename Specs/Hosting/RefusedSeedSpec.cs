@@ -140,6 +140,7 @@ public sealed class RefusedSeedSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_that_is_no_seed_node_is_not_ready_and_says_why()
     {
         await using HostedNode seed = await Found(Start()), node = await Start("actor-udp.cluster-id = other");
@@ -151,6 +152,7 @@ public sealed class RefusedSeedSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_health_check_of_a_member_names_a_refusal_and_not_the_network()
     {
         await using var other = await Start(tls: Write("other", _old, _old));

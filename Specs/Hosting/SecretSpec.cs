@@ -14,6 +14,7 @@ public sealed class SecretSpec
     private readonly string _secret = Secret.Create();
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_secret_from_the_configuration_keeps_the_address_stays_out_of_HOCON_and_is_read_again()
     {
         var section = Section("Tls:Secret", _secret);

@@ -83,6 +83,7 @@ public sealed class TlsClusterSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_of_another_authority_is_refused()
     {
         using var another = new CertificateAuthority("another authority");

@@ -22,6 +22,7 @@ public sealed class TlsSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Options_in_code_apply_to_UDP_and_TCP()
     {
         void Configure(AkkaConfigurationBuilder akka) => akka
@@ -32,6 +33,7 @@ public sealed class TlsSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_setup_of_Akkas_TCP_transport_applies_to_UDP()
     {
         void Configure(AkkaConfigurationBuilder akka) => akka
@@ -102,6 +104,7 @@ public sealed class TlsSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_certificate_that_Akka_finds_by_its_common_name_applies_to_UDP()
     {
         var name = $"actor-udp-spec-{Guid.NewGuid():N}";

@@ -10,6 +10,7 @@ public sealed class UnassignedSectionSpec
     private readonly string _secret = Secret.Create();
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("none", "section")]
     [InlineData("options", "code")]
     [InlineData("settings", "code")]
@@ -37,6 +38,7 @@ public sealed class UnassignedSectionSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("no secret")]
     [InlineData("code")]
     [InlineData("later HOCON")]

@@ -27,6 +27,7 @@ public sealed class GoneNodeSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Nobody_contacts_a_member_that_was_downed_and_removed()
     {
         const string Settings = """akka { actor.provider = cluster, cluster.seed-nodes = ["akka.tcp://shop@a:9000"] }""";

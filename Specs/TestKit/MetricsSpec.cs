@@ -10,6 +10,7 @@ public sealed class MetricsSpec : NetworkSpec
     private readonly CollectedMetrics _metrics = new();
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Loss_is_not_confused_with_reordering()
     {
         SimulatedNode a = Network.CreateNode(A), b = Network.CreateNode(B);
@@ -46,6 +47,7 @@ public sealed class MetricsSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Undelivered_messages_are_counted_as_in_the_events()
     {
         SimulatedNode a = Network.CreateNode(A), b = Network.CreateNode(B), c = Network.CreateNode(C);

@@ -131,6 +131,7 @@ public sealed class MisuseSpec : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task An_actor_that_never_returns()
     {
         var network = new SimulatedNetwork(time: SimulatedTime.Virtual, patience: TimeSpan.FromMilliseconds(500));

@@ -32,6 +32,7 @@ public sealed class OtherModulesSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_SourceRef_carries_all_elements_in_order()
     {
         var offered = await Network.Until(Source.From(_numbers).RunWith(StreamRefs.SourceRef<int>(), _a.Materializer()), _limit);

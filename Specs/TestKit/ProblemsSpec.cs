@@ -27,6 +27,7 @@ public sealed class ProblemsSpec : IAsyncLifetime
     public async Task DisposeAsync() => await Network.DisposeAsync();
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("proxy", "/user/billing")]
     [InlineData("actor", "/user/desk")]
     [InlineData("unnamed", "/user/(unnamed)")]
@@ -173,8 +174,12 @@ public sealed class ProblemsSpec : IAsyncLifetime
         var node = await StartMember();
         var other = Cluster.Get(Network.CreateNode("b", Member).System).SelfAddress;
         var cluster = Cluster.Get(node.System);
+
+        // The removal must wait for the gossip of a third member.
+        Network.CreateNode("c", Member);
+        Network.Everywhere().Delay(TimeSpan.FromMilliseconds(10));
         var limit = TimeSpan.FromMinutes(1);
-        await Network.Until(() => cluster.State.Members.Count(member => member.Status == MemberStatus.Up) == 2, limit);
+        await Network.Until(() => cluster.State.Members.Count(member => member.Status == MemberStatus.Up) == 3, limit);
         await Network.Crash("b");
         await Network.Until(IsRed, limit);
 

@@ -31,6 +31,7 @@ public sealed class RealTimeSpec : AkkaTestKit
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_crash_and_a_restart_are_reported()
     {
         var a = _network.CreateNode("a", "actor-udp.reconnect-backoff { initial = 20 ms, maximum = 50 ms }");

@@ -6,6 +6,7 @@ namespace ActorUdp.Specs.TestKit;
 public sealed class ShutdownTimeoutsSpec
 {
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("", 10)]
     [InlineData("akka.actor.provider = remote", 10)]
     [InlineData("akka { actor.provider = remote, coordinated-shutdown.phases.cluster-exiting.timeout = 7 s }", 7)]

@@ -86,6 +86,7 @@ public sealed class AkkaClockSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Akkas_own_failure_detector_and_resolver_down_a_minority()
     {
         foreach (var name in new[] { "a", "b", "c" })

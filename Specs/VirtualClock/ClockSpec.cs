@@ -68,6 +68,7 @@ public sealed class ClockSpec : NetworkSpec
     };
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Each_wait_takes_virtual_time_and_ends_with_a_crash(bool hasHost)

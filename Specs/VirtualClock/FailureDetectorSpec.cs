@@ -41,6 +41,7 @@ public sealed class FailureDetectorSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_member_that_is_downed_is_quarantined_and_may_return_after_a_restart(bool isAkkaAlone)

@@ -8,6 +8,7 @@ namespace ActorUdp.Specs.VirtualClock;
 /// <summary>A singleton's host and its successor leave together. Both run Akka alone, so the singleton is then gone for long.</summary>
 public sealed class MixedLeaveSpec
 {
+    private const int Requests = 50;
     private const string Settings = """
         akka { actor.provider = cluster, loggers = [], log-dead-letters = off }
         akka.cluster.seed-nodes = ["akka.tcp://cluster@a:9000"]
@@ -17,7 +18,7 @@ public sealed class MixedLeaveSpec
 
     [Fact]
     [Trait("Category", "Slow")]
-    public async Task A_proxy_sends_its_requests_as_long_as_the_singleton_runs()
+    public async Task A_proxy_does_not_hold_requests_that_the_singleton_can_still_answer()
     {
         await using var network = new SimulatedNetwork(seed: 1, SimulatedTime.Virtual);
         network.UseAkkaAlone("a");
@@ -35,17 +36,14 @@ public sealed class MixedLeaveSpec
         await network.Advance(TimeSpan.FromSeconds(5));
 
         await network.AtOnce(() => Array.ForEach(["a", "b"], name => network[name].System.Terminate()));
-        var sent = 0;
-        while (isRunning)
+        for (var request = 0; request < Requests; request++)
         {
-            await network.AtOnce(() => proxy.Tell(sent++));
+            await network.AtOnce(() => proxy.Tell(request));
             await network.Advance(TimeSpan.FromMilliseconds(20));
-            Assert.InRange(network.Elapsed, TimeSpan.Zero, 2 * _limit);
         }
 
-        // The last one may have come too late.
-        Assert.InRange(sent, 10, int.MaxValue);
-        Assert.Equal(Enumerable.Range(0, sent - 1), handled.Take(sent - 1));
+        Assert.True(isRunning);
+        Assert.Equal(Enumerable.Range(0, Requests), handled);
     }
 
     private static IActorRef StartSingleton(ActorSystem system, Props props)

@@ -13,6 +13,7 @@ public sealed class CertificateFolderSpec : IDisposable
     private CertificateFolder Folder => new(_folder.Path);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_node_gets_a_certificate_with_its_key_and_the_authority()
     {
         var issued = Folder.Issue(["a", "b"], ["a.example", "10.0.0.1"], replacesAuthority: false);

@@ -72,6 +72,7 @@ public sealed class FileCheckSpec : IDisposable
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("akka.cluster.roles = web", "akka.cluster.roles = web: must be a list")]
     [InlineData("akka.coordinated-shutdown.run-by-clr-shutdown-hook = 1", "must be on or off")]
     [InlineData("akka.cluster.roles += web", "line 3: Akka.NET doesn't know +=, and ignores this line")]

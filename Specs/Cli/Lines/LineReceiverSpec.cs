@@ -86,6 +86,7 @@ public sealed class LineReceiverSpec : TestKit
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task After_an_error_of_the_output_no_line_is_confirmed()
     {
         var gone = new TaskCompletionSource<Exception>();

@@ -7,6 +7,7 @@ namespace ActorUdp.Specs.Core.Collections;
 public class RangeSetSpec
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void Random_operations_match_a_sorted_set()
     {
         Check.One(

@@ -92,6 +92,7 @@ public class InboundHandshakesSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_host_with_many_dialers_does_not_displace_others()
     {
         var waiting = Begin(dialer: 1, host: 1);

@@ -48,6 +48,7 @@ public class Crc32CSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Any_one_two_or_three_flipped_bits_in_a_small_datagram_are_detected()
     {
         var datagram = Frames.Data(0x0123456789ABCDEF, 7, (ref w) => w.TryPing());

@@ -130,6 +130,7 @@ public class WirePropertySpec
     public void Random_bytes_result_in_a_verdict() => Check(Gen.OneOf(_bytes, _likelyBytes), ReadEverything, 3_000);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Random_bodies_with_a_correct_checksum_result_in_a_verdict() => Check(
         from type in Gen.Elements(Enum.GetValues<PacketType>())
         from body in Gen.OneOf(_bytes, _likelyBytes)

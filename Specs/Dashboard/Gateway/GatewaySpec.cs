@@ -42,6 +42,7 @@ public sealed class GatewaySpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task HTTPS_and_the_TLS_of_the_nodes_work_together()
     {
         using var authority = new CertificateAuthority("authority");
@@ -75,6 +76,7 @@ public sealed class GatewaySpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_actor_system_of_Akka_Hosting_is_found()
     {
         var builder = WebNode.NewServer();

@@ -14,6 +14,7 @@ public sealed class RefusalSpec
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_error_contains_the_status_of_the_server()
     {
         await using GatewayNode node = await GatewayNode.Start(configure: node => node.Server.Use(next => context =>

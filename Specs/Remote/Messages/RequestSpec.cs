@@ -30,6 +30,7 @@ public sealed class RequestSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Protobuf_messages_of_all_sizes_stay_in_order_with_others()
     {
         await using RemoteNode a = RemoteNode.Start("a"), b = RemoteNode.Start("b");

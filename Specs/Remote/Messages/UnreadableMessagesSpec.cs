@@ -6,6 +6,7 @@ public sealed class UnreadableMessagesSpec : NodesSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp)]
     [InlineData(Remoting.DotNetty)]
     public async Task The_log_names_each_type(Remoting remoting)

@@ -114,6 +114,7 @@ public sealed class DotNettyNodeSpec : NodesSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_link_that_rests_has_no_socket()
     {
         var firewall = new Firewall();

@@ -27,6 +27,7 @@ public sealed class ReplacedConnectionSpec : TwoPathsSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task With_host_names_a_connection_over_TCP_waits_for_the_last_one_over_UDP()
     {
         const string Named = $"akka.remote.dot-netty.tcp.public-hostname = localhost\n{ObservedSerializer.Settings}";

@@ -60,6 +60,7 @@ public sealed class ComingAndGoingSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_connection_to_an_address_no_longer_serves_a_name_that_is_gone()
     {
         await using var asker = RemoteNode.Start("asker");

@@ -41,6 +41,7 @@ public sealed class DispatchersSpec : NodesSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("akka.actor.default-dispatcher")]
     [InlineData("akka.actor.internal-dispatcher")]
     [InlineData("akka.remote.default-remote-dispatcher")]

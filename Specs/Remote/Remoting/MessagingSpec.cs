@@ -55,6 +55,7 @@ public sealed class MessagingSpec : IAsyncLifetime
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("waiting")]
     [InlineData("router")]
     public async Task A_full_mailbox_delays_only_its_lane(string recipient)

@@ -8,6 +8,7 @@ namespace ActorUdp.Specs.Remote;
 public sealed class SerializationChecksSpec : NodesSpec
 {
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("akka.actor.serialize-creators = on")]
     [InlineData("akka.actor.serialize-messages = on")]
     public async Task The_transport_works_while_they_are_on(string settings)

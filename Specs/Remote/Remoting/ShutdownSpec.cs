@@ -121,6 +121,7 @@ public sealed class ShutdownSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Over_TCP_a_node_says_that_it_shuts_down_and_is_reached_when_it_returns()
     {
         const string Tcp = "actor-udp.path = tcp\n";
@@ -173,6 +174,7 @@ public sealed class ShutdownSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp)]
     [InlineData(Remoting.DotNetty)]
     public async Task Events_announce_when_a_connection_begins_and_ends(Remoting remoting)

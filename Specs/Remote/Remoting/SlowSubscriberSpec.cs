@@ -38,6 +38,7 @@ public sealed class SlowSubscriberSpec : NodesSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Dead_letters_are_in_the_order_of_sending()
     {
         using var ports = new ClosedPorts();

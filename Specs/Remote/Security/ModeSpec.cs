@@ -74,6 +74,7 @@ public sealed class ModeSpec : SecretsSpec
         IsHeldBack(Write("other", New, Old), Settings("require"), "refuses this node's certificate"));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Silent_connections_are_limited_and_keep_nobody_out()
     {
         var node = Start("a", OnlyTcp + "akka.remote.dot-netty.tcp.connection-timeout = 5 m", Old);

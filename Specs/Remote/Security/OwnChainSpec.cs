@@ -12,6 +12,7 @@ namespace ActorUdp.Specs.Remote.Security;
 public sealed class OwnChainSpec : TlsNodesSpec
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_missing_intermediate_certificate_is_downloaded_once()
     {
         using var issuer = Root.CreateIntermediate("issuer");

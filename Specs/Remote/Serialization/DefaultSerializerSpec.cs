@@ -79,6 +79,7 @@ public sealed class DefaultSerializerSpec : NodesSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Nodes_with_both_serializers_understand_each_other()
     {
         var ours = Start("a", Remoting.Udp);

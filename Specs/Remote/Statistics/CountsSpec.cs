@@ -159,6 +159,7 @@ public sealed class CountsSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(150, 1)]
     [InlineData(3_000, 32)]
     [InlineData(150_000, 4_096)]

@@ -89,6 +89,7 @@ public sealed class RemoteTraceSpec(TracedNodes nodes) : NodesSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(Remoting.Udp)]
     [InlineData(Remoting.DotNetty)]
     public async Task Nodes_without_traces_get_all_messages(Remoting remoting)
@@ -186,6 +187,7 @@ public sealed class RemoteTraceSpec(TracedNodes nodes) : NodesSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Messages_keep_their_traces_while_an_entity_is_passivated()
     {
         var region = await ClusterSharding.Get(nodes.A.System).StartAsync(

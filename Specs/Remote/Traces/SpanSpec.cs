@@ -108,6 +108,7 @@ public sealed class SpanSpec(TracedNodes nodes) : NodesSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Timers_and_other_nodes_continue_traces_in_virtual_time()
     {
         const string Settings = "akka.actor { provider = remote, serialize-messages = on }\nactor-udp.traces = on";

@@ -24,6 +24,7 @@ public class LimitedPathSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_slow_policer_is_reported_until_it_has_gone()
     {
         var flow = _trial.Link(1e6, 2, 2e6).With(path => path.Policer = new Policer(125e3, 30e3)).AddOwn();

@@ -314,6 +314,7 @@ public class OutageSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Random_bytes_do_not_affect_a_transfer()
     {
         var nodes = new TwoNodes().Connected();

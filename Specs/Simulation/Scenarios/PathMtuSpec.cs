@@ -53,6 +53,7 @@ public class PathMtuSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(65_507, 1_472)]
     [InlineData(65_507, 8_972)]
     [InlineData(8_972, 1_472)]

@@ -41,6 +41,7 @@ public class PrioritySpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Bulk_keeps_its_share_beside_ordinary_traffic()
     {
         var nodes = new TwoNodes(_hundredMegabits).Connected();

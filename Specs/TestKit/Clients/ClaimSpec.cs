@@ -28,6 +28,7 @@ public sealed class ClaimSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Messages_for_an_address_return_to_its_node_when_that_can_be_dialed()
     {
         Party server = Start("server"), other = Start("other", claims: "real");
@@ -41,6 +42,7 @@ public sealed class ClaimSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_seed_node_that_cant_be_dialed_is_joined_over_its_own_connection()
     {
         Network.CreateFirewall("real");
@@ -52,6 +54,7 @@ public sealed class ClaimSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_member_that_cant_be_dialed_leaves_without_a_warning()
     {
         Network.Treat("member", ActorUdp.TestKit.Network.NewFlows.Drop);
@@ -67,6 +70,7 @@ public sealed class ClaimSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_later_claim_gets_no_message_for_an_address_whose_first_process_is_still_heard()
     {
         Network.CreateFirewall("first", "second");
@@ -160,6 +164,7 @@ public sealed class ClaimSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Another_node_at_the_new_address_of_a_silent_one_does_not_end_its_connection()
     {
         Party client = Start("client"), real = Start("real"), neighbour = Start("neighbour");

@@ -49,6 +49,7 @@ public sealed class ClientSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_links_of_a_client_that_has_gone_are_released()
     {
         Party server = Start("server"), client = Start("a");
@@ -82,6 +83,7 @@ public sealed class ClientSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_stored_sender_works_after_a_long_pause_an_outage_and_a_new_port()
     {
         Party server = Start("server"), client = Start("a");
@@ -98,6 +100,7 @@ public sealed class ClientSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Messages_for_the_address_and_for_the_process_keep_their_order()
     {
         Party server = Start("server"), client = Start("a");
@@ -170,6 +173,7 @@ public sealed class ClientSpec : NetworkSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_closed_port_of_a_watched_client_does_not_show_that_it_has_ended()
     {
         // The server's own machine refuses that address.

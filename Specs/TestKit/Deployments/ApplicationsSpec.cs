@@ -34,6 +34,7 @@ public sealed class ApplicationsSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_child_that_is_stopped_in_the_middle_of_a_request_is_named()
     {
         var run = await ApplicationRun.Of(new(["x", "x"], [0], new Stage("x") { Child = 20_000 }) { Orders = 1 });

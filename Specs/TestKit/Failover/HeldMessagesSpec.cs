@@ -79,6 +79,7 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task They_also_give_way_to_messages_that_were_buffered_since_an_earlier_outage()
     {
         const int Size = 20, Buffered = 10, Held = 15;
@@ -99,6 +100,7 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task They_use_a_limited_part_of_the_memory()
     {
         const int Messages = 1_000;

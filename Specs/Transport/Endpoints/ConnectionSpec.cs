@@ -24,6 +24,7 @@ public sealed class ConnectionSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Messages_accepted_before_the_peer_starts_arrive_when_it_does()
     {
         await using var a = Node.Start("a", Node.ShortShutdown);

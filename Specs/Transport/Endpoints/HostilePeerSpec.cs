@@ -89,6 +89,7 @@ public sealed class HostilePeerSpec
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_host_that_claims_the_uid_of_a_peer_does_not_get_its_replies(bool isUnix)

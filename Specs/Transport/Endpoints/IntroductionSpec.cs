@@ -156,6 +156,7 @@ public sealed class IntroductionSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_host_can_not_make_a_node_open_any_number_of_connections()
     {
         using var listener = new ManualListener("127.0.0.1");

@@ -23,6 +23,7 @@ public abstract class ReceiveMemorySpec(bool isUnix)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task An_overflowing_receive_queue_leaks_no_buffers()
     {
         await using var a = Node.Start("a", isUnix, "datagram-size = 8000 B, congestion-control = fixed, fixed-window = 16 MiB");

@@ -38,6 +38,8 @@ public abstract class RefusedIncarnationSpec(bool isUnix)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
+    [Trait("Category", "Slow")]
     public async Task Refusing_a_connected_incarnation_ends_its_connections_and_its_successor_is_accepted()
     {
         await using var a = Node.Start("a", isUnix);

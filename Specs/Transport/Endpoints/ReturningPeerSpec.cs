@@ -118,6 +118,7 @@ public sealed class ReturningPeerSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_restarted_sender_continues_at_the_address_that_answers()
     {
         // Nobody listens at the first address.

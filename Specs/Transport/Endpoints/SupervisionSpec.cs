@@ -69,6 +69,7 @@ public abstract class SupervisionSpec(bool isUnix) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_failed_sender_restarts_without_losing_or_repeating_messages()
     {
         var restarted = _a.Events<EndpointRestarted>();

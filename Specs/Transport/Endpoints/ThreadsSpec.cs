@@ -11,6 +11,7 @@ public sealed class ThreadsSpec
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("on")]
     [InlineData("off")]
     public async Task Each_peer_stays_on_one_thread_and_handlers_run_one_at_a_time(string batchIo)

@@ -225,6 +225,7 @@ public sealed class CompressionSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Other_peers_are_served_between_many_small_messages_with_much_content()
     {
         const int Messages = 2_000;

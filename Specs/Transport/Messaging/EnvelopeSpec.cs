@@ -63,6 +63,7 @@ public sealed class EnvelopeSpec
         c => ComesBack(c.number, [], c.payload));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Random_bytes_cause_no_exception() =>
         Check(_bytes, bytes => !Envelope.TryRead(bytes, out _, out _, out var payload) || payload.Length < bytes.Length);
 

@@ -80,6 +80,7 @@ public abstract class MessagingSpec(bool isUnix) : IAsyncLifetime
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(1_200)]

@@ -101,6 +101,7 @@ public sealed class RetiredNumbersSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Busy_paths_keep_their_numbers_whatever_their_parents_and_their_order()
     {
         var random = new Random((int)SpecSeed.Value);

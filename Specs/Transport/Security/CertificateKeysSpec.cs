@@ -181,6 +181,7 @@ public sealed class CertificateKeysSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_rotation_of_authorities_names_the_missing_step_and_keeps_the_authority_of_a_member()
     {
         using CertificateAuthority first = new("first"), second = new("second");

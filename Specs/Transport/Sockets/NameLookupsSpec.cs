@@ -56,6 +56,7 @@ public sealed class NameLookupsSpec
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_name_is_looked_up_again_after_each_result()
     {
         var calls = 0;

@@ -11,6 +11,7 @@ namespace ActorUdp.Specs.VirtualClock.Programs;
 public sealed class ProgramSpec : NetworkSpec
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Each_program_has_its_own_settings_and_the_test_overrides_them()
     {
         Network.CreateDatabase();
