@@ -24,6 +24,10 @@ internal sealed class Load
     // Akka drops messages to entities that move, with every transport. Applications repeat them.
     private static readonly TimeSpan _repeatAfter = TimeSpan.FromSeconds(2);
 
+    // The number of senders grows with the square of the releases. Without pauses, they leave the cluster no time to move shards.
+    private static readonly TimeSpan _orderPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan _tickPause = TimeSpan.FromSeconds(1);
+
     private readonly CancellationTokenSource _stopped = new();
     private readonly ConcurrentDictionary<string, int> _answers = [];
     private readonly ConcurrentDictionary<string, int> _received = [];
@@ -94,6 +98,7 @@ internal sealed class Load
     {
         while (!_stopped.IsCancellationRequested && _problem is null)
         {
+            await Task.Delay(_orderPause);
             var order = Order.Create(Interlocked.Increment(ref _orders));
             var started = Stopwatch.GetTimestamp();
             while (true)
@@ -122,6 +127,9 @@ internal sealed class Load
         while (!removed.IsCancellationRequested)
         {
             await counter.Ask<Confirm>(new Confirm()).Arrives($"the confirmation of {sent} messages");
+
+            // A removal ends the pause, so that the last messages are still on their way when their node stops.
+            await Task.Delay(_tickPause, removed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             for (var i = 0; i < TicksAtATime; i++)
                 counter.Tell(new Tick(_source, ++sent));
         }
