@@ -1,8 +1,8 @@
 using System.CommandLine;
 using ActorUdp.Cli.Console;
 using ActorUdp.Judge.Events;
+using ActorUdp.Judge.Results;
 using ActorUdp.Judge.Runs;
-using ActorUdp.Judge.Verdicts;
 
 namespace ActorUdp.Judge;
 
@@ -83,22 +83,22 @@ internal static class JudgeCommand
         var table = new Table();
         var cells = CellsOf(parsed);
         using var workers = new Workers(jobs, parsed.GetValue(_reuse));
-        var hearing = new Hearing(new(workers, table, KnownCell.Read(), comparesWithTable: !parsed.GetValue(_update)), jobs);
+        var report = new Report(new(workers, table, KnownCell.Read(), comparesWithTable: !parsed.GetValue(_update)), jobs);
         if (parsed.GetValue(_calibrate))
         {
-            await hearing.CalibrateAsync(cells);
+            await report.CalibrateAsync(cells);
             return ExitCode.Success;
         }
         Console.WriteLine("Each figure is ActorUdp/Akka alone over simulated TCP. Outcomes that are 0 on both sides are left out.");
-        await hearing.JudgeAsync(cells.Select(cell => (cell, 1)), Court.UsualSeeds);
+        await report.JudgeAsync(cells.Select(cell => (cell, 1)), CellRunner.UsualSeeds);
         if (parsed.GetValue(_update))
-            table.Update(hearing.Verdicts, All);
+            table.Update(report.Results, All);
 
         var events = parsed.GetValue(_family) is { } family ? Event.Families[family] : Event.All;
         var count = parsed.GetValue(_random) ?? (cells.Length == All.Count() ? UsualRandomCells : 0);
         var seeds = Enumerable.Range(parsed.GetValue(_seed) ?? 1, count);
-        await hearing.JudgeAsync(seeds.Select(seed => (Cell.Draw(seed, events), seed)), seeds: 1);
-        return hearing.Conclude();
+        await report.JudgeAsync(seeds.Select(seed => (Cell.Draw(seed, events), seed)), seeds: 1);
+        return report.Conclude();
     }
 
     private static Cell[] CellsOf(ParseResult parsed)

@@ -1,5 +1,5 @@
 using ActorUdp.Judge;
-using ActorUdp.Judge.Verdicts;
+using ActorUdp.Judge.Results;
 
 if (args is not [Workers.Argument])
     return await JudgeCommand.RunAsync(args);

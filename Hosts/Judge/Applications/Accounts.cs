@@ -21,7 +21,7 @@ internal sealed class Accounts : Application
 
         private void Stored(Job job)
         {
-            Book.Do(job);
+            Jobs.Do(job);
             Sender.Tell(job);
             if (LastSequenceNr % 10 == 0)
                 SaveSnapshot(LastSequenceNr);

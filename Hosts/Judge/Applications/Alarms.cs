@@ -20,7 +20,7 @@ internal sealed class Alarms : Application
                 Set(job);
                 Sender.Tell(job);
             }));
-            Command<Due>(due => Persist(due.Job.Number, _ => Book.Do(due.Job with { Key = $"{due.Job}" })));
+            Command<Due>(due => Persist(due.Job.Number, _ => Jobs.Do(due.Job with { Key = $"{due.Job}" })));
         }
 
         public override string PersistenceId => Self.Path.Name;

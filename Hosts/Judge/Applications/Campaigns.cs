@@ -36,7 +36,7 @@ internal sealed class Campaigns : Application
             });
             Receive<Job>(job =>
             {
-                Book.Do(job);
+                Jobs.Do(job);
                 Sender.Tell(job);
             });
         }
@@ -48,7 +48,7 @@ internal sealed class Campaigns : Application
         {
             await Task.Delay(100);
             if (isCancelled())
-                Book.Unwanted();
+                Jobs.Unwanted();
         });
     }
 }

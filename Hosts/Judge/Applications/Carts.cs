@@ -57,7 +57,7 @@ internal sealed class Carts : Application
             Command<ConsumerController.Delivery<Job>>(delivery =>
             {
                 if (_stored.Add(delivery.Message))
-                    Persist(delivery.Message, Book.Do);
+                    Persist(delivery.Message, Jobs.Do);
                 DeferAsync(delivery.ConfirmTo, asker => asker.Tell(ConsumerController.Confirmed.Instance));
             });
         }

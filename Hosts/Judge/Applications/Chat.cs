@@ -23,7 +23,7 @@ internal sealed class Chat : Application
     {
         public Room(IActorRef mediator) => Receive<Job>(line =>
         {
-            Book.Begin(line);
+            Jobs.Begin(line);
             mediator.Tell(new Publish(Topic, line));
         });
     }
@@ -32,7 +32,7 @@ internal sealed class Chat : Application
     {
         public Screen()
         {
-            Receive<Job>(Book.Finish);
+            Receive<Job>(Jobs.Finish);
             Receive<SubscribeAck>(_ => { });
         }
     }

@@ -13,7 +13,7 @@ internal sealed class Counters : Application
     {
         public Counter() => Receive<Job>(job =>
         {
-            Book.Do(job);
+            Jobs.Do(job);
             Sender.Tell(job);
         });
     }

@@ -47,6 +47,6 @@ internal sealed class Crawler : Application
 
     private sealed class Bookings : PersistentEntity
     {
-        public Bookings() => Command<Job>(booking => Persist(booking, Book.Do));
+        public Bookings() => Command<Job>(booking => Persist(booking, Jobs.Do));
     }
 }

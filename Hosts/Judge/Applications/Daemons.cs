@@ -20,12 +20,12 @@ internal sealed class Daemons : Application
             Receive<bool>(goesOn => !goesOn, _ => Context.Stop(Self));
             ReceiveAsync<bool>(async _ =>
             {
-                if (!Book.Current.IsOpen)
+                if (!Jobs.Recorder.IsOpen)
                     return;
-                var step = Book.Open($"projection{Self.Path.Name}");
-                Book.Begin(step);
+                var step = Jobs.Open($"projection{Self.Path.Name}");
+                Jobs.Begin(step);
                 await Task.Delay(300);
-                Book.Finish(step);
+                Jobs.Finish(step);
             });
         }
 

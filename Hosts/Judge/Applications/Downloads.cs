@@ -23,14 +23,14 @@ internal sealed class Downloads : Application
             var parsers = Context.ActorOf(Props.Create<Parser>().WithRouter(new RoundRobinPool(3)));
             Receive<Job>(site =>
             {
-                Book.Begin(site);
+                Jobs.Begin(site);
                 Source.From(Enumerable.Range(0, 6))
                     .SelectAsyncUnordered(2, Download)
                     .SelectAsyncUnordered(2, page => parsers.Ask<int>(page, TimeSpan.FromSeconds(10)))
                     .RunWith(Sink.Ignore<int>(), materializer)
                     .PipeTo(Self, success: _ => new Parsed(site));
             });
-            Receive<Parsed>(parsed => Book.Finish(parsed.Site));
+            Receive<Parsed>(parsed => Jobs.Finish(parsed.Site));
         }
 
         private static async Task<int> Download(int page)

@@ -29,6 +29,6 @@ internal sealed class Guarded : Application
 
     private sealed class Orders : PersistentEntity
     {
-        public Orders() => Command<Job>(order => Persist(order, Book.Do));
+        public Orders() => Command<Job>(order => Persist(order, Jobs.Do));
     }
 }

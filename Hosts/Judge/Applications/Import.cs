@@ -11,6 +11,6 @@ internal sealed class Import : Application
 
     private sealed class Catalog : PersistentEntity
     {
-        public Catalog() => Command<Job>(row => Persist(row, Book.Do));
+        public Catalog() => Command<Job>(row => Persist(row, Jobs.Do));
     }
 }

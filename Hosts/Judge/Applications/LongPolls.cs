@@ -20,7 +20,7 @@ internal sealed class LongPolls : Application
         public Owner() => Receive<Job>(job =>
         {
             Context.ActorOf(Props.Create<Poller>()).Tell(job);
-            Book.Do(job);
+            Jobs.Do(job);
             Sender.Tell(job);
         });
     }

@@ -40,7 +40,7 @@ internal sealed class Outbox : Application
             Command<Job>(_ => LastSequenceNr > 0, Confirm);
             Command<Job>(mail => Persist(mail, _ =>
             {
-                Book.Do(mail);
+                Jobs.Do(mail);
                 Confirm(mail);
             }));
         }

@@ -15,7 +15,7 @@ internal sealed class Payments : Application
     {
         public Orders() => Command<Job>(order => Persist(order, _ =>
         {
-            Book.Begin(order);
+            Jobs.Begin(order);
             Context.ActorOf(Props.Create<Payment>()).Tell(order);
         }));
     }
@@ -25,7 +25,7 @@ internal sealed class Payments : Application
         public Payment() => ReceiveAsync<Job>(async order =>
         {
             await Task.Delay(1_500);
-            Book.Finish(order);
+            Jobs.Finish(order);
             Context.Stop(Self);
         });
     }

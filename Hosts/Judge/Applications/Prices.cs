@@ -24,7 +24,7 @@ internal sealed class Prices : Application
         {
             Command<Job>(trade =>
             {
-                Book.Begin(trade);
+                Jobs.Begin(trade);
                 _trades.Add(trade);
             });
             Command<string>(_ => _trades.Count > 0, _ => Store([.. _trades]));
@@ -45,7 +45,7 @@ internal sealed class Prices : Application
             _trades.Clear();
             PersistAsync(trades[^1], price =>
             {
-                trades.ForEach(Book.Finish);
+                trades.ForEach(Jobs.Finish);
                 if (LastSequenceNr % 3 == 0)
                     SaveSnapshot(price);
             });

@@ -23,7 +23,7 @@ internal sealed class Quotes : Application
             Receive<Stored>(stored =>
             {
                 Stash.ClearStash();
-                Book.Do(stored.Job);
+                Jobs.Do(stored.Job);
             });
         }
 

@@ -19,7 +19,7 @@ internal sealed class Reports : Application
             Receive<Job>(_ => _open > 0, _ => Stash.Stash());
             Receive<Job>(job =>
             {
-                Book.Begin(_current = job);
+                Jobs.Begin(_current = job);
                 for (; _open < _pages; _open++)
                     renderer.Tell(_open);
                 _pages = Math.Max(45, _pages - 5);
@@ -28,7 +28,7 @@ internal sealed class Reports : Application
             {
                 if (--_open > 0)
                     return;
-                Book.Finish(_current!);
+                Jobs.Finish(_current!);
                 Stash.Unstash();
             });
         }

@@ -24,9 +24,9 @@ internal sealed class Routees : Application
     {
         public Routee() => ReceiveAsync<Job>(async job =>
         {
-            Book.Begin(job);
+            Jobs.Begin(job);
             await Task.Delay(500);
-            Book.Finish(job);
+            Jobs.Finish(job);
         });
     }
 }

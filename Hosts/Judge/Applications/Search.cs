@@ -15,7 +15,7 @@ internal sealed class Search : Application
     {
         public Dispatcher(IActorRef indexes) => Receive<Job>(query =>
         {
-            Book.Begin(query);
+            Jobs.Begin(query);
             Context.ActorOf(Props.Create<Collector>(indexes, query, Sender));
         });
     }
@@ -34,7 +34,7 @@ internal sealed class Search : Application
             {
                 if (--_missing > 0)
                     return;
-                Book.Finish(query);
+                Jobs.Finish(query);
                 caller.Tell(query);
                 Context.Stop(Self);
             });

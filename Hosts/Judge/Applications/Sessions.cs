@@ -24,7 +24,7 @@ internal sealed class Sessions : Application
             Command<string>(_ => Context.Stop(Self));
             Command<Job>(click => Persist(click, _ =>
             {
-                Book.Do(click);
+                Jobs.Do(click);
                 Sender.Tell(click);
             }));
         }

@@ -16,7 +16,7 @@ internal sealed class Shipping : Application
             var shipper = Context.ActorOf(Props.Create<Shipper>());
             Command<Job>(order => Persist(order, _ =>
             {
-                Book.Begin(order);
+                Jobs.Begin(order);
                 shipper.Tell(order);
             }));
         }
@@ -27,7 +27,7 @@ internal sealed class Shipping : Application
         public Shipper() => ReceiveAsync<Job>(async order =>
         {
             await Task.Delay(130);
-            Book.Finish(order);
+            Jobs.Finish(order);
         });
     }
 }

@@ -22,7 +22,7 @@ internal sealed class Supervised : Application
 
         public Orders() => Command<Job>(order => Persist(order, _ =>
         {
-            Book.Do(order);
+            Jobs.Do(order);
             if (++_accepted == 3)
                 Context.Parent.Tell(new Passivate(PoisonPill.Instance));
         }));

@@ -12,7 +12,7 @@ internal sealed class Transcoder : Application
         public Video() => ReceiveAsync<Job>(async scene =>
         {
             await Task.Delay(200);
-            Book.Do(scene);
+            Jobs.Do(scene);
         });
     }
 }

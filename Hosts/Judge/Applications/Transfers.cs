@@ -26,7 +26,7 @@ internal sealed class Transfers : Application
     {
         public Payer(IActorRef sagas) => Command<Job>(transfer => Persist(transfer, _ =>
         {
-            Book.Begin(transfer);
+            Jobs.Begin(transfer);
             sagas.Tell(ForSaga(transfer));
         }));
     }
@@ -39,7 +39,7 @@ internal sealed class Transfers : Application
                 payees.Tell(debit with { Key = Node.Key(debit.Number + 1) })));
             Command<Job>(credit => Persist(credit, _ =>
             {
-                Book.Finish(credit);
+                Jobs.Finish(credit);
                 Context.Parent.Tell(new Passivate(PoisonPill.Instance));
             }));
         }

@@ -21,14 +21,14 @@ internal sealed class Votes : Application
             var majority = new WriteMajority(TimeSpan.FromSeconds(3));
             Receive<Job>(job =>
             {
-                Book.Begin(job);
+                Jobs.Begin(job);
                 var vote = new Vote(job, Sender);
                 replicator.Tell(Dsl.Update(new GCounterKey(job.Key), GCounter.Empty, majority, vote, votes => votes.Increment(cluster)));
             });
             Receive<UpdateSuccess>(success =>
             {
                 var vote = (Vote)success.Request;
-                Book.Finish(vote.Job);
+                Jobs.Finish(vote.Job);
                 vote.Voter.Tell(vote.Job);
             });
         }

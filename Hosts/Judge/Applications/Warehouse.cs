@@ -19,13 +19,13 @@ internal sealed class Warehouse : Application
     {
         public Orders(IActorRef stock) => Command<Job>(order => Persist(order, _ =>
         {
-            Book.Begin(order);
+            Jobs.Begin(order);
             stock.Tell(order with { Key = Node.Key(order.Number) });
         }));
     }
 
     private sealed class Stock : ReceiveActor
     {
-        public Stock() => Receive<Job>(Book.Finish);
+        public Stock() => Receive<Job>(Jobs.Finish);
     }
 }

@@ -32,7 +32,7 @@ internal sealed class Whiteboards : Application
                 Timers.CancelAll();
                 Context.Watch(Sender);
             });
-            Receive<Job>(Book.Finish);
+            Receive<Job>(Jobs.Finish);
             Receive<Terminated>(_ => Subscribe());
         }
 
@@ -56,7 +56,7 @@ internal sealed class Whiteboards : Application
             });
             Command<Job>(stroke => PersistAsync(stroke, _ =>
             {
-                Book.Begin(stroke);
+                Jobs.Begin(stroke);
                 foreach (var viewer in _viewers)
                     viewer.Tell(stroke);
             }));

@@ -8,14 +8,14 @@ internal static class Changes
 {
     public static Event[] All { get; } =
     [
-        new("nothing", "only a peak of work", stage => stage.Peak(stage.Oldest)) { IsColumn = true, IsOrderly = true, IsCalm = true },
+        new("nothing", "only a peak of work", cluster => cluster.Peak(cluster.Oldest)) { IsColumn = true, IsOrderly = true, IsCalm = true },
         new("passivation", "all entities passivate", Passivate) { IsColumn = true, IsOrderly = true },
         new("rebalance", "a worker joins, and gets a shard", Rebalance)
         {
             IsColumn = true,
             IsOrderly = true,
             Settings = "akka.cluster.sharding.rebalance-interval = 100 ms",
-            Prepare = stage => stage.Moves = new(),
+            Prepare = cluster => cluster.Moves = new(),
         },
         new("deployment", "each worker stops after its successor has joined", Deploy) { IsColumn = true, IsOrderly = true },
         new("restarts", "each worker stops, and then starts at the same address", RestartAll) { IsOrderly = true },
@@ -24,67 +24,67 @@ internal static class Changes
         new("switch", "a deployment replaces workers that run Akka alone", Deploy)
         {
             HasAkkaAlone = true,
-            Prepare = stage => Array.ForEach(["a", "b"], name => stage.Network.UseAkkaAlone(name)),
+            Prepare = cluster => Array.ForEach(["a", "b"], name => cluster.Network.UseAkkaAlone(name)),
         },
     ];
 
-    private static async Task Passivate(Stage stage)
+    private static async Task Passivate(RunningCluster cluster)
     {
-        await stage.Peak(stage.Oldest);
-        var entities = stage.Network.Lives.Living
+        await cluster.Peak(cluster.Oldest);
+        var entities = cluster.Network.Lives.Living
             .Where(life => life.Node.IsRunning && life.Path.Name.StartsWith("key", StringComparison.Ordinal))
             .OrderBy(life => $"{life.Path}", StringComparer.Ordinal);
         foreach (var (path, node) in entities)
         {
             var provider = ((ExtendedActorSystem)node.System).Provider;
             var passivate = new Passivate(PoisonPill.Instance);
-            stage.Network.Alone(() => provider.ResolveActorRef(path.Parent).Tell(passivate, provider.ResolveActorRef(path)));
+            cluster.Network.Alone(() => provider.ResolveActorRef(path.Parent).Tell(passivate, provider.ResolveActorRef(path)));
         }
-        await stage.Pass(2);
+        await cluster.Pass(2);
     }
 
-    private static async Task Rebalance(Stage stage)
+    private static async Task Rebalance(RunningCluster cluster)
     {
         // Until its regions have registered.
-        await stage.Join(stage.NewName());
-        await stage.Pass(2);
-        var key = await stage.Peak(stage.Oldest);
-        stage.Moves!.Move(key[^1..]);
-        await stage.Pass(1);
-        stage.Moves.Move(null);
+        await cluster.Join(cluster.NewName());
+        await cluster.Pass(2);
+        var key = await cluster.Peak(cluster.Oldest);
+        cluster.Moves!.Move(key[^1..]);
+        await cluster.Pass(1);
+        cluster.Moves.Move(null);
     }
 
-    private static async Task Deploy(Stage stage)
+    private static async Task Deploy(RunningCluster cluster)
     {
-        foreach (var old in stage.Workers)
+        foreach (var old in cluster.Workers)
         {
-            await stage.Join(stage.NewName());
-            await stage.Peak(old);
-            await stage.Stop(old);
+            await cluster.Join(cluster.NewName());
+            await cluster.Peak(old);
+            await cluster.Stop(old);
         }
     }
 
-    private static async Task RestartAll(Stage stage)
+    private static async Task RestartAll(RunningCluster cluster)
     {
-        foreach (var worker in stage.Workers)
+        foreach (var worker in cluster.Workers)
         {
-            await stage.Peak(worker);
-            await stage.Stop(worker);
-            await stage.Join(worker);
+            await cluster.Peak(worker);
+            await cluster.Stop(worker);
+            await cluster.Join(worker);
         }
     }
 
-    private static async Task ScaleDown(Stage stage)
+    private static async Task ScaleDown(RunningCluster cluster)
     {
-        await stage.Join(stage.NewName());
-        await stage.Peak(stage.Oldest);
-        await stage.Stop(stage.Workers[..^1]);
+        await cluster.Join(cluster.NewName());
+        await cluster.Peak(cluster.Oldest);
+        await cluster.Stop(cluster.Workers[..^1]);
     }
 
-    private static async Task ShutDown(Stage stage)
+    private static async Task ShutDown(RunningCluster cluster)
     {
-        await stage.Peak(stage.Oldest);
-        await stage.Stop(stage.Workers);
-        await stage.Join(stage.NewName());
+        await cluster.Peak(cluster.Oldest);
+        await cluster.Stop(cluster.Workers);
+        await cluster.Join(cluster.NewName());
     }
 }

@@ -11,7 +11,7 @@ internal static class Clients
     public static Event[] All { get; } =
     [
         new("hidden-client", "a client behind NAT asks and listens", AskFromBehindNat) { IsColumn = true },
-        new("new-client", "a client that can be dialed listens", stage => Listen(stage, "visitor", isHidden: false, seconds: 3)),
+        new("new-client", "a client that can be dialed listens", cluster => Listen(cluster, "visitor", isHidden: false, seconds: 3)),
         new("client-flap", "the interface of a hidden listener is down for 5 s", Flap),
         new("idle-client", "a client behind NAT only listens, for longer than the idle timeout", ListenBehindNat)
         {
@@ -24,65 +24,65 @@ internal static class Clients
         new("two-clients", "two hidden applications have the same host and port", ShareAddress),
     ];
 
-    private static async Task AskFromBehindNat(Stage stage)
+    private static async Task AskFromBehindNat(RunningCluster cluster)
     {
-        stage.Network.CreateNat("phone");
-        var client = stage.StartClient("phone", hostName: "192.168.1.7");
-        var desk = client.System.ActorSelection(await News.OpenDesk(stage, client.Name));
-        stage.Network.RunIn(client, () =>
+        cluster.Network.CreateNat("phone");
+        var client = cluster.StartClient("phone", hostName: "192.168.1.7");
+        var desk = client.System.ActorSelection(await News.OpenDesk(cluster, client.Name));
+        cluster.Network.RunIn(client, () =>
         {
             client.System.ActorOf(Props.Create<News.Subscriber>(desk, client.Name));
-            new Node(client.System, isWorker: false).Every(250, _ => Book.Current.Callers.Ask("the desk", desk, new("desk", 0)));
+            new Node(client.System, isWorker: false).Every(250, _ => Jobs.Recorder.Callers.Ask("the desk", desk, new("desk", 0)));
         });
-        await stage.Peak(stage.Oldest);
-        await stage.Pass(5);
+        await cluster.Peak(cluster.Oldest);
+        await cluster.Pass(5);
     }
 
-    private static async Task Flap(Stage stage)
+    private static async Task Flap(RunningCluster cluster)
     {
-        await Listen(stage, "laptop", isHidden: true, seconds: 5);
-        stage.Network.Unplug("laptop");
-        await stage.Pass(5);
-        stage.Network.HealAll();
-        await stage.Pass(10);
+        await Listen(cluster, "laptop", isHidden: true, seconds: 5);
+        cluster.Network.Unplug("laptop");
+        await cluster.Pass(5);
+        cluster.Network.HealAll();
+        await cluster.Pass(10);
     }
 
-    private static Task ListenBehindNat(Stage stage)
+    private static Task ListenBehindNat(RunningCluster cluster)
     {
-        stage.Network.CreateNat("screen");
-        return ListenForLong(stage, "screen");
+        cluster.Network.CreateNat("screen");
+        return ListenForLong(cluster, "screen");
     }
 
-    private static Task ListenBehindFilter(Stage stage)
+    private static Task ListenBehindFilter(RunningCluster cluster)
     {
-        stage.Network.Treat("kiosk", NewFlows.Drop);
-        return ListenForLong(stage, "kiosk");
+        cluster.Network.Treat("kiosk", NewFlows.Drop);
+        return ListenForLong(cluster, "kiosk");
     }
 
     // The client gets the reference from another node, so its application never names the front node.
-    private static async Task ListenForLong(Stage stage, string name)
+    private static async Task ListenForLong(RunningCluster cluster, string name)
     {
-        var client = stage.StartClient(name, $"{name}.local");
-        var desk = await News.OpenDesk(stage, client.Name, watches: false);
-        var registry = stage.Network[stage.Oldest];
-        stage.Network.RunIn(registry, () => registry.System.ActorOf(Props.Create<News.Registry>(desk), name));
+        var client = cluster.StartClient(name, $"{name}.local");
+        var desk = await News.OpenDesk(cluster, client.Name, watches: false);
+        var registry = cluster.Network[cluster.Oldest];
+        cluster.Network.RunIn(registry, () => registry.System.ActorOf(Props.Create<News.Registry>(desk), name));
         var first = client.System.ActorSelection($"{NodeConfig.AddressOf(registry.Name)}/user/{name}");
-        stage.Network.RunIn(client, () => client.System.ActorOf(Props.Create<News.Subscriber>(first, client.Name)));
-        await stage.Pass(35);
+        cluster.Network.RunIn(client, () => client.System.ActorOf(Props.Create<News.Subscriber>(first, client.Name)));
+        await cluster.Pass(35);
     }
 
-    private static async Task ShareAddress(Stage stage)
+    private static async Task ShareAddress(RunningCluster cluster)
     {
-        await Listen(stage, "sales", isHidden: true, seconds: 5, hostName: "desktop");
-        await Listen(stage, "billing", isHidden: true, seconds: 25, hostName: "desktop");
+        await Listen(cluster, "sales", isHidden: true, seconds: 5, hostName: "desktop");
+        await Listen(cluster, "billing", isHidden: true, seconds: 25, hostName: "desktop");
     }
 
-    private static async Task Listen(Stage stage, string name, bool isHidden, int seconds, string? hostName = null)
+    private static async Task Listen(RunningCluster cluster, string name, bool isHidden, int seconds, string? hostName = null)
     {
-        stage.Network.Treat(name, isHidden ? NewFlows.Drop : NewFlows.Pass);
-        var client = stage.StartClient(name, hostName ?? name);
-        var desk = client.System.ActorSelection(await News.OpenDesk(stage, name));
-        stage.Network.RunIn(client, () => client.System.ActorOf(Props.Create<News.Subscriber>(desk, name)));
-        await stage.Pass(seconds);
+        cluster.Network.Treat(name, isHidden ? NewFlows.Drop : NewFlows.Pass);
+        var client = cluster.StartClient(name, hostName ?? name);
+        var desk = client.System.ActorSelection(await News.OpenDesk(cluster, name));
+        cluster.Network.RunIn(client, () => client.System.ActorOf(Props.Create<News.Subscriber>(desk, name)));
+        await cluster.Pass(seconds);
     }
 }

@@ -6,7 +6,7 @@ namespace ActorUdp.Judge.Events;
 /// <param name="Name">Its name in a cell.</param>
 /// <param name="Description">For the story.</param>
 /// <param name="Happen">Causes it.</param>
-internal sealed record Event(string Name, string Description, Func<Stage, Task> Happen)
+internal sealed record Event(string Name, string Description, Func<RunningCluster, Task> Happen)
 {
     /// <summary>The events by their subject.</summary>
     public static IReadOnlyDictionary<string, Event[]> Families { get; } = new Dictionary<string, Event[]>
@@ -34,5 +34,5 @@ internal sealed record Event(string Name, string Description, Func<Stage, Task> 
     public string Settings { get; init; } = "";
 
     /// <summary>Runs before the first node starts.</summary>
-    public Action<Stage>? Prepare { get; init; }
+    public Action<RunningCluster>? Prepare { get; init; }
 }

@@ -9,8 +9,8 @@ internal static class Failures
     [
         new("crash", "a worker is killed", Crash) { IsColumn = true },
         new("silent-machine", "the machine of a worker loses its power", LoseMachine) { IsColumn = true },
-        new("partition", "a worker is cut off for 8 s", stage => Partition(stage, seconds: 8)) { IsColumn = true },
-        new("long-partition", "a worker is cut off for 35 s", stage => Partition(stage, seconds: 35)),
+        new("partition", "a worker is cut off for 8 s", cluster => Partition(cluster, seconds: 8)) { IsColumn = true },
+        new("long-partition", "a worker is cut off for 35 s", cluster => Partition(cluster, seconds: 35)),
         new("slow-journal", "the database is five times slower while a worker leaves", SlowJournal) { IsColumn = true },
         new("seed-restart", "the first seed node is killed, and starts again at once", RestartSeed) { IsColumn = true },
         new("pause", "a worker stands still for 8 s", Pause),
@@ -18,81 +18,81 @@ internal static class Failures
         new("crash-while-leaving", "a worker is killed a second after SIGTERM", CrashWhileLeaving),
     ];
 
-    private static async Task Crash(Stage stage)
+    private static async Task Crash(RunningCluster cluster)
     {
-        await KeepMajority(stage);
-        await stage.Peak(stage.Oldest);
-        await stage.Crash(stage.Oldest);
+        await KeepMajority(cluster);
+        await cluster.Peak(cluster.Oldest);
+        await cluster.Crash(cluster.Oldest);
     }
 
-    private static async Task LoseMachine(Stage stage)
+    private static async Task LoseMachine(RunningCluster cluster)
     {
-        await KeepMajority(stage);
-        await stage.Peak(stage.Oldest);
-        stage.Network.Isolate(stage.Oldest);
-        await stage.Crash(stage.Oldest);
+        await KeepMajority(cluster);
+        await cluster.Peak(cluster.Oldest);
+        cluster.Network.Isolate(cluster.Oldest);
+        await cluster.Crash(cluster.Oldest);
     }
 
-    private static async Task Partition(Stage stage, int seconds)
+    private static async Task Partition(RunningCluster cluster, int seconds)
     {
-        await KeepMajority(stage);
-        await stage.Peak(stage.Oldest);
-        stage.Network.Isolate(stage.Oldest);
-        await stage.Pass(seconds);
-        stage.Network.HealAll();
+        await KeepMajority(cluster);
+        await cluster.Peak(cluster.Oldest);
+        cluster.Network.Isolate(cluster.Oldest);
+        await cluster.Pass(seconds);
+        cluster.Network.HealAll();
     }
 
-    private static async Task Flap(Stage stage)
+    private static async Task Flap(RunningCluster cluster)
     {
-        var worker = stage.Oldest;
-        await stage.Peak(worker);
+        var worker = cluster.Oldest;
+        await cluster.Peak(worker);
         for (var outage = 0; outage < 5; outage++)
         {
-            stage.Network.Isolate(worker);
-            await stage.Pass(2);
-            stage.Network.HealAll();
-            await stage.Pass(1);
+            cluster.Network.Isolate(worker);
+            await cluster.Pass(2);
+            cluster.Network.HealAll();
+            await cluster.Pass(1);
         }
     }
 
-    private static async Task SlowJournal(Stage stage)
+    private static async Task SlowJournal(RunningCluster cluster)
     {
-        await KeepMajority(stage);
-        var database = stage.Network.Database!;
+        await KeepMajority(cluster);
+        var database = cluster.Network.Database!;
         var usual = database.Delay;
         database.Delay = 5 * usual;
-        await stage.Peak(stage.Oldest);
-        await stage.Stop(stage.Oldest);
+        await cluster.Peak(cluster.Oldest);
+        await cluster.Stop(cluster.Oldest);
         database.Delay = usual;
     }
 
-    private static async Task RestartSeed(Stage stage)
+    private static async Task RestartSeed(RunningCluster cluster)
     {
-        await stage.Peak(stage.Oldest);
-        await stage.Crash("a");
-        await stage.Join("a");
+        await cluster.Peak(cluster.Oldest);
+        await cluster.Crash("a");
+        await cluster.Join("a");
     }
 
-    private static async Task Pause(Stage stage)
+    private static async Task Pause(RunningCluster cluster)
     {
-        var worker = stage.Oldest;
-        await stage.Peak(worker);
-        stage.Network.Pause(worker);
-        await stage.Pass(8);
-        stage.Network.Resume(worker);
+        var worker = cluster.Oldest;
+        await cluster.Peak(worker);
+        cluster.Network.Pause(worker);
+        await cluster.Pass(8);
+        cluster.Network.Resume(worker);
     }
 
-    private static async Task CrashWhileLeaving(Stage stage)
+    private static async Task CrashWhileLeaving(RunningCluster cluster)
     {
-        await KeepMajority(stage);
-        var worker = stage.Network[stage.Oldest];
-        await stage.Peak(worker.Name);
-        stage.Watch.ExpectEnd(worker);
-        stage.Network.Alone(() => stage.Network.BeginShutdown(worker));
-        await stage.Pass(1);
-        await stage.Crash(worker.Name);
+        await KeepMajority(cluster);
+        var worker = cluster.Network[cluster.Oldest];
+        await cluster.Peak(worker.Name);
+        cluster.Observer.ExpectEnd(worker);
+        cluster.Network.Alone(() => cluster.Network.BeginShutdown(worker));
+        await cluster.Pass(1);
+        await cluster.Crash(worker.Name);
     }
 
     // An earlier event may have taken a worker away.
-    private static Task KeepMajority(Stage stage) => stage.Workers.Length < 2 ? stage.Join(stage.NewName()) : Task.CompletedTask;
+    private static Task KeepMajority(RunningCluster cluster) => cluster.Workers.Length < 2 ? cluster.Join(cluster.NewName()) : Task.CompletedTask;
 }

@@ -6,15 +6,15 @@ namespace ActorUdp.Judge.Events;
 internal static class News
 {
     /// <summary>Starts the publisher for a client on the front node, and returns its path.</summary>
-    /// <param name="stage">The cluster.</param>
+    /// <param name="cluster">The cluster.</param>
     /// <param name="client">The name of the client.</param>
     /// <param name="watches">Whether the publisher watches it. The client then answers Akka's heartbeats.</param>
-    public static async Task<string> OpenDesk(Stage stage, string client, bool watches = true)
+    public static async Task<string> OpenDesk(RunningCluster cluster, string client, bool watches = true)
     {
-        var front = stage.Front;
-        front.Run(() => front.System.ActorOf(Props.Create<Desk>(stage.Watch, client, watches), client));
-        await stage.Pass(0);
-        return $"{NodeConfig.AddressOf(Stage.FrontName)}/user/{client}";
+        var front = cluster.Front;
+        front.Run(() => front.System.ActorOf(Props.Create<Desk>(cluster.Observer, client, watches), client));
+        await cluster.Pass(0);
+        return $"{NodeConfig.AddressOf(RunningCluster.FrontName)}/user/{client}";
     }
 
     /// <summary>Subscribes once. A registry answers with the reference at which it has to do that.</summary>
@@ -24,7 +24,7 @@ internal static class News
         {
             first.Tell(name, Self);
             Receive<ActorIdentity>(found => found.Subject.Tell(name));
-            Receive<Job>(job => job.Key == name, Book.Do);
+            Receive<Job>(job => job.Key == name, Jobs.Do);
         }
     }
 
@@ -39,10 +39,10 @@ internal static class News
     {
         private int _sent;
 
-        public Desk(Watch watch, string client, bool watches)
+        public Desk(Observer observer, string client, bool watches)
         {
             Receive<Job>(request => Sender.Tell(request));
-            Receive<Terminated>(_ => watch.OnFalse($"the front node gets Terminated for {client}"));
+            Receive<Terminated>(_ => observer.OnFalse($"the front node gets Terminated for {client}"));
             Receive<string>(_ =>
             {
                 if (watches)
@@ -52,8 +52,8 @@ internal static class News
             Receive<IActorRef>(subscriber =>
             {
                 ICanTell way = _sent++ % 5 == 2 ? Context.ActorSelection(subscriber.Path) : subscriber;
-                if (Book.Current.IsOpen)
-                    way.Tell(Book.Open(client), Self);
+                if (Jobs.Recorder.IsOpen)
+                    way.Tell(Jobs.Open(client), Self);
             });
         }
 

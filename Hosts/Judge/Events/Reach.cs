@@ -12,74 +12,74 @@ internal static class Reach
     public static Event[] All { get; } =
     [
         new("hidden-member", "a worker joins behind a firewall", JoinHidden) { IsColumn = true },
-        new("late-name", "a worker joins long before its name resolves", stage => JoinMisnamed(stage, other: null)) { IsColumn = true },
-        new("stale-name", "a worker joins while its name leads nowhere", stage => JoinMisnamed(stage, "nobody")),
-        new("wrong-name", "a worker joins while its name leads to another node", stage => JoinMisnamed(stage, Stage.FrontName)),
+        new("late-name", "a worker joins long before its name resolves", cluster => JoinMisnamed(cluster, other: null)) { IsColumn = true },
+        new("stale-name", "a worker joins while its name leads nowhere", cluster => JoinMisnamed(cluster, "nobody")),
+        new("wrong-name", "a worker joins while its name leads to another node", cluster => JoinMisnamed(cluster, RunningCluster.FrontName)),
         new("slow-names", "a worker joins while each lookup takes 3 s", JoinWithSlowNames),
         new("blocked-udp", "a firewall begins to drop the UDP of a worker", BlockUdp) { IsColumn = true },
-        new("not-ready", "the Service of a worker refuses new flows for a while", stage => Close(stage, NewFlows.Refuse)),
-        new("firewall", "a firewall drops new flows to a worker for a while", stage => Close(stage, NewFlows.Drop)),
+        new("not-ready", "the Service of a worker refuses new flows for a while", cluster => Close(cluster, NewFlows.Refuse)),
+        new("firewall", "a firewall drops new flows to a worker for a while", cluster => Close(cluster, NewFlows.Drop)),
         new("seed-without-names", "the first seed node restarts, and can't resolve the others", RestartSeedWithoutNames),
     ];
 
-    private static async Task JoinHidden(Stage stage)
+    private static async Task JoinHidden(RunningCluster cluster)
     {
-        var name = stage.NewName();
-        stage.Network.Treat(name, NewFlows.Drop);
-        await stage.Start(name);
-        await stage.Peak(stage.Oldest);
-        await stage.Pass(Long);
+        var name = cluster.NewName();
+        cluster.Network.Treat(name, NewFlows.Drop);
+        await cluster.Start(name);
+        await cluster.Peak(cluster.Oldest);
+        await cluster.Pass(Long);
 
         // Two such members couldn't reach each other.
-        stage.Network.Treat(name, NewFlows.Pass);
+        cluster.Network.Treat(name, NewFlows.Pass);
     }
 
-    private static async Task JoinMisnamed(Stage stage, string? other)
+    private static async Task JoinMisnamed(RunningCluster cluster, string? other)
     {
-        var name = stage.NewName();
+        var name = cluster.NewName();
         if (other is null)
-            stage.Network.NameServer.Forget(name);
+            cluster.Network.NameServer.Forget(name);
         else
-            stage.Network.NameServer.Point(name, other);
-        await stage.Start(name);
-        await stage.Peak(stage.Oldest);
-        await stage.Pass(Long);
-        stage.Network.NameServer.Correct(name);
+            cluster.Network.NameServer.Point(name, other);
+        await cluster.Start(name);
+        await cluster.Peak(cluster.Oldest);
+        await cluster.Pass(Long);
+        cluster.Network.NameServer.Correct(name);
     }
 
-    private static async Task JoinWithSlowNames(Stage stage)
+    private static async Task JoinWithSlowNames(RunningCluster cluster)
     {
-        stage.Network.NameServer.Delay = TimeSpan.FromSeconds(3);
-        await stage.Join(stage.NewName());
-        await stage.Pass(15);
-        stage.Network.NameServer.Delay = TimeSpan.Zero;
+        cluster.Network.NameServer.Delay = TimeSpan.FromSeconds(3);
+        await cluster.Join(cluster.NewName());
+        await cluster.Pass(15);
+        cluster.Network.NameServer.Delay = TimeSpan.Zero;
     }
 
-    private static async Task BlockUdp(Stage stage)
+    private static async Task BlockUdp(RunningCluster cluster)
     {
-        var worker = stage.Oldest;
-        await stage.Peak(worker);
-        stage.Network.BlockUdp(worker);
-        await stage.Pass(12);
-        stage.Network.BlockUdp(worker, isBlocked: false);
+        var worker = cluster.Oldest;
+        await cluster.Peak(worker);
+        cluster.Network.BlockUdp(worker);
+        await cluster.Pass(12);
+        cluster.Network.BlockUdp(worker, isBlocked: false);
     }
 
-    private static async Task Close(Stage stage, NewFlows dials)
+    private static async Task Close(RunningCluster cluster, NewFlows dials)
     {
-        var worker = stage.Oldest;
-        await stage.Peak(worker);
-        stage.Network.Treat(worker, dials);
-        await stage.Pass(Long);
-        stage.Network.Treat(worker, NewFlows.Pass);
+        var worker = cluster.Oldest;
+        await cluster.Peak(worker);
+        cluster.Network.Treat(worker, dials);
+        await cluster.Pass(Long);
+        cluster.Network.Treat(worker, NewFlows.Pass);
     }
 
-    private static async Task RestartSeedWithoutNames(Stage stage)
+    private static async Task RestartSeedWithoutNames(RunningCluster cluster)
     {
-        string[] others = [Stage.FrontName, .. stage.Workers.Where(worker => worker != "a")];
-        await stage.Crash("a");
-        Array.ForEach(others, stage.Network.NameServer.Forget);
-        await stage.Join("a", atMost: Long);
-        await stage.Pass(2);
-        Array.ForEach(others, stage.Network.NameServer.Correct);
+        string[] others = [RunningCluster.FrontName, .. cluster.Workers.Where(worker => worker != "a")];
+        await cluster.Crash("a");
+        Array.ForEach(others, cluster.Network.NameServer.Forget);
+        await cluster.Join("a", atMost: Long);
+        await cluster.Pass(2);
+        Array.ForEach(others, cluster.Network.NameServer.Correct);
     }
 }

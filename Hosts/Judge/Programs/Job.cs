@@ -3,7 +3,7 @@ using Akka.Serialization;
 
 namespace ActorUdp.Judge.Programs;
 
-/// <summary>A piece of work that the <see cref="Book"/> follows. Jobs with the same key must begin in order.</summary>
+/// <summary>A piece of work that the <see cref="Jobs"/> follows. Jobs with the same key must begin in order.</summary>
 /// <param name="Key">The ID of its entity, if it has one. The last character names the shard.</param>
 /// <param name="Number">Unique within a run.</param>
 internal sealed record Job(string Key, int Number);

@@ -67,7 +67,7 @@ internal sealed class Node(ActorSystem system, bool isWorker)
         var turn = 0;
         Action next = () =>
         {
-            if (Book.Current.IsOpen)
+            if (Jobs.Recorder.IsOpen)
                 action(turn++);
         };
         system.Scheduler.ScheduleTellRepeatedly(0, milliseconds, _caller, next, ActorRefs.NoSender);
@@ -80,11 +80,11 @@ internal sealed class Node(ActorSystem system, bool isWorker)
     public void Tell(string recipient, string key, int count = 1)
     {
         for (var sent = 0; sent < count; sent++)
-            this[recipient].Tell(Book.Open(key), ActorRefs.NoSender);
+            this[recipient].Tell(Jobs.Open(key), ActorRefs.NoSender);
     }
 
     /// <summary>Sends a new job, and expects an answer within 5 s.</summary>
-    public void Ask(string recipient, string key) => Book.Current.Callers.Ask($"{recipient} {key}", this[recipient], Book.Open(key));
+    public void Ask(string recipient, string key) => Jobs.Recorder.Callers.Ask($"{recipient} {key}", this[recipient], Jobs.Open(key));
 
     private sealed class Caller : UntypedActor
     {

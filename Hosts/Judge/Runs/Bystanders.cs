@@ -25,7 +25,7 @@ internal static class Bystanders
 
     public static void Work(Node front)
     {
-        var callers = Book.Current.Callers;
+        var callers = Jobs.Recorder.Callers;
         front.Every(250, _ => callers.Ask($"the {Name} singleton", front[Name], new(Name, 0)));
         foreach (var region in front.Regions)
             front.Every(125, turn => callers.Ask($"{region} {Node.IdleKey(turn)}", front[region], new(Node.IdleKey(turn), 0)));

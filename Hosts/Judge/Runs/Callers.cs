@@ -3,7 +3,7 @@ using ActorUdp.TestKit;
 namespace ActorUdp.Judge.Runs;
 
 /// <summary>The requests of a run, and how long their callers wait.</summary>
-internal sealed class Callers(SimulatedNetwork network, Ledger ledger)
+internal sealed class Callers(SimulatedNetwork network, Recorder recorder)
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(5);
 
@@ -27,11 +27,11 @@ internal sealed class Callers(SimulatedNetwork network, Ledger ledger)
             Open--;
             if (answer.Exception is not null || answer.IsCanceled)
             {
-                ledger.Count(Outcome.Timeouts, $"no answer from {name}");
+                recorder.Count(Outcome.Timeouts, $"no answer from {name}");
                 return;
             }
             while (waiting.TryPeek(out var earliest) && earliest <= sentAt)
-                ledger.Measure(Outcome.Wait, network.Elapsed - waiting.Dequeue());
+                recorder.Measure(Outcome.Wait, network.Elapsed - waiting.Dequeue());
         }
     }
 
@@ -43,6 +43,6 @@ internal sealed class Callers(SimulatedNetwork network, Ledger ledger)
     public void Close()
     {
         foreach (var waiting in _unanswered.Values.Where(waiting => waiting.Count > 0))
-            ledger.Measure(Outcome.Wait, waiting.Last() - waiting.Peek() + _timeout);
+            recorder.Measure(Outcome.Wait, waiting.Last() - waiting.Peek() + _timeout);
     }
 }

@@ -5,7 +5,7 @@ using ActorUdp.TestKit;
 namespace ActorUdp.Judge.Runs;
 
 /// <summary>Compares the nodes' lists of problems with the harm of a run: green must mean well, and red trouble.</summary>
-internal sealed class ProblemCheck(SimulatedNetwork network, Ledger ledger)
+internal sealed class ProblemCheck(SimulatedNetwork network, Recorder recorder)
 {
     private double _timeouts;
     private string? _firstRed;
@@ -20,21 +20,21 @@ internal sealed class ProblemCheck(SimulatedNetwork network, Ledger ledger)
             _firstRed ??= $"{name} is red at {Outcomes.Format(network.Elapsed.TotalSeconds)} s: {red.Text}";
 
         // Requests time out after 5 s, so this is at most 6 s after the failure began. A caller with Akka alone has no list.
-        var hasFailed = ledger[Outcome.Timeouts] > _timeouts;
-        var areCallersSeen = !nodes[true].Any(node => node.Name == Stage.FrontName || !node.HasCluster);
-        _timeouts = ledger[Outcome.Timeouts];
+        var hasFailed = recorder[Outcome.Timeouts] > _timeouts;
+        var areCallersSeen = !nodes[true].Any(node => node.Name == RunningCluster.FrontName || !node.HasCluster);
+        _timeouts = recorder[Outcome.Timeouts];
         if (hasFailed && areCallersSeen && !_hasMissed && !problems.Exists(one => one.Problem.Kind == NodeProblemKind.RequestsUnanswered))
         {
             _hasMissed = true;
-            ledger.Count(Outcome.WrongColor, "requests time out, and no node shows that");
+            recorder.Count(Outcome.WrongColor, "requests time out, and no node shows that");
         }
     }
 
     /// <param name="hasFailure">Whether a node or the network has failed. That is harm, also if no caller has noticed it.</param>
     public void Close(bool hasFailure)
     {
-        var isHarmless = !hasFailure && ledger.IsComplete && Outcomes.All.All(outcome => outcome.IsTime() || ledger[outcome] == 0);
+        var isHarmless = !hasFailure && recorder.IsComplete && Outcomes.All.All(outcome => outcome.IsTime() || recorder[outcome] == 0);
         if (isHarmless && _firstRed is not null)
-            ledger.Count(Outcome.WrongColor, $"nothing does harm, but {_firstRed}");
+            recorder.Count(Outcome.WrongColor, $"nothing does harm, but {_firstRed}");
     }
 }

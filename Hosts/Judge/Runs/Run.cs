@@ -21,30 +21,30 @@ internal sealed record Run(Cell Cell, int Seed, bool IsAkkaAlone)
             IsAkkaAlone = IsAkkaAlone,
             IsThorough = Cell.Has(Circumstance.Shuffled),
         };
-        var ledger = Book.Current = new(network);
-        var stage = new Stage(this, network, ledger, log);
-        await stage.OpenAsync();
+        var recorder = Jobs.Recorder = new(network);
+        var cluster = new RunningCluster(this, network, recorder, log);
+        await cluster.OpenAsync();
         foreach (var happening in Cell.Events)
         {
-            stage.Begin(happening);
-            await happening.Happen(stage);
-            await stage.Until(() => stage.HasRecovered, LongestRecovery, checksEachSecond: true);
+            cluster.Begin(happening);
+            await happening.Happen(cluster);
+            await cluster.Until(() => cluster.HasRecovered, LongestRecovery, checksEachSecond: true);
         }
-        await stage.Pass(1);
-        stage.CountOutsiders();
+        await cluster.Pass(1);
+        cluster.CountOutsiders();
 
-        ledger.IsOpen = false;
+        recorder.IsOpen = false;
         var closedAt = network.Elapsed;
-        await stage.Until(IsOver, LongestRecovery, checksEachSecond: true);
+        await cluster.Until(IsOver, LongestRecovery, checksEachSecond: true);
         network.ThrowIfFailed();
-        stage.Watch.Problems.Close(hasFailure: Cell.Events.Intersect(Events.Failures.All).Any());
-        var figures = ledger.Close();
+        cluster.Observer.Problems.Close(hasFailure: Cell.Events.Intersect(Events.Failures.All).Any());
+        var figures = recorder.Close();
         return (figures, string.Join("\nWarning: ", network.Warnings.Prepend($"{network.Story}")));
 
         bool IsOver()
         {
-            var isQuiet = network.Elapsed - closedAt >= _quiet && network.Elapsed - ledger.ProgressAt >= _quiet;
-            return isQuiet || (ledger.IsComplete && ledger.Callers.Open == 0);
+            var isQuiet = network.Elapsed - closedAt >= _quiet && network.Elapsed - recorder.ProgressAt >= _quiet;
+            return isQuiet || (recorder.IsComplete && recorder.Callers.Open == 0);
         }
     }
 }

@@ -1,5 +1,5 @@
+using ActorUdp.Judge.Results;
 using ActorUdp.Judge.Runs;
-using ActorUdp.Judge.Verdicts;
 
 namespace ActorUdp.Specs.Workbench.Parity;
 

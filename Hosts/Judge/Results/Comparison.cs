@@ -1,7 +1,7 @@
 using ActorUdp.Judge.Runs;
 using ActorUdp.Workbench;
 
-namespace ActorUdp.Judge.Verdicts;
+namespace ActorUdp.Judge.Results;
 
 /// <summary>An outcome in which ActorUdp is worse.</summary>
 /// <param name="Outcome">The outcome.</param>

@@ -1,6 +1,6 @@
 using ActorUdp.Judge.Runs;
 
-namespace ActorUdp.Judge.Verdicts;
+namespace ActorUdp.Judge.Results;
 
 /// <summary>The result of a cell.</summary>
 /// <param name="Cell">The cell.</param>
@@ -8,7 +8,7 @@ namespace ActorUdp.Judge.Verdicts;
 /// <param name="Comparison">Its figures.</param>
 /// <param name="Faults">What fails it.</param>
 /// <param name="Known">The lines of the committed list that excuse further faults.</param>
-internal sealed record Verdict(Cell Cell, int FirstSeed, Comparison Comparison, Fault[] Faults, KnownCell[] Known)
+internal sealed record CellResult(Cell Cell, int FirstSeed, Comparison Comparison, Fault[] Faults, KnownCell[] Known)
 {
     public char Sign => Faults is not [] ? '!' : Known is not [] ? 'k' : Comparison.IsBetter ? '+' : '=';
 

@@ -5,7 +5,7 @@ using ActorUdp.Cli.Processes;
 using ActorUdp.Harness;
 using ActorUdp.Judge.Runs;
 
-namespace ActorUdp.Judge.Verdicts;
+namespace ActorUdp.Judge.Results;
 
 /// <summary>Processes that each perform one run at a time. In one process, runs would disturb each other's order. Thread-safe.</summary>
 internal sealed class Workers : IDisposable

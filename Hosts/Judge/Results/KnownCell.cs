@@ -1,6 +1,6 @@
 using ActorUdp.Judge.Runs;
 
-namespace ActorUdp.Judge.Verdicts;
+namespace ActorUdp.Judge.Results;
 
 /// <summary>
 /// A line of <c>known.txt</c>: where ActorUdp is worse than Akka alone, in which outcomes, and why. It also covers cells with

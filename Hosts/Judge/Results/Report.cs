@@ -5,30 +5,30 @@ using ActorUdp.Cli.Processes;
 using ActorUdp.Judge.Events;
 using ActorUdp.Judge.Runs;
 
-namespace ActorUdp.Judge.Verdicts;
+namespace ActorUdp.Judge.Results;
 
 /// <summary>Judges many cells, and prints the results.</summary>
-internal sealed class Hearing(Court court, int jobs)
+internal sealed class Report(CellRunner runner, int jobs)
 {
-    private readonly ConcurrentQueue<Verdict> _verdicts = [];
+    private readonly ConcurrentQueue<CellResult> _results = [];
     private readonly Stopwatch _watch = Stopwatch.StartNew();
     private int _errors;
 
-    public IReadOnlyCollection<Verdict> Verdicts => _verdicts;
+    public IReadOnlyCollection<CellResult> Results => _results;
 
     /// <summary>Prints each cell as soon as it is judged.</summary>
     public Task JudgeAsync(IEnumerable<(Cell Cell, int FirstSeed)> cells, int seeds) => EachAsync(cells, async one =>
     {
-        var verdict = await court.JudgeAsync(one.Cell, one.FirstSeed, seeds);
-        _verdicts.Enqueue(verdict);
-        Console.WriteLine(verdict);
+        var result = await runner.JudgeAsync(one.Cell, one.FirstSeed, seeds);
+        _results.Enqueue(result);
+        Console.WriteLine(result);
     });
 
     /// <summary>Prints the tolerance with which Akka alone would pass against itself in all cells.</summary>
     public async Task CalibrateAsync(IEnumerable<Cell> cells)
     {
         ConcurrentQueue<Figures> all = [];
-        await EachAsync(cells, async cell => all.Enqueue(await court.CalibrateAsync(cell)));
+        await EachAsync(cells, async cell => all.Enqueue(await runner.CalibrateAsync(cell)));
         foreach (var outcome in Outcomes.All)
         {
             var needed = Outcomes.Format(all.Select(cell => cell[outcome]).DefaultIfEmpty().Max());
@@ -41,19 +41,19 @@ internal sealed class Hearing(Court court, int jobs)
     public int Conclude()
     {
         PrintGrid();
-        foreach (var (line, count) in _verdicts.SelectMany(verdict => verdict.Known).CountBy(line => line))
+        foreach (var (line, count) in _results.SelectMany(result => result.Known).CountBy(line => line))
             Console.WriteLine($"known, in {count} cells: {line.Pattern}: {line.Reason}");
-        var worse = _verdicts.Count(verdict => verdict.Sign == '!');
-        Console.WriteLine($"{_verdicts.Count} cells in {Human.Duration(_watch.Elapsed)}: {Count('+')} better (+), {Count('=')} the same (=), "
+        var worse = _results.Count(result => result.Sign == '!');
+        Console.WriteLine($"{_results.Count} cells in {Human.Duration(_watch.Elapsed)}: {Count('+')} better (+), {Count('=')} the same (=), "
             + $"{Count('k')} known (k), {worse} worse (!){(_errors > 0 ? $"; {_errors} more didn't finish" : "")}.");
         return worse + _errors == 0 ? ExitCode.Success : ExitCode.Failure;
 
-        int Count(char sign) => _verdicts.Count(verdict => verdict.Sign == sign);
+        int Count(char sign) => _results.Count(result => result.Sign == sign);
     }
 
     private void PrintGrid()
     {
-        var signs = _verdicts.DistinctBy(verdict => verdict.Cell.Name).ToDictionary(verdict => verdict.Cell.Name, verdict => verdict.Sign);
+        var signs = _results.DistinctBy(result => result.Cell.Name).ToDictionary(result => result.Cell.Name, result => result.Sign);
         var columns = Array.FindAll(Event.All, happening => happening.IsColumn);
         var rows = Application.All.Where(application => columns.All(column => signs.ContainsKey(NameOf(application, column)))).ToList();
         if (rows is [])

@@ -3,17 +3,17 @@ using ActorUdp.Judge.Runs;
 namespace ActorUdp.Judge.Programs;
 
 /// <summary>Where applications note their work. A process has one run at a time.</summary>
-internal static class Book
+internal static class Jobs
 {
-    public static Ledger Current { get; set; } = null!;
+    public static Recorder Recorder { get; set; } = null!;
 
     /// <summary>Returns a job that counts as lost unless it begins.</summary>
-    public static Job Open(string key) => Current.Open(key);
+    public static Job Open(string key) => Recorder.Open(key);
 
     /// <summary>The job has had its first effect. It counts as half done unless it finishes.</summary>
-    public static void Begin(Job job) => Current.Begin(job);
+    public static void Begin(Job job) => Recorder.Begin(job);
 
-    public static void Finish(Job job) => Current.Finish(job);
+    public static void Finish(Job job) => Recorder.Finish(job);
 
     /// <summary>A job with a single step is done.</summary>
     public static void Do(Job job)
@@ -23,5 +23,5 @@ internal static class Book
     }
 
     /// <summary>Something was done after its user had cancelled it.</summary>
-    public static void Unwanted() => Current.Count(Outcome.Unwanted, "work is done after its cancellation");
+    public static void Unwanted() => Recorder.Count(Outcome.Unwanted, "work is done after its cancellation");
 }

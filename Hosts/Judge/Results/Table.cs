@@ -2,7 +2,7 @@ using System.Globalization;
 using ActorUdp.Harness;
 using ActorUdp.Judge.Runs;
 
-namespace ActorUdp.Judge.Verdicts;
+namespace ActorUdp.Judge.Results;
 
 /// <summary>The committed files beside this program's source. In each, <c>#</c> begins a comment.</summary>
 internal static class Files
@@ -45,10 +45,10 @@ internal sealed class Table
     }
 
     /// <summary>Replaces the lines of some cells, and drops those of cells that are no longer in the table.</summary>
-    public void Update(IEnumerable<Verdict> verdicts, IEnumerable<Cell> all)
+    public void Update(IEnumerable<CellResult> results, IEnumerable<Cell> all)
     {
-        foreach (var verdict in verdicts)
-            _lines[verdict.Cell.Name] = Format(verdict.Cell, verdict.Comparison.Ours, verdict.Comparison.Akka);
+        foreach (var result in results)
+            _lines[result.Cell.Name] = Format(result.Cell, result.Comparison.Ours, result.Comparison.Akka);
         File.WriteAllLines(Files.PathOf(Name), all.Select(cell => _lines.GetValueOrDefault(cell.Name)).OfType<string>().Prepend(Head));
     }
 }

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace ActorUdp.Judge.Runs;
 
 /// <summary>Looks at the nodes as an operator does, and compares what they report with what is true.</summary>
-internal sealed class Watch(SimulatedNetwork network, Ledger ledger, Action<string>? log)
+internal sealed class Observer(SimulatedNetwork network, Recorder recorder, Action<string>? log)
 {
     private static readonly HealthCheckRegistration _check = new(ActorUdpHostingExtensions.HealthCheck, _ => null!, null, null);
 
@@ -19,7 +19,7 @@ internal sealed class Watch(SimulatedNetwork network, Ledger ledger, Action<stri
     /// <summary>Whether nothing is wrong, so that each warning is false.</summary>
     public bool IsCalm { get; set; }
 
-    public ProblemCheck Problems { get; } = new(network, ledger);
+    public ProblemCheck Problems { get; } = new(network, recorder);
 
     public void Add(SimulatedNode node)
     {
@@ -87,7 +87,7 @@ internal sealed class Watch(SimulatedNetwork network, Ledger ledger, Action<stri
     private void CountOnce(Outcome outcome, string what)
     {
         if (_counted.Add(what))
-            ledger.Count(outcome, what);
+            recorder.Count(outcome, what);
     }
 
     /// <summary>Not an actor, because that would stop before the last lines.</summary>

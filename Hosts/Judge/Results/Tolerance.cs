@@ -1,6 +1,6 @@
 using ActorUdp.Judge.Runs;
 
-namespace ActorUdp.Judge.Verdicts;
+namespace ActorUdp.Judge.Results;
 
 /// <summary>
 /// By how much an outcome may exceed another by chance. The spread of such figures grows with their square root, so that is the

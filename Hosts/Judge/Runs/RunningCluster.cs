@@ -5,7 +5,7 @@ using Akka.Cluster;
 namespace ActorUdp.Judge.Runs;
 
 /// <summary>The cluster of a run, as events use it: workers, and a front node with the callers. Times are seconds.</summary>
-internal sealed class Stage(Run run, SimulatedNetwork network, Ledger ledger, Action<string>? log)
+internal sealed class RunningCluster(Run run, SimulatedNetwork network, Recorder recorder, Action<string>? log)
 {
     public const string FrontName = "front";
 
@@ -13,7 +13,7 @@ internal sealed class Stage(Run run, SimulatedNetwork network, Ledger ledger, Ac
     private const int TimerPeriod = 10;
 
     private readonly Random _random = new(run.Seed);
-    private readonly Watch _watch = new(network, ledger, log);
+    private readonly Observer _observer = new(network, recorder, log);
     private readonly List<SimulatedNode> _workers = [];
     private string[] _seeds = [];
     private char _nextName = 'a';
@@ -23,7 +23,7 @@ internal sealed class Stage(Run run, SimulatedNetwork network, Ledger ledger, Ac
 
     public Cell Cell => run.Cell;
 
-    public Watch Watch => _watch;
+    public Observer Observer => _observer;
 
     public Node Front => _front;
 
@@ -37,7 +37,7 @@ internal sealed class Stage(Run run, SimulatedNetwork network, Ledger ledger, Ac
     public string Oldest => Workers.FirstOrDefault() ?? _workers[^1].Name;
 
     /// <summary>Whether all nodes that run are reachable members, and the bystanders answer.</summary>
-    public bool HasRecovered => Members.All(node => Membership.IsWhole(network, node)) && ledger.Callers.AreAnswered(Bystanders.Includes);
+    public bool HasRecovered => Members.All(node => Membership.IsWhole(network, node)) && recorder.Callers.AreAnswered(Bystanders.Includes);
 
     private IEnumerable<SimulatedNode> Members => network.Nodes.Where(node => node.IsRunning && node.HasCluster);
 
@@ -73,7 +73,7 @@ internal sealed class Stage(Run run, SimulatedNetwork network, Ledger ledger, Ac
 
         // One side may be ready sooner. The trouble must meet Akka's timers in the same phase on both.
         await Pass(TimerPeriod - (network.Elapsed.TotalSeconds % TimerPeriod));
-        ledger.IsOpen = true;
+        recorder.IsOpen = true;
         _front.Run(() => Bystanders.Work(_front));
         _front.Run(() => Cell.Application.Work(_front));
         await Pass(1);
@@ -82,7 +82,7 @@ internal sealed class Stage(Run run, SimulatedNetwork network, Ledger ledger, Ac
     public void Begin(Event happening)
     {
         network.Story.Add($"event {happening.Name}: {happening.Description}");
-        _watch.IsCalm = happening.IsCalm && Cell.Events.Length == 1 && !Cell.Has(Circumstance.Lossy);
+        _observer.IsCalm = happening.IsCalm && Cell.Events.Length == 1 && !Cell.Has(Circumstance.Lossy);
     }
 
     public string NewName() => $"{_nextName++}";
@@ -93,7 +93,7 @@ internal sealed class Stage(Run run, SimulatedNetwork network, Ledger ledger, Ac
         await Pass(_random.NextDouble() / 2);
         var isWorker = name != FrontName;
         var started = network.CreateNode(name, NodeConfig.OfMember(Cell, isWorker, _seeds, logsAll: log is not null));
-        _watch.Add(started);
+        _observer.Add(started);
         Node node = null!;
         network.RunIn(started, () =>
         {
@@ -111,15 +111,15 @@ internal sealed class Stage(Run run, SimulatedNetwork network, Ledger ledger, Ac
     public async Task Join(string name, double atMost = LongestJoin)
     {
         await Start(name);
-        var cluster = Cluster.Get(network[name].System);
-        await Until(() => cluster.SelfMember.Status == MemberStatus.Up, atMost);
+        var member = Cluster.Get(network[name].System);
+        await Until(() => member.SelfMember.Status == MemberStatus.Up, atMost);
     }
 
     /// <summary>Starts a node without a cluster.</summary>
     public SimulatedNode StartClient(string name, string hostName)
     {
         var client = network.CreateNode(name, NodeConfig.OfClient(Cell, hostName, logsAll: log is not null));
-        _watch.Add(client);
+        _observer.Add(client);
         return client;
     }
 
@@ -143,15 +143,15 @@ internal sealed class Stage(Run run, SimulatedNetwork network, Ledger ledger, Ac
     public async Task Stop(params string[] names)
     {
         var nodes = names.Select(name => network[name]).Where(node => node.IsRunning).ToList();
-        nodes.ForEach(_watch.ExpectEnd);
+        nodes.ForEach(_observer.ExpectEnd);
         var began = network.Elapsed;
         network.Alone(() => nodes.ForEach(node => network.BeginShutdown(node)));
         await Until(() => !nodes.Exists(node => node.IsRunning), GracePeriod);
-        ledger.Measure(Outcome.Ending, network.Elapsed - began);
+        recorder.Measure(Outcome.Ending, network.Elapsed - began);
         network.Story.Add($"the shutdown of {string.Join(" and ", names)} is over");
         foreach (var node in nodes.Where(node => node.IsRunning))
         {
-            ledger.Count(Outcome.Killed, $"{node.Name} still runs after {GracePeriod} s");
+            recorder.Count(Outcome.Killed, $"{node.Name} still runs after {GracePeriod} s");
             await network.Crash(node.Name);
         }
     }
@@ -160,7 +160,7 @@ internal sealed class Stage(Run run, SimulatedNetwork network, Ledger ledger, Ac
     {
         if (!network[name].IsRunning)
             return;
-        _watch.ExpectEnd(network[name]);
+        _observer.ExpectEnd(network[name]);
         await network.Crash(name);
     }
 
@@ -175,7 +175,7 @@ internal sealed class Stage(Run run, SimulatedNetwork network, Ledger ledger, Ac
         {
             var step = TimeSpan.FromTicks(Math.Min(TimeSpan.TicksPerSecond, (end - network.Elapsed).Ticks));
             await time.Advance(step, checksEachSecond ? () => false : condition);
-            _watch.Look();
+            _observer.Look();
         }
         while (network.Elapsed < end && !condition());
     }
@@ -185,7 +185,7 @@ internal sealed class Stage(Run run, SimulatedNetwork network, Ledger ledger, Ac
         var seen = Cluster.Get(_front.System).State;
         var reachable = seen.Members.Except(seen.Unreachable).Where(member => member.Status == MemberStatus.Up);
         foreach (var node in Members.ExceptBy(reachable.Select(member => member.Address.Host), node => node.Name))
-            ledger.Count(Outcome.Outside, Membership.Describe(node));
+            recorder.Count(Outcome.Outside, Membership.Describe(node));
     }
 
     private async Task Require(Func<bool> condition, string problem)

@@ -1,31 +1,31 @@
 using ActorUdp.Judge.Runs;
 
-namespace ActorUdp.Judge.Verdicts;
+namespace ActorUdp.Judge.Results;
 
 /// <summary>Judges cells. One that looks worse after a few seeds gets more of them, because Akka's own figures vary.</summary>
-internal sealed class Court(Workers workers, Table table, KnownCell[] known, bool comparesWithTable)
+internal sealed class CellRunner(Workers workers, Table table, KnownCell[] known, bool comparesWithTable)
 {
     public const int UsualSeeds = 3;
 
     // A suspicion must last through each of these.
     private static readonly int[] _steps = [UsualSeeds, 7, 13];
 
-    public async Task<Verdict> JudgeAsync(Cell cell, int firstSeed, int seeds)
+    public async Task<CellResult> JudgeAsync(Cell cell, int firstSeed, int seeds)
     {
         List<Figures> ours = [];
         List<Figures> akka = [];
-        Verdict verdict = null!;
+        CellResult result = null!;
         foreach (var count in _steps.Where(count => count > seeds).Prepend(seeds))
         {
             var added = Enumerable.Range(firstSeed + ours.Count, count - ours.Count).ToArray();
             var sides = await Task.WhenAll(RunAsync(cell, added, isAkkaAlone: false), RunAsync(cell, added, isAkkaAlone: true));
             ours.AddRange(sides[0]);
             akka.AddRange(sides[1]);
-            verdict = Judge(cell, firstSeed, new(ours, akka));
-            if (verdict.Faults is [])
+            result = Judge(cell, firstSeed, new(ours, akka));
+            if (result.Faults is [])
                 break;
         }
-        return verdict;
+        return result;
     }
 
     /// <summary>By how much the first half of some seeds of Akka alone differs from the second, in the unit of tolerances.</summary>
@@ -40,7 +40,7 @@ internal sealed class Court(Workers workers, Table table, KnownCell[] known, boo
     private Task<Figures[]> RunAsync(Cell cell, int[] seeds, bool isAkkaAlone) =>
         Task.WhenAll(seeds.Select(seed => workers.PerformAsync(new(cell, seed, isAkkaAlone))));
 
-    private Verdict Judge(Cell cell, int firstSeed, Comparison comparison)
+    private CellResult Judge(Cell cell, int firstSeed, Comparison comparison)
     {
         var faults = comparison.AgainstAkka().ToList();
         if (comparesWithTable && table.Find(cell) is { } committed)

@@ -4,7 +4,7 @@ using ActorUdp.TestKit.Processes;
 namespace ActorUdp.Judge.Runs;
 
 /// <summary>Counts what goes wrong in a run, and tells the first cases of each kind. Only one thread at a time runs.</summary>
-internal sealed class Ledger(SimulatedNetwork network)
+internal sealed class Recorder(SimulatedNetwork network)
 {
     private readonly double[] _values = new double[Outcomes.All.Length];
     private readonly List<Entry> _jobs = [];
