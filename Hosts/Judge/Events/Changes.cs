@@ -8,7 +8,12 @@ internal static class Changes
 {
     public static Event[] All { get; } =
     [
-        new("nothing", "only a peak of work", cluster => cluster.Peak(cluster.Oldest)) { IsColumn = true, IsOrderly = true, IsCalm = true },
+        new("nothing", "only a peak of work", cluster => cluster.Peak(cluster.Oldest))
+        {
+            IsColumn = true,
+            IsOrderly = true,
+            IsCalm = true,
+        },
         new("passivation", "all entities passivate", Passivate) { IsColumn = true, IsOrderly = true },
         new("rebalance", "a worker joins, and gets a shard", Rebalance)
         {

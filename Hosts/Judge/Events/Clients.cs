@@ -11,7 +11,8 @@ internal static class Clients
     public static Event[] All { get; } =
     [
         new("hidden-client", "a client behind NAT asks and listens", AskFromBehindNat) { IsColumn = true },
-        new("new-client", "a client that can be dialed listens", cluster => Listen(cluster, "visitor", isHidden: false, seconds: 3)),
+        new("new-client", "a client that can be dialed listens",
+            cluster => Listen(cluster, "visitor", isHidden: false, seconds: 3)),
         new("client-flap", "the interface of a hidden listener is down for 5 s", Flap),
         new("idle-client", "a client behind NAT only listens, for longer than the idle timeout", ListenBehindNat)
         {

@@ -94,5 +94,6 @@ internal static class Failures
     }
 
     // An earlier event may have taken a worker away.
-    private static Task KeepMajority(RunningCluster cluster) => cluster.Workers.Length < 2 ? cluster.Join(cluster.NewName()) : Task.CompletedTask;
+    private static Task KeepMajority(RunningCluster cluster) =>
+        cluster.Workers.Length < 2 ? cluster.Join(cluster.NewName()) : Task.CompletedTask;
 }

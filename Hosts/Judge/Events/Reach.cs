@@ -12,9 +12,13 @@ internal static class Reach
     public static Event[] All { get; } =
     [
         new("hidden-member", "a worker joins behind a firewall", JoinHidden) { IsColumn = true },
-        new("late-name", "a worker joins long before its name resolves", cluster => JoinMisnamed(cluster, other: null)) { IsColumn = true },
+        new("late-name", "a worker joins long before its name resolves", cluster => JoinMisnamed(cluster, other: null))
+        {
+            IsColumn = true,
+        },
         new("stale-name", "a worker joins while its name leads nowhere", cluster => JoinMisnamed(cluster, "nobody")),
-        new("wrong-name", "a worker joins while its name leads to another node", cluster => JoinMisnamed(cluster, RunningCluster.FrontName)),
+        new("wrong-name", "a worker joins while its name leads to another node",
+            cluster => JoinMisnamed(cluster, RunningCluster.FrontName)),
         new("slow-names", "a worker joins while each lookup takes 3 s", JoinWithSlowNames),
         new("blocked-udp", "a firewall begins to drop the UDP of a worker", BlockUdp) { IsColumn = true },
         new("not-ready", "the Service of a worker refuses new flows for a while", cluster => Close(cluster, NewFlows.Refuse)),
