@@ -46,9 +46,12 @@ internal sealed class StatusReader(HttpResponseMessage response) : IDisposable
     }
 
     /// <summary>Waits for a peer in a state, and returns its row.</summary>
-    public async Task<JsonArray> Peer(string address, string state)
+    public Task<JsonArray> Peer(string address, string state) => Peer(address, row => (string?)row[2] == state);
+
+    /// <summary>Waits until the row of a peer meets a condition, and returns it.</summary>
+    public async Task<JsonArray> Peer(string address, Func<JsonArray, bool> condition)
     {
-        var status = await Until("peers", status => Row(status) is { } row && (string?)row[2] == state);
+        var status = await Until("peers", status => Row(status) is { } row && condition(row));
         return Row(status)!;
 
         JsonArray? Row(JsonNode status) => status["peers"]!.AsArray().Select(row => row!.AsArray()).FirstOrDefault(row => (string?)row[0] == address);

@@ -5,11 +5,11 @@ using ActorUdp.TestKit;
 namespace ActorUdp.Specs.VirtualClock.Programs;
 
 [Trait("Category", "Slow")]
+[Trait("Runs", "Audit")]
 // <example>
 public sealed class VotesSpec
 {
     [Fact]
-    [Trait("Runs", "Audit")]
     public Task Each_vote_counts_once() => FaultSearch.RunThorough(seeds: 2, test: async network =>
     {
         network.CreateDatabase();
