@@ -14,8 +14,8 @@ internal sealed class Turns : IDisposable
 {
     private static readonly TimeSpan _watchInterval = TimeSpan.FromMilliseconds(10);
 
-    // Code that blocks may wait for an actor. After this time, the actors run beside it, and their order becomes random. A shorter
-    // wait may be one for a lock or for the thread pool, which takes long on a busy machine, and must not change the order.
+    // Code that blocks may wait for an actor. After this time, the actors run beside it, and their order becomes random.
+    // On a busy machine, code also waits long for a lock or the thread pool. Such a wait must not change the order.
     private static readonly TimeSpan _firstBlock = TimeSpan.FromSeconds(2);
 
     // Once the order is random, waiting long gains nothing.
@@ -437,8 +437,14 @@ internal sealed class Turns : IDisposable
     private void AwaitRest()
     {
         var end = Environment.TickCount64 + _patience.TotalMilliseconds;
-        while ((_running > 0 || HasWork) && _blockedFor < _firstBlock && Environment.TickCount64 < end)
+        while (_running > 0 || HasWork)
+        {
+            var isBlocked = _blockedFor >= _firstBlock;
+            var isOverdue = Environment.TickCount64 >= end;
+            if (isBlocked || isOverdue)
+                return;
             Monitor.Wait(_lock, _watchInterval);
+        }
     }
 
     // The lock is held.

@@ -7,8 +7,8 @@ using Direction = Akka.Remote.Transport.ThrottleTransportAdapter.Direction;
 namespace ActorUdp.Specs.Remote.Clusters;
 
 /// <summary>
-/// A partition as Akka's TestConductor makes it: only one end of each link gets the command. TestConductor needs real time, and so
-/// this spec has a real failure detector. Nobody is downed automatically, so a false suspicion only delays it.
+/// A partition as Akka's TestConductor makes it: only one end of each link gets the command. This spec has a real failure
+/// detector. Nobody is downed automatically, so a false suspicion only delays it.
 /// </summary>
 [Trait("Category", "Slow")]
 public sealed class BlackholeSpec
