@@ -57,6 +57,10 @@ internal sealed class ObservedCaller<T>(
 
         // Its end may have come first. Queuing the message was the fence that OnLeaving has.
         counts.Settle(this);
+
+        // If it has ended before Akka registered it, Akka would keep it for ever.
+        if (Answer.Status is TaskStatus.Canceled or TaskStatus.Faulted)
+            counts.TryRemove(Path);
     }
 
     protected override void TellInternal(object message, IActorRef sender)

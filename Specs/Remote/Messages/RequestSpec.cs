@@ -158,6 +158,19 @@ public sealed class RequestSpec
             () => $"{callers.Count(caller => caller.IsAlive)} callers are still in memory.");
     }
 
+    /// <summary>On a busy machine, a short timeout can do the same.</summary>
+    [Fact]
+    public async Task A_request_that_ends_before_Akka_has_registered_its_caller_is_forgotten()
+    {
+        await using var a = RemoteNode.Start("a");
+        IActorRef caller = null!;
+
+        var request = a.System.DeadLetters.Ask<object>(self => caller = self, _timeout, new CancellationToken(canceled: true));
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => request);
+        await Eventually.Holds(() => !ReferenceEquals(caller, a.Provider.ResolveActorRef(caller.Path)), () => "The caller is still registered.");
+    }
+
     [Fact]
     public async Task The_caller_of_an_ended_request_gets_no_number()
     {
