@@ -31,6 +31,48 @@ public sealed class SecondPathSpec : IAsyncLifetime
         Assert.Empty(_network.Warnings);
     }
 
+    [Theory]
+    [InlineData("a")]
+    [InlineData("b")]
+    public async Task A_request_takes_less_than_a_second_when_a_firewall_begins_to_drop_UDP(string blocked)
+    {
+        Start();
+        await AskB();
+        await _network.Advance(TimeSpan.FromMilliseconds(new Random(_network.Seed).Next(3_000)));
+        _network.BlockUdp(blocked);
+        var began = _network.Elapsed;
+
+        await AskB();
+
+        Assert.InRange((_network.Elapsed - began).TotalSeconds, 0, 1);
+        Assert.Equal(RemotePath.Tcp, PathToB());
+    }
+
+    /// <summary>TCP may be the first to answer afterwards, but that doesn't show that UDP is blocked.</summary>
+    [Fact]
+    public async Task Messages_stay_on_UDP_whenever_a_pause_or_an_outage_ends()
+    {
+        var random = new Random(_network.Seed);
+        Start();
+        await AskB();
+
+        for (var round = 0; round < 40; round++)
+        {
+            var isPause = random.Next(2) == 0;
+            var length = TimeSpan.FromMilliseconds(random.Next(300, 3_000));
+            (isPause ? (Action<string>)_network.Pause : _network.Isolate)("b");
+            var answer = await BeginToAskB();
+            await _network.Advance(length);
+            if (isPause)
+                _network.Resume("b");
+            _network.HealAll();
+
+            await _network.Until(() => answer.IsCompleted, TimeSpan.FromSeconds(30));
+            await _network.Advance(TimeSpan.FromSeconds(2));
+            Assert.True(PathToB() == RemotePath.Udp, $"round {round}: {(isPause ? "pause" : "outage")} of {length}");
+        }
+    }
+
     /// <summary>If TLS ran on the thread pool, virtual time would go on without it.</summary>
     [Fact]
     public async Task With_TLS_each_request_over_TCP_takes_one_round_trip()

@@ -350,6 +350,15 @@ internal sealed partial class OutboundConnection
             _dialer.Hurry(now.Value);
     }
 
+    /// <summary>The silent peer of a connection runs. The next Hello doesn't wait for its interval.</summary>
+    /// <param name="now">The current time.</param>
+    public void AskAgain(MonotonicNanos now)
+    {
+        Owner?.Check();
+        if (_session is not null)
+            _dialer.Hurry(now.Value);
+    }
+
     /// <summary>This host can't send a polled datagram because of its size (EMSGSIZE).</summary>
     /// <param name="size">Its size in bytes.</param>
     /// <param name="now">The current time.</param>
@@ -363,7 +372,10 @@ internal sealed partial class OutboundConnection
 
     /// <summary>Whether there is no connection, the peer's port has refused, or its response is long overdue.</summary>
     /// <param name="now">The current time.</param>
-    public bool IsOverdue(MonotonicNanos now) => _session is not { } session || _refusals.HasRefused || session.IsOverdue(now.Value);
+    public bool IsOverdue(MonotonicNanos now) => _session is not { } session || _refusals.HasRefused || now.Value >= session.OverdueAt;
+
+    /// <summary>When the oldest datagram without a response was sent, and when that is long overdue; <see cref="Deadline.Never"/>: none.</summary>
+    public (long Since, long OverdueAt) Unanswered => (_session?.UnansweredSince ?? Deadline.Never, _session?.OverdueAt ?? Deadline.Never);
 
     /// <summary>Somebody waits until the messages are acknowledged. Call it before each transmission while that lasts.</summary>
     public void Hurry() => _session?.Hurry();

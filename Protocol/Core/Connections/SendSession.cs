@@ -139,8 +139,9 @@ internal sealed class SendSession
         // While the connection is suspended, CLOSE is sent with the next probe. While too many datagrams are under way, it waits for one of them.
         IsSuspended || !_loss.HasRoom ? Deadline.Never : _closeAt);
 
-    /// <summary>Whether no response has come for three probe timeouts.</summary>
-    public bool IsOverdue(long now) => UnansweredSince <= now - ShortestSilence && now - UnansweredSince >= 3 * _loss.ProbeTimeout(0);
+    /// <summary>When no response will have come for three probe timeouts, or <see cref="Deadline.Never"/>.</summary>
+    public long OverdueAt =>
+        UnansweredSince == Deadline.Never ? Deadline.Never : UnansweredSince + Math.Max(ShortestSilence, 3 * _loss.ProbeTimeout(0));
 
     /// <summary>Checks a body without applying it.</summary>
     public Verdict Check(ReadOnlySpan<byte> body)

@@ -20,11 +20,13 @@ internal sealed class FlowRule
     /// <param name="heardAt">When the flow's last datagram arrived. Null: there is no flow, or the address answers.</param>
     /// <param name="isPortOpen">Whether the TCP port has accepted a connection. It may be a proxy's, so that only doubles the time.</param>
     /// <param name="now">The current time.</param>
-    public bool IsDue(long? heardAt, bool isPortOpen, long now)
+    /// <param name="isConnected">Whether the address has worked. Callers then wait for their answers, as for a change to TCP.</param>
+    public bool IsDue(long? heardAt, bool isPortOpen, long now, bool isConnected)
     {
         _since = heardAt is null ? null : _since ?? now;
         var isHeard = heardAt > _since + InFlight;
         MayRun = isHeard || now - _since < PeerRoute.DialGrace + InFlight;
-        return isHeard && now - _since >= (isPortOpen ? 2 : 1) * PeerRoute.DialGrace;
+        var grace = isConnected ? PeerRoute.SilenceGrace : PeerRoute.DialGrace;
+        return isHeard && now - _since >= (isPortOpen ? 2 : 1) * grace;
     }
 }

@@ -28,7 +28,7 @@ internal enum SecondPathUse
     /// <summary>It isn't needed any more.</summary>
     None,
 
-    /// <summary>The last attempt failed, so the peer has probably just started. Ask it over UDP once more before the second path is used.</summary>
+    /// <summary>The peer may just have started, or woken up. Ask it over UDP once more before the second path is used.</summary>
     AfterUdp,
 
     /// <summary>Use it now.</summary>
@@ -80,7 +80,10 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     /// </summary>
     public const long HeadStart = 200 * MonotonicNanos.PerMillisecond;
 
-    /// <summary>The same for a connected peer. Its silence is only noticed after a second.</summary>
+    /// <summary>
+    /// The same for a connected peer. For channels, it begins when the peer counts as silent, which takes a second. For Akka's
+    /// messages, it begins with the first datagram that has no answer, because callers may only wait for a second.
+    /// </summary>
     public const long SilenceGrace = MonotonicNanos.PerSecond / 2;
 
     /// <summary>The time between two attempts to find the second path.</summary>
@@ -120,12 +123,15 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     private long _tlsFailedAt = Never;
     private long _expectedAt = Never;
     private long _gaveUpAt = Never;
+    private long _unansweredSince = Deadline.Never;
+    private long _overdueAt = Deadline.Never;
     private int _emptyAnswers;
     private bool _isTrying;
     private bool _checksSoon;
     private bool _isUrgent;
     private bool _holdsRefusal;
     private bool _wasMissing;
+    private bool _isLastChance;
     private bool _wasBackingOff;
     private bool _wasProving;
 
@@ -140,6 +146,9 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
 
     /// <summary>Whether the peer answers.</summary>
     public bool Responds => _state.Responds();
+
+    /// <summary>Whether UDP has just had its chance, so that an attempt needn't ask there first.</summary>
+    public bool HasAskedOverUdp => _state == RouteState.Udp || _isLastChance;
 
     /// <summary>Whether it isn't known yet whether and how the peer answers. Messages wait.</summary>
     public bool IsUndecided => !IsConnected && _state != RouteState.Plain;
@@ -158,7 +167,12 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
 
     private long PathAt => _state switch
     {
-        RouteState.Udp or RouteState.Plain => Deadline.Never,
+        RouteState.Plain => Deadline.Never,
+
+        // The facts are only read again when the answer is overdue.
+        RouteState.Udp when _overdueAt > _polledAt => _overdueAt,
+        RouteState.Udp => Math.Max(_unansweredSince + Grace, AttemptAt),
+        RouteState.UdpSilent when _isLastChance && !_isTrying && Facts.AllowsSecondPath => _silentSince + Grace,
         RouteState.SecondPath => AllowsUdp ? _probedAt + ProbeInterval : Deadline.Never,
         RouteState.AskedOnSecondPath or RouteState.SecondPathSilent => _silentSince + SecondPathPatience,
         RouteState.Asked when _checksSoon && !_isTrying && Facts.AllowsSecondPath =>
@@ -185,6 +199,8 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         RouteState.Settling => 0,
         RouteState.Asked when Facts.HasDialedOnSecondPath => 0,
         RouteState.Asked => patience is null || _wasProving ? DialGrace : HeadStart,
+        RouteState.Udp when Facts.HasDialedOnSecondPath => 0,
+        RouteState.UdpSilent when _isLastChance => HeadStart,
         _ => SilenceGrace,
     };
 
@@ -196,6 +212,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
             return false;
         var (previous, wasUndecided) = (_state, IsUndecided);
         (_state, _checksSoon, _isUrgent) = (next, false, false);
+        _isLastChance = false;
         if (previous != RouteState.Settling)
             _silentSince = now.Value;
         if (!wasUndecided && IsUndecided)
@@ -220,6 +237,9 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         _silentSince = Math.Min(_silentSince + late, now.Value);
     }
 
+    /// <summary>Whether the peer answers, and no answer over UDP is overdue.</summary>
+    public bool IsWell(MonotonicNanos now) => Responds && (_state != RouteState.Udp || now.Value < _overdueAt);
+
     /// <summary>The connection responds or doesn't.</summary>
     public void Observe(bool responds, MonotonicNanos now) => Fire(responds ? Answered : Silent, now);
 
@@ -231,6 +251,10 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         if (connection.RemoteConnectionId == 0)
             Fire(Replaced, now);
         Observe(connection.IsPathValidated && !connection.IsSearching, now);
+        if (patience is not null)
+            (_unansweredSince, _overdueAt) = connection.Unanswered;
+        if (IsWell(now))
+            _wasMissing = false;
 
         // A Retry or a rejection shows that the peer runs. From the next dial on, it must answer again.
         var isProving = connection.State == OutboundState.Proving;
@@ -259,7 +283,9 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     /// <summary>The peer can be reached on the second path.</summary>
     public SecondPathUse OnSecondPathFound(MonotonicNanos now)
     {
-        var isNeeded = _holdsRefusal || now.Value - _silentSince >= Grace;
+        var isOverdue = OnHeardElsewhere(now);
+        var wasRefused = _holdsRefusal;
+        var isNeeded = isOverdue || wasRefused || now.Value - _silentSince >= Grace;
         (_isTrying, _holdsRefusal) = (false, false);
 
         // It was found too early, so the next attempt follows as soon as UDP has had its time.
@@ -267,9 +293,13 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
             _triedAt = now.Value - AttemptInterval;
         if (!isNeeded || RouteTable.Next(_state, SecondPathFound) is null)
             return SecondPathUse.None;
-        if (_wasMissing && AllowsUdp && !Facts.HasDialedOnSecondPath)
+
+        // Silence only shows that UDP is blocked if it lasts while the peer answers on the other path.
+        var mayHaveWoken = _state == RouteState.UdpSilent && !_isLastChance && !wasRefused;
+        if ((_wasMissing || mayHaveWoken) && AllowsUdp && !Facts.HasDialedOnSecondPath)
         {
             _wasMissing = false;
+            _isLastChance = _state == RouteState.UdpSilent;
             _silentSince = now.Value;
             return SecondPathUse.AfterUdp;
         }
@@ -281,6 +311,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     /// <returns>Whether datagrams must use it from now on.</returns>
     public bool OnFlowFound(MonotonicNanos now)
     {
+        OnHeardElsewhere(now);
         OnSecondPathNotNeeded();
         return Fire(SecondPathFound, now);
     }
@@ -294,6 +325,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     {
         var wasHeld = _holdsRefusal;
         (_isTrying, _holdsRefusal, _wasMissing) = (false, false, true);
+        _isLastChance = false;
         return wasHeld;
     }
 
@@ -377,6 +409,10 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         }
         return IsUndecided && patience is not null ? work | GiveUp(now.Value) : work;
     }
+
+    /// <summary>The peer runs. If its answer over UDP is overdue, it counts as silent without a further wait.</summary>
+    /// <returns>Whether it has become silent.</returns>
+    private bool OnHeardElsewhere(MonotonicNanos now) => _state == RouteState.Udp && !IsWell(now) && Fire(Silent, now);
 
     private RouteWork GiveUp(long now)
     {

@@ -41,7 +41,7 @@ internal sealed class PeerRouting(PeerRoute route, ISecondPath second)
         LeaveUnusedPath(connection, now);
         route.Observe(connection, now);
         route.AllowsUdp = second.AllowsUdp;
-        if (!route.Responds)
+        if (!route.IsWell(now))
             route.Facts = second.Facts;
         var work = route.Poll(now);
         LeaveUnusedPath(connection, now);
@@ -76,6 +76,8 @@ internal sealed class PeerRouting(PeerRoute route, ISecondPath second)
         // If the peer was unreachable, it is dialed now.
         if (use != SecondPathUse.None)
             connection.Verify(now);
+        if (use == SecondPathUse.AfterUdp)
+            connection.AskAgain(now);
         if (use == SecondPathUse.Now)
             connection.OnPathFound(now);
         _usesSecondPath |= use == SecondPathUse.Now;

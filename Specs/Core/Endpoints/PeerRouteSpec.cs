@@ -114,6 +114,20 @@ public sealed class PeerRouteSpec
     }
 
     [Fact]
+    public void A_connected_peer_only_changes_its_path_if_UDP_stays_silent_after_an_answer_on_the_other()
+    {
+        _route.Observe(responds: true, At(10));
+        _route.Observe(responds: false, At(20));
+        _route.Poll(At(20.5));
+
+        Assert.Equal(SecondPathUse.AfterUdp, _route.OnSecondPathFound(At(20.6)));
+
+        Assert.Equal(At(20.8), _route.NextTimeout);
+        Assert.Equal(RouteWork.TrySecondPath, _route.Poll(At(20.8)));
+        Assert.Equal(SecondPathUse.Now, _route.OnSecondPathFound(At(20.9)));
+    }
+
+    [Fact]
     public void A_peer_on_the_second_path_returns_to_UDP_when_it_answers_there()
     {
         UseSecondPath();

@@ -106,7 +106,7 @@ internal sealed class AkkaSecondPath(
 
         // A node that responds over UDP may have a wrong certificate, and DotNetty ends a node whose TLS handshake fails. So a
         // connection without a handshake isn't tried with TLS either. With a mode, only an earlier answer is a reason to ask.
-        var asksUdp = _local.Tls is { Node.DialsTls: true } tls && AllowsUdp && !isSettling && !hasDialed
+        var asksUdp = _local.Tls is { Node.DialsTls: true } tls && AllowsUdp && !isSettling && !hasDialed && !Link.Route.HasAskedOverUdp
             && (!tls.Node.HasMode || (Link.AnsweredAt is not null && !Link.NeedsTcp));
         var system = Node.Candidates.ToArray() is [var only] ? only.Address : null;
         Run(() => CheckAsync(system, asksUdp, mismatch, began), (result, now) => OnChecked(result, began, now));
@@ -166,7 +166,7 @@ internal sealed class AkkaSecondPath(
 
         // The question would open a connection of Akka, which stays until one of the nodes ends.
         var isProving = Link.Route.State == RouteState.Asked && Link.Connection.State == OutboundState.Proving;
-        var hasAnswered = Link.Route.State == RouteState.Udp || (isProving && Link.AnsweredAt >= began);
+        var hasAnswered = (Link.Route.State == RouteState.Udp && Link.Route.IsWell(now)) || (isProving && Link.AnsweredAt >= began);
         if (Flow is not null || (result.Runs && hasAnswered))
         {
             Link.Route.OnSecondPathNotNeeded();

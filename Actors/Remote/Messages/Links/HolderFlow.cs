@@ -23,18 +23,11 @@ internal sealed class HolderFlow(LocalNode local, IMembers? members, IPortChecke
     /// <summary>Whether that process is connected, although its address doesn't answer.</summary>
     public bool Exists { get; private set; }
 
-    private bool IsUnanswered => link.Route.State switch
-    {
-        RouteState.Asked => link.Connection.State != OutboundState.Proving,
-        RouteState.Udp => link.Connection.State == OutboundState.Suspended,
-        var state => state == RouteState.UdpSilent,
-    };
-
     public void OnTurn(MonotonicNanos now)
     {
-        var flow = IsUnanswered ? Find(now.Value) : null;
+        var flow = IsUnanswered(now) ? Find(now.Value) : null;
         Exists = flow is not null;
-        var isDue = _rule.IsDue(flow?.Connection.HeardAt.Value, link.SecondPath.IsPortOpen, now.Value);
+        var isDue = _rule.IsDue(flow?.Connection.HeardAt.Value, link.SecondPath.IsPortOpen, now.Value, link.Route.IsConnected);
         if (isDue && flow!.HasOwnFlow)
             link.SecondPath.UseFlow(flow.Alias!, now);
         ProbeIfSilent();
@@ -42,6 +35,13 @@ internal sealed class HolderFlow(LocalNode local, IMembers? members, IPortChecke
         NextTimeout = Exists ? now.Value + ClaimRule.Grace : Deadline.Never;
         Report(now.Value);
     }
+
+    private bool IsUnanswered(MonotonicNanos now) => link.Route.State switch
+    {
+        RouteState.Asked => link.Connection.State != OutboundState.Proving,
+        RouteState.Udp => link.Connection.State == OutboundState.Suspended || !link.Route.IsWell(now),
+        var state => state == RouteState.UdpSilent,
+    };
 
     // The address may work by now, and the other node may need this one's flow.
     private void ProbeIfSilent()
