@@ -337,9 +337,7 @@ public sealed partial class SimulatedNetwork
             {
                 Time = _time.Provider,
                 Network = network,
-
-                // A seed has the same result in a container.
-                Platform = Configuration.Platform.Machine,
+                Platform = Platform,
                 Random = new SeededIds(Seed, $"{name}#{incarnation}"),
             });
         }

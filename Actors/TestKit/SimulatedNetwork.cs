@@ -107,6 +107,9 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
 
     internal TimeSpan Patience => _patience;
 
+    /// <summary>Where the nodes seem to run. Not where the test runs, so that a seed has the same result in a container.</summary>
+    internal Configuration.Platform Platform { get; init; } = Configuration.Platform.Machine;
+
     internal Story Story { get; }
 
     internal Lives Lives { get; }

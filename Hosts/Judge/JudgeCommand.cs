@@ -9,7 +9,7 @@ namespace ActorUdp.Judge;
 /// <summary><c>actorudp parity --simulated</c>: chooses the cells.</summary>
 internal static class JudgeCommand
 {
-    private const int UsualRandomCells = 40;
+    private const int UsualRandomCells = 20;
 
     private static readonly Option<string> _cell = new("--cell")
     {
@@ -26,6 +26,11 @@ internal static class JudgeCommand
     private static readonly Option<string> _family = new Option<string>("--events") { Description = "The events of random cells." }
         .AcceptOnlyFromAmong([.. Event.Families.Keys]);
 
+    private static readonly Option<string> _choice = new Option<string>("--choice")
+    {
+        Description = "Runs the table of a setting that is off by default, instead of that of the defaults.",
+    }.AcceptOnlyFromAmong([.. Circumstance.Choices.Select(choice => choice.Name)]);
+
     private static readonly Option<int?> _random = Number("--random", $"Runs only so many random cells. The whole table has {UsualRandomCells}.", 1);
     private static readonly Option<int?> _seed = Number("--seed", "The seed of --cell, or of the first random cell. Default: 1.", 0);
     private static readonly Option<int?> _jobs = Number("--jobs", "The number of processes. Default: the number of processors.", 1);
@@ -33,9 +38,7 @@ internal static class JudgeCommand
     private static readonly Option<bool> _log = Flag("--log", "With --cell, also prints the nodes' logs.");
     private static readonly Option<bool> _update = Flag("--update", "Writes the figures into the committed table, instead of comparing.");
     private static readonly Option<bool> _reuse = Flag("--reuse-akka", "Takes the figures of Akka alone from earlier calls, if there are any.");
-    private static readonly Option<bool> _calibrate = Flag("--calibrate", "Compares Akka alone with itself, and prints the tolerances.");
-
-    private static IEnumerable<Cell> All => Cell.Grid.UnionBy(Files.Faults(), cell => cell.Name);
+    private static readonly Option<bool> _calibrate = Flag("--calibrate", "Judges Akka alone against itself, and prints the tolerances.");
 
     public static async Task<int> RunAsync(string[] args)
     {
@@ -44,7 +47,7 @@ internal static class JudgeCommand
                 + "The exit code is 1 if a cell is worse than with Akka alone, or than in the committed table.")
         {
             Flag("--simulated", "Selects this comparison, instead of that with real processes."),
-            _quick, _only, _random, _family, _cell, _seed, _log, _update, _reuse, _calibrate, _jobs,
+            _quick, _only, _choice, _random, _family, _cell, _seed, _log, _update, _reuse, _calibrate, _jobs,
         };
         parity.SetAction(parsed => parsed.GetValue(_cell) is { } cell ? TellAsync(Cell.Parse(cell), parsed) : JudgeAsync(parsed));
         var parsed = new Command("actorudp") { parity, new System.CommandLine.Help.HelpOption() }.Parse(args);
@@ -80,32 +83,45 @@ internal static class JudgeCommand
     private static async Task<int> JudgeAsync(ParseResult parsed)
     {
         var jobs = parsed.GetValue(_jobs) ?? Environment.ProcessorCount;
-        var table = new Table();
-        var cells = CellsOf(parsed);
-        using var workers = new Workers(jobs, parsed.GetValue(_reuse));
-        var report = new Report(new(workers, table, KnownCell.Read(), comparesWithTable: !parsed.GetValue(_update)), jobs);
-        if (parsed.GetValue(_calibrate))
-        {
-            await report.CalibrateAsync(cells);
-            return ExitCode.Success;
-        }
-        Console.WriteLine("Each figure is ActorUdp/Akka alone over simulated TCP. Outcomes that are 0 on both sides are left out.");
-        await report.JudgeAsync(cells.Select(cell => (cell, 1)), CellRunner.UsualSeeds);
-        if (parsed.GetValue(_update))
-            table.Update(report.Results, All);
+        var choice = Array.Find(Circumstance.Choices, one => one.Name == parsed.GetValue(_choice));
+        var isUpdate = parsed.GetValue(_update);
+        var isCalibration = parsed.GetValue(_calibrate);
+        if (isUpdate && isCalibration)
+            throw new FormatException("--calibrate doesn't run ActorUdp, so it can't --update the table");
+        if (choice is not null && parsed.GetValue(_quick))
+            throw new FormatException("--quick has its own cells, so it can't run the table of a --choice");
 
+        var table = new Table(choice);
+        var cells = CellsOf(parsed, table);
+        var known = isCalibration ? [] : KnownCell.Read();
+        using var workers = new Workers(jobs, parsed.GetValue(_reuse));
+        var runner = new CellRunner(workers, isUpdate || isCalibration ? null : table, known)
+        {
+            IsCalibration = isCalibration,
+            TrustsTable = parsed.GetValue(_quick),
+        };
+        var report = new Report(runner, known, jobs);
+        Console.WriteLine($"Each figure is {(isCalibration ? "Akka alone with other seeds" : "ActorUdp")}/Akka alone over simulated TCP. "
+            + "Outcomes that are 0 on both sides are left out.");
+        await report.JudgeAsync(cells.Select(cell => (cell, cell.FirstSeed)), CellRunner.UsualSeeds);
+        report.JudgeColumns();
+        if (isUpdate)
+            table.Update(report.Results);
+
+        var isWholeTable = choice is null && !isCalibration && cells.Length == table.Cells.Count();
         var events = parsed.GetValue(_family) is { } family ? Event.Families[family] : Event.All;
-        var count = parsed.GetValue(_random) ?? (cells.Length == All.Count() ? UsualRandomCells : 0);
-        var seeds = Enumerable.Range(parsed.GetValue(_seed) ?? 1, count);
-        await report.JudgeAsync(seeds.Select(seed => (Cell.Draw(seed, events), seed)), seeds: 1);
+        var seeds = Enumerable.Range(parsed.GetValue(_seed) ?? 1, parsed.GetValue(_random) ?? (isWholeTable ? UsualRandomCells : 0));
+        await report.JudgeAsync(seeds.Select(seed => (Cell.Draw(seed, events).With(choice), seed)), fewestSeeds: 1);
+        if (isCalibration)
+            report.PrintTolerances();
         return report.Conclude();
     }
 
-    private static Cell[] CellsOf(ParseResult parsed)
+    private static Cell[] CellsOf(ParseResult parsed, Table table)
     {
         if (parsed.GetValue(_random) is not null)
             return [];
-        Cell[] cells = [.. parsed.GetValue(_quick) ? Files.Faults() : All];
+        Cell[] cells = [.. parsed.GetValue(_quick) ? Files.Faults() : table.Cells];
         if (parsed.GetValue(_only) is not [_, ..] patterns)
             return cells;
         if (Array.Find(patterns, pattern => !cells.Any(cell => KnownCell.Matches(pattern, cell))) is { } unused)

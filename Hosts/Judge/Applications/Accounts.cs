@@ -9,6 +9,8 @@ internal sealed class Accounts : Application
 
     public override void Work(Node front) => front.Every(200, turn => front.Ask("accounts", Node.Key(turn)));
 
+    public override void Load(Node front) => front.EveryEntity(48, key => front.Ask("accounts", key));
+
     public override void Peak(Node front, string key) => front.Tell("accounts", key, count: 20);
 
     private sealed class Account : PersistentEntity

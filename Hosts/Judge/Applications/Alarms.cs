@@ -7,6 +7,8 @@ internal sealed class Alarms : Application
 
     public override void Work(Node front) => front.Every(400, turn => front.Ask("alarms", Node.Key(turn)));
 
+    public override void Load(Node front) => front.EveryEntity(32, key => front.Ask("alarms", key));
+
     private sealed record Due(Job Job);
 
     private sealed class Alarm : Akka.Persistence.ReceivePersistentActor, IWithTimers

@@ -9,6 +9,8 @@ internal sealed class Guarded : Application
 
     public override void SetUp(Node node) => node.StartEntities("orders", Props.Create<Guard>());
 
+    public override void Load(Node front) => front.EveryEntity(76, key => front.Tell("orders", key));
+
     public override void Peak(Node front, string key) => front.Tell("orders", key, count: 12);
 
     private sealed class Guard : ReceiveActor

@@ -7,6 +7,8 @@ internal sealed class Import : Application
 
     public override void SetUp(Node node) => node.StartEntities("catalog", Props.Create<Catalog>());
 
+    public override void Load(Node front) => front.EveryEntity(152, key => front.Tell("catalog", key));
+
     public override void Peak(Node front, string key) => front.Tell("catalog", key, count: 400);
 
     private sealed class Catalog : PersistentEntity

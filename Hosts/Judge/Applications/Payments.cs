@@ -9,6 +9,8 @@ internal sealed class Payments : Application
 
     public override void SetUp(Node node) => node.StartEntities("orders", Props.Create<Orders>());
 
+    public override void Load(Node front) => front.EveryEntity(32, key => front.Tell("orders", key));
+
     public override void Peak(Node front, string key) => front.Tell("orders", key, count: 30);
 
     private sealed class Orders : PersistentEntity

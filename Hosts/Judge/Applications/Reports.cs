@@ -5,6 +5,8 @@ internal sealed class Reports : Application
 {
     public override void SetUp(Node node) => node.StartEntities("reports", Props.Create<Report>());
 
+    public override void Load(Node front) => front.EveryEntity(6000, key => front.Tell("reports", key));
+
     public override void Peak(Node front, string key) => front.Tell("reports", key, count: 3);
 
     private sealed class Report : ReceiveActor, IWithUnboundedStash

@@ -13,6 +13,8 @@ internal sealed class Sessions : Application
 
     public override void Work(Node front) => front.Every(260, turn => front.Ask("sessions", Node.Key(turn)));
 
+    public override void Load(Node front) => front.EveryEntity(80, key => front.Ask("sessions", key));
+
     public override void Peak(Node front, string key) => front.Tell("sessions", key, count: 10);
 
     private sealed class Session : PersistentEntity

@@ -7,6 +7,8 @@ internal sealed class Shipping : Application
 
     public override void SetUp(Node node) => node.StartEntities("orders", Props.Create<Orders>());
 
+    public override void Load(Node front) => front.EveryEntity(196, key => front.Tell("orders", key));
+
     public override void Peak(Node front, string key) => front.Tell("orders", key, count: 20);
 
     private sealed class Orders : PersistentEntity

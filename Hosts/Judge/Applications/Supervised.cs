@@ -14,6 +14,8 @@ internal sealed class Supervised : Application
         node.StartEntities("orders", BackoffSupervisor.Props(Backoff.OnFailure(Props.Create<Orders>(), "orders", pause, pause, 0, -1)));
     }
 
+    public override void Load(Node front) => front.EveryEntity(152, key => front.Tell("orders", key));
+
     public override void Peak(Node front, string key) => front.Tell("orders", key, count: 10);
 
     private sealed class Orders : PersistentEntity

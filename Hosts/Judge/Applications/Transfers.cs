@@ -18,6 +18,8 @@ internal sealed class Transfers : Application
 
     public override void Work(Node front) => front.Every(400, turn => front.Tell("payers", Node.Key(turn)));
 
+    public override void Load(Node front) => front.EveryEntity(104, key => front.Tell("payers", key));
+
     public override void Peak(Node front, string key) => front.Tell("payers", key, count: 10);
 
     private static Job ForSaga(Job transfer) => transfer with { Key = $"saga{transfer.Number}-{transfer.Number % Node.Shards}" };

@@ -13,6 +13,8 @@ internal sealed class Warehouse : Application
 
     public override void Work(Node front) => front.Every(250, turn => front.Tell("orders", Node.Key(turn)));
 
+    public override void Load(Node front) => front.EveryEntity(176, key => front.Tell("orders", key));
+
     public override void Peak(Node front, string key) => front.Tell("orders", key, count: 20);
 
     private sealed class Orders : PersistentEntity

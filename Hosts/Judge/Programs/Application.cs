@@ -35,6 +35,11 @@ internal abstract partial class Application
     {
     }
 
+    /// <summary>Begins more work, so that its slowest actors are busy two thirds of the time. Some have nothing to wait for.</summary>
+    public virtual void Load(Node front)
+    {
+    }
+
     /// <summary>Sends a burst of work, just before the trouble.</summary>
     /// <param name="front">The front node.</param>
     /// <param name="key">An entity on the node that the trouble will hit.</param>

@@ -73,6 +73,9 @@ internal sealed class Node(ActorSystem system, bool isWorker)
         system.Scheduler.ScheduleTellRepeatedly(0, milliseconds, _caller, next, ActorRefs.NoSender);
     }
 
+    /// <summary>Repeats an action for the entity of each shard, and gives it the entity's key.</summary>
+    public void EveryEntity(int milliseconds, Action<string> action) => Every(milliseconds / Shards, turn => action(Key(turn)));
+
     /// <summary>Runs an action in the node's process.</summary>
     public void Run(Action action) => _caller.Tell(action);
 
@@ -83,7 +86,7 @@ internal sealed class Node(ActorSystem system, bool isWorker)
             this[recipient].Tell(Jobs.Open(key), ActorRefs.NoSender);
     }
 
-    /// <summary>Sends a new job, and expects an answer within 5 s.</summary>
+    /// <summary>Sends a new job, and expects an answer in time.</summary>
     public void Ask(string recipient, string key) => Jobs.Recorder.Callers.Ask($"{recipient} {key}", this[recipient], Jobs.Open(key));
 
     private sealed class Caller : UntypedActor

@@ -2,53 +2,78 @@ using ActorUdp.Judge.Runs;
 
 namespace ActorUdp.Judge.Results;
 
-/// <summary>Judges cells. One that looks worse after a few seeds gets more of them, because Akka's own figures vary.</summary>
-internal sealed class CellRunner(Workers workers, Table table, KnownCell[] known, bool comparesWithTable)
+/// <summary>
+/// Runs a cell on both sides with the same seeds, and judges it. If the sides differ, or the seeds disagree, both sides get more
+/// seeds, whoever leads.
+/// </summary>
+/// <param name="workers">Perform the runs.</param>
+/// <param name="table">The committed figures; null: only Akka alone counts.</param>
+/// <param name="known">The excuses.</param>
+internal sealed class CellRunner(Workers workers, Table? table, KnownCell[] known)
 {
     public const int UsualSeeds = 3;
 
-    // A suspicion must last through each of these.
-    private static readonly int[] _steps = [UsualSeeds, 7, 13];
+    private const int MostSeeds = 9;
 
-    public async Task<CellResult> JudgeAsync(Cell cell, int firstSeed, int seeds)
+    /// <summary>Whether Akka alone, with other seeds, takes the place of ActorUdp.</summary>
+    public bool IsCalibration { get; init; }
+
+    /// <summary>Whether Akka alone needn't run for a cell that has its committed figures. A seed always gives the same ones.</summary>
+    public bool TrustsTable { get; init; }
+
+    public async Task<CellResult> JudgeAsync(Cell cell, int firstSeed, int fewestSeeds)
     {
         List<Figures> ours = [];
         List<Figures> akka = [];
-        CellResult result = null!;
-        foreach (var count in _steps.Where(count => count > seeds).Prepend(seeds))
+        if (TrustsTable)
         {
-            var added = Enumerable.Range(firstSeed + ours.Count, count - ours.Count).ToArray();
-            var sides = await Task.WhenAll(RunAsync(cell, added, isAkkaAlone: false), RunAsync(cell, added, isAkkaAlone: true));
-            ours.AddRange(sides[0]);
-            akka.AddRange(sides[1]);
-            result = Judge(cell, firstSeed, new(ours, akka));
-            if (result.Faults is [])
-                break;
+            await AddRunsAsync(ours, fewestSeeds, OurRun);
+            if (AsCommitted(cell, firstSeed, ours) is { } unchanged)
+                return unchanged;
         }
-        return result;
+
+        var comparison = await CompareAsync(fewestSeeds);
+        if (!comparison.AreAlike)
+            comparison = await CompareAsync(UsualSeeds);
+        if (!comparison.IsClear)
+            comparison = await CompareAsync(MostSeeds);
+        return Judge(cell, firstSeed, comparison);
+
+        async Task<Comparison> CompareAsync(int seeds)
+        {
+            await Task.WhenAll(AddRunsAsync(ours, seeds, OurRun), AddRunsAsync(akka, seeds, AkkasRun));
+            return new([.. ours], [.. akka]);
+        }
+
+        async Task AddRunsAsync(List<Figures> runs, int seeds, Func<int, Run> runOf)
+        {
+            var missing = Enumerable.Range(firstSeed + runs.Count, seeds - runs.Count);
+            runs.AddRange(await Task.WhenAll(missing.Select(runOf).Select(workers.PerformAsync)));
+        }
+
+        Run OurRun(int seed) => IsCalibration ? AkkasRun(seed + MostSeeds) : new(cell, seed, IsAkkaAlone: false);
+
+        // Our choices mean nothing to Akka alone, so their tables can share its runs.
+        Run AkkasRun(int seed) => new(cell.WithoutChoices, seed, IsAkkaAlone: true);
     }
 
-    /// <summary>By how much the first half of some seeds of Akka alone differs from the second, in the unit of tolerances.</summary>
-    public async Task<Figures> CalibrateAsync(Cell cell)
+    /// <returns>Null if the figures differ from the committed ones, or if those don't pass.</returns>
+    private CellResult? AsCommitted(Cell cell, int firstSeed, List<Figures> ours)
     {
-        var runs = await RunAsync(cell, [.. Enumerable.Range(1, 2 * UsualSeeds)], isAkkaAlone: true);
-        var one = Comparison.Summarize(runs[..UsualSeeds]);
-        var other = Comparison.Summarize(runs[UsualSeeds..]);
-        return Figures.Of(outcome => Tolerance.Excess(Math.Max(one[outcome], other[outcome]), Math.Min(one[outcome], other[outcome])));
+        if (table?.Find(cell) is not { } committed || !committed.Ours.Values.SequenceEqual(Comparison.Summarize(ours).Values))
+            return null;
+        var result = Judge(cell, firstSeed, committed);
+        return result.Faults is [] ? result : null;
     }
-
-    private Task<Figures[]> RunAsync(Cell cell, int[] seeds, bool isAkkaAlone) =>
-        Task.WhenAll(seeds.Select(seed => workers.PerformAsync(new(cell, seed, isAkkaAlone))));
 
     private CellResult Judge(Cell cell, int firstSeed, Comparison comparison)
     {
         var faults = comparison.AgainstAkka().ToList();
-        if (comparesWithTable && table.Find(cell) is { } committed)
-            faults.AddRange(comparison.AgainstTable(committed));
-        if (comparesWithTable && cell.IsOrderly && table.Find(new(cell.Application, cell.Events, [])) is { } plain)
-            faults.AddRange(comparison.AgainstPromise(plain));
-        var excuses = Array.FindAll(known, line => faults.Exists(fault => line.Covers(cell, fault)));
-        faults.RemoveAll(fault => excuses.Any(line => line.Covers(cell, fault)));
-        return new(cell, firstSeed, comparison, [.. faults.Distinct()], excuses);
+        if (table?.Find(cell) is { } committed)
+            faults.AddRange(comparison.AgainstTable(committed.Ours));
+        if (cell.IsOrderly && table?.Find(new(cell.Application, cell.Events, [])) is { } plain)
+            faults.AddRange(comparison.AgainstPromise(plain.Ours));
+        var verdict = Verdict.Of(faults, comparison, known.Where(line => KnownCell.Matches(line.Pattern, cell)));
+        return new(cell, firstSeed, comparison, verdict.Faults, verdict.Excuses);
     }
 }

@@ -29,6 +29,14 @@ internal sealed class Comparison(IReadOnlyList<Figures> ours, IReadOnlyList<Figu
 
     public bool IsBetter => Outcomes.All.Any(outcome => !outcome.IsTime() && Tolerance.IsExceeded(outcome, Akka[outcome], Ours[outcome]));
 
+    /// <summary>Whether neither side is worse than the other.</summary>
+    public bool AreAlike => !AgainstAkka().Any() && !new Comparison(akka, ours).AgainstAkka().Any();
+
+    /// <summary>Whether all seeds agree, in each outcome, on which side is better. The answer is the same if the sides swap.</summary>
+    public bool IsClear => Outcomes.All
+        .Where(outcome => !outcome.IsTime())
+        .All(outcome => ours.Zip(akka, (one, other) => Lead(outcome, one, other)).Distinct().Count() == 1);
+
     public static Figures Summarize(IReadOnlyList<Figures> runs) => Figures.Of(
         outcome => outcome.IsStrict() ? runs.Max(run => run[outcome]) : Median.Of(runs.Select(run => run[outcome])));
 
@@ -48,6 +56,13 @@ internal sealed class Comparison(IReadOnlyList<Figures> ours, IReadOnlyList<Figu
         where committed[outcome] == 0 && Ours[outcome] > 0
         select new Fault(outcome, IsAgainstAkka: false);
 
+    private static int Lead(Outcome outcome, Figures one, Figures other)
+    {
+        if (Tolerance.IsExceeded(outcome, one[outcome], other[outcome]))
+            return -1;
+        return Tolerance.IsExceeded(outcome, other[outcome], one[outcome]) ? 1 : 0;
+    }
+
     private bool IsWorse(Outcome outcome)
     {
         if (outcome.IsStrict() && Akka[outcome] == 0)
@@ -57,13 +72,21 @@ internal sealed class Comparison(IReadOnlyList<Figures> ours, IReadOnlyList<Figu
         var hasHarm = Ours[Outcome.Timeouts] > Akka[Outcome.Timeouts] || Ours[Outcome.Killed] > Akka[Outcome.Killed];
         if (outcome.IsTime() && !hasHarm)
             return false;
-        if (Tolerance.IsExceeded(outcome, MedianOf(ours), MedianOf(akka)))
+        if (Tolerance.IsExceeded(outcome, Median.Of(ours.Select(run => run[outcome])), AkkasUsual(outcome)))
             return true;
 
         // The median hides a fault that only some seeds have.
         var akkasWorst = akka.Max(run => run[outcome]);
         return 3 * ours.Count(run => Tolerance.IsExceeded(outcome, run[outcome], akkasWorst)) >= ours.Count;
+    }
 
-        double MedianOf(IEnumerable<Figures> runs) => Median.Of(runs.Select(run => run[outcome]));
+    /// <summary>
+    /// The median of Akka alone. If the seeds disagree, it is what a third of its runs reach. Where half of the runs lose much on
+    /// both sides, the medians would differ by chance.
+    /// </summary>
+    private double AkkasUsual(Outcome outcome)
+    {
+        double[] values = [.. akka.Select(run => run[outcome]).OrderDescending()];
+        return IsClear ? Median.Of(values) : values[(values.Length - 1) / 3];
     }
 }

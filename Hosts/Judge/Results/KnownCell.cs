@@ -1,24 +1,36 @@
+using System.Globalization;
 using ActorUdp.Judge.Runs;
 
 namespace ActorUdp.Judge.Results;
 
 /// <summary>
-/// A line of <c>known.txt</c>: where ActorUdp is worse than Akka alone, in which outcomes, and why. It also covers cells with
+/// A line of <c>known.txt</c>: where ActorUdp is worse than Akka alone, by how much at most, and why. It also covers cells with
 /// further events and circumstances.
 /// </summary>
-internal sealed record KnownCell(string Pattern, Outcome[] Worse, string Reason)
+/// <param name="Pattern">Names the cells, or a <see cref="Column"/>.</param>
+/// <param name="Factors">The limit of each worse outcome, as a multiple of Akka's figure plus one.</param>
+/// <param name="Reason">Why it is worse.</param>
+internal sealed record KnownCell(string Pattern, Dictionary<Outcome, double> Factors, string Reason)
 {
     public static KnownCell[] Read() => [.. Files.LinesOf("known.txt").Select(Parse)];
 
     /// <exception cref="FormatException">The line is invalid.</exception>
     public static KnownCell Parse(string line)
     {
-        if (line.Split(':', 2) is not [var head, { Length: > 1 } reason]
-            || head.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [var pattern, _, ..] words)
+        var invalid = new FormatException($"known.txt has '{line}'; example: */crash+tcp timeouts*1.5 wait*2: the reason");
+        if (line.Split(':', 2) is not [var head, { Length: > 1 } reason])
+            throw invalid;
+        var words = head.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        if (words.Length < 2)
+            throw invalid;
+        Dictionary<Outcome, double> factors = [];
+        foreach (var parts in words[1..].Select(word => word.Split('*')))
         {
-            throw new FormatException($"known.txt has '{line}'; example: */crash+tcp timeouts wait: the reason");
+            if (parts.Length != 2 || !double.TryParse(parts[1], CultureInfo.InvariantCulture, out var factor))
+                throw invalid;
+            factors[Outcomes.Parse(parts[0])] = factor;
         }
-        return new(pattern, [.. words[1..].Select(Outcomes.Parse)], reason.Trim());
+        return new(words[0], factors, reason.Trim());
     }
 
     /// <summary>Whether a pattern such as <c>*/crash+tcp</c> names a cell.</summary>
@@ -29,5 +41,7 @@ internal sealed record KnownCell(string Pattern, Outcome[] Worse, string Reason)
         return (parts[0] == "*" || parts[0] == cell.Application.Name) && !parts[1..].Except(names).Any();
     }
 
-    public bool Covers(Cell cell, Fault fault) => fault.IsAgainstAkka && Worse.Contains(fault.Outcome) && Matches(Pattern, cell);
+    public bool Covers(Fault fault, Comparison comparison) => fault.IsAgainstAkka
+        && Factors.TryGetValue(fault.Outcome, out var factor)
+        && comparison.Ours[fault.Outcome] <= factor * (comparison.Akka[fault.Outcome] + 1);
 }

@@ -16,13 +16,13 @@ internal static class Files
     public static IEnumerable<Cell> Faults() => LinesOf("faults.txt").Distinct().Select(Cell.Parse);
 }
 
-/// <summary>The figures of each cell, as they were committed. A line has the outcomes that aren't 0, as ActorUdp/Akka alone.</summary>
-internal sealed class Table
+/// <summary>The figures of some cells, as they were committed. A line has the outcomes that aren't 0, as ActorUdp/Akka alone.</summary>
+/// <param name="choice">The setting that all its cells have; null: the table of the defaults.</param>
+internal sealed class Table(Circumstance? choice)
 {
-    private const string Name = "table.txt";
-    private const string Head = "# `./actorudp parity --simulated --update` writes this file. Each figure is ActorUdp/Akka alone.";
+    private readonly Dictionary<string, string> _lines = Files.LinesOf(NameOf(choice)).ToDictionary(line => line.Split(' ')[0]);
 
-    private readonly Dictionary<string, string> _lines = Files.LinesOf(Name).ToDictionary(line => line.Split(' ')[0]);
+    public IEnumerable<Cell> Cells => choice is null ? Cell.Grid.UnionBy(Files.Faults(), cell => cell.Name) : Cell.GridOf(choice);
 
     public static string Format(Cell cell, Figures ours, Figures akka)
     {
@@ -33,22 +33,30 @@ internal sealed class Table
         return $"{cell.Name,-30} {string.Join(' ', figures)}".TrimEnd();
     }
 
-    /// <summary>ActorUdp's figures; null if the table lacks the cell.</summary>
-    public Figures? Find(Cell cell)
+    /// <returns>Null if the table lacks the cell.</returns>
+    public Comparison? Find(Cell cell)
     {
         if (!_lines.TryGetValue(cell.Name, out var line))
             return null;
-        var values = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1..]
+        var figures = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1..]
             .Select(figure => figure.Split('=', '/'))
-            .ToDictionary(parts => Outcomes.Parse(parts[0]), parts => double.Parse(parts[1], CultureInfo.InvariantCulture));
-        return Figures.Of(values.GetValueOrDefault);
+            .ToDictionary(parts => Outcomes.Parse(parts[0]), parts => parts[1..]);
+        return new([Side(0)], [Side(1)]);
+
+        Figures Side(int side) => Figures.Of(
+            outcome => figures.TryGetValue(outcome, out var sides) ? double.Parse(sides[side], CultureInfo.InvariantCulture) : 0);
     }
 
     /// <summary>Replaces the lines of some cells, and drops those of cells that are no longer in the table.</summary>
-    public void Update(IEnumerable<CellResult> results, IEnumerable<Cell> all)
+    public void Update(IEnumerable<CellResult> results)
     {
         foreach (var result in results)
             _lines[result.Cell.Name] = Format(result.Cell, result.Comparison.Ours, result.Comparison.Akka);
-        File.WriteAllLines(Files.PathOf(Name), all.Select(cell => _lines.GetValueOrDefault(cell.Name)).OfType<string>().Prepend(Head));
+        var options = choice is null ? "--update" : $"--choice {choice.Name} --update";
+        var head = $"# `./actorudp parity --simulated {options}` writes this file. Each figure is ActorUdp/Akka alone.";
+        var lines = Cells.Select(cell => _lines.GetValueOrDefault(cell.Name)).OfType<string>();
+        File.WriteAllLines(Files.PathOf(NameOf(choice)), lines.Prepend(head));
     }
+
+    private static string NameOf(Circumstance? choice) => choice is null ? "table.txt" : $"table-{choice.Name}.txt";
 }

@@ -12,8 +12,12 @@ internal static class Tolerance
     {
         Outcome.Timeouts => 1,
         Outcome.Wait => 1,
+        Outcome.Outage => 1,
         Outcome.Lost => 2,
         Outcome.HalfDone => 2,
+        Outcome.Useless => 2,
+        Outcome.Overwritten => 2,
+        Outcome.Memory => 2,
         Outcome.Ending => 0.3,
         _ => 0,
     };

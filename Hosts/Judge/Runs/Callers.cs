@@ -3,46 +3,89 @@ using ActorUdp.TestKit;
 namespace ActorUdp.Judge.Runs;
 
 /// <summary>The requests of a run, and how long their callers wait.</summary>
-internal sealed class Callers(SimulatedNetwork network, Recorder recorder)
+internal sealed class Callers(SimulatedNetwork network, Recorder recorder, TimeSpan timeout)
 {
-    private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(5);
+    // A longer wait isn't normal service.
+    private static readonly TimeSpan _normalWait = TimeSpan.FromSeconds(1);
 
     // For each recipient, when the requests were sent that neither got an answer nor were followed by one that did.
     private readonly Dictionary<string, Queue<TimeSpan>> _unanswered = [];
+    private readonly List<(TimeSpan From, TimeSpan To)> _longWaits = [];
 
     public int Open { get; private set; }
 
     /// <summary>Call it in the caller's process.</summary>
-    public void Ask(string name, ICanTell recipient, Job job)
+    /// <param name="name">Names the recipient.</param>
+    /// <param name="recipient">Gets the job.</param>
+    /// <param name="job">The request.</param>
+    /// <param name="ended">Learns whether there was an answer.</param>
+    public void Ask(string name, ICanTell recipient, Job job, Action<bool>? ended = null)
     {
-        var sentAt = network.Elapsed;
-        if (!_unanswered.TryGetValue(name, out var waiting))
-            _unanswered[name] = waiting = [];
-        waiting.Enqueue(sentAt);
+        var sentAt = OnSent(name);
         Open++;
-        recipient.Ask<Job>(job, _timeout).ContinueWith(OnEnded, TaskScheduler.Default);
+        recipient.Ask<Job>(job, timeout).ContinueWith(OnEnded, TaskScheduler.Default);
 
         void OnEnded(Task<Job> answer)
         {
             Open--;
-            if (answer.Exception is not null || answer.IsCanceled)
+            var isAnswered = answer.Exception is null && !answer.IsCanceled;
+            if (isAnswered)
+            {
+                OnAnswered(name, sentAt);
+            }
+            else
             {
                 recorder.Count(Outcome.Timeouts, $"no answer from {name}");
-                return;
+                recorder.GiveUp(job);
             }
-            while (waiting.TryPeek(out var earliest) && earliest <= sentAt)
-                recorder.Measure(Outcome.Wait, network.Elapsed - waiting.Dequeue());
+            ended?.Invoke(isAnswered);
         }
     }
 
+    /// <summary>Returns the time of the request, for <see cref="OnAnswered"/>.</summary>
+    public TimeSpan OnSent(string name)
+    {
+        if (!_unanswered.TryGetValue(name, out var waiting))
+            _unanswered[name] = waiting = [];
+        waiting.Enqueue(network.Elapsed);
+        return network.Elapsed;
+    }
+
+    public void OnAnswered(string name, TimeSpan sentAt)
+    {
+        var waiting = _unanswered[name];
+        while (waiting.TryPeek(out var earliest) && earliest <= sentAt)
+            AddWait(waiting.Dequeue(), network.Elapsed);
+    }
+
     /// <summary>Whether some recipients have answered, or were followed by an answer, up to the last second.</summary>
-    public bool AreAnswered(Func<string, bool> includes) => _unanswered.All(
-        recipient => !includes(recipient.Key) || !recipient.Value.TryPeek(out var since) || network.Elapsed - since < TimeSpan.FromSeconds(1));
+    public bool AreAnswered(Func<string, bool> includes) => _unanswered
+        .Where(recipient => includes(recipient.Key) && recipient.Value.Count > 0)
+        .All(recipient => network.Elapsed - recipient.Value.Peek() < _normalWait);
 
     /// <summary>Whoever has no answer by now has waited from the first such request to the last one's timeout.</summary>
     public void Close()
     {
         foreach (var waiting in _unanswered.Values.Where(waiting => waiting.Count > 0))
-            recorder.Measure(Outcome.Wait, waiting.Last() - waiting.Peek() + _timeout);
+            AddWait(waiting.Peek(), waiting.Last() + timeout);
+
+        // Waits that overlap count once.
+        var outage = TimeSpan.Zero;
+        var countedUntil = TimeSpan.Zero;
+        foreach (var (from, to) in _longWaits.Order())
+        {
+            if (to <= countedUntil)
+                continue;
+            outage += to - (from > countedUntil ? from : countedUntil);
+            countedUntil = to;
+        }
+        recorder.Measure(Outcome.Outage, outage.TotalSeconds);
+    }
+
+    private void AddWait(TimeSpan from, TimeSpan to)
+    {
+        recorder.Measure(Outcome.Wait, (to - from).TotalSeconds);
+        if (to - from > _normalWait)
+            _longWaits.Add((from, to));
     }
 }

@@ -25,15 +25,58 @@ internal sealed record Circumstance(string Name, string Settings = "", bool MayL
     /// <summary>The seed draws which actor handles the next message.</summary>
     public static Circumstance Shuffled { get; } = new("shuffled");
 
-    /// <summary>A node is killed 10 s after SIGTERM, instead of 30 s.</summary>
-    public static Circumstance Docker { get; } = new("docker", "actor-udp.grace-period = 10 s", MayLose: true);
+    /// <summary>The nodes run in containers, and are killed 10 s after SIGTERM instead of 30 s. No setting says so.</summary>
+    public static Circumstance Docker { get; } = new("docker", MayLose: true);
 
-    public static Circumstance[] All { get; } =
+    /// <summary>The actors of the application, and those of the <see cref="Service"/>, work two thirds of the time.</summary>
+    public static Circumstance Busy { get; } = OfService("busy");
+
+    /// <summary>An entity in each shard always has four open requests.</summary>
+    public static Circumstance OpenRequests { get; } = OfService("open-requests");
+
+    /// <summary>A second front node also has callers.</summary>
+    public static Circumstance TwoFronts { get; } = OfService("two-fronts");
+
+    /// <summary>A node outside the cluster also has callers. The front node forwards their requests.</summary>
+    public static Circumstance Gateway { get; } = OfService("gateway");
+
+    /// <summary>Callers repeat a request after a timeout, twice at most.</summary>
+    public static Circumstance Retries { get; } = OfService("retries");
+
+    /// <summary>The front node sends to the service's singleton with <c>AtLeastOnceDelivery</c>.</summary>
+    public static Circumstance Redelivery { get; } = OfService("redelivery");
+
+    /// <summary>Each request to the service's singleton has 100 KB.</summary>
+    public static Circumstance Documents { get; } = OfService("documents");
+
+    /// <summary>Settings that help some applications and hurt others. Each is off by default, and has a table of its own.</summary>
+    public static Circumstance[] Choices { get; } =
+    [
+        new("failover", "actor-udp.fast-failover = on"),
+        new("holding", "actor-udp.hold-messages = on"),
+    ];
+
+    /// <summary>With these, ActorUdp must not be worse than Akka alone.</summary>
+    public static Circumstance[] Ordinary { get; } =
     [
         Tcp, Secret, Mixed, Far, Lossy, Large, Shuffled, Docker,
-        new("failover", "actor-udp.fast-failover = on"),
         new("traces", "actor-udp.traces = on"),
         new("remember", "akka.cluster.sharding.remember-entities = on"),
         new("stored", "akka.cluster.sharding { state-store-mode = persistence, remember-entities-store = eventsourced }"),
+        Busy, OpenRequests, TwoFronts, Gateway, Retries, Redelivery, Documents,
+        new("small-buffers", "akka.cluster { singleton-proxy.buffer-size = 2, sharding.buffer-size = 20 }", MayLose: true),
+        WithTimeout(1), WithTimeout(2), WithTimeout(30),
     ];
+
+    public static Circumstance[] All { get; } = [.. Ordinary, .. Choices];
+
+    /// <summary>Whether the cluster runs the <see cref="Service"/> beside the application.</summary>
+    public bool NeedsService { get; private init; }
+
+    /// <summary>How long all callers wait for an answer; null: as usual.</summary>
+    public TimeSpan? Timeout { get; private init; }
+
+    private static Circumstance OfService(string name) => new(name, MayLose: true) { NeedsService = true };
+
+    private static Circumstance WithTimeout(int seconds) => new($"timeout-{seconds}") { Timeout = TimeSpan.FromSeconds(seconds) };
 }

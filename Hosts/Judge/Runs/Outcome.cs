@@ -6,11 +6,14 @@ namespace ActorUdp.Judge.Runs;
 /// <summary>What a user sees of a run. Less is better.</summary>
 internal enum Outcome
 {
-    /// <summary>Requests without an answer in 5 s.</summary>
+    /// <summary>Requests without an answer within the timeout of their caller.</summary>
     Timeouts,
 
     /// <summary>The most seconds from a request until it, or a later one to the same actor, was answered.</summary>
     Wait,
+
+    /// <summary>The seconds until service is normal again: all in which some caller waits for longer than a second.</summary>
+    Outage,
 
     /// <summary>Jobs that never began.</summary>
     Lost,
@@ -21,9 +24,18 @@ internal enum Outcome
     /// <summary>Steps of work after its cancellation.</summary>
     Unwanted,
 
+    /// <summary>Jobs that began after their caller had given up, or that a redelivery began again.</summary>
+    Useless,
+
     Repeated,
 
     Overtaken,
+
+    /// <summary>Commands that began after one to the same actor that was sent over 5 s later, by any node.</summary>
+    Overwritten,
+
+    /// <summary>The peak of waiting messages on all nodes, in MB. It is only measured if they are large.</summary>
+    Memory,
 
     /// <summary>Entities and singletons that ran on two nodes at once.</summary>
     Twice,
@@ -60,7 +72,10 @@ internal static class Outcomes
         ? outcome
         : throw new FormatException($"there is no outcome '{name}'; there are: {string.Join(", ", All.Select(Name))}");
 
-    public static bool IsTime(this Outcome outcome) => outcome is Outcome.Wait or Outcome.Ending;
+    public static bool IsTime(this Outcome outcome) => outcome is Outcome.Wait or Outcome.Outage or Outcome.Ending;
+
+    /// <summary>Whether it counts things that shouldn't happen at all.</summary>
+    public static bool IsHarm(this Outcome outcome) => !outcome.IsTime() && outcome != Outcome.Memory;
 
     /// <summary>Whether a single case is a fault, if Akka alone has none.</summary>
     public static bool IsStrict(this Outcome outcome) =>

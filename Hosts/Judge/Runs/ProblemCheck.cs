@@ -19,7 +19,7 @@ internal sealed class ProblemCheck(SimulatedNetwork network, Recorder recorder)
         if (problems.Find(one => one.Problem.IsBad) is ({ } name, var red))
             _firstRed ??= $"{name} is red at {Outcomes.Format(network.Elapsed.TotalSeconds)} s: {red.Text}";
 
-        // Requests time out after 5 s, so this is at most 6 s after the failure began. A caller with Akka alone has no list.
+        // A caller with Akka alone has no list.
         var hasFailed = recorder[Outcome.Timeouts] > _timeouts;
         var areCallersSeen = !nodes[true].Any(node => node.Name == RunningCluster.FrontName || !node.HasCluster);
         _timeouts = recorder[Outcome.Timeouts];
@@ -33,7 +33,8 @@ internal sealed class ProblemCheck(SimulatedNetwork network, Recorder recorder)
     /// <param name="hasFailure">Whether a node or the network has failed. That is harm, also if no caller has noticed it.</param>
     public void Close(bool hasFailure)
     {
-        var isHarmless = !hasFailure && recorder.IsComplete && Outcomes.All.All(outcome => outcome.IsTime() || recorder[outcome] == 0);
+        var hasHarm = Outcomes.All.Any(outcome => outcome.IsHarm() && recorder[outcome] > 0);
+        var isHarmless = !hasFailure && !hasHarm && recorder.IsComplete;
         if (isHarmless && _firstRed is not null)
             recorder.Count(Outcome.WrongColor, $"nothing does harm, but {_firstRed}");
     }

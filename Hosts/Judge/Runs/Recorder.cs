@@ -4,13 +4,18 @@ using ActorUdp.TestKit.Processes;
 namespace ActorUdp.Judge.Runs;
 
 /// <summary>Counts what goes wrong in a run, and tells the first cases of each kind. Only one thread at a time runs.</summary>
-internal sealed class Recorder(SimulatedNetwork network)
+internal sealed class Recorder(SimulatedNetwork network, TimeSpan timeout)
 {
+    private static readonly TimeSpan _muchLater = TimeSpan.FromSeconds(5);
+
     private readonly double[] _values = new double[Outcomes.All.Length];
     private readonly List<Entry> _jobs = [];
-    private readonly Dictionary<string, int> _latest = [];
 
-    public Callers Callers => field ??= new(network, this);
+    // Of the jobs that have begun: the last number of each sender, and the last time of sending.
+    private readonly Dictionary<(string Key, string? Sender), int> _latestNumbers = [];
+    private readonly Dictionary<string, TimeSpan> _latestTimes = [];
+
+    public Callers Callers => field ??= new(network, this, timeout);
 
     /// <summary>Whether applications may begin further work.</summary>
     public bool IsOpen { get; set; }
@@ -25,11 +30,22 @@ internal sealed class Recorder(SimulatedNetwork network)
     // The actors of a crashed node still stop.
     private static bool IsOfEndedNode => NodeProcess.Current?.HasEnded == true;
 
-    public Job Open(string key)
+    /// <param name="key">Its entity.</param>
+    /// <param name="sender">Only jobs of the same sender must keep their order.</param>
+    /// <param name="isRedelivered">Whether it may arrive several times, and in any order.</param>
+    public Job Open(string key, string? sender = null, bool isRedelivered = false)
     {
         var job = new Job(key, _jobs.Count);
-        _jobs.Add(new(job, network.Elapsed));
+        _jobs.Add(new(job, network.Elapsed, sender, isRedelivered));
         return job;
+    }
+
+    /// <summary>The caller no longer waits for the answer.</summary>
+    public void GiveUp(Job job)
+    {
+        // The requests of bystanders aren't opened.
+        if (_jobs.ElementAtOrDefault(job.Number) is { } entry && entry.Job.Key == job.Key)
+            entry.IsGivenUp = true;
     }
 
     public void Begin(Job job)
@@ -37,12 +53,12 @@ internal sealed class Recorder(SimulatedNetwork network)
         if (IsOfEndedNode)
             return;
         var entry = _jobs[job.Number];
-        var latest = _latest.GetValueOrDefault(job.Key);
+        if (entry.IsGivenUp)
+            Count(Outcome.Useless, $"job {job.Number} for {job.Key} begins after its caller has given up");
         if (entry.HasBegun)
-            Count(Outcome.Repeated, $"job {job.Number} for {job.Key} begins again");
-        else if (job.Number < latest)
-            Count(Outcome.Overtaken, $"job {job.Number} for {job.Key} begins after job {latest}");
-        _latest[job.Key] = Math.Max(latest, job.Number);
+            Count(entry.IsRedelivered ? Outcome.Useless : Outcome.Repeated, $"job {job.Number} for {job.Key} begins again");
+        if (!entry.IsRedelivered)
+            CheckOrder(job, entry);
         entry.HasBegun = true;
         ProgressAt = network.Elapsed;
     }
@@ -52,7 +68,7 @@ internal sealed class Recorder(SimulatedNetwork network)
         if (IsOfEndedNode)
             return;
         var entry = _jobs[job.Number];
-        if (entry.IsFinished)
+        if (entry.IsFinished && !entry.IsRedelivered)
             Count(Outcome.Repeated, $"job {job.Number} finishes again");
         entry.IsFinished = true;
         ProgressAt = network.Elapsed;
@@ -64,7 +80,8 @@ internal sealed class Recorder(SimulatedNetwork network)
         network.Story.Add($"{outcome.Name()}: {what}", $"cases of {outcome.Name()}");
     }
 
-    public void Measure(Outcome outcome, TimeSpan time) => _values[(int)outcome] = Math.Max(_values[(int)outcome], time.TotalSeconds);
+    /// <summary>The outcome is the largest of its values.</summary>
+    public void Measure(Outcome outcome, double value) => _values[(int)outcome] = Math.Max(_values[(int)outcome], value);
 
     /// <summary>Call once, at the end.</summary>
     public Figures Close()
@@ -79,8 +96,25 @@ internal sealed class Recorder(SimulatedNetwork network)
         return Figures.Of(outcome => _values[(int)outcome]);
     }
 
-    private sealed record Entry(Job Job, TimeSpan SentAt)
+    private void CheckOrder(Job job, Entry entry)
     {
+        var latestNumber = _latestNumbers.GetValueOrDefault((job.Key, entry.Sender));
+        if (job.Number >= latestNumber)
+            _latestNumbers[(job.Key, entry.Sender)] = job.Number;
+        else if (!entry.HasBegun)
+            Count(Outcome.Overtaken, $"job {job.Number} for {job.Key} begins after job {latestNumber}");
+
+        var latestTime = _latestTimes.GetValueOrDefault(job.Key);
+        if (entry.SentAt >= latestTime)
+            _latestTimes[job.Key] = entry.SentAt;
+        else if (latestTime - entry.SentAt > _muchLater)
+            Count(Outcome.Overwritten, $"job {job.Number} for {job.Key} begins after one that was sent much later");
+    }
+
+    private sealed record Entry(Job Job, TimeSpan SentAt, string? Sender, bool IsRedelivered)
+    {
+        public bool IsGivenUp { get; set; }
+
         public bool HasBegun { get; set; }
 
         public bool IsFinished { get; set; }

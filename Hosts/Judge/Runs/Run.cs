@@ -1,3 +1,4 @@
+using ActorUdp.Configuration;
 using ActorUdp.TestKit;
 
 namespace ActorUdp.Judge.Runs;
@@ -5,13 +6,13 @@ namespace ActorUdp.Judge.Runs;
 /// <summary>One cell with one seed, on ActorUdp or on Akka alone.</summary>
 internal sealed record Run(Cell Cell, int Seed, bool IsAkkaAlone)
 {
-    // In seconds. Akka needs about 50 to replace a node that has failed.
-    private const int LongestRecovery = 75;
-
     private static readonly TimeSpan _patience = TimeSpan.FromMinutes(2);
 
-    // Longer than a request waits, and than Akka needs to repeat one.
+    // Longer than Akka needs to repeat a request.
     private static readonly TimeSpan _quiet = TimeSpan.FromSeconds(6);
+
+    // In seconds. Akka needs about 50 to replace a node that has failed. Busy actors need as long again to catch up.
+    private int LongestRecovery => Cell.Has(Circumstance.Busy) ? 150 : 75;
 
     /// <param name="log">Gets each line of the nodes' logs, from level INFO; null: nobody.</param>
     public async Task<(Figures Figures, string Story)> PerformAsync(Action<string>? log = null)
@@ -20,8 +21,9 @@ internal sealed record Run(Cell Cell, int Seed, bool IsAkkaAlone)
         {
             IsAkkaAlone = IsAkkaAlone,
             IsThorough = Cell.Has(Circumstance.Shuffled),
+            Platform = Cell.Has(Circumstance.Docker) ? Platform.Container : Platform.Machine,
         };
-        var recorder = Jobs.Recorder = new(network);
+        var recorder = Jobs.Recorder = new(network, Cell.Timeout);
         var cluster = new RunningCluster(this, network, recorder, log);
         await cluster.OpenAsync();
         foreach (var happening in Cell.Events)
@@ -43,8 +45,10 @@ internal sealed record Run(Cell Cell, int Seed, bool IsAkkaAlone)
 
         bool IsOver()
         {
+            if (recorder.Callers.Open > 0)
+                return false;
             var isQuiet = network.Elapsed - closedAt >= _quiet && network.Elapsed - recorder.ProgressAt >= _quiet;
-            return isQuiet || (recorder.IsComplete && recorder.Callers.Open == 0);
+            return isQuiet || recorder.IsComplete;
         }
     }
 }

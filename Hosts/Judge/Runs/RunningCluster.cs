@@ -9,15 +9,17 @@ internal sealed class RunningCluster(Run run, SimulatedNetwork network, Recorder
 {
     public const string FrontName = "front";
 
+    private const string SecondFrontName = "front2";
     private const int LongestJoin = 60;
     private const int TimerPeriod = 10;
 
     private readonly Random _random = new(run.Seed);
     private readonly Observer _observer = new(network, recorder, log);
     private readonly List<SimulatedNode> _workers = [];
+    private readonly List<Node> _fronts = [];
     private string[] _seeds = [];
     private char _nextName = 'a';
-    private Node _front = null!;
+    private MemoryGauge? _memory;
 
     public SimulatedNetwork Network => network;
 
@@ -25,7 +27,7 @@ internal sealed class RunningCluster(Run run, SimulatedNetwork network, Recorder
 
     public Observer Observer => _observer;
 
-    public Node Front => _front;
+    public Node Front => _fronts[0];
 
     /// <summary>Null: Akka decides which shards move.</summary>
     public ChosenMoves? Moves { get; set; }
@@ -36,12 +38,13 @@ internal sealed class RunningCluster(Run run, SimulatedNetwork network, Recorder
     /// <summary>The worker with the singletons. If all have ended, it is the last one.</summary>
     public string Oldest => Workers.FirstOrDefault() ?? _workers[^1].Name;
 
-    /// <summary>Whether all nodes that run are reachable members, and the bystanders answer.</summary>
-    public bool HasRecovered => Members.All(node => Membership.IsWhole(network, node)) && recorder.Callers.AreAnswered(Bystanders.Includes);
+    /// <summary>Whether all nodes that run are reachable members, and the bystanders and the service answer.</summary>
+    public bool HasRecovered => Members.All(node => Membership.IsWhole(network, node))
+        && recorder.Callers.AreAnswered(recipient => Bystanders.Includes(recipient) || Service.Includes(recipient));
 
     private IEnumerable<SimulatedNode> Members => network.Nodes.Where(node => node.IsRunning && node.HasCluster);
 
-    private int GracePeriod => Cell.Has(Circumstance.Docker) ? 10 : 30;
+    private double GracePeriod => network.Platform.GracePeriod.TotalSeconds;
 
     /// <summary>Forms the cluster, and begins the work.</summary>
     /// <exception cref="TimeoutException">The cluster doesn't work even without trouble.</exception>
@@ -63,19 +66,20 @@ internal sealed class RunningCluster(Run run, SimulatedNetwork network, Recorder
         for (var count = 1; count < (Cell.Has(Circumstance.Large) ? 4 : 2); count++)
             await Start(NewName());
         await Start(FrontName);
+        if (Cell.Has(Circumstance.TwoFronts))
+            await Start(SecondFrontName);
         await Require(() => HasRecovered, "The cluster doesn't form.");
 
         // Until all regions have registered, so that each gets shards.
         await Pass(2.5);
         Task? woken = null;
-        _front.Run(() => woken = Bystanders.Wake(_front));
+        Front.Run(() => woken = Bystanders.Wake(Front));
         await Require(() => woken?.IsCompleted == true, "The bystanders don't answer.");
 
         // One side may be ready sooner. The trouble must meet Akka's timers in the same phase on both.
         await Pass(TimerPeriod - (network.Elapsed.TotalSeconds % TimerPeriod));
         recorder.IsOpen = true;
-        _front.Run(() => Bystanders.Work(_front));
-        _front.Run(() => Cell.Application.Work(_front));
+        BeginWork();
         await Pass(1);
     }
 
@@ -91,20 +95,22 @@ internal sealed class RunningCluster(Run run, SimulatedNetwork network, Recorder
     public async Task Start(string name)
     {
         await Pass(_random.NextDouble() / 2);
-        var isWorker = name != FrontName;
+        var isWorker = name is not (FrontName or SecondFrontName);
         var started = network.CreateNode(name, NodeConfig.OfMember(Cell, isWorker, _seeds, logsAll: log is not null));
         _observer.Add(started);
         Node node = null!;
         network.RunIn(started, () =>
         {
             node = new(started.System, isWorker) { NewAllocation = Moves is null ? null : Moves.NewStrategy };
+            if (Cell.HasService)
+                Service.SetUp(node);
             Cell.Application.SetUp(node);
             Bystanders.SetUp(node);
         });
         if (isWorker)
             _workers.Add(started);
         else
-            _front = node;
+            _fronts.Add(node);
     }
 
     /// <summary>Starts a worker, and waits until it is a member, for a limited time.</summary>
@@ -128,13 +134,13 @@ internal sealed class RunningCluster(Run run, SimulatedNetwork network, Recorder
     public async Task<string> Peak(string worker)
     {
         await Pass(_random.NextDouble());
-        var region = $"/{_front.Regions[^1]}/";
+        var region = $"/{Front.Regions[^1]}/";
         var shards =
             from life in network.Lives.Living
             where life.Node == network[worker] && $"{life.Path}".Contains(region, StringComparison.Ordinal)
             select life.Path.Parent.Name[0] - '0';
         var key = Node.Key(shards.DefaultIfEmpty().Min());
-        _front.Run(() => Cell.Application.Peak(_front, key));
+        Front.Run(() => Cell.Application.Peak(Front, key));
         await Pass(Cell.Application.Lead / 1000.0);
         return key;
     }
@@ -147,7 +153,7 @@ internal sealed class RunningCluster(Run run, SimulatedNetwork network, Recorder
         var began = network.Elapsed;
         network.Alone(() => nodes.ForEach(node => network.BeginShutdown(node)));
         await Until(() => !nodes.Exists(node => node.IsRunning), GracePeriod);
-        recorder.Measure(Outcome.Ending, network.Elapsed - began);
+        recorder.Measure(Outcome.Ending, (network.Elapsed - began).TotalSeconds);
         network.Story.Add($"the shutdown of {string.Join(" and ", names)} is over");
         foreach (var node in nodes.Where(node => node.IsRunning))
         {
@@ -176,16 +182,35 @@ internal sealed class RunningCluster(Run run, SimulatedNetwork network, Recorder
             var step = TimeSpan.FromTicks(Math.Min(TimeSpan.TicksPerSecond, (end - network.Elapsed).Ticks));
             await time.Advance(step, checksEachSecond ? () => false : condition);
             _observer.Look();
+            _memory?.Look();
         }
         while (network.Elapsed < end && !condition());
     }
 
     public void CountOutsiders()
     {
-        var seen = Cluster.Get(_front.System).State;
+        var seen = Cluster.Get(Front.System).State;
         var reachable = seen.Members.Except(seen.Unreachable).Where(member => member.Status == MemberStatus.Up);
         foreach (var node in Members.ExceptBy(reachable.Select(member => member.Address.Host), node => node.Name))
             recorder.Count(Outcome.Outside, Membership.Describe(node));
+    }
+
+    private void BeginWork()
+    {
+        if (Cell.Has(Circumstance.Documents))
+            _memory = new(network, recorder);
+        Front.Run(() => Bystanders.Work(Front));
+        Front.Run(() => Cell.Application.Work(Front));
+        if (Cell.Has(Circumstance.Busy))
+            Front.Run(() => Cell.Application.Load(Front));
+        if (Cell.HasService)
+            _fronts.ForEach(front => front.Run(new ServiceCallers(Cell, front).Begin));
+        if (Cell.Has(Circumstance.Gateway))
+        {
+            var office = StartClient("office", hostName: "office");
+            var gateway = office.System.ActorSelection($"{NodeConfig.AddressOf(FrontName)}/user/{ServiceCallers.GatewayName}");
+            network.RunIn(office, () => new ServiceCallers(Cell, new(office.System, isWorker: false), gateway).Begin());
+        }
     }
 
     private async Task Require(Func<bool> condition, string problem)

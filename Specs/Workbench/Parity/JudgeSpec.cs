@@ -34,6 +34,89 @@ public sealed class JudgeSpec
     public void A_fault_in_a_third_of_the_seeds_counts_although_the_median_hides_it() =>
         Assert.Equal("lost", Names(new Comparison([Run(""), Run("lost=90"), Run("")], [Run("")]).AgainstAkka()));
 
+    [Theory]
+    [InlineData(5, 4, "")]
+    [InlineData(5, 2, "lost")]
+    public void Medians_that_differ_by_chance_are_no_fault(int ourBadRuns, int akkasBadRuns, string worse)
+    {
+        Assert.Equal(worse, Names(new Comparison(NineRuns(ourBadRuns), NineRuns(akkasBadRuns)).AgainstAkka()));
+
+        static Figures[] NineRuns(int bad) => [.. Enumerable.Range(0, 9).Select(run => Run(run < bad ? "lost=300" : ""))];
+    }
+
+    [Theory]
+    [InlineData("lost=30,lost=40,lost=35", ",,", true)]
+    [InlineData("lost=30,lost=40,lost=35", "lost=31,lost=38,lost=35", true)]
+    [InlineData("lost=30,,lost=35", ",,", false)]
+    [InlineData("twice=1,,", ",,", false)]
+    public void Whether_a_cell_needs_more_seeds_does_not_depend_on_who_leads(string one, string other, bool isClear)
+    {
+        Figures[] first = [.. one.Split(',').Select(Run)];
+        Figures[] second = [.. other.Split(',').Select(Run)];
+
+        Assert.Equal(isClear, new Comparison(first, second).IsClear);
+        Assert.Equal(isClear, new Comparison(second, first).IsClear);
+    }
+
+    [Theory]
+    [InlineData("lost=30", "lost=31", true)]
+    [InlineData("lost=30", "", false)]
+    [InlineData("ending=9", "ending=3", true)]
+    [InlineData("ending=9 timeouts=1", "ending=3", false)]
+    public void Whether_one_seed_is_enough_does_not_depend_on_who_leads(string one, string other, bool areAlike)
+    {
+        Assert.Equal(areAlike, new Comparison([Run(one)], [Run(other)]).AreAlike);
+        Assert.Equal(areAlike, new Comparison([Run(other)], [Run(one)]).AreAlike);
+    }
+
+    [Theory]
+    [InlineData(17, 11, 1, "timeouts")]
+    [InlineData(17, 0, 12, "")]
+    [InlineData(13, 16, 0, "")]
+    [InlineData(1, 11, 17, "")]
+    public void A_small_difference_counts_if_most_cells_of_a_column_have_it(int worse, int same, int better, string faults)
+    {
+        Comparison[] cells = [.. Cells(worse, timeouts: 77), .. Cells(same, timeouts: 76), .. Cells(better, timeouts: 75)];
+
+        Assert.All(cells, cell => Assert.Empty(cell.AgainstAkka()));
+        Assert.Equal(faults, Names(new Column("seed-restart", cells).Faults));
+
+        static IEnumerable<Comparison> Cells(int count, int timeouts) =>
+            Enumerable.Repeat(new Comparison([Run($"timeouts={timeouts}")], [Run("timeouts=76")]), count);
+    }
+
+    [Theory]
+    [InlineData("timeouts=150", "")]
+    [InlineData("timeouts=151", "timeouts")]
+    [InlineData("timeouts=150 lost=20", "lost")]
+    public void An_excuse_only_covers_its_outcomes_up_to_their_limits(string ours, string remaining)
+    {
+        var comparison = new Comparison([Run(ours)], [Run("timeouts=99")]);
+
+        var verdict = Verdict.Of([.. comparison.AgainstAkka()], comparison, [KnownCell.Parse("*/crash timeouts*1.5: a reason")]);
+
+        Assert.Equal(remaining, Names(verdict.Faults));
+    }
+
+    [Fact]
+    public void An_excuse_needs_a_limit() => Assert.Throws<FormatException>(() => KnownCell.Parse("*/crash timeouts: a reason"));
+
+    [Fact]
+    public void Random_cells_draw_each_ordinary_circumstance_and_no_choice()
+    {
+        var drawn = Enumerable.Range(1, 500).SelectMany(seed => Cell.Draw(seed, Judge.Events.Event.All).Circumstances);
+
+        Assert.Equal(Circumstance.Ordinary.ToHashSet(), drawn.ToHashSet());
+    }
+
+    [Fact]
+    public void No_two_applications_share_a_seed()
+    {
+        var firstSeeds = Cell.Grid.DistinctBy(cell => cell.Application).Select(cell => cell.FirstSeed);
+
+        Assert.Distinct(firstSeeds);
+    }
+
     [Fact]
     public void A_gain_over_Akka_does_not_excuse_a_step_back()
     {
