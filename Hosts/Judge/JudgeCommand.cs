@@ -93,7 +93,7 @@ internal static class JudgeCommand
 
         var table = new Table(choice);
         var cells = CellsOf(parsed, table);
-        var known = isCalibration ? [] : KnownCell.Read();
+        var known = isCalibration ? [] : Files.Known();
         using var workers = new Workers(jobs, parsed.GetValue(_reuse));
         var runner = new CellRunner(workers, isUpdate || isCalibration ? null : table, known)
         {
@@ -124,9 +124,9 @@ internal static class JudgeCommand
         Cell[] cells = [.. parsed.GetValue(_quick) ? Files.Faults() : table.Cells];
         if (parsed.GetValue(_only) is not [_, ..] patterns)
             return cells;
-        if (Array.Find(patterns, pattern => !cells.Any(cell => KnownCell.Matches(pattern, cell))) is { } unused)
+        if (Array.Find(patterns, pattern => !cells.Any(cell => cell.Fits(pattern))) is { } unused)
             throw new FormatException($"no cell of the table fits '{unused}'; examples: accounts, '*/crash', accounts/crash");
-        return Array.FindAll(cells, cell => patterns.Any(pattern => KnownCell.Matches(pattern, cell)));
+        return Array.FindAll(cells, cell => patterns.Any(pattern => cell.Fits(pattern)));
     }
 
     private static Option<bool> Flag(string name, string description) => new(name) { Description = description };

@@ -73,7 +73,7 @@ internal sealed class CellRunner(Workers workers, Table? table, KnownCell[] know
             faults.AddRange(comparison.AgainstTable(committed.Ours));
         if (cell.IsOrderly && table?.Find(new(cell.Application, cell.Events, [])) is { } plain)
             faults.AddRange(comparison.AgainstPromise(plain.Ours));
-        var verdict = Verdict.Of(faults, comparison, known.Where(line => KnownCell.Matches(line.Pattern, cell)));
-        return new(cell, firstSeed, comparison, verdict.Faults, verdict.Excuses);
+        var sorted = SortedFaults.Of(faults, comparison, known.Where(line => cell.Fits(line.Pattern)));
+        return new(cell, firstSeed, comparison, sorted.Faults, sorted.Excuses);
     }
 }

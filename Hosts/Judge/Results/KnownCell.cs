@@ -12,8 +12,6 @@ namespace ActorUdp.Judge.Results;
 /// <param name="Reason">Why it is worse.</param>
 internal sealed record KnownCell(string Pattern, Dictionary<Outcome, double> Factors, string Reason)
 {
-    public static KnownCell[] Read() => [.. Files.LinesOf("known.txt").Select(Parse)];
-
     /// <exception cref="FormatException">The line is invalid.</exception>
     public static KnownCell Parse(string line)
     {
@@ -31,14 +29,6 @@ internal sealed record KnownCell(string Pattern, Dictionary<Outcome, double> Fac
             factors[Outcomes.Parse(parts[0])] = factor;
         }
         return new(words[0], factors, reason.Trim());
-    }
-
-    /// <summary>Whether a pattern such as <c>*/crash+tcp</c> names a cell.</summary>
-    public static bool Matches(string pattern, Cell cell)
-    {
-        var parts = pattern.Split('/', ',', '+');
-        var names = cell.Events.Select(one => one.Name).Concat(cell.Circumstances.Select(one => one.Name)).Append("*");
-        return (parts[0] == "*" || parts[0] == cell.Application.Name) && !parts[1..].Except(names).Any();
     }
 
     public bool Covers(Fault fault, Comparison comparison) => fault.IsAgainstAkka

@@ -12,7 +12,7 @@ internal sealed class Report(CellRunner runner, KnownCell[] known, int jobs)
 {
     private readonly ConcurrentQueue<CellResult> _results = [];
     private readonly Stopwatch _watch = Stopwatch.StartNew();
-    private readonly List<Verdict> _columns = [];
+    private readonly List<SortedFaults> _columns = [];
     private int _errors;
 
     public IReadOnlyCollection<CellResult> Results => _results;
@@ -34,10 +34,10 @@ internal sealed class Report(CellRunner runner, KnownCell[] known, int jobs)
             if (!cells.All(results.ContainsKey))
                 continue;
             var column = new Column(cells.Key, [.. cells.Select(cell => results[cell])]);
-            var verdict = Verdict.Of(column.Faults, column.Medians, known.Where(line => line.Pattern == column.Name));
-            _columns.Add(verdict);
+            var sorted = SortedFaults.Of(column.Faults, column.Medians, known.Where(line => line.Pattern == column.Name));
+            _columns.Add(sorted);
             foreach (var fault in column.Faults)
-                Console.WriteLine($"{(verdict.Faults.Contains(fault) ? '!' : 'k')} {column.Name,-30} {column.Describe(fault.Outcome)}");
+                Console.WriteLine($"{(sorted.Faults.Contains(fault) ? '!' : 'k')} {column.Name,-30} {column.Describe(fault.Outcome)}");
         }
     }
 

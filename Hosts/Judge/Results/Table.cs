@@ -14,6 +14,8 @@ internal static class Files
 
     /// <summary>A cell for each fault that was ever found.</summary>
     public static IEnumerable<Cell> Faults() => LinesOf("faults.txt").Distinct().Select(Cell.Parse);
+
+    public static KnownCell[] Known() => [.. LinesOf("known.txt").Select(KnownCell.Parse)];
 }
 
 /// <summary>The figures of some cells, as they were committed. A line has the outcomes that aren't 0, as ActorUdp/Akka alone.</summary>

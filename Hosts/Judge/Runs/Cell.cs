@@ -74,6 +74,14 @@ internal sealed class Cell(Application application, Event[] events, Circumstance
         return new(application, cell.Events, [.. circumstances]);
     }
 
+    /// <summary>Whether a pattern such as <c>*/crash+tcp</c> names it.</summary>
+    public bool Fits(string pattern)
+    {
+        var parts = pattern.Split('/', ',', '+');
+        var names = events.Select(one => one.Name).Concat(circumstances.Select(one => one.Name)).Append("*");
+        return (parts[0] == "*" || parts[0] == application.Name) && !parts[1..].Except(names).Any();
+    }
+
     public Cell With(Circumstance? added) => added is null ? this : new(application, events, [.. circumstances, added]);
 
     public bool Has(Circumstance circumstance) => circumstances.Contains(circumstance);

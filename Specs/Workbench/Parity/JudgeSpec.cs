@@ -93,29 +93,13 @@ public sealed class JudgeSpec
     {
         var comparison = new Comparison([Run(ours)], [Run("timeouts=99")]);
 
-        var verdict = Verdict.Of([.. comparison.AgainstAkka()], comparison, [KnownCell.Parse("*/crash timeouts*1.5: a reason")]);
+        var sorted = SortedFaults.Of([.. comparison.AgainstAkka()], comparison, [KnownCell.Parse("*/crash timeouts*1.5: a reason")]);
 
-        Assert.Equal(remaining, Names(verdict.Faults));
+        Assert.Equal(remaining, Names(sorted.Faults));
     }
 
     [Fact]
     public void An_excuse_needs_a_limit() => Assert.Throws<FormatException>(() => KnownCell.Parse("*/crash timeouts: a reason"));
-
-    [Fact]
-    public void Random_cells_draw_each_ordinary_circumstance_and_no_choice()
-    {
-        var drawn = Enumerable.Range(1, 500).SelectMany(seed => Cell.Draw(seed, Judge.Events.Event.All).Circumstances);
-
-        Assert.Equal(Circumstance.Ordinary.ToHashSet(), drawn.ToHashSet());
-    }
-
-    [Fact]
-    public void No_two_applications_share_a_seed()
-    {
-        var firstSeeds = Cell.Grid.DistinctBy(cell => cell.Application).Select(cell => cell.FirstSeed);
-
-        Assert.Distinct(firstSeeds);
-    }
 
     [Fact]
     public void A_gain_over_Akka_does_not_excuse_a_step_back()

@@ -1,14 +1,14 @@
 namespace ActorUdp.Judge.Results;
 
-/// <summary>What remains of the faults of a cell or a column.</summary>
+/// <summary>The faults of a cell or a column, sorted by whether they have an excuse.</summary>
 /// <param name="Faults">Those without an excuse.</param>
 /// <param name="Excuses">The lines of <c>known.txt</c> that cover the others.</param>
-internal sealed record Verdict(Fault[] Faults, KnownCell[] Excuses)
+internal sealed record SortedFaults(Fault[] Faults, KnownCell[] Excuses)
 {
     /// <param name="faults">All faults.</param>
     /// <param name="comparison">The figures, which must stay within the limits of an excuse.</param>
     /// <param name="known">The lines that name the cell or the column.</param>
-    public static Verdict Of(IReadOnlyList<Fault> faults, Comparison comparison, IEnumerable<KnownCell> known)
+    public static SortedFaults Of(IReadOnlyList<Fault> faults, Comparison comparison, IEnumerable<KnownCell> known)
     {
         KnownCell[] excuses = [.. known.Where(line => faults.Any(fault => line.Covers(fault, comparison)))];
         var remaining = faults.Where(fault => !excuses.Any(line => line.Covers(fault, comparison)));
