@@ -13,7 +13,7 @@ internal static class JudgeCommand
 
     private static readonly Option<string> _cell = new("--cell")
     {
-        Description = "Runs one cell with one seed, and prints both stories. Example: accounts/rebalance,crash+tcp.",
+        Description = "Runs one cell with one seed, and prints both stories. It judges nothing. Example: accounts/rebalance,crash+tcp.",
         HelpName = "CELL",
     };
 
@@ -49,7 +49,7 @@ internal static class JudgeCommand
             Flag("--simulated", "Selects this comparison, instead of that with real processes."),
             _quick, _only, _choice, _random, _family, _cell, _seed, _log, _update, _reuse, _calibrate, _jobs,
         };
-        parity.SetAction(parsed => parsed.GetValue(_cell) is { } cell ? TellAsync(Cell.Parse(cell), parsed) : JudgeAsync(parsed));
+        parity.SetAction(parsed => parsed.GetValue(_cell) is { } cell ? TellAsync(cell, parsed) : JudgeAsync(parsed));
         var parsed = new Command("actorudp") { parity, new System.CommandLine.Help.HelpOption() }.Parse(args);
         try
         {
@@ -63,8 +63,9 @@ internal static class JudgeCommand
         }
     }
 
-    private static async Task<int> TellAsync(Cell cell, ParseResult parsed)
+    private static async Task<int> TellAsync(string cellName, ParseResult parsed)
     {
+        var cell = Cell.Parse(cellName).With(ChoiceOf(parsed));
         var seed = parsed.GetValue(_seed) ?? 1;
         var ours = await TellSideAsync("ActorUdp", isAkkaAlone: false);
         var akka = await TellSideAsync("Akka alone, over simulated TCP", isAkkaAlone: true);
@@ -83,7 +84,7 @@ internal static class JudgeCommand
     private static async Task<int> JudgeAsync(ParseResult parsed)
     {
         var jobs = parsed.GetValue(_jobs) ?? Environment.ProcessorCount;
-        var choice = Array.Find(Circumstance.Choices, one => one.Name == parsed.GetValue(_choice));
+        var choice = ChoiceOf(parsed);
         var isUpdate = parsed.GetValue(_update);
         var isCalibration = parsed.GetValue(_calibrate);
         if (isUpdate && isCalibration)
@@ -116,6 +117,8 @@ internal static class JudgeCommand
             report.PrintTolerances();
         return report.Conclude();
     }
+
+    private static Circumstance? ChoiceOf(ParseResult parsed) => Array.Find(Circumstance.Choices, one => one.Name == parsed.GetValue(_choice));
 
     private static Cell[] CellsOf(ParseResult parsed, Table table)
     {

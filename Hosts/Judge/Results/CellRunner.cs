@@ -57,10 +57,12 @@ internal sealed class CellRunner(Workers workers, Table? table, KnownCell[] know
         Run AkkasRun(int seed) => new(cell.WithoutChoices, seed, IsAkkaAlone: true);
     }
 
-    /// <returns>Null if the figures differ from the committed ones, or if those don't pass.</returns>
+    /// <returns>Null if the figures differ from the committed ones, if a seed stands out, or if the committed ones don't pass.</returns>
     private CellResult? AsCommitted(Cell cell, int firstSeed, List<Figures> ours)
     {
         if (table?.Find(cell) is not { } committed || !committed.Ours.Values.SequenceEqual(Comparison.Summarize(ours).Values))
+            return null;
+        if (new Comparison(ours, [committed.Ours]).AgainstAkka().Any())
             return null;
         var result = Judge(cell, firstSeed, committed);
         return result.Faults is [] ? result : null;

@@ -16,8 +16,9 @@ internal sealed class Column(string name, IReadOnlyList<Comparison> cells)
     /// <summary>Its pattern in <c>known.txt</c>.</summary>
     public string Name => $"column/{name}";
 
-    /// <summary>Each cell counts as one run.</summary>
-    public Comparison Medians { get; } = new([.. cells.Select(cell => cell.Ours)], [.. cells.Select(cell => cell.Akka)]);
+    public Comparison Medians { get; } = new(
+        [Comparison.Summarize([.. cells.Select(cell => cell.Ours)])],
+        [Comparison.Summarize([.. cells.Select(cell => cell.Akka)])]);
 
     public Fault[] Faults => [.. Outcomes.All.Where(IsWorse).Select(outcome => new Fault(outcome, IsAgainstAkka: true))];
 

@@ -24,6 +24,10 @@ internal sealed class Comparison(IReadOnlyList<Figures> ours, IReadOnlyList<Figu
     /// <inheritdoc cref="Ours"/>
     public Figures Akka { get; } = Summarize(akka);
 
+    public Figures OurWorst => Figures.Of(outcome => ours.Max(run => run[outcome]));
+
+    public Figures AkkasWorst => Figures.Of(outcome => akka.Max(run => run[outcome]));
+
     /// <summary>The seed, from 0, that shows an outcome best.</summary>
     public int WorstRun(Outcome outcome) => ours.Index().MaxBy(run => run.Item[outcome]).Index;
 
@@ -76,8 +80,13 @@ internal sealed class Comparison(IReadOnlyList<Figures> ours, IReadOnlyList<Figu
             return true;
 
         // The median hides a fault that only some seeds have.
-        var akkasWorst = akka.Max(run => run[outcome]);
-        return 3 * ours.Count(run => Tolerance.IsExceeded(outcome, run[outcome], akkasWorst)) >= ours.Count;
+        if (3 * CountAbove(ours, AkkasWorst[outcome]) >= Seeds)
+            return true;
+
+        // Akka alone has such runs too, but far fewer: at least four of nine.
+        return 9 * (CountAbove(ours, Akka[outcome]) - CountAbove(akka, Akka[outcome])) >= 4 * Seeds;
+
+        int CountAbove(IEnumerable<Figures> runs, double limit) => runs.Count(run => Tolerance.IsExceeded(outcome, run[outcome], limit));
     }
 
     /// <summary>

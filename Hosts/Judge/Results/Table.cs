@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using ActorUdp.Harness;
 using ActorUdp.Judge.Runs;
 
@@ -20,9 +21,9 @@ internal static class Files
 
 /// <summary>The figures of some cells, as they were committed. A line has the outcomes that aren't 0, as ActorUdp/Akka alone.</summary>
 /// <param name="choice">The setting that all its cells have; null: the table of the defaults.</param>
-internal sealed class Table(Circumstance? choice)
+internal sealed partial class Table(Circumstance? choice)
 {
-    private readonly Dictionary<string, string> _lines = Files.LinesOf(NameOf(choice)).ToDictionary(line => line.Split(' ')[0]);
+    private readonly Dictionary<string, string> _lines = Read(NameOf(choice));
 
     public IEnumerable<Cell> Cells => choice is null ? Cell.Grid.UnionBy(Files.Faults(), cell => cell.Name) : Cell.GridOf(choice);
 
@@ -58,7 +59,23 @@ internal sealed class Table(Circumstance? choice)
         var head = $"# `./actorudp parity --simulated {options}` writes this file. Each figure is ActorUdp/Akka alone.";
         var lines = Cells.Select(cell => _lines.GetValueOrDefault(cell.Name)).OfType<string>();
         File.WriteAllLines(Files.PathOf(NameOf(choice)), lines.Prepend(head));
+        Console.WriteLine($"{NameOf(choice)} now has these figures, also the worse ones.");
     }
+
+    /// <exception cref="FormatException">The file is damaged, for example by a merge.</exception>
+    private static Dictionary<string, string> Read(string name)
+    {
+        Dictionary<string, string> lines = [];
+        foreach (var line in File.Exists(Files.PathOf(name)) ? Files.LinesOf(name) : [])
+        {
+            if (!Line().IsMatch(line) || !lines.TryAdd(line.Split(' ')[0], line))
+                throw new FormatException($"{name} has '{line}'; each cell needs one line, such as: accounts/crash lost=84/83");
+        }
+        return lines;
+    }
+
+    [GeneratedRegex(@"^\S+/\S+( +[a-z-]+=\d+(\.\d)?/\d+(\.\d)?)*$")]
+    private static partial Regex Line();
 
     private static string NameOf(Circumstance? choice) => choice is null ? "table.txt" : $"table-{choice.Name}.txt";
 }

@@ -9,6 +9,7 @@ internal sealed class FlowRule
     private const long InFlight = 250 * MonotonicNanos.PerMillisecond;
 
     private long? _since;
+    private long? _firstHeardAt;
 
     /// <summary>
     /// Whether the process has been heard after its address has failed, or its next heartbeat isn't due yet. A closed port then
@@ -26,7 +27,11 @@ internal sealed class FlowRule
         _since = heardAt is null ? null : _since ?? now;
         var isHeard = heardAt > _since + InFlight;
         MayRun = isHeard || now - _since < PeerRoute.DialGrace + InFlight;
+        _firstHeardAt = isHeard ? _firstHeardAt ?? heardAt : null;
+
+        // After a pause of the process, its flow may be heard just before its address answers.
+        var hasHadTime = now - _firstHeardAt >= ClaimRule.Grace;
         var grace = isConnected ? PeerRoute.SilenceGrace : PeerRoute.DialGrace;
-        return isHeard && now - _since >= (isPortOpen ? 2 : 1) * grace;
+        return hasHadTime && now - _since >= (isPortOpen ? 2 : 1) * grace;
     }
 }

@@ -11,6 +11,7 @@ public sealed class FlowRuleSpec
     [InlineData(500, false, 1_000, true, true)]
     [InlineData(500, false, 900, false, true)]
     [InlineData(500, true, 1_000, false, true)]
+    [InlineData(999, false, 1_000, false, true)]
     [InlineData(500, true, 2_000, true, true)]
     [InlineData(100, false, 1_000, false, true)]
     [InlineData(100, false, 2_000, false, false)]

@@ -37,6 +37,7 @@ public sealed class JudgeSpec
     [Theory]
     [InlineData(5, 4, "")]
     [InlineData(5, 2, "lost")]
+    [InlineData(8, 4, "lost")]
     public void Medians_that_differ_by_chance_are_no_fault(int ourBadRuns, int akkasBadRuns, string worse)
     {
         Assert.Equal(worse, Names(new Comparison(NineRuns(ourBadRuns), NineRuns(akkasBadRuns)).AgainstAkka()));
@@ -99,7 +100,14 @@ public sealed class JudgeSpec
     }
 
     [Fact]
-    public void An_excuse_needs_a_limit() => Assert.Throws<FormatException>(() => KnownCell.Parse("*/crash timeouts: a reason"));
+    public void The_limit_of_an_excuse_also_applies_to_the_worst_run() => Assert.False(
+        KnownCell.Parse("*/crash lost*2: a reason")
+            .Covers(new(Outcome.Lost, IsAgainstAkka: true), new([Run(""), Run(""), Run("lost=90")], [Run("")])));
+
+    [Theory]
+    [InlineData("timeouts")]
+    [InlineData("timeouts*Infinity")]
+    public void An_excuse_needs_a_limit(string outcome) => Assert.Throws<FormatException>(() => KnownCell.Parse($"*/crash {outcome}: a reason"));
 
     [Fact]
     public void A_gain_over_Akka_does_not_excuse_a_step_back()

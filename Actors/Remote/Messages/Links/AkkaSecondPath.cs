@@ -43,7 +43,7 @@ internal sealed class AkkaSecondPath(
     public override RouteFacts Facts => Node is not { Peers: [_, ..] } node ? default : new()
     {
         AllowsSecondPath = (node.IsAwaited || node.Router.IsSearching || Link.CarriesAnswers)
-            && _local.HasTcp && !Link.Peer.IsUnadvertised,
+            && _local.HasTcp && !Link.Peer.IsUnadvertised && !IsTooEarlyForTls,
         PausedUntil = departed.PausedUntil(Link.Peer),
         IsRefused = Link.Waits.Unavailable?.IsRefusal == true && !MayAnswer,
         IsUnknown = Link.Connection.RemoteUid == 0,
@@ -66,6 +66,9 @@ internal sealed class AkkaSecondPath(
         && Node.Candidates.Any(peer => peer.Address.Equals(source.Actor.Path.Address))
             ? dialer.Path
             : null;
+
+    // With Akka's own TLS settings, a failed handshake can end a node. An answer that is only overdue is no reason to risk one.
+    private bool IsTooEarlyForTls => Link.Route.State == RouteState.Udp && _local.Tls is { Node.DialsTls: true, Node.HasMode: false };
 
     private AkkaLink Node => AkkaLink.Of(Link);
 
