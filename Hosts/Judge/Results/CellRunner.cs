@@ -60,7 +60,12 @@ internal sealed class CellRunner(Workers workers, Table? table, KnownCell[] know
     /// <returns>Null if the figures differ from the committed ones, if a seed stands out, or if the committed ones don't pass.</returns>
     private CellResult? AsCommitted(Cell cell, int firstSeed, List<Figures> ours)
     {
-        if (table?.Find(cell) is not { } committed || !committed.Ours.Values.SequenceEqual(Comparison.Summarize(ours).Values))
+        if (table?.Find(cell) is not { } committed)
+            return null;
+
+        // The memory also depends on what earlier runs have left in the process, so only its tolerance applies.
+        var figures = Comparison.Summarize(ours);
+        if (Outcomes.All.Any(outcome => outcome != Outcome.Memory && figures[outcome] != committed.Ours[outcome]))
             return null;
         if (new Comparison(ours, [committed.Ours]).AgainstAkka().Any())
             return null;
