@@ -45,10 +45,10 @@ public sealed class ConsensusTransport : IAsyncDisposable
         }
         Replicas = new ReplicaRegistry(_core, _options);
         _snapshots = new SnapshotSends(Udp, Replicas, _options);
-        var store = new SnapshotStore(_options, handler, () => _core.Clock.Now);
+        var store = new SnapshotStore(_options, handler, () => _core.Services.Clock.Now);
         _receiver = Udp.ReceiveStreams(store, _options.SnapshotRecipient);
         store.Cancel = offer => _receiver.Cancel(offer, "a newer snapshot replaces it");
-        _watcher = _core.System.SystemActorOf(PeerWatcher.Props(Replicas, handler, store, () => _core.Clock.Now), $"actor-udp-replicas-{Interlocked.Increment(ref _created)}");
+        _watcher = _core.Services.System.SystemActorOf(PeerWatcher.Props(Replicas, handler, store, () => _core.Services.Clock.Now), $"actor-udp-replicas-{Interlocked.Increment(ref _created)}");
         _core.Recipients.Register(_options.Name, new Recipient(OnBatch) { MayPostpone = true });
     }
 
@@ -66,7 +66,7 @@ public sealed class ConsensusTransport : IAsyncDisposable
             var address = Udp.LocalAddress;
             if (AdvertisedAddress.IsAny(address) && !Interlocked.Exchange(ref _hasWarned, true))
             {
-                TransportLog.Of(_core.System).Error(
+                TransportLog.Of(_core.Services.System).Error(
                     "The address of this node is {Address}, which other machines can't use. Set actor-udp.public-hostname "
                         + "to an address or a name of this machine.", address);
             }
@@ -173,7 +173,7 @@ public sealed class ConsensusTransport : IAsyncDisposable
             _isDisposed = true;
             Udp.Unregister(_options.Name);
             Udp.Unregister(_options.SnapshotRecipient);
-            _core.System.Stop(_watcher);
+            _core.Services.System.Stop(_watcher);
             _snapshots.Dispose();
             Replicas.Clear();
             await _receiver.DisposeAsync().ConfigureAwait(false);
@@ -207,14 +207,14 @@ public sealed class ConsensusTransport : IAsyncDisposable
         while (count < maximum && BatchFormat.TryRead(ref records, out var read))
         {
             if (read.From != 0 && (sender is null || Replicas.Find(read.Shard, read.From) != sender))
-                sender = Replicas.Learn(read.Shard, read.From, message.Link);
-            if (message.Link.Decoder.IsPostponed)
+                sender = Replicas.Learn(read.Shard, read.From, message.Decoder);
+            if (message.Decoder.IsPostponed)
                 return;
             count++;
         }
         if (count == 0 || !records.IsEmpty || message.Channel == ChannelKind.Unreliable)
         {
-            _core.Reports.OnDropped(new MessageDropped(message.Peer, MessageDropReason.BadEnvelope, $"{_options.Name}: {message.Payload.Length} bytes"));
+            _core.Services.Reports.OnDropped(new MessageDropped(message.Peer, MessageDropReason.BadEnvelope, $"{_options.Name}: {message.Payload.Length} bytes"));
             return;
         }
         sender?.OnHeard();

@@ -25,7 +25,7 @@ internal sealed class PeerOutbox
     // Held while the connection changes, and while batches move to its channels.
     private readonly Lock _lock = new();
     private volatile PeerChannel[] _channels = [];
-    private volatile PeerLink? _link;
+    private volatile OutboundLink? _link;
     private Introducer? _introducer;
     private long _unacknowledged;
     private long _dialedAt = long.MinValue / 2;
@@ -41,7 +41,7 @@ internal sealed class PeerOutbox
         _core = core;
         _recipient = recipient;
         _introducer = introducer;
-        _limits = [.. _shares.Select(share => (long)(share * core.Settings.ReplicaQueue))];
+        _limits = [.. _shares.Select(share => (long)(share * core.Services.Settings.ReplicaQueue))];
         Peer = peer;
         OnHeard();
     }
@@ -65,7 +65,7 @@ internal sealed class PeerOutbox
         where TContent : IMessageContent, allows ref struct
     {
         if ((_link is { IsRemoved: false } link ? link : Dial()) is not { } open || open.Connection.Refusal is not null)
-            return _core.IsShuttingDown ? MessageResult.Closed : MessageResult.CircuitOpen;
+            return _core.Services.IsShuttingDown ? MessageResult.Closed : MessageResult.CircuitOpen;
         var traffic = (int)header.Traffic;
         var size = content.Size;
         var maximum = MaximumBatch(open, traffic);
@@ -126,7 +126,7 @@ internal sealed class PeerOutbox
     }
 
     /// <summary>A message from the peer has arrived.</summary>
-    public void OnHeard() => Volatile.Write(ref _heardAt, _core.Clock.Now.Value);
+    public void OnHeard() => Volatile.Write(ref _heardAt, _core.Services.Clock.Now.Value);
 
     /// <summary>Gives up the waiting messages if the peer doesn't answer.</summary>
     public void OnUnavailable()
@@ -149,8 +149,7 @@ internal sealed class PeerOutbox
             if (_link is { } link)
             {
                 // Sending may run a turn of the peer on this thread, which must not move the same batches.
-                lock (link)
-                    link.BeforeTransmit -= OnTurn;
+                link.Transmitting -= OnTurn;
                 if (!link.IsRemoved)
                     MoveBatches(link, long.MaxValue);
             }
@@ -159,7 +158,7 @@ internal sealed class PeerOutbox
         }
     }
 
-    private int MaximumBatch(PeerLink link, int traffic) =>
+    private int MaximumBatch(OutboundLink link, int traffic) =>
         link.Connection.MaximumMessage(_channels[traffic].Number) - Messaging.Envelope.MaximumLength;
 
     private static BatchQueue.Batch LargeBatch<TContent>(PeerChannel channel, in MessageHeader header, in TContent content, int size)
@@ -173,22 +172,21 @@ internal sealed class PeerOutbox
     }
 
     /// <summary>Dials the peer, at most once per maximum back-off.</summary>
-    private PeerLink? Dial()
+    private OutboundLink? Dial()
     {
         lock (_lock)
         {
             if (_link is { IsRemoved: false } current)
                 return current;
             DropAll();
-            var now = _core.Clock.Now.Value;
-            if (_isClosed || now - _dialedAt < MonotonicNanos.ToNanos(_core.Settings.ReconnectBackoffMaximum))
+            var now = _core.Services.Clock.Now.Value;
+            if (_isClosed || now - _dialedAt < MonotonicNanos.ToNanos(_core.Services.Settings.ReconnectBackoffMaximum))
                 return null;
             _dialedAt = now;
             _unacknowledged = 0;
-            _channels = [.. _kinds.Select(kind => new PeerChannel(_core, Peer, kind, _recipient, replyTo: null, _introducer))];
-            var link = _core.Peers.Dial(Peer, _introducer);
-            lock (link)
-                link.BeforeTransmit += OnTurn;
+            _channels = [.. _kinds.Select(kind => new PeerChannel(_core.Services, _core.Outbound, Peer, kind, _recipient, replyTo: null, _introducer))];
+            var link = _core.Outbound.Dial(Peer, _introducer);
+            link.Transmitting += OnTurn;
 
             // A peer without an advertised address can't be reached after its connection has ended.
             _link = link;
@@ -211,7 +209,7 @@ internal sealed class PeerOutbox
     /// acknowledgement.
     /// </summary>
     /// <returns>False if there may be more to move at once.</returns>
-    private bool MoveBatches(PeerLink link, long maximum)
+    private bool MoveBatches(OutboundLink link, long maximum)
     {
         long unacknowledged = 0;
         for (var traffic = 0; traffic < _kinds.Length; traffic++)

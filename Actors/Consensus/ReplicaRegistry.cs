@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using ActorUdp.Endpoints;
+using ActorUdp.Messaging;
 using ActorUdp.Sockets;
 
 namespace ActorUdp.Consensus;
@@ -58,9 +59,9 @@ public sealed class ReplicaRegistry
             throw new ArgumentException($"{nameof(ConsensusOptions)}.{nameof(ConsensusOptions.AcceptsAddress)} refuses the address {address.HostAndPort}.", nameof(address));
 
         // Several nodes on one machine can use such addresses, if their ports differ.
-        if (AdvertisedAddress.IsAny(address) && address.Port == _core.LocalAddress.Port)
+        if (AdvertisedAddress.IsAny(address) && address.Port == _core.Identity.Address.Port)
         {
-            TransportLog.Of(_core.System).Error(
+            TransportLog.Of(_core.Services.System).Error(
                 "Replica {Replica} of shard {Shard} has the address {Address}, which means this node. If it is at another "
                     + "node, set actor-udp.public-hostname there.",
                 replica, shard, address);
@@ -120,11 +121,11 @@ public sealed class ReplicaRegistry
     /// A peer has sent a message of a replica. If the application decides about its address, the message may be postponed.
     /// </summary>
     /// <returns>The messages to this peer; null if it has no replicas.</returns>
-    internal PeerOutbox? Learn(ulong shard, ulong replica, InboundLink from)
+    internal PeerOutbox? Learn(ulong shard, ulong replica, MessageDecoder from)
     {
-        if (Find(shard, replica)?.Peer != from.Peer)
+        if (Find(shard, replica)?.Peer != from.Link.Peer)
             LearnNew(shard, replica, from);
-        return FindPeer(from.Peer);
+        return FindPeer(from.Link.Peer);
     }
 
     /// <summary>Removes learned replicas whose peer has sent nothing since a time.</summary>
@@ -154,12 +155,14 @@ public sealed class ReplicaRegistry
         return null;
     }
 
-    private void LearnNew(ulong shard, ulong replica, InboundLink from)
+    private void LearnNew(ulong shard, ulong replica, MessageDecoder decoder)
     {
+        var from = decoder.Link;
+
         // Not under the lock, which the transport's thread may need.
         if (!_options.AcceptsAll
             && (Search(shard, replica) is { LearnedFrom: null }
-                || from.Decoder.TryPostpone()
+                || decoder.TryPostpone()
                 || !_options.AcceptsAddress(from.Peer)))
         {
             return;

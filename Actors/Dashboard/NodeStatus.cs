@@ -35,19 +35,19 @@ internal sealed class NodeStatus(ActorSystem system)
         json.WriteBoolean("isStopped", system.WhenTerminated.IsCompleted);
         var transport = Transport();
         json.WriteString("name", transport?.NodeName ?? system.Name);
-        json.WriteString("address", transport?.Core.LocalAddress?.HostAndPort);
-        var tls = transport?.Core.Tls;
+        json.WriteString("address", transport?.Core.Identity.Address?.HostAndPort);
+        var tls = transport?.Core.Services.Tls;
         json.WriteString("tls", transport is null ? "" : Describe(tls));
         json.WriteString("tlsProblem",
             tls?.Expiry is { IsNear: true } expiry ? $"{expiry}" : tls is not { Node.HasMode: true } ? null : tls.Warning);
         json.WriteStartArray("members");
-        foreach (var member in (transport?.Core.Remoting?.Members ?? []).Take(MaximumPeers))
+        foreach (var member in (transport?.Core.Services.Remoting?.Members ?? []).Take(MaximumPeers))
             Write(json, member);
         json.WriteEndArray();
         var problems = Problem.Shown(ProblemsOf(transport));
         json.WritePropertyName("problems");
         StatisticsJson.Of(problems).WriteTo(json);
-        if (transport?.Core.Remoting?.ReadStatistics() is { } report)
+        if (transport?.Core.Services.Remoting?.ReadStatistics() is { } report)
         {
             json.WritePropertyName("statistics");
             StatisticsJson.Write(json, report, problems);
@@ -99,7 +99,7 @@ internal sealed class NodeStatus(ActorSystem system)
     private Problem[] ProblemsOf(UdpTransport? transport)
     {
         if (transport is not null)
-            return NodeProblems.Of(transport.Core);
+            return transport.Core.Problems();
         return system.WhenTerminated.IsCompleted ? [NodeProblems.ShutDown] : [];
     }
 
@@ -123,11 +123,11 @@ internal sealed class NodeStatus(ActorSystem system)
 
     private IEnumerable<Row> Rows(TransportCore core)
     {
-        HashSet<PeerAddress> plain = [.. core.Remoting?.PlainPeers ?? []];
+        HashSet<PeerAddress> plain = [.. core.Services.Remoting?.PlainPeers ?? []];
         var inbound = core.Inbound.ToLookup(link => link.Peer);
-        var outbound = core.Peers;
+        var outbound = core.Outbound;
         var issuers = core.Security.Issuers();
-        string TlsOf(PeerAddress peer) => core.Tls is null ? "" : PeerSecurity.Describe(issuers[peer]);
+        string TlsOf(PeerAddress peer) => core.Services.Tls is null ? "" : PeerSecurity.Describe(issuers[peer]);
 
         // A process that is reached over its own flow has a further link. The one that works stands for the address.
         var shown = outbound.GroupBy(link => link.Name)
@@ -138,7 +138,7 @@ internal sealed class NodeStatus(ActorSystem system)
             InboundLink[] dialed = [.. inbound[link.Name]];
             yield return Of(link.Name, dialed) with
             {
-                Name = link.NodeName.Length > 0 ? link.NodeName : dialed.FirstOrDefault()?.Connection.Peer.NodeName ?? "",
+                Name = link.Events.NodeName.Length > 0 ? link.Events.NodeName : dialed.FirstOrDefault()?.Connection.Peer.NodeName ?? "",
                 State = stats.State == OutboundState.Established ? "connected"
                     : Events.HasLeft(link.Name) ? "left"
                     : link.Waits.Unavailable is null ? "connecting"
@@ -166,7 +166,7 @@ internal sealed class NodeStatus(ActorSystem system)
                 Tls = TlsOf(links.Key),
             };
         }
-        var overTcp = core.Tls?.Streams.Keys.Select(stream => stream.Peer) ?? [];
+        var overTcp = core.Services.Tls?.Streams.Keys.Select(stream => stream.Peer) ?? [];
         foreach (var peer in plain.Union(overTcp.Where(peer => !known.Contains(peer) && !inbound.Contains(peer))))
             yield return new Row { Address = peer.HostAndPort, Path = "Akka.Remote", Tls = TlsOf(peer) };
     }
@@ -178,7 +178,7 @@ internal sealed class NodeStatus(ActorSystem system)
         BytesReceived = dialed.Sum(link => link.Connection.BytesReceived),
     };
 
-    private static string PathTo(PeerLink link) =>
+    private static string PathTo(OutboundLink link) =>
         link.Peer.UnixPath is not null ? "unix" : link.Peer.WebSocketUri is not null ? WebSocket : link.UsesTcp ? "TCP" : "UDP";
 
     private static string PathOf(InboundLink link) => link.Path switch

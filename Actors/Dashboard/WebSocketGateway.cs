@@ -20,7 +20,7 @@ internal sealed class WebSocketGateway(Func<ActorSystem> system, CancellationTok
         var host = HostCounts.HostOf(remote);
         if (FindObjection(context, core) is var (status, text))
             await Refuse(context, status, text).ConfigureAwait(false);
-        else if (!core.Ports.TryReserve(host))
+        else if (!core.Streams.TryReserve(host))
             await Refuse(context, StatusCodes.Status429TooManyRequests, "This node has too many connections, from this host or in total.\n").ConfigureAwait(false);
         else
             await Receive(context, core, remote, host).ConfigureAwait(false);
@@ -43,7 +43,7 @@ internal sealed class WebSocketGateway(Func<ActorSystem> system, CancellationTok
         // visitors.
         if (request.Headers.Origin.Count > 0)
             return (StatusCodes.Status403Forbidden, "Web pages can't use this address.\n");
-        return stopping.IsCancellationRequested || core.IsShuttingDown ? (StatusCodes.Status503ServiceUnavailable, "This node is shutting down.\n") : null;
+        return stopping.IsCancellationRequested || core.Services.IsShuttingDown ? (StatusCodes.Status503ServiceUnavailable, "This node is shutting down.\n") : null;
     }
 
     private static Task Refuse(HttpContext context, int status, string text)
@@ -62,21 +62,21 @@ internal sealed class WebSocketGateway(Func<ActorSystem> system, CancellationTok
         {
             var socket = await context.WebSockets.AcceptWebSocketAsync(WebSocketDialer.Subprotocol).ConfigureAwait(false);
             var stream = WebSocketStream.Create(socket, WebSocketMessageType.Binary, WebSocketDialer.CloseTimeout);
-            path = new StreamSocket(stream, remote, core.Buffers.Pool, core.Environment.Time, core.Settings.HandshakeTimeout, core.Settings.IdleTimeout);
+            path = new StreamSocket(stream, remote, core.Buffers.Pool, core.Services.Environment.Time, core.Services.Settings.HandshakeTimeout, core.Services.Settings.IdleTimeout);
         }
         catch
         {
-            core.Ports.Release(host);
+            core.Streams.Release(host);
             throw;
         }
         await using var end = stopping.Register(() => _ = End(core, path));
-        await core.Ports.ReceiveAsync(path, host).ConfigureAwait(false);
+        await core.Streams.ReceiveAsync(path, host).ConfigureAwait(false);
     }
 
     /// <summary>Sends the messages that wait for the program at the other end, and closes the connection.</summary>
     private static async Task End(TransportCore core, StreamSocket path)
     {
-        await Task.WhenAll(core.Peers.Where(link => core.Peers.PathTo(link.Peer)?.Socket == path).Select(link => link.Close(CloseReason.Shutdown))).ConfigureAwait(false);
+        await Task.WhenAll(core.Outbound.Where(link => core.Inbound.PathTo(link.Peer)?.Socket == path).Select(link => link.Close(CloseReason.Shutdown))).ConfigureAwait(false);
         path.Dispose();
     }
 }

@@ -144,7 +144,7 @@ internal sealed class FastFormats : IFormatPackage
             if (problem is not null && part.TryReport())
                 _local!.Log.Warning("Messages of type {MessageType} keep Akka's format: {Reason}.", part.Type, problem);
         }
-        foreach (var peer in _peers!.Where(peer => peer.IsHolding))
+        foreach (var peer in _peers!.Where(peer => peer.HasWaiting))
             peer.Wake();
     }
 

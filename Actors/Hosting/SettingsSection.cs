@@ -40,7 +40,7 @@ internal sealed partial class SettingsSection
             _found[key] = ($"{nameof(ActorUdpOptions)}.{key.Property.Name}", key.Kind.Format(value));
         var found = ConfigurationFactory.ParseString(string.Join('\n', _found.Select(item => $"{item.Key.Name} = {item.Value.Hocon}")));
         List<ConfigurationProblem> problems = [];
-        Settings = SettingsValidator.Read(found, problems, RemoteDefaults.Settings);
+        Settings = SettingsReader.Read(found, problems, RemoteDefaults.Settings);
         var inForce = _secret is null ? Settings : Settings with { TlsSecretFile = _secret.Path };
         _problems.AddRange(_misspelt.Where(key => MisspeltSecrets.IsMissing(key.Meant, inForce))
             .Select(key => MisspeltSecrets.Problem(key.Path, $"{_path}:{ToPascalCase(key.Meant)}")));
@@ -80,7 +80,7 @@ internal sealed partial class SettingsSection
     }
 
     private static ConfigurationProblem Error(IConfigurationSection item, string? value, string message) =>
-        new(ProblemSeverity.Error, item.Path, value is null ? null : Security.Secret.Mask(value), message,
+        new(ProblemSeverity.Error, item.Path, value is null ? null : SecretText.Mask(value), message,
             ProblemKind.WrongValue);
 
     private static string Simplify(string name) =>
@@ -100,7 +100,7 @@ internal sealed partial class SettingsSection
         {
             _secret = item;
         }
-        else if (!_sections.Contains(Simplify(name)) && item.AsEnumerable().Any(entry => Security.Secret.IsIn(entry.Value)))
+        else if (!_sections.Contains(Simplify(name)) && item.AsEnumerable().Any(entry => SecretText.IsIn(entry.Value)))
         {
             _problems.Add(Error(item, null, $"a secret doesn't belong here. Its key is {_path}:Tls:Secret"));
         }

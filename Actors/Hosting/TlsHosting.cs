@@ -39,7 +39,7 @@ internal static class TlsHosting
     /// <summary>Ends a node without TLS whose application has a secret in a section that it hasn't passed on.</summary>
     public static void RefuseIgnoredSecret(ActorSystem system)
     {
-        if (NodeWiring.Of(system)?.Local is not { Core.Tls: null } local
+        if (NodeWiring.Of(system)?.Local is not { Core.Services.Tls: null } local
             || DependencyResolver.For(system).Resolver.GetService<IConfiguration>() is not { } configuration)
         {
             return;
@@ -70,7 +70,7 @@ internal static class TlsHosting
         if (NodeWiring.Of(system) is not null || !((ExtendedActorSystem)system).Provider.DefaultAddress.HasGlobalScope)
             return;
         var options = system.Settings.Setup.Get<TlsSetup>() is { HasValue: true } setup ? setup.Value.Options : new();
-        if (ModeRules.ModeOf(SettingsValidator.Read(SettingKeys.SectionOf(system.Settings.Config), []), options) != TlsMode.Auto)
+        if (ModeRules.ModeOf(SettingsReader.Read(SettingKeys.SectionOf(system.Settings.Config), []), options) != TlsMode.Auto)
         {
             _ = system.Terminate();
             throw new Akka.Configuration.ConfigurationException(

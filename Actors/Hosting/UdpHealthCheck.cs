@@ -18,7 +18,7 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
         if (NodeWiring.Of(context.ActorSystem)?.Local.Core is not { } core)
             return new(context.Registration.FailureStatus, "This node doesn't use ActorUdp. Call WithActorUdp() after WithActorRefProvider().");
         var peers = RemotePeerStatus.Of(context.ActorSystem);
-        var problems = NodeProblems.Of(core);
+        var problems = core.Problems();
         var health = problems.Select(problem => problem.Health).DefaultIfEmpty().Max();
         var status = health switch
         {
@@ -31,7 +31,7 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
             sentences.AddRange([.. section, $"See docs/troubleshooting.md#{section.Key}."]);
         if (health == ProblemHealth.Healthy)
         {
-            sentences.Add(core.Settings.Path == PathKind.Tcp ? "Messages use TCP (actor-udp.path)." : "Messages use UDP.");
+            sentences.Add(core.Services.Settings.Path == PathKind.Tcp ? "Messages use TCP (actor-udp.path)." : "Messages use UDP.");
             if (peers.Count == 0)
                 sentences.Add("No other node is connected yet.");
         }

@@ -77,7 +77,7 @@ internal sealed class UnassignedSection
     {
         var config = _builder.Configuration.GetOrElse(Config.Empty);
         var options = _builder.Setups.OfType<TlsSetup>().LastOrDefault()?.Options ?? new();
-        var settings = options.Apply(SettingsValidator.Read(SettingKeys.SectionOf(config), []));
+        var settings = options.Apply(SettingsReader.Read(SettingKeys.SectionOf(config), []));
         var hasKeys = ModeRules.HasSecret(settings, options) || ModeRules.HasCertificate(settings, options)
             || config.GetStringList("akka.remote.enabled-transports", [])
                 .Select(transport => $"{transport}.enable-ssl").Append(RemotingInternals.EnableSsl)

@@ -86,12 +86,12 @@ internal sealed class ConnectionProblems(
 
     // Messages wait through a short silence. A cluster also calls seed nodes that don't run, and members on their way out.
     private bool DoesHarm(Address node) => cluster is null
-        ? local.Core.Reports.Discarded.HasGivenUp
+        ? local.Services.Reports.Discarded.HasGivenUp
         : cluster.Members.Any(member => member.Address.Equals(node) && member is { IsUnreachable: true, IsExiting: false, IsDown: false });
 
     private string? RefusalOf(Address node, bool isMissing)
     {
-        var refused = AkkaAddresses.TryToPeer(node, out var name) ? local.Links.Refused.Find(name) : null;
+        var refused = AkkaAddresses.TryToPeer(node, out var name) ? local.Refused.Find(name) : null;
         if (refused is not null && (refused.IsInbound || isMissing))
             return $"A connection with {node} has failed: {refused.Text}.";
         if (isMissing && peers.Find(node)?.Snapshot.Link?.Waits.OnSecondPath is { } open)

@@ -50,10 +50,15 @@ internal sealed class NodeWiring
         Quarantines = new(local, Peers, _akka, Events);
         AkkaTls.Attach(local, peer => Peers.At(peer).FirstOrDefault()?.Address);
 
+        // Flows.
+        Flows = new(local, Peers);
+        var flowChoice = new FlowChoice(Peers, Passive);
+        var mover = new FlowMover(Flows, flowChoice, deadLetters);
+
         // Sending.
-        Ways = new(Peers, Passive);
+        Ways = new(Peers, flowChoice);
         Encoder = new(local, deadLetters, _formats);
-        var queues = new PeerQueues(local, Peers, Ways, _akka, deadLetters);
+        var queues = new PeerQueues(local, flowChoice, _akka, deadLetters);
         Sender = new(local, Ways, Encoder, queues, deadLetters);
 
         // Features.
@@ -63,13 +68,12 @@ internal sealed class NodeWiring
         Liveness = new(local, Peers, Departed, Quarantines, TestLinks, () => Cluster?.Members);
         Cluster = hasCluster ? new(this) : null;
         Refs.Filter = Cluster;
-        Statuses = new(local, Peers, Departed, Liveness, Cluster);
+        Statuses = new(local, Peers, Flows, Departed, Liveness, Cluster);
 
         // Receiving, and links.
-        _receiver = new(Refs, Peers, Encoder, Traces, TestLinks);
+        _receiver = new(Refs, Flows, Encoder, Traces, TestLinks);
         var reports = new NodeReports(local, Events, Departed, Quarantines, Cluster, TestLinks);
-        var mover = new FlowMover(Peers, queues, deadLetters);
-        Links = new(Refs, Peers, Encoder, mover, _akka, Departed, Quarantines, Passive, reports, Ports, Cluster);
+        Links = new(Refs, Peers, Encoder, Flows, mover, _akka, Departed, Quarantines, Passive, reports, Ports, Cluster);
         _tcp = new(local, Links.Questions);
 
         // What the transport and Akka call.
@@ -106,6 +110,8 @@ internal sealed class NodeWiring
     public RemotePeers Peers { get; }
 
     public Quarantines Quarantines { get; }
+
+    public FlowTable Flows { get; }
 
     public WayChooser Ways { get; }
 

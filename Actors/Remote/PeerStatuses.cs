@@ -3,15 +3,16 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote;
 
 /// <summary>Describes peers for operators. Thread-safe.</summary>
-internal sealed class PeerStatuses(LocalNode local, RemotePeers peers, DepartedNodes departed, ILiveness liveness, IMembers? members)
+internal sealed class PeerStatuses(
+    LocalNode local, RemotePeers peers, FlowTable flows, DepartedNodes departed, ILiveness liveness, IMembers? members)
 {
     /// <summary>Whether a peer is a process that is reached over its own flow, and isn't a member of the cluster.</summary>
-    public bool IsClient(RemotePeer peer) => peer.Claimant is { } claimant && members?.Contains(claimant.Name, claimant.Uid) != true;
+    public bool IsClient(RemotePeer peer) => peer.Process is { } process && members?.Contains(process.Name, process.Uid) != true;
 
     /// <summary>Whether an address is only dialed in case that somebody answers there. The flows carry its messages.</summary>
     public bool IsBypassed(RemotePeer peer) =>
-        peer is { Claimant: null, Snapshot: { IsConnected: false, IsPlain: false, HeldAt: PeerSnapshot.Never } }
-        && Claimant.At(local.Links, peer.Name).Any(claimant => peers.FlowOf(claimant) is not null);
+        peer is { Process: null, Snapshot: { IsConnected: false, IsPlain: false, WaitedAt: PeerSnapshot.Never } }
+        && flows.HasFlowAt(peer.Name);
 
     /// <summary>Whether a node's heartbeats are late, and its process doesn't answer either.</summary>
     public bool IsSilent(Address address) => liveness.SignOf(address) == LifeSign.Silent;
@@ -60,7 +61,7 @@ internal sealed class PeerStatuses(LocalNode local, RemotePeers peers, DepartedN
             { Link.UsesTcp: true } => RemotePath.Tcp,
             _ => RemotePath.Udp,
         };
-        if (peer.Claimant is null)
+        if (peer.Process is null)
             return new(peer.Address, path) { State = StateOf(peer.Address, isUnreachable: false) };
         return new(peer.Address, path) { State = peer.IsMissing ? RemotePeerState.Silent : RemotePeerState.Responsive };
     }

@@ -10,7 +10,7 @@ namespace ActorUdp.Remote;
 /// <summary>What the transport calls: it reads the node's settings here, and passes its links and received messages. Thread-safe.</summary>
 internal sealed class TransportEntrance(
     LocalNode local, RemotePeers peers, LinkFactory links, MessageReceiver receiver, MessageEncoder encoder, Quarantines quarantines,
-    DepartedNodes departed, ILiveness liveness, ClusterFeatures? cluster, ConnectionProblems connections) : IRemoting
+    DepartedNodes departed, ILiveness liveness, ClusterFeatures? cluster, ConnectionProblems connections) : IRemotingEntrance
 {
     public TlsContext? Tls => local.Tls;
 
@@ -20,7 +20,7 @@ internal sealed class TransportEntrance(
 
     public long HeldMessages => cluster?.HeldMessages ?? 0;
 
-    public Patience Patience => local.Patience;
+    public ILinkParts Links => links;
 
     public string Section => local.Section;
 
@@ -29,7 +29,7 @@ internal sealed class TransportEntrance(
     public IReadOnlyList<PeerAddress> Addresses => field ??=
     [
         .. local.Provider.Transport.Addresses.Prepend(local.DefaultAddress)
-            .Select(address => AkkaAddresses.TryToPeer(address, out var name) ? name : Core.LocalAddress).Distinct(),
+            .Select(address => AkkaAddresses.TryToPeer(address, out var name) ? name : Core.Identity.Address).Distinct(),
     ];
 
     public bool StartsConfined => local.StartsConfined;
@@ -72,35 +72,21 @@ internal sealed class TransportEntrance(
     public void Attach(TransportCore core)
     {
         local.Attach(core);
-        encoder.MaximumMessage = (int)core.Settings.MaximumMessageSize;
-        core.Peers.Refuses = (peer, uid) => quarantines.IsBlocked(peer, AkkaUid.In(uid));
+        encoder.MaximumMessage = (int)core.Services.Settings.MaximumMessageSize;
+        core.Refused.IsBlocked = (peer, uid) => quarantines.IsBlocked(peer, AkkaUid.In(uid));
     }
 
     public void OnBindFailed(BindException cause) => local.Log.Warning(
         "UDP port {Port} can't be opened. {Advice} This node tries again each second. Until then, {Effect}.",
-        Core.Settings.Port, cause.Advice,
+        Core.Services.Settings.Port, cause.Advice,
         local.AllowsTcp ? "all messages use TCP" : "this node can't exchange messages");
 
-    public IAkkaLink NewNode(PeerLink link) => links.NewLink(link);
-
-    public SecondPath NewSecondPath(PeerLink link) => links.NewSecondPath(link);
-
-    public void OnMessage(InboundLink link, in InboundMessage message)
+    public IAkkaReceiver Open(InboundLink link)
     {
-        var peer = (InboundPeer?)link.RemotingState;
-        if (peer is null)
-        {
-            peer = receiver.Open(link);
-            foreach (var known in peers.At(link.Peer))
-                AkkaLink.Post(known, static (node, now) => node.OnInbound(now));
-        }
-        peer.OnMessage(message);
-    }
-
-    public void OnEnded(InboundLink link)
-    {
-        if (link.RemotingState is InboundPeer { HasEnded: false } peer)
-            peer.End();
+        var peer = receiver.Open(link);
+        foreach (var known in peers.At(link.Peer))
+            AkkaLink.Post(known, static (node, now) => node.OnInbound(now));
+        return peer;
     }
 
     public void OnFarewell(PeerAddress peer) => departed.Farewells.Add(peer);

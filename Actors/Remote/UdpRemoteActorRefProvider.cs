@@ -17,7 +17,7 @@ public sealed class UdpRemoteActorRefProvider : RemoteActorRefProvider, IRemoteA
     public UdpRemoteActorRefProvider(string systemName, Akka.Actor.Settings settings, EventStream eventStream)
         : base(systemName, settings, eventStream) => RemoteDefaults.AddTo(settings);
 
-    IRemoting IRemotingProvider.Remoting => _wiring!.ForTransport;
+    IRemotingEntrance IRemotingProvider.Remoting => _wiring!.ForTransport;
 
     NodeWiring IWiredProvider.Wiring => _wiring!;
 

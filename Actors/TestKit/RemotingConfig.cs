@@ -81,7 +81,7 @@ internal sealed record RemotingConfig(string SystemName, string NodeName, bool I
     private static bool UsesPlainTcp(Config config) => !config.GetStringList("akka.remote.enabled-transports", []).Contains(Udp)
         && !config.GetBoolean($"{DotNetty}.enable-ssl")
         && !config.GetBoolean($"{Legacy}.enable-ssl")
-        && !SettingsValidator.Read(SettingKeys.SectionOf(config), []).TlsEnabled;
+        && !SettingsReader.Read(SettingKeys.SectionOf(config), []).TlsEnabled;
 
     // DotNetty's section stays, because it has the application's limit for frames and its timeout for connecting.
     private string WithTcp(Config config)

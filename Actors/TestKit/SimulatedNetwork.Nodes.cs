@@ -333,7 +333,7 @@ public sealed partial class SimulatedNetwork
         lock (_lock)
         {
             var incarnation = _incarnations[name] = _incarnations.GetValueOrDefault(name) + 1;
-            TransportEnvironment.Attach(system, new TransportEnvironment
+            UdpTransport.UseEnvironment(system, new TransportEnvironment
             {
                 Time = _time.Provider,
                 Network = network,
@@ -374,8 +374,8 @@ public sealed partial class SimulatedNetwork
         if (system.HasExtension<UdpTransport>())
         {
             var core = UdpTransport.Get(system).Core;
-            core.IsShuttingDown = true;
-            foreach (var actor in core.Peers.Select(p => p.Actor).Concat(core.Inbound.Select(i => i.Actor)))
+            core.Services.BeginShutdown();
+            foreach (var actor in core.Outbound.Select(p => p.Actor).Concat(core.Inbound.Select(i => i.Actor)))
             {
                 if (actor is not null)
                     system.Stop(actor);

@@ -93,8 +93,8 @@ public sealed class SimulatedNode
     {
         _ = Address;
         if (process is not null)
-            Udp.Core.Tls?.Simulated = new HandshakeTurns(process);
-        if (!Udp.Core.Listener.IsOpen && Udp.Core.Settings.Path != PathKind.Tcp)
+            Udp.Core.Services.Tls?.Simulated = new HandshakeTurns(process);
+        if (!Udp.Core.Listener.IsOpen && Udp.Core.Services.Settings.Path != PathKind.Tcp)
             throw new BindException($"Port {SimulatedNetwork.DefaultPort} of {Name} is taken.");
     }
 }

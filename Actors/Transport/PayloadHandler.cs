@@ -28,6 +28,9 @@ public readonly ref struct ReceivedPayload
     /// <summary>The connection that the message came on.</summary>
     internal InboundLink Link => _heading.Link;
 
+    /// <summary>The decoder of that connection.</summary>
+    internal MessageDecoder Decoder => _heading.Decoder;
+
     /// <summary>The host that the connection comes from, as in <see cref="HostCounts"/>.</summary>
     internal ulong Host => _heading.Link.Host;
 

@@ -13,29 +13,35 @@ namespace ActorUdp;
 /// </summary>
 public sealed class PeerChannel
 {
-    private readonly TransportCore _core;
+    private readonly NodeServices _services;
+    private readonly OutboundLinks _links;
     private readonly Introducer? _introducer;
     private readonly EnvelopePart _heading;
     private readonly int _channel;
     private readonly PayloadCompressor _compressor = new();
-    private volatile PeerLink? _link;
+    private volatile OutboundLink? _link;
 
-    /// <param name="core">The transport.</param>
+    /// <param name="services">Those of this node.</param>
+    /// <param name="links">Those of this node.</param>
     /// <param name="peer">The peer.</param>
     /// <param name="kind">The kind of channel.</param>
     /// <param name="recipient">The recipient's name at the peer.</param>
     /// <param name="replyTo">The name at this node that gets the replies, or null.</param>
     /// <param name="introducer">The connection whose messages name the peer; null if the application does.</param>
     internal PeerChannel(
-        TransportCore core, PeerAddress peer, ChannelKind kind, string recipient, string? replyTo, Introducer? introducer = null)
+        NodeServices services, OutboundLinks links, PeerAddress peer, ChannelKind kind, string recipient, string? replyTo,
+        Introducer? introducer = null)
     {
         var heading = Envelope.Heading(recipient, replyTo);
-        (_core, Peer, _introducer) = (core, peer, introducer);
+        _services = services;
+        _links = links;
+        _introducer = introducer;
+        Peer = peer;
         _heading = new EnvelopePart(heading, PartKind.Lasting);
 
         // All messages to a recipient use the same lane, which keeps their order.
         Envelope.Split(heading, out var name, out _);
-        _channel = ChannelKinds.LaneFor(kind, LaneIds.HashOf(name), core.Protocol.OrdinaryLanes);
+        _channel = ChannelKinds.LaneFor(kind, LaneIds.HashOf(name), services.Protocol.OrdinaryLanes);
         Kind = kind;
         Recipient = recipient;
     }
@@ -125,12 +131,12 @@ public sealed class PeerChannel
     }
 
     /// <summary>Compresses a payload for <see cref="TrySendCompressed"/> if the peer allows it and it shrinks.</summary>
-    internal CompressedPayload Compress(ReadOnlySpan<byte> payload) => Compresses(Dial(), payload) ? _compressor.Compress(_core.Compression, payload) : default;
+    internal CompressedPayload Compress(ReadOnlySpan<byte> payload) => Compresses(Dial(), payload) ? _compressor.Compress(_services.Compression, payload) : default;
 
     /// <summary>Like <see cref="TrySendOwned"/>, but the caller has already tried to compress the payload.</summary>
     internal SendResult TrySendCompressed(ReadOnlyMemory<byte> payload, in CompressedPayload compressed) => Append(Dial(), payload.Span, payload, compressed);
 
-    private bool Compresses(PeerLink link, ReadOnlySpan<byte> payload) =>
+    private bool Compresses(OutboundLink link, ReadOnlySpan<byte> payload) =>
         payload.Length >= PayloadCompressor.MinimumLength
         && _channel != ChannelKinds.UnreliableLane
         && link.Connection is { Refusal: null } connection
@@ -153,11 +159,11 @@ public sealed class PeerChannel
         // A full queue refuses the payload, and the caller tries again later. Compressing it each time would be a waste.
         if (!Compresses(link, payload) || link.Connection.IsFull(_channel))
             return Append(link, payload, owned, default);
-        using var compressed = _compressor.Compress(link.Core.Compression, payload);
+        using var compressed = _compressor.Compress(_services.Compression, payload);
         return Append(link, payload, owned, compressed);
     }
 
-    private SendResult Append(PeerLink link, ReadOnlySpan<byte> payload, ReadOnlyMemory<byte> owned, in CompressedPayload compressed)
+    private SendResult Append(OutboundLink link, ReadOnlySpan<byte> payload, ReadOnlyMemory<byte> owned, in CompressedPayload compressed)
     {
         SendResult result;
         do
@@ -171,7 +177,7 @@ public sealed class PeerChannel
 
     /// <returns><see cref="SendResult.StaleEpoch"/> if the connection with the used number ended in the meantime.</returns>
     [SkipLocalsInit]
-    private SendResult TryAppend(PeerLink link, ReadOnlySpan<byte> payload, ReadOnlyMemory<byte> owned, in CompressedPayload compressed)
+    private SendResult TryAppend(OutboundLink link, ReadOnlySpan<byte> payload, ReadOnlyMemory<byte> owned, in CompressedPayload compressed)
     {
         var message = new MessageWriter(link, _channel, stackalloc byte[TraceContext.Length + CompressedFormat.MaximumHeader + Envelope.MaximumLength]);
         if (IsTraced
@@ -213,5 +219,5 @@ public sealed class PeerChannel
     }
 
     /// <summary>Returns the link to the peer. After a disconnect, the peer is dialed again.</summary>
-    private PeerLink Dial() => _link is { IsRemoved: false } link ? link : _link = _core.Peers.Dial(Peer, _introducer);
+    private OutboundLink Dial() => _link is { IsRemoved: false } link ? link : _link = _links.Dial(Peer, _introducer);
 }

@@ -19,7 +19,7 @@ public sealed class UdpTransport : IExtension
     /// messages from peers without a thread switch. Such an actor must be fast and never block, because all peers wait for it.
     /// With <see cref="UdpSettings.Threads"/> above 1, it runs on the first thread, while others receive and run handlers.
     /// </summary>
-    public const string Dispatcher = "actor-udp-dispatcher";
+    public const string Dispatcher = EndpointThreads.Dispatcher;
 
     private readonly TransportCore _core;
     private static readonly TimeSpan _timeToReceive = TimeSpan.FromSeconds(3);
@@ -43,8 +43,21 @@ public sealed class UdpTransport : IExtension
             TransportLog.Of(system).Warning("{Problem}", unprotected);
         }
         Settings = remoting?.InForce(Settings) ?? Settings;
-        _core = new TransportCore(system, Settings, remoting);
-        if (Settings.Compression != _core.Compression)
+        _core = new TransportCore(new NodeServices(system, Settings, remoting), remoting);
+        if (remoting is null && _core.Services.Tls is { Node.HasMode: true } && system.Provider.DefaultAddress.HasGlobalScope)
+        {
+            _core.Services.Log.Warning(
+                "actor-udp.tls protects only channels and streams here, and not the actors at {Address}, because "
+                    + "akka.actor.provider isn't that of ActorUdp.",
+                system.Provider.DefaultAddress);
+        }
+
+        // Creates the source of the traces, about which .NET asks the application's listeners.
+        _ = TraceContext.HasListeners;
+
+        // So that `actorudp ping` works with every node. An application may use the name for itself.
+        _core.Recipients.Register("ping", new Recipient((in ReceivedPayload ping) => ping.ReplyTo?.TrySend(ping.Payload)));
+        if (Settings.Compression != _core.Services.Compression)
         {
             TransportLog.Of(system).Warning(
                 "actor-udp.compression = {Compression} has no effect on connections with TLS. Read "
@@ -53,10 +66,10 @@ public sealed class UdpTransport : IExtension
                 Settings.Compression);
         }
         _recipientWatcher = system.SystemActorOf(RecipientWatcher.Props(_core.Recipients), "actor-udp-recipients");
-        _streamHost = new StreamHost(_core.Clock, Settings, _core.Events, () => _core.IsShuttingDown);
+        _streamHost = new StreamHost(_core.Services.Clock, Settings, _core.Services.Events, () => _core.Services.IsShuttingDown);
         _streams = new StreamSender(
-            _streamHost, _core.Recipients, _core.Environment.Random,
-            (peer, recipient, replyTo) => new PeerChannel(_core, peer, ChannelKind.Bulk, recipient, replyTo));
+            _streamHost, _core.Recipients, _core.Services.Environment.Random,
+            (peer, recipient, replyTo) => new PeerChannel(_core.Services, _core.Outbound, peer, ChannelKind.Bulk, recipient, replyTo));
         RefuseStreams();
         remoting?.Attach(_core);
         try
@@ -66,7 +79,7 @@ public sealed class UdpTransport : IExtension
         catch (BindException e)
         {
             TransportLog.Of(system).Error(e.Message);
-            _core.IsShuttingDown = true;
+            _core.Services.BeginShutdown();
             _bound.SetException(e);
             _ = _bound.Task.Exception;
             system.RegisterOnTermination(_core.Dispose);
@@ -86,16 +99,16 @@ public sealed class UdpTransport : IExtension
     public PeerAddress LocalAddress => _bound.Task.GetAwaiter().GetResult();
 
     /// <summary>The name of this node in the logs and events of its peers.</summary>
-    public string NodeName => _core.NodeName;
+    public string NodeName => _core.Services.NodeName;
 
     /// <summary>The incarnation UID of this node. Each start chooses a new random number.</summary>
-    public ulong Uid => _core.Uid;
+    public ulong Uid => _core.Services.Uid;
 
     /// <summary>The settings in force.</summary>
     public UdpSettings Settings { get; }
 
     /// <summary>Totals since the start.</summary>
-    public TransportCounters Counters => _core.Counters;
+    public TransportCounters Counters => _core.Services.Counters;
 
     /// <summary>
     /// Configures each WebSocket to a gateway, such as <c>wss://shop.example/cluster</c>, before it connects: request headers, proxy, certificates. Null: the
@@ -203,8 +216,8 @@ public sealed class UdpTransport : IExtension
     /// <exception cref="ArgumentException">A name is empty or too long.</exception>
     public PeerChannel Open(PeerAddress address, ChannelKind kind, string recipient, string? replyTo = null)
     {
-        var channel = new PeerChannel(_core, address, kind, recipient, replyTo) { IsTraced = true };
-        _core.Peers.Dial(address);
+        var channel = new PeerChannel(_core.Services, _core.Outbound, address, kind, recipient, replyTo) { IsTraced = true };
+        _core.Outbound.Dial(address);
         return channel;
     }
 
@@ -275,7 +288,7 @@ public sealed class UdpTransport : IExtension
             {
                 // The next start of the program may use the same files at once. The phase has a timeout, so a store that hangs
                 // doesn't prevent the end.
-                CoordinatedShutdown.Get(_core.System).AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "actor-udp-streams", EndStreamsAsync);
+                CoordinatedShutdown.Get(_core.Services.System).AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "actor-udp-streams", EndStreamsAsync);
             }
             _streamReceivers[name] = receiver;
             return receiver;
@@ -294,7 +307,7 @@ public sealed class UdpTransport : IExtension
     /// <param name="cancellationToken">Cancels the wait. The transport continues to connect.</param>
     /// <exception cref="PeerUnavailableException">The peer is unavailable. The transport continues to connect.</exception>
     public Task ConnectAsync(PeerAddress address, CancellationToken cancellationToken = default) =>
-        _core.Peers.Dial(address).Waits.WhenConnected().WaitAsync(cancellationToken);
+        _core.Outbound.Dial(address).Waits.WhenConnected().WaitAsync(cancellationToken);
 
     /// <summary>Waits until a peer has acknowledged all accepted messages.</summary>
     /// <param name="address">The peer.</param>
@@ -302,11 +315,11 @@ public sealed class UdpTransport : IExtension
     /// <returns>False after the timeout, or if messages were given up.</returns>
     public async Task<bool> FlushAsync(PeerAddress address, TimeSpan timeout)
     {
-        if (_core.Peers.Find(address) is not { } link)
+        if (_core.Outbound.Find(address) is not { } link)
             return true;
         try
         {
-            return await link.Waits.WhenDrained().WaitAsync(timeout, _core.Environment.Time).ConfigureAwait(false);
+            return await link.Waits.WhenDrained().WaitAsync(timeout, _core.Services.Environment.Time).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
@@ -317,12 +330,24 @@ public sealed class UdpTransport : IExtension
     /// <summary>Sends all accepted messages, closes the connection and removes the peer. A later send connects again.</summary>
     /// <param name="address">The peer.</param>
     /// <returns>A task that completes when the peer is removed, after <c>shutdown-flush-timeout</c> at the latest.</returns>
-    public Task DisconnectAsync(PeerAddress address) => _core.Peers.Find(address)?.Close(CloseReason.Requested) ?? Task.CompletedTask;
+    public Task DisconnectAsync(PeerAddress address) => _core.Outbound.Find(address)?.Close(CloseReason.Requested) ?? Task.CompletedTask;
 
     /// <summary>The peers that this node sends to.</summary>
     public IReadOnlyList<PeerStatus> Peers() =>
-        [.. _core.Peers.Where(p => !p.IsResting).Select(p =>
+        [.. _core.Outbound.Where(p => !p.IsResting).Select(p =>
             new PeerStatus(p.Name, p.Connection.State, p.Connection.RemoteUid, p.Connection.Stats) { UsesTcp = p.UsesTcp })];
+
+    /// <summary>Replaces the clock, network and random numbers of an actor system's transport. Call it before <see cref="Get"/>.</summary>
+    /// <exception cref="InvalidOperationException">The transport of the system is already running.</exception>
+    internal static void UseEnvironment(ActorSystem system, TransportEnvironment environment)
+    {
+        if (system.HasExtension<UdpTransport>())
+        {
+            throw new InvalidOperationException(
+                $"Can't attach an environment to {system.Name}: its transport is already running. Attach it before UdpTransport.Get.");
+        }
+        TransportEnvironment.Attach(system, environment);
+    }
 
     private void Publish(string name, Recipient recipient)
     {
@@ -346,21 +371,26 @@ public sealed class UdpTransport : IExtension
     private void RefuseStreams()
     {
         var receiver = new StreamReceiver(_streamHost, new RefusingStore(), StreamReceiver.DefaultName, Task.CompletedTask);
-        var refusesAt = _core.Clock.Now.Plus(MonotonicNanos.ToNanos(_timeToReceive));
+        var refusesAt = _core.Services.Clock.Now.Plus(MonotonicNanos.ToNanos(_timeToReceive));
         _core.Recipients.Register(StreamReceiver.DefaultName, new((in ReceivedPayload message) =>
         {
-            if (_core.Clock.Now >= refusesAt)
+            if (_core.Services.Clock.Now >= refusesAt)
                 receiver.OnMessage(message);
         }));
     }
 
     private void Start(ExtendedActorSystem system)
     {
-        var supervisor = _core.Start("actor-udp");
-        if (_core.Remoting is null)
-            ShutdownTask.Register(system, _core, supervisor);
-        _bound.SetResult(_core.LocalAddress);
-        _core.Publish(new ListenerBound(_core.LocalAddress));
+        _core.Start();
+        if (_core.Services.Remoting is null)
+        {
+            ShutdownTask.Register(_core.Services, _core.Supervisor);
+
+            // Releases sockets and threads even if the system ends without coordinated shutdown.
+            system.RegisterOnTermination(_core.Dispose);
+        }
+        _bound.SetResult(_core.Identity.Address);
+        _core.Services.Publish(new ListenerBound(_core.Identity.Address));
     }
 }
 

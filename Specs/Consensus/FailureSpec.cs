@@ -351,7 +351,7 @@ public sealed class FailureSpec : IAsyncDisposable
         where T : TransportEvent
     {
         var next = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        ActorSystem system = engine.Transport.Udp.Core.System;
+        ActorSystem system = engine.Transport.Udp.Core.Services.System;
         system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Listener<T>(next))), typeof(T));
         return next.Task;
     }

@@ -164,7 +164,7 @@ public sealed class MessagesSpec : IDisposable
     [Fact]
     public void Invalid_options_are_refused_with_their_name_and_the_allowed_values()
     {
-        ActorSystem system = Start("").Transport.Udp.Core.System;
+        ActorSystem system = Start("").Transport.Udp.Core.Services.System;
 
         Assert.Equal("ConsensusOptions.MaximumSnapshots is 0; allowed: 1 to 256.", Problem(new() { MaximumSnapshots = 0 }));
         Assert.Equal("ConsensusOptions.Name is ''; allowed: 1 to 245 bytes of UTF-8.", Problem(new() { Name = "" }));

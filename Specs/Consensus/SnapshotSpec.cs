@@ -133,7 +133,7 @@ public sealed class SnapshotSpec : IDisposable
 
         b.Accepts = _ => false;
         await b.DisposeAsync();
-        await using var restarted = new Engine(b.Transport.Udp.Core.System, new ConsensusOptions { SnapshotFolder = _target.Path }) { Accepts = _ => false };
+        await using var restarted = new Engine(b.Transport.Udp.Core.Services.System, new ConsensusOptions { SnapshotFolder = _target.Path }) { Accepts = _ => false };
 
         Assert.Equal(SnapshotStatus.Refused, (await sending).Status);
         Assert.Empty(restarted.Snapshots);
@@ -253,7 +253,7 @@ public sealed class SnapshotSpec : IDisposable
         await b.DisposeAsync();
         var folder = Assert.Single(_target.Names);
 
-        await using var restarted = new Engine(b.Transport.Udp.Core.System, new ConsensusOptions { SnapshotFolder = _target.Path });
+        await using var restarted = new Engine(b.Transport.Udp.Core.Services.System, new ConsensusOptions { SnapshotFolder = _target.Path });
         Assert.Equal([folder], _target.Names);
 
         Assert.Equal(SnapshotStatus.Delivered, (await sending).Status);

@@ -98,7 +98,7 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
                 """);
         }
         await network.Until(
-            () => network["a"].Udp.Core.Remoting!.Members.Count(member => member is { Status: "Up", Failover: "ready" }) == 5,
+            () => network["a"].Udp.Core.Services.Remoting!.Members.Count(member => member is { Status: "Up", Failover: "ready" }) == 5,
             TimeSpan.FromMinutes(1));
 
         // Until all members monitor each other.

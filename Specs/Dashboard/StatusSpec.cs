@@ -24,7 +24,7 @@ public sealed class StatusSpec
         Assert.Equal(("stock", "UDP"), ((string?)row[1], (string?)row[4]));
         Assert.All([row[5], row[6], row[8]], value => Assert.True((long)value! > 0, $"{row}"));
 
-        await other.Core.System.Terminate();
+        await other.Core.Services.System.Terminate();
         row = await page.Peer(address, "left");
         Assert.NotEqual("", (string?)row[3]);
 

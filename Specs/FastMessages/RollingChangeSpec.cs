@@ -39,11 +39,11 @@ public sealed class RollingChangeSpec
         var order = OrderPlaced.Create(1);
         var probe = a.Probe();
         var recipient = (UdpActorRef)a.Resolve(b, "user/echo");
-        var record = NodeWiring.Of(a.System)!.Encoder.Encode(order, probe, recipient, recipient.Peer);
+        var record = NodeWiring.Of(a.System)!.Encoder.EncodeAgain(order, probe, recipient, recipient.Peer);
 
         // As if an earlier process at this address had accepted the bytes.
         var earlier = new Incarnation(recipient.Peer, 1, Protocol.Wire.Features.Formats);
-        recipient.Peer.OverflowQueue.TryHold(
+        recipient.Peer.OverflowQueue.TryAdd(
             record with { Payload = [1, 2, 3], Reader = earlier, Choice = null }, recipient.Lane, out _);
 
         Assert.Equal(order, await probe.ExpectMsgAsync<OrderPlaced>(Node.Timeout));
@@ -62,7 +62,7 @@ public sealed class RollingChangeSpec
         {
             recipient.Tell(order);
             await probe.ExpectMsgAsync(order, Node.Timeout);
-            record = NodeWiring.Of(a.System)!.Encoder.Encode(order, null, recipient, recipient.Peer);
+            record = NodeWiring.Of(a.System)!.Encoder.EncodeAgain(order, null, recipient, recipient.Peer);
         }
         while (record.Reader is null);
 

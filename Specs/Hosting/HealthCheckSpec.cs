@@ -72,7 +72,7 @@ public sealed class HealthCheckSpec
         {
             // Only this setup gets the system before its remoting starts. Akka calls it again when its settings change.
             if (TransportEnvironment.Of(system).Time != time)
-                TransportEnvironment.Attach(system, TransportEnvironment.System with { Time = time });
+                UdpTransport.UseEnvironment(system, TransportEnvironment.System with { Time = time });
             return [];
         });
         await using var node = await HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp().AddSetup(clock));

@@ -98,7 +98,7 @@ public sealed partial class MonitoringSpec
         var echo = a.System.ActorSelection($"{b.Address}/user/echo");
         await echo.Ask("question", TimeSpan.FromMinutes(1));
         await Eventually.Holds(
-            () => UdpTransport.Get(a.System).Core.Remoting!.ReadStatistics()!.Requests.Length > 1, () => "It isn't counted.");
+            () => UdpTransport.Get(a.System).Core.Services.Remoting!.ReadStatistics()!.Requests.Length > 1, () => "It isn't counted.");
         using var http = new HttpClient();
         foreach (var path in (string[])["metrics", "actor-udp/", "actor-udp/status", "actor-udp/dashboard.js"])
         {

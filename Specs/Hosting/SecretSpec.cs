@@ -20,7 +20,7 @@ public sealed class SecretSpec
         var section = Section("Tls:Secret", _secret);
         await using var a = await Start(options => options.Configuration = section);
         await using var b = await Start(options => options.Tls = TlsOptions.FromSecret(() => _secret));
-        var tls = UdpTransport.Get(a.System).Core.Tls!;
+        var tls = UdpTransport.Get(a.System).Core.Services.Tls!;
 
         await a.Reach(b);
         section["Tls:Secret"] = $"{_secret} {Secret.Create()}";
@@ -28,7 +28,7 @@ public sealed class SecretSpec
         tls.Refresh();
 
         Assert.Equal(("akka.tcp", TlsMode.Require), (a.Address.Protocol, tls.Node.Mode));
-        Assert.False(Secret.IsIn($"{a.System.Settings} {UdpTransport.Get(a.System).Settings}"));
+        Assert.False(SecretText.IsIn($"{a.System.Settings} {UdpTransport.Get(a.System).Settings}"));
         await Eventually.Holds(() => tls.Authorities.Keys.Count == 2, () => $"{tls.Keys}");
     }
 
@@ -46,7 +46,7 @@ public sealed class SecretSpec
             () => Start(options => options.Configuration = Section(key, value ?? _secret)));
 
         Assert.Contains(cause, error.Message, StringComparison.Ordinal);
-        Assert.False(Secret.IsIn($"{error}"));
+        Assert.False(SecretText.IsIn($"{error}"));
     }
 
     [Theory]
@@ -127,7 +127,7 @@ public sealed class SecretSpec
         {
             File.WriteAllText(folder["secret"], content);
             for (var i = 0; i < times; i++)
-                core.Tls!.Refresh();
+                core.Services.Tls!.Refresh();
             var health = (await node.Health()).Entries["actor-udp"];
             Assert.Equal((status, status == HealthStatus.Degraded ? 1 : 0), (health.Status, KeyProblems(core.Metered.Address)));
             return health.Description;

@@ -28,7 +28,7 @@ public sealed class SecretVolumeSpec
                 udp.Tls = TlsOptions.FromFolder(volume.Path);
                 udp.Settings = settings => settings with { TlsRefreshInterval = TimeSpan.FromMilliseconds(100) };
             }));
-        var tls = UdpTransport.Get(node.System).Core.Tls!;
+        var tls = UdpTransport.Get(node.System).Core.Services.Tls!;
         Assert.Equal(before.Thumbprint, tls.Certificate.Thumbprint);
 
         Update(volume, "..2", after, second);

@@ -112,7 +112,7 @@ public sealed class TlsClusterSpec : IDisposable
             var name = $"{(char)('a' + i)}";
             var certificate = issuer.Issue(name, _hosts);
             Write(name, certificate, trusted);
-            var tls = UdpTransport.Get(node.System).Core.Tls!;
+            var tls = UdpTransport.Get(node.System).Core.Services.Tls!;
             await Eventually.Holds(
                 () => tls.Certificate.Thumbprint == certificate.Thumbprint && tls.Rules.ChainPolicy().CustomTrustStore.Count == trusted.Length,
                 () => $"{name} still uses {tls.Certificate}");
@@ -180,7 +180,7 @@ public sealed class TlsClusterSpec : IDisposable
                 if (!isAttached)
                 {
                     isAttached = true;
-                    TransportEnvironment.Attach(system, TransportEnvironment.System with { Time = new LateClock() });
+                    UdpTransport.UseEnvironment(system, TransportEnvironment.System with { Time = new LateClock() });
                 }
                 return [];
             }))

@@ -26,7 +26,7 @@ public sealed class UnassignedSectionSpec
             _secret);
 
         var transport = UdpTransport.Get(node.System);
-        Assert.Equal((TlsMode.Require, name), (transport.Core.Tls?.Node.Mode, transport.Settings.NodeName));
+        Assert.Equal((TlsMode.Require, name), (transport.Core.Services.Tls?.Node.Mode, transport.Settings.NodeName));
     }
 
     [Fact]

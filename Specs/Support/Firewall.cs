@@ -55,7 +55,7 @@ internal sealed class Firewall
         if (TransportEnvironment.Of(system).Time != _clock)
         {
             IDatagramNetwork network = Nat is null ? Network : new NatNetwork(Network, Nat);
-            TransportEnvironment.Attach(system, TransportEnvironment.System with { Network = network, Time = _clock });
+            UdpTransport.UseEnvironment(system, TransportEnvironment.System with { Network = network, Time = _clock });
         }
         return [];
     });

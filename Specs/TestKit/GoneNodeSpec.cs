@@ -22,8 +22,8 @@ public sealed class GoneNodeSpec : NetworkSpec
 
         Assert.Equal(missing, Assert.Single(All<Terminated>(watcher)).ActorRef);
         var peer = NodeWiring.Of(a.System)!.Peers.Find(address)!;
-        Assert.True(peer.IsHolding);
-        await Network.Until(() => !peer.IsHolding, S(240));
+        Assert.True(peer.HasWaiting);
+        await Network.Until(() => !peer.HasWaiting, S(240));
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class GoneNodeSpec : NetworkSpec
         await Network.Until(() => !others.Any(Contacts), S(60));
 
         bool Contacts(SimulatedNode node) => NodeWiring.Of(node.System)!.Peers.Find(gone) is not null
-            || node.Udp.Core.Peers.Any(link => link.Peer.Host == gone.Host);
+            || node.Udp.Core.Outbound.Any(link => link.Peer.Host == gone.Host);
     }
 
     private static int MembersUp(SimulatedNode node) =>

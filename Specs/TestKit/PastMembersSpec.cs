@@ -66,6 +66,6 @@ public sealed class PastMembersSpec : NetworkSpec
     private static WeakReference[] PartsOf(SimulatedNode node, Address member)
     {
         var peer = NodeWiring.Of(node.System)!.Peers.Find(member)!;
-        return [new(peer), new(peer.Snapshot.Link), new(node.Udp.Core.Peers.DialersAt(peer.Name)[0])];
+        return [new(peer), new(peer.Snapshot.Link), new(node.Udp.Core.Inbound.DialersAt(peer.Name)[0])];
     }
 }

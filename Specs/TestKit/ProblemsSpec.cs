@@ -219,7 +219,7 @@ public sealed class ProblemsSpec : IAsyncLifetime
             kind => Assert.Contains($"id=\"{Problem.Note(kind, "").Section}\"", page, StringComparison.Ordinal));
     }
 
-    private static string[] Of(SimulatedNode node) => [.. NodeProblems.Of(node.Udp.Core).Select(problem => $"{problem.Level}: {problem.Text}")];
+    private static string[] Of(SimulatedNode node) => [.. node.Udp.Core.Problems().Select(problem => $"{problem.Level}: {problem.Text}")];
 
     private static long Metric(SimulatedNode node, string recipient) =>
         node.Udp.Core.Metered.ProblemSeries.Count(node.Udp.Core.Metered.Problems()).Single(series => series.Key.Recipient == recipient).Count;

@@ -77,9 +77,9 @@ public sealed class ShortLivedActorsSpec : NetworkSpec
         const int Messages = 1_000;
         var sink = Reference(from, to, to.System.ActorOf(Akka.TestKit.TestActors.BlackHoleActor.Props));
         await Send();
-        var before = from.Udp.Core.Counters.BytesSent;
+        var before = from.Udp.Core.Services.Counters.BytesSent;
         await Send();
-        return (double)(from.Udp.Core.Counters.BytesSent - before) / Messages;
+        return (double)(from.Udp.Core.Services.Counters.BytesSent - before) / Messages;
 
         async Task Send()
         {

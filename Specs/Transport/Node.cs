@@ -45,7 +45,7 @@ public sealed class Node : IAsyncDisposable
     {
         var system = NewSystem(name, settings, NewAddress(isUnix));
         prepare?.Invoke(system);
-        TransportEnvironment.Attach(system, TransportEnvironment.System with { Network = network, Time = network.Time });
+        UdpTransport.UseEnvironment(system, TransportEnvironment.System with { Network = network, Time = network.Time });
         return new Node(system);
     }
 
@@ -53,7 +53,7 @@ public sealed class Node : IAsyncDisposable
     internal static Node Start(string name, FastForwardTime time, string settings, PeerAddress at)
     {
         var system = NewSystem(name, settings, at);
-        TransportEnvironment.Attach(system, TransportEnvironment.System with { Time = time });
+        UdpTransport.UseEnvironment(system, TransportEnvironment.System with { Time = time });
         return new Node(system);
     }
 
@@ -64,7 +64,7 @@ public sealed class Node : IAsyncDisposable
     {
         for (var step = TimeSpan.FromMilliseconds(50); time > TimeSpan.Zero; time -= step)
         {
-            ((SkippingTime)Udp.Core.Environment.Time).Skip(step);
+            ((SkippingTime)Udp.Core.Services.Environment.Time).Skip(step);
             foreach (var node in peers.Prepend(this))
                 await node.TakeTurn();
         }

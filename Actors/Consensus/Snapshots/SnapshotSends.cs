@@ -69,7 +69,7 @@ internal sealed class SnapshotSends(UdpTransport udp, ReplicaRegistry replicas, 
                 == StreamRefusal.TooManyStreams)
             {
                 // The receiver still counts snapshots that were replaced, or whose sender has restarted.
-                await Task.Delay(_busyDelay, udp.Core.Environment.Time, cancellation.Token).ConfigureAwait(false);
+                await Task.Delay(_busyDelay, udp.Core.Services.Environment.Time, cancellation.Token).ConfigureAwait(false);
             }
             return ResultOf(sent);
         }

@@ -9,7 +9,7 @@ namespace ActorUdp.Remote.Failover;
 /// <summary>The TCP port for the idle connections of other members. Owned by <see cref="FastFailover"/>.</summary>
 internal sealed class FailoverPort(TransportCore core, ILoggingAdapter log, AkkaUid uid) : IDisposable
 {
-    private readonly UInt128 _ticket = new(core.NewId(), core.NewId());
+    private readonly UInt128 _ticket = new(core.Services.NewId(), core.Services.NewId());
     private readonly CancellationTokenSource _stopped = new();
     private IDisposable? _listener;
     private int _port;
@@ -26,8 +26,8 @@ internal sealed class FailoverPort(TransportCore core, ILoggingAdapter log, Akka
     {
         try
         {
-            _listener ??= core.Environment.Network.IdleConnections.Listen(
-                new(Bound, core.Settings.FastFailoverPort), _ticket, uid, out _port, _stopped.Token);
+            _listener ??= core.Services.Environment.Network.IdleConnections.Listen(
+                new(Bound, core.Services.Settings.FastFailoverPort), _ticket, uid, out _port, _stopped.Token);
         }
         catch (SocketException e)
         {
@@ -36,7 +36,7 @@ internal sealed class FailoverPort(TransportCore core, ILoggingAdapter log, Akka
                 log.Warning(
                     "TCP port {Port} (actor-udp.fast-failover-port) can't be opened: {Cause}. "
                         + "Until it is free, Akka's times apply if this node crashes.",
-                    core.Settings.FastFailoverPort, e.Message);
+                    core.Services.Settings.FastFailoverPort, e.Message);
             }
             _hasFailed = true;
         }
@@ -53,7 +53,7 @@ internal sealed class FailoverPort(TransportCore core, ILoggingAdapter log, Akka
         BinaryPrimitives.WriteUInt128LittleEndian(bytes, request.Address);
         var dialed = new IPAddress(bytes) is { IsIPv4MappedToIPv6: true } mapped ? mapped.MapToIPv4() : new IPAddress(bytes);
         var isOwn = Bound.Equals(IPAddress.Any) || Bound.Equals(IPAddress.IPv6Any)
-            ? core.Environment.Network.IdleConnections.IsOwn(dialed)
+            ? core.Services.Environment.Network.IdleConnections.IsOwn(dialed)
             : Encode(Bound) == request.Address;
         return new(uid, request.Secret, _port, _ticket, isOwn);
     }

@@ -42,7 +42,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
     private bool _isReported;
 
     /// <summary>Only this member learns it, so that it identifies its answers.</summary>
-    public ulong Secret { get; } = context.Local.Core.NewId();
+    public ulong Secret { get; } = context.Local.Services.NewId();
 
     /// <summary>Whether the member has the setting; null while that isn't known.</summary>
     public bool? HasFeature { get; private set; }
@@ -65,7 +65,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
 
     private TransportCore Core => context.Local.Core;
 
-    private PeerLink? Link => AkkaAddresses.TryToPeer(member.Address, out var peer) ? Core.Peers.Find(peer) : null;
+    private OutboundLink? Link => AkkaAddresses.TryToPeer(member.Address, out var peer) ? Core.Outbound.Find(peer) : null;
 
     // By a test. In a real partition, the end of the idle connection wouldn't arrive.
     private bool IsCutOff =>
@@ -130,7 +130,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
     {
         if (Suspicion is not { } suspicion || !AkkaAddresses.TryToPeer(member.Address, out var peer))
             return;
-        foreach (var dialer in Core.Peers.DialersAt(peer).Where(dialer => IsMember(dialer.Connection.Peer.Uid)))
+        foreach (var dialer in Core.Inbound.DialersAt(peer).Where(dialer => IsMember(dialer.Connection.Peer.Uid)))
             suspicion.OnHeard(dialer.Connection.HeardAt);
         if (Link is { } link)
         {
@@ -156,7 +156,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
             Open();
         try
         {
-            _probe ??= new UdpProbe(Core, peer, _target!.Value.Udp, uid => Post(now =>
+            _probe ??= new UdpProbe(Core.ConnectionFactory, Core.Sockets, peer, _target!.Value.Udp, uid => Post(now =>
             {
                 if (uid is null)
                     suspicion.OnUdpRefused(now);
@@ -211,7 +211,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
 
             // An offer only applies to the address that it was asked for.
             if (!dialed.Equals(_requested))
-                (_requested, _requestSecret) = (dialed, Core.NewId());
+                (_requested, _requestSecret) = (dialed, Core.Services.NewId());
             Send(new FailoverMessage.Request(self.Uid, _requestSecret, FailoverPort.Encode(dialed.Address)));
         }
     }
@@ -229,7 +229,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
         var (_, tcp, ticket) = _target!.Value;
         var suspicion = Suspicion;
         IDisposable? opened = null;
-        _connection = opened = Core.Environment.Network.IdleConnections.Open(tcp, ticket, member.Uid, state => Post(now =>
+        _connection = opened = Core.Services.Environment.Network.IdleConnections.Open(tcp, ticket, member.Uid, state => Post(now =>
         {
             if (ReferenceEquals(_connection, opened))
                 OnConnection(state, suspicion, now);
@@ -281,7 +281,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
     // Such a path rarely changes, so it is tried less often.
     private void OnIndirect(string why)
     {
-        _attemptAt = Core.Clock.Now.Value + (4 * AttemptInterval);
+        _attemptAt = Core.Services.Clock.Now.Value + (4 * AttemptInterval);
         Report(why);
     }
 

@@ -52,7 +52,7 @@ internal sealed class SeedCheck(LocalNode local, IPortChecker ports, Func<Addres
                 : Array.Empty<WatchedSeed>())
             .DistinctBy(seed => seed.Name)];
         _watched = watched;
-        local.Links.Refused.Observer = dialer => Array.ForEach(_watched, seed => seed.OnRefused(dialer));
+        local.Core.RefusedDialers.Added += dialer => Array.ForEach(_watched, seed => seed.OnRefused(dialer));
         var mailbox = new Filtered(owner => new FirstSeedQueue(local, this, watched, owner));
         return new LocalActorRef(system, props, system.Dispatchers.Lookup(props.Dispatcher), mailbox, supervisor, path);
     }
@@ -62,7 +62,7 @@ internal sealed class SeedCheck(LocalNode local, IPortChecker ports, Func<Addres
 
     /// <summary>Two reasons don't count, because they show that another node has answered than the seed node.</summary>
     private string? RefusalOf(Address seed) => AkkaAddresses.TryToPeer(seed, out var name)
-        && local.Links.Refused.Find(name) is { Reject: not (RejectReason.SelfConnect or RejectReason.WrongAddress) } refused
+        && local.Refused.Find(name) is { Reject: not (RejectReason.SelfConnect or RejectReason.WrongAddress) } refused
             ? refused.Text
             : null;
 

@@ -15,7 +15,7 @@ internal sealed class WatchedSeed(
     private readonly SeedRule _rule = new(local.HasTcp, local.Tls is not null, local.Patience.Answer + local.Patience.Gate);
 
     // The last link and its last dial, and when they began.
-    private (PeerLink? Link, long Began) _link;
+    private (OutboundLink? Link, long Began) _link;
     private (ulong Id, long Began, bool HasAsked) _dial;
 
     // Where the name leads.
@@ -35,7 +35,7 @@ internal sealed class WatchedSeed(
     public bool IsOnlyOpen => Read(() => _rule.IsOnlyOpen);
 
     /// <summary>Why the node hasn't answered, as far as that is known. Null if it shows no life.</summary>
-    public string? Problem => Read(() => _rule.ShowsLife ? local.Links.Refused.Find(name)?.Text ?? _refusal ?? _sign : null);
+    public string? Problem => Read(() => _rule.ShowsLife ? local.Refused.Find(name)?.Text ?? _refusal ?? _sign : null);
 
     private long Now => local.Clock.Now.Value;
 
@@ -46,10 +46,10 @@ internal sealed class WatchedSeed(
         using var locked = _lock.EnterScope();
 
         // Open connections raise no events.
-        var recently = Claimant.Recently(local, Now);
+        var recently = Origin.Recently(local, Now);
         if (isConnectedPlain(address))
             OnLife(0, "is connected over TCP");
-        foreach (var dialer in local.Links.DialersAt(name))
+        foreach (var dialer in local.Inbound.DialersAt(name))
         {
             // If the name doesn't resolve, the dialer gets this node's questions.
             if (dialer.Connection.HeardAt.Value > recently && (_host is null || IsHost(dialer.Path.Host)))
@@ -69,24 +69,24 @@ internal sealed class WatchedSeed(
     public void OnRefused(RefusedDialer dialer)
     {
         using var locked = _lock.EnterScope();
-        if (dialer.Uid == local.Core.Uid || !IsHost(dialer.Host) || (dialer.Claimed is { } claimed ? claimed != name : _isPortClosed))
+        if (dialer.Uid == local.Services.Uid || !IsHost(dialer.Host) || (dialer.Claimed is { } claimed ? claimed != name : _isPortClosed))
             return;
         OnLife(dialer.Uid, $"or another node on its host has dialed this node, which has refused it: {dialer.Text.TrimEnd('.')}");
         _refusal = _sign;
     }
 
-    void IPeerObserver.OnTurn(PeerLink link, MonotonicNanos now)
+    void IPeerObserver.OnTurn(OutboundLink link, MonotonicNanos now)
     {
         using var locked = _lock.EnterScope();
         var connection = link.Connection;
-        _host = link.EndPoint?.Address ?? _host;
+        _host = link.Socket.EndPoint?.Address ?? _host;
         if (_link.Link != link)
             _link = (link, now.Value);
         if (_dial.Id != connection.LocalConnectionId)
             _dial = (connection.LocalConnectionId, now.Value, false);
-        if (link.AnsweredAt == now && IsOther(link))
+        if (link.Dialing.AnsweredAt == now && IsOther(link))
             _rule.OnOther(connection.Answerer.Uid);
-        else if (link.AnsweredAt == now)
+        else if (link.Dialing.AnsweredAt == now)
             OnLife(connection.Answerer.Uid, link.UsesTcp ? "responds over TCP" : "responds over UDP");
         else if (connection.State is OutboundState.BackingOff or OutboundState.Suspended)
             _rule.OnDialFailed(connection.State == OutboundState.Suspended ? now.Value : _dial.Began);
@@ -99,7 +99,7 @@ internal sealed class WatchedSeed(
     }
 
     // With a short connection-timeout, a link ends sooner than its dial.
-    void IPeerObserver.OnRemoved(PeerLink link)
+    void IPeerObserver.OnRemoved(OutboundLink link)
     {
         using var locked = _lock.EnterScope();
         if (_link.Link == link)
@@ -163,10 +163,10 @@ internal sealed class WatchedSeed(
     }
 
     /// <summary>A node only names its first address. If it has several, it accepts a connection for each.</summary>
-    private bool IsOther(PeerLink link)
+    private bool IsOther(OutboundLink link)
     {
         var who = link.Connection.Answerer;
-        return who.Uid == local.Core.Uid
+        return who.Uid == local.Services.Uid
             || who.Lacks(address.System)
             || (link.Connection.State == OutboundState.BackingOff && link.Waits.Unavailable?.Reject is { } reason
                 && (reason == RejectReason.WrongAddress

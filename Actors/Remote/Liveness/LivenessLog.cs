@@ -26,7 +26,7 @@ internal sealed class LivenessLog(LocalNode local)
     {
         var now = local.Clock.Now.Value;
         local.Metered.Stalled.AddOrUpdate(stall.Cause, stall.Length, (_, sum) => sum + stall.Length);
-        if (local.Core.IsShuttingDown || (stall.Length < Harmful && now < _mildAt))
+        if (local.Services.IsShuttingDown || (stall.Length < Harmful && now < _mildAt))
             return;
         _mildAt = now + Minute;
         var advice = stall.Cause switch

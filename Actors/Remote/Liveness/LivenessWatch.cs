@@ -33,11 +33,11 @@ internal sealed class LivenessWatch(
     private MessageDispatcher? _dispatcher;
     private long _roundAt = long.MinValue;
 
-    public MonotonicNanos Now => Core.Clock.Now;
+    public MonotonicNanos Now => Core.Services.Clock.Now;
 
     private TransportCore Core => local.Core;
 
-    private long Patience => MonotonicNanos.ToNanos(Core.Settings.BusyNodePatience);
+    private long Patience => MonotonicNanos.ToNanos(Core.Services.Settings.BusyNodePatience);
 
     private bool IsJoining => _members.Any(member => member is { IsSelf: true, IsJoining: true });
 
@@ -56,10 +56,10 @@ internal sealed class LivenessWatch(
                 Observe(cluster);
         }
         lock (_lock)
-            _self = new(Now, Core.Environment.Network.IsSimulated ? () => default : ProcessStops.Read, _log.OnOwnStall);
+            _self = new(Now, Core.Services.Environment.Network.IsSimulated ? () => default : ProcessStops.Read, _log.OnOwnStall);
         _dispatcher = local.System.Dispatchers.Lookup(UdpTransport.Dispatcher);
         Core.Recipients.Register(Recipient, new Messaging.Recipient(OnMessage));
-        _deadline = new(Core.Timer, this);
+        _deadline = new(Core.Threads.Timer, this);
         _deadline.Set(Now.Plus(StallWatch.Interval));
     }
 
@@ -113,7 +113,7 @@ internal sealed class LivenessWatch(
 
     public void Run()
     {
-        if (Core.IsShuttingDown)
+        if (Core.Services.IsShuttingDown)
             return;
         var now = Now;
         bool helps;
@@ -170,7 +170,7 @@ internal sealed class LivenessWatch(
 
     private void QueueProbe()
     {
-        if (Core.Environment.Network.IsSimulated)
+        if (Core.Services.Environment.Network.IsSimulated)
             local.System.Dispatchers.Lookup(RemotingInternals.InternalDispatcher).Schedule(OnProbe);
         else
             ThreadPool.UnsafeQueueUserWorkItem(static liveness => liveness.OnProbe(), this, preferLocal: false);
@@ -196,7 +196,7 @@ internal sealed class LivenessWatch(
 
     private ObservedNode? NodeAt(Address address) => !AkkaAddresses.TryToPeer(address, out var name) ? null
         : _nodes.TryGetValue(name, out var node) ? node
-        : _nodes[name] = new(Core, peers, departed, isTested: tests is not null, name, address);
+        : _nodes[name] = new(local, peers, departed, isTested: tests is not null, name, address);
 
     private void OnMessage(in ReceivedPayload received)
     {
@@ -221,8 +221,8 @@ internal sealed class LivenessWatch(
             // Anybody may claim a name. So a question only causes another one, and is answered on this node's own connection.
             if (message.Pool.Continues)
                 node?.Life.Want(now);
-            var flow = received.Link.Alias is { } alias ? Core.Peers.Find(alias) : null;
-            if ((flow ?? Core.Peers.Find(name)) is not { } link || link.Connection.Terms.Uid != uid)
+            var flow = received.Link.Alias is { } alias ? Core.Outbound.Find(alias) : null;
+            if ((flow ?? Core.Outbound.Find(name)) is not { } link || link.Connection.Terms.Uid != uid)
                 return;
             Send(link, Describe(isAnswer: true, message.Secret, message.AskedAt, now) with
             {
@@ -237,7 +237,7 @@ internal sealed class LivenessWatch(
         new(isAnswer, secret, askedAt) { Patience = Patience, Pool = _self!.Pool(now), Pause = _self.Pause(now) };
 
     // Unreliable, so that neither flow control nor a lost datagram delays the next one.
-    private static void Send(PeerLink? link, LivenessMessage message)
+    private static void Send(OutboundLink? link, LivenessMessage message)
     {
         if (link?.Connection.Terms.Allows(Features.Liveness) == true)
             link.Send(new() { Lane = ChannelKinds.UnreliableLane, Head = _envelope, Body = message.ToBytes() });

@@ -5,7 +5,7 @@ namespace ActorUdp.Remote.Liveness;
 
 /// <summary>Another member, or a node that remote death watch monitors. Guarded by the lock of <see cref="LivenessWatch"/>.</summary>
 internal sealed class ObservedNode(
-    TransportCore core, RemotePeers peers, DepartedNodes departed, bool isTested, PeerAddress name, Address address)
+    LocalNode local, RemotePeers peers, DepartedNodes departed, bool isTested, PeerAddress name, Address address)
 {
     private readonly List<PatientDetector> _detectors = [];
 
@@ -19,7 +19,7 @@ internal sealed class ObservedNode(
     /// <summary>The member's process, or the one that was connected at the last heartbeat.</summary>
     public AkkaUid Uid { get; private set; }
 
-    public PeerLiveness Life { get; private set; } = new(core.NewId());
+    public PeerLiveness Life { get; private set; } = new(local.Services.NewId());
 
     /// <summary>When its <see cref="PeerLiveness.Sign"/> has last changed.</summary>
     public MonotonicNanos ChangedAt { get; set; }
@@ -31,7 +31,7 @@ internal sealed class ObservedNode(
     public PatientDetector? ClusterDetector => _detectors.Find(detector => detector.Kind.IsOfCluster);
 
     /// <summary>The link that carries its heartbeats. The port of a client that can't be dialed says nothing about its process.</summary>
-    public PeerLink? Link => peers.Find(Address)?.StandIn?.Snapshot.Link ?? core.Peers.Find(name);
+    public OutboundLink? Link => peers.Find(Address)?.StandIn?.Snapshot.Link ?? local.Outbound.Find(name);
 
     /// <summary>Whether it has closed its connection in an orderly shutdown.</summary>
     public bool HasLeft => departed.LeftAt(name) is not null;
@@ -90,7 +90,7 @@ internal sealed class ObservedNode(
         if (!uid.IsKnown || uid == Uid)
             return;
         if (Uid.IsKnown)
-            Life = new(core.NewId());
+            Life = new(local.Services.NewId());
         Uid = uid;
     }
 }

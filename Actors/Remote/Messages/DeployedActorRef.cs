@@ -26,7 +26,7 @@ internal sealed class DeployedActorRef(
     {
         while (parent.ChildrenContainer.Contains(this))
         {
-            var peer = peers.FlowOf(Claimant) ?? peers.Find(Path.Address);
+            var peer = FlowTable.FlowOf(Process) ?? peers.Find(Path.Address);
             if (_local.Provider.Guardian.Cell.ChildrenContainer.IsTerminating && peer is null or { IsMissing: true })
             {
                 Parent.SendSystemMessage(new DeathWatchNotification(this, existenceConfirmed: true, addressTerminated: true));

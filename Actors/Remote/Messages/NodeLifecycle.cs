@@ -103,7 +103,7 @@ internal sealed class NodeLifecycle(
         var core = local.Core;
 
         // Releases before barriers would then not use TCP for 10 s. A seed node that returns sooner would start a second cluster.
-        var closes = (core.Peers.Any(link => link.UsesTcp) || core.Inbound.Any(link => link.Path.IsTcp))
+        var closes = (core.Outbound.Any(link => link.UsesTcp) || core.Inbound.Any(link => link.Path.IsTcp))
             && !peers.Any(peer => peer.Snapshot is { Link.UsesTcp: true, Incarnation: { } process }
                 && !process.Features.HasFlag(Features.Barriers));
         return closes ? _shutDown ??= ShutDownAsync(hasTcp: true) : FlushAsync(link => link.UsesTcp);
@@ -122,20 +122,20 @@ internal sealed class NodeLifecycle(
         local.IsShutDown = true;
         foreach (var peer in peers)
             shards.GiveUp(peer, Rejection.ShuttingDown);
-        core.IsShuttingDown = true;
-        foreach (var link in core.Peers.Where(link => link.Connection.State != OutboundState.Established || !HasPath(link)))
+        core.Services.BeginShutdown();
+        foreach (var link in core.Outbound.Where(link => link.Connection.State != OutboundState.Established || !HasPath(link)))
             link.Drop(UndeliveredReason.Closed);
         try
         {
             // Ask counts real time, and virtual time may be slower.
-            var timeout = (core.Environment.Network.IsSimulated ? 60 : 4) * _closeTime;
+            var timeout = (core.Services.Environment.Network.IsSimulated ? 60 : 4) * _closeTime;
             await core.Supervisor.Ask<Done>(new ShutDown(_closeTime), timeout).ConfigureAwait(false);
         }
         catch (AskTimeoutException)
         {
             // The answer comes behind the last dead letters, which a slow subscriber must get, too.
             var published = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            core.Events.RunAlways(published.SetResult);
+            core.Services.Events.RunAlways(published.SetResult);
             var left = local.Provider.RemoteSettings.ShutdownTimeout - events.Waited;
             await Task.WhenAny(published.Task, Task.Delay(left > TimeSpan.Zero ? left : TimeSpan.Zero)).ConfigureAwait(false);
             TransportLog.Of(local.System).Warning(published.Task.IsCompleted
@@ -144,17 +144,17 @@ internal sealed class NodeLifecycle(
         }
         return Done.Instance;
 
-        bool HasPath(PeerLink link) => hasTcp || !link.UsesTcp;
+        bool HasPath(OutboundLink link) => hasTcp || !link.UsesTcp;
     }
 
     /// <summary>Waits until the nodes that respond have confirmed what was sent to them.</summary>
-    private async Task<Done> FlushAsync(Func<PeerLink, bool> includes)
+    private async Task<Done> FlushAsync(Func<OutboundLink, bool> includes)
     {
         var core = local.Core;
-        var (start, wait) = (core.Clock.Now.Value, (long)local.Provider.RemoteSettings.FlushWait.TotalNanoseconds);
-        while (core.Clock.Now.Value - start is var waited && waited < wait
+        var (start, wait) = (core.Services.Clock.Now.Value, (long)local.Provider.RemoteSettings.FlushWait.TotalNanoseconds);
+        while (core.Services.Clock.Now.Value - start is var waited && waited < wait
             && peers.Where(peer => peer.IsSending(includes)).ToArray() is var sending
-            && (sending is [_, ..] || akka.IsHolding))
+            && (sending is [_, ..] || akka.HasWaiting))
         {
             // Messages that wait for their format need the rest of the time.
             foreach (var peer in waited >= Math.Min(wait / 2, FormatWait) ? sending : [])
@@ -166,7 +166,7 @@ internal sealed class NodeLifecycle(
             // Otherwise, those nodes may delay their acknowledgements.
             foreach (var peer in sending)
                 _ = peer.Snapshot.Link?.Waits.WhenDrained();
-            await Task.Delay(_pollInterval, core.Environment.Time).ConfigureAwait(false);
+            await Task.Delay(_pollInterval, core.Services.Environment.Time).ConfigureAwait(false);
         }
         return Done.Instance;
     }

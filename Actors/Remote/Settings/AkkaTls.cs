@@ -1,8 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using ActorUdp.Configuration;
+using ActorUdp.Endpoints;
 using ActorUdp.Security;
 using Akka.Actor.Setup;
 using Akka.Remote.Transport.DotNetty;
@@ -80,15 +82,17 @@ internal static class AkkaTls
     {
         if (local.Tls?.Shared is { } shared)
         {
-            shared.HasConnected = (peer, thumbprint) => local.Links.DialersAt(peer).Any(link =>
+            // The thumbprint of the certificate that each peer had when it was dialed the last time.
+            ConditionalWeakTable<OutboundLink, string?> dialed = [];
+            shared.HasConnected = (peer, thumbprint) => local.Inbound.DialersAt(peer).Any(link =>
                 link.Certificate is { } known && (known.Length == 0 || thumbprint is null || known == thumbprint));
             shared.OnAccepted = (peer, thumbprint) =>
             {
-                if (local.Links.Find(peer) is { } link)
-                    link.Certificate = thumbprint;
+                if (local.Outbound.Find(peer) is { } link)
+                    dialed.AddOrUpdate(link, thumbprint);
             };
-            shared.HasAccepted = (peer, thumbprint) => (peer is null ? local.Links.AsEnumerable() : local.Links.Find(peer) is { } link ? [link] : []).Any(
-                known => known.Certificate == thumbprint && known.Connection.State == OutboundState.Established);
+            shared.HasAccepted = (peer, thumbprint) => (peer is null ? local.Outbound.AsEnumerable() : local.Outbound.Find(peer) is { } link ? [link] : []).Any(
+                known => (dialed.TryGetValue(known, out var last) ? last : null) == thumbprint && known.Connection.State == OutboundState.Established);
             shared.NameOf = peer => addressOf(peer)?.WithProtocol("ssl.tcp").ToString() ?? peer.HostAndPort;
         }
     }

@@ -70,20 +70,25 @@ internal sealed class LocalNode
     /// </summary>
     public TransportCore Core { get; private set; } = null!;
 
-    public TransportClock Clock => Core.Clock;
+    public NodeServices Services => Core.Services;
 
-    public UdpSettings Settings => Core.Settings;
+    public TransportClock Clock => Services.Clock;
 
-    public ProtocolSettings Protocol => Core.Protocol;
+    public UdpSettings Settings => Services.Settings;
 
-    public Compression Compression => Core.Compression;
+    public ProtocolSettings Protocol => Services.Protocol;
 
-    public IDatagramNetwork Network => Core.Environment.Network;
+    public Compression Compression => Services.Compression;
 
-    /// <summary>The links that this node has dialed, and the connections that it has accepted.</summary>
-    public PeerTable Links => Core.Peers;
+    public IDatagramNetwork Network => Services.Environment.Network;
 
-    public TransportCounters Counters => Core.Counters;
+    public OutboundLinks Outbound => Core.Outbound;
+
+    public InboundLinks Inbound => Core.Inbound;
+
+    public RefusedPeers Refused => Core.Refused;
+
+    public TransportCounters Counters => Services.Counters;
 
     public MeteredNode Metered => Core.Metered;
 
@@ -109,7 +114,7 @@ internal sealed class LocalNode
     public bool HasTcp { get; private set; }
 
     /// <summary>Whether datagrams may travel through Akka's own remoting.</summary>
-    public bool AllowsTcp => HasTcp && Core.Settings.Path != PathKind.Udp;
+    public bool AllowsTcp => HasTcp && Settings.Path != PathKind.Udp;
 
     /// <summary>Whether the transport has ended. From then on, all messages become dead letters.</summary>
     public bool IsShutDown { get; set; }
@@ -129,8 +134,12 @@ internal sealed class LocalNode
             Log.Warning("{Problem}", TransportSections.AsWritten(System.Settings.Config, unused.Message));
     }
 
-    public void Attach(TransportCore core) =>
-        (Core, Messages, Control) = (core, DeliveryExecutor.ForMessages(System), DeliveryExecutor.ForControl(System));
+    public void Attach(TransportCore core)
+    {
+        Core = core;
+        Messages = DeliveryExecutor.ForMessages(System);
+        Control = DeliveryExecutor.ForControl(System);
+    }
 
     /// <exception cref="ConfigurationException">A setting is invalid.</exception>
     [MemberNotNull(nameof(Config), nameof(Limits), nameof(Patience))]

@@ -5,7 +5,7 @@ namespace ActorUdp.Remote.Settings;
 
 /// <summary>
 /// What is doubtful in the configuration of an Akka node that starts. The node logs this list, and <c>actorudp check</c> prints it.
-/// <see cref="SettingsValidator.ReadRoot"/> does the same for what concerns every node.
+/// <see cref="SettingsReader.ReadRoot"/> does the same for what concerns every node.
 /// </summary>
 internal static class NodeWarnings
 {

@@ -42,14 +42,14 @@ internal static class RemoteSettingsValidator
 
         // Before Akka opens its port without TLS.
         UdpSettings Own() =>
-            SettingsValidator.Read(SettingKeys.SectionOf(config), [], AkkaTls.Add(RemoteDefaults.Settings, config, section));
+            SettingsReader.Read(SettingKeys.SectionOf(config), [], AkkaTls.Add(RemoteDefaults.Settings, config, section));
         foreach (var problem in MisspeltSecrets.BesideSection(config, Own))
             yield return problem;
         var transport = config.GetConfig(section);
         var isEnabled = transport.GetBoolean("enable-ssl", false);
         if (RemoteDefaults.IsTcp(transport)
             && config.HasPath(TlsEnabled)
-            && SettingsValidator.Read(SettingKeys.SectionOf(config), []) is { TlsMode: TlsMode.Auto, TlsSecretFile: "" } own
+            && SettingsReader.Read(SettingKeys.SectionOf(config), []) is { TlsMode: TlsMode.Auto, TlsSecretFile: "" } own
             && own.TlsEnabled != isEnabled)
         {
             var akka = $"{section}.enable-ssl";

@@ -29,7 +29,7 @@ internal static class UnusedSettings
         // The keys take long to load.
         if (SettingKeys.SectionOf(config) is not { IsEmpty: false } section)
             return [];
-        var settings = SettingsValidator.Read(section, [], RemoteDefaults.Settings);
+        var settings = SettingsReader.Read(section, [], RemoteDefaults.Settings);
         var isTcp = hasTcp && settings.Path == PathKind.Tcp;
         return from key in SettingKeys.All
                let why = WhyUnused(key.Name)

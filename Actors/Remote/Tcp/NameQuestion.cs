@@ -58,8 +58,8 @@ internal static class NameQuestion
     /// <param name="core">The node's transport; null while it starts.</param>
     public static byte[]? AnswerTo(ByteString first, Endpoints.TransportCore? core) =>
         PduInternals.NodeIn(first) is not ({ Port: 1 } asked, Asker) ? null
-        : core?.Remoting!.Addresses.All(own => HostFor(core.System.Name, own) != asked.Host) == true
-            ? PduInternals.OtherNode(core.Uid)
+        : core?.Services.Remoting!.Addresses.All(own => HostFor(core.Services.System.Name, own) != asked.Host) == true
+            ? PduInternals.OtherNode(core.Services.Uid)
             : [.. PduInternals.Disassociate];
 
     private static bool IsNoAnswer(Exception e) => e is SocketException or IOException or OperationCanceledException or ArgumentException;

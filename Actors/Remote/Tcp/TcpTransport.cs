@@ -43,7 +43,7 @@ internal sealed class TcpTransport : Transport, IDisposable
     public Address Address { get; private set; } = null!;
 
     /// <summary>The bytes that may wait in a connection. Above that, Akka keeps the messages, and serializes them again.</summary>
-    public long MaximumUnsent => _local.Core?.Settings.OverflowQueue ?? RemoteDefaults.Settings.OverflowQueue;
+    public long MaximumUnsent => _local.Core?.Services.Settings.OverflowQueue ?? RemoteDefaults.Settings.OverflowQueue;
 
     public TimeSpan FlushTimeout => _local.Provider.RemoteSettings.FlushWait;
 
@@ -151,9 +151,9 @@ internal sealed class TcpTransport : Transport, IDisposable
             var (first, handshake, refusal, isNode, claimed) = await GreetAsync(network.Stream, host, source).ConfigureAwait(false);
             using var encryption = handshake;
             if (refusal is not null && !_end.IsCancellationRequested)
-                _local.Core?.Reports.OnFailedHandshake(source, refusal);
+                _local.Core?.Services.Reports.OnFailedHandshake(source, refusal);
             if (refusal is not null && isNode)
-                _local.Core?.Peers.Refused.OnDialerRefused(new(address, Uid: 0, claimed, refusal.Text));
+                _local.Core?.RefusedDialers.Add(new(address, Uid: 0, claimed, refusal.Text));
             if (first is null)
                 return;
             if (!_inbound.TryAdd(host, _tls.Settings.MaximumInboundConnectionsPerHost, _tls.Settings.MaximumInboundConnections))

@@ -82,7 +82,7 @@ internal sealed class TestLink(
     public void Receive(object message, AkkaUid from, Action deliver)
     {
         if (!Inbound.TryAdd(() => SizeOf(message), message is ISystemMessage, Pass))
-            local.Core.Reports.OnDropped(new MessageDropped(name, MessageDropReason.NotAllowed, _full.Text), "");
+            local.Services.Reports.OnDropped(new MessageDropped(name, MessageDropReason.NotAllowed, _full.Text), "");
 
         void Pass()
         {
@@ -106,7 +106,7 @@ internal sealed class TestLink(
             Inbound.Set(cutsBoth || Cuts(_receive) ? Blackhole.Instance : _receive.Mode, _receive.Loss);
             Outbound.Set(cutsBoth || Cuts(_send) ? Blackhole.Instance : _send.Mode, _send.Loss);
         }
-        local.Links.DropRefused(name);
+        local.Outbound.DropRefused(name);
 
         static bool Cuts((ThrottleMode Mode, double Loss) direction) => direction.Mode is Blackhole || direction.Loss >= 1;
     }

@@ -20,8 +20,8 @@ internal sealed class TestLinks(
     /// <summary>The transport has started. It must not tell a node about its quarantine through a cut link.</summary>
     public void Start()
     {
-        var refuses = local.Links.Refuses;
-        local.Links.Refuses = (peer, uid) => _links.GetValueOrDefault(peer) is not { Outbound.IsCut: true } && refuses(peer, uid);
+        var refuses = local.Refused.IsBlocked;
+        local.Refused.IsBlocked = (peer, uid) => _links.GetValueOrDefault(peer) is not { Outbound.IsCut: true } && refuses(peer, uid);
     }
 
     public ITestLink? Find(PeerAddress name, IActorRef? recipient) =>
@@ -59,8 +59,8 @@ internal sealed class TestLinks(
     }
 
     private bool IsConnected(PeerAddress name) => !peers.At(name).Any(peer => peer.Snapshot.IsPlain)
-        && (peers.At(name).Any(peer => peer.Snapshot.IsConnected) || local.Links.DialersAt(name) is [_, ..]);
+        && (peers.At(name).Any(peer => peer.Snapshot.IsConnected) || local.Inbound.DialersAt(name) is [_, ..]);
 
     private bool UsesTcp(PeerAddress name) => IsConnected(name)
-        && (local.Links.Find(name)?.UsesTcp == true || local.Links.DialersAt(name).Any(link => link.Path.IsTcp));
+        && (local.Outbound.Find(name)?.UsesTcp == true || local.Inbound.DialersAt(name).Any(link => link.Path.IsTcp));
 }

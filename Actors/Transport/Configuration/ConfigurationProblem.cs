@@ -55,7 +55,7 @@ public sealed record ConfigurationProblem(ProblemSeverity Severity, string Key, 
 {
     /// <summary>Key, value and message in one line.</summary>
     public override string ToString() =>
-        Secret.Mask(Value is null ? $"{Key}: {Message}" : $"{Key} = {Shortened(Value)}: {Message}");
+        SecretText.Mask(Value is null ? $"{Key}: {Message}" : $"{Key} = {Shortened(Value)}: {Message}");
 
     /// <summary>A doubtful setting. The program may have a reason for it, so it isn't a mistake.</summary>
     internal static ConfigurationProblem Warning(string key, string? value, string message) =>

@@ -7,7 +7,7 @@ namespace ActorUdp.Configuration;
 internal static class Oversights
 {
     // A transport of Akka with this name provides the address of a node without TCP.
-    private const string AkkaTransport = $"akka.remote.{SettingKeys.Section}";
+    private const string AkkaTransport = $"akka.remote.{OwnSection.Name}";
 
     private static readonly string[] _addressKeys = ["hostname", "port", "public-hostname", "public-port"];
 
@@ -17,21 +17,21 @@ internal static class Oversights
         List<ConfigurationProblem> problems = [];
         if (root.IsEmpty)
             return problems;
-        var hasSection = !SettingKeys.SectionOf(root).IsEmpty;
+        var hasSection = !OwnSection.In(root).IsEmpty;
         Visit(root.Root, "", (path, key, value) =>
         {
             var isOfAkka = path.StartsWith("akka.", StringComparison.Ordinal);
 
             // An application may have a configuration for each of its environments, and choose one.
-            if (path == $"{SettingKeys.Section}.akka"
-                || (key == SettingKeys.Section && path != key && value.IsObject() && (isOfAkka || !hasSection) && !IsTransport(path, value)))
+            if (path == $"{OwnSection.Name}.akka"
+                || (key == OwnSection.Name && path != key && value.IsObject() && (isOfAkka || !hasSection) && !IsTransport(path, value)))
             {
                 var parent = path[..^(key.Length + 1)];
                 var advice = $"is ignored, because section {key} belongs at the top level, not in {parent}. "
                     + "Check whether a } is missing before it";
                 problems.Add(Problem(path, advice, ProblemKind.UnknownKey));
             }
-            else if (path.StartsWith($"\"{SettingKeys.Section}.", StringComparison.Ordinal) || path.StartsWith("\"akka.", StringComparison.Ordinal))
+            else if (path.StartsWith($"\"{OwnSection.Name}.", StringComparison.Ordinal) || path.StartsWith("\"akka.", StringComparison.Ordinal))
             {
                 const string Advice = "is ignored, because a path must not be in quotes. Remove them";
                 problems.Add(Problem(path, Advice, ProblemKind.UnknownKey));
@@ -50,11 +50,11 @@ internal static class Oversights
     public static ConfigurationProblem? FindTlsBesideAkka(Config root)
     {
         string[] keys = ["tls.secret-file", "tls.mode", "tls.enabled"];
-        var section = SettingKeys.SectionOf(root);
+        var section = OwnSection.In(root);
         bool IsOn(string key) => section.GetString(key, "") is not (null or "" or "auto" or "off" or "false" or "no");
         return !section.IsEmpty && keys.FirstOrDefault(IsOn) is { } found
             ? ConfigurationProblem.Warning(
-                $"{SettingKeys.Section}.{found}", null,
+                $"{OwnSection.Name}.{found}", null,
                 "Akka's messages aren't encrypted at all, because only ActorUdp's provider applies this setting to them")
             : null;
     }
@@ -83,7 +83,7 @@ internal static class Oversights
     }
 
     // Other sections belong to the application and to plugins, whose texts may begin with any character.
-    private static bool IsChecked(string path) => path.StartsWith($"{SettingKeys.Section}.", StringComparison.Ordinal)
+    private static bool IsChecked(string path) => path.StartsWith($"{OwnSection.Name}.", StringComparison.Ordinal)
         || path.StartsWith("akka.remote.", StringComparison.Ordinal)
         || path.StartsWith("akka.cluster.", StringComparison.Ordinal)
         || path.StartsWith("akka.actor.provider", StringComparison.Ordinal);

@@ -9,7 +9,7 @@ internal class SettingKey(string name, SettingKind kind)
     public string Name { get; } = name;
 
     /// <summary>The path from the root of a configuration.</summary>
-    public string FullName => $"{SettingKeys.Section}.{Name}";
+    public string FullName => $"{OwnSection.Name}.{Name}";
 
     /// <summary>The kind of its values.</summary>
     public SettingKind Kind { get; } = kind;

@@ -10,7 +10,7 @@ namespace ActorUdp.Configuration;
 /// <remarks>Loading the keys takes time, so a node without the section starts without them.</remarks>
 internal static class SettingKeys
 {
-    public const string Section = "actor-udp";
+    public const string Section = OwnSection.Name;
 
     public static IReadOnlyList<UdpSettingKey> All => Table.All;
 
@@ -19,22 +19,8 @@ internal static class SettingKeys
     /// <summary>The sections within <c>actor-udp</c>.</summary>
     public static IReadOnlySet<string> Sections => Table.Sections;
 
-    /// <summary>Section <c>actor-udp</c> of a whole configuration, with the keys at its root. Empty if there is none.</summary>
-    public static Config SectionOf(Config root)
-    {
-        // Akka.Hosting adds an empty text for a section that appsettings.json doesn't have. It hides the section of the fallbacks.
-        var section = Config.Empty;
-        for (var config = root; config is { IsEmpty: false }; config = config.Fallback)
-        {
-            var value = config.GetValue(Section);
-            if (value is null || value.IsEmpty || (value.IsString() && string.IsNullOrEmpty(value.GetString())))
-                continue;
-            if (!value.IsObject())
-                return section.IsEmpty ? value.ToConfig() : section;
-            section = section.WithFallback(value.ToConfig());
-        }
-        return section;
-    }
+    /// <inheritdoc cref="OwnSection.In"/>
+    public static Config SectionOf(Config root) => OwnSection.In(root);
 
     /// <summary>The key of a property of <see cref="UdpSettings"/>.</summary>
     public static UdpSettingKey Of(string property) => All.Single(key => key.Property.Name == property);

@@ -122,7 +122,7 @@ internal sealed record SettingKind(
     }
 
     /// <summary>The text of a value for messages.</summary>
-    public string Masked(string text) => IsSecret && text.Length > 0 ? "(secret)" : Security.Secret.Mask(text);
+    public string Masked(string text) => IsSecret && text.Length > 0 ? "(secret)" : SecretText.Mask(text);
 
     private static SettingKind OrOff(SettingKind duration) => duration with
     {

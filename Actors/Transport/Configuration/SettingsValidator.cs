@@ -18,30 +18,11 @@ public static class SettingsValidator
     {
         ArgumentNullException.ThrowIfNull(config);
         List<ConfigurationProblem> problems = [];
-        var settings = ReadRoot(config, problems, defaults, out var warnings);
-        var explained = problems.Where(problem => problem.Kind == ProblemKind.UnknownKey).Select(KeyOf).ToHashSet();
+        var settings = SettingsReader.ReadRoot(config, problems, defaults, out var warnings);
+        var explained = problems.Where(problem => problem.Kind == ProblemKind.UnknownKey).Select(problem => problem.Key).ToHashSet();
         problems.AddRange(warnings.Where(one => !explained.Contains(one.Key)).OrderByDescending(problem => problem.Severity));
         problems.AddRange(MachineLimits.Check(settings));
         return problems;
-    }
-
-    /// <summary>
-    /// Reads section <c>actor-udp</c> of a whole configuration. Nodes start with this method, so that they and <c>actorudp check</c> agree.
-    /// </summary>
-    /// <param name="root">The configuration.</param>
-    /// <param name="problems">Receives what prevents the start.</param>
-    /// <param name="defaults">The values of missing keys.</param>
-    /// <param name="warnings">Settings that are ignored or probably wrong.</param>
-    internal static UdpSettings ReadRoot(
-        Config root, List<ConfigurationProblem> problems, UdpSettings defaults, out IReadOnlyList<ConfigurationProblem> warnings)
-    {
-        var section = SettingKeys.SectionOf(root);
-        var settings = Read(section, problems, defaults);
-        problems.AddRange(MisspeltSecrets.BesideSection(root, () => settings));
-        warnings = root.IsEmpty
-            ? []
-            : [.. Oversights.Find(root).Concat(UnknownKeys.InPlaceOfSection(root)).Concat(UnknownKeys.InSection(section)).DistinctBy(problem => problem.Key)];
-        return settings;
     }
 
     /// <summary>Checks settings for invalid and conflicting values.</summary>
@@ -50,9 +31,7 @@ public static class SettingsValidator
     public static IReadOnlyList<ConfigurationProblem> Check(UdpSettings settings)
     {
         ArgumentNullException.ThrowIfNull(settings);
-        List<ConfigurationProblem> problems = [.. SettingKeys.All.Select(key => key.Check(settings)).OfType<ConfigurationProblem>()];
-        AddRelations(settings, problems);
-        return problems;
+        return SettingsReader.Check(settings);
     }
 
     /// <summary>
@@ -127,37 +106,6 @@ public static class SettingsValidator
             : [new(ProblemSeverity.Warning, SettingKeys.Section, null, Message, ProblemKind.UnknownKey), .. problems];
     }
 
-    /// <summary>Reads a section. Missing and invalid values are replaced by their defaults. Invalid ones are reported.</summary>
-    internal static UdpSettings Read(Config section, List<ConfigurationProblem> problems, UdpSettings? defaults = null)
-    {
-        var settings = (defaults ?? new()) with { };
-        if (section.IsEmpty)
-            return settings;
-        if (!section.Root.IsObject())
-        {
-            problems.Add(NotASection(SettingKeys.Section, section.Root.GetString()));
-            return settings;
-        }
-        foreach (var name in SettingKeys.Sections)
-        {
-            if (section.GetValue(name) is { } value && !value.IsObject())
-                problems.Add(NotASection($"{SettingKeys.Section}.{name}", value.GetString()));
-        }
-        problems.AddRange(FindSecrets(section.Root, SettingKeys.Section));
-        HashSet<UdpSettingKey> found = [];
-        foreach (var key in SettingKeys.All)
-        {
-            if (key.Read(section, problems) is not { } value)
-                continue;
-            key.Set(settings, value);
-            found.Add(key);
-        }
-        SettingRelations.AdaptDefaults(settings, found.Contains);
-        problems.AddRange([.. MisspeltSecrets.InSection(section, settings).ExceptBy(problems.Select(KeyOf), KeyOf)]);
-        AddRelations(settings, problems);
-        return settings;
-    }
-
     /// <summary>Loads certificates, and reports what is wrong with them.</summary>
     internal static IEnumerable<ConfigurationProblem> CheckCertificates(Func<TlsContext?> load)
     {
@@ -174,36 +122,9 @@ public static class SettingsValidator
         }
     }
 
-    /// <summary>A node that ignored a secret would run without TLS, and Akka could print it.</summary>
-    private static IEnumerable<ConfigurationProblem> FindSecrets(HoconValue value, string path)
-    {
-        const string Message = "a secret doesn't belong here. Save it in a file, and name that file in actor-udp.tls.secret-file";
-        return path == $"{SettingKeys.Section}.tls.secret" || (value.IsString() && Secret.IsIn(value.GetString()))
-            ? [new(ProblemSeverity.Error, path, null, Message, ProblemKind.WrongValue)]
-            : value.GetObject()?.Items.SelectMany(item => FindSecrets(item.Value, $"{path}.{item.Key}")) ?? [];
-    }
-
-    private static string KeyOf(ConfigurationProblem problem) => problem.Key;
-
     private static ConfigurationProblem Include(string path, int line)
     {
         const string Message = "include only works if the program reads this file with ConfigurationFile.Load(path). Otherwise, Akka.NET fails with a NullReferenceException";
         return new(ProblemSeverity.Warning, path, null, $"line {line}: {Message}", ProblemKind.Unverified);
-    }
-
-    /// <summary>Reports a simple value where a section is required.</summary>
-    private static ConfigurationProblem NotASection(string path, string? value) =>
-        new(ProblemSeverity.Error, path, value is null ? null : Secret.Mask(value), "must be a section: { … }",
-            ProblemKind.WrongValue);
-
-    // An invalid value was replaced by its default, so its relations are not checked.
-    private static void AddRelations(UdpSettings settings, List<ConfigurationProblem> problems)
-    {
-        HashSet<string> wrong = [.. problems.Select(problem => problem.Key)];
-        foreach (var relation in SettingRelations.All)
-        {
-            if (!relation.Keys.Any(key => wrong.Contains(key.FullName)) && relation.Check(settings) is { } problem)
-                problems.Add(problem);
-        }
     }
 }

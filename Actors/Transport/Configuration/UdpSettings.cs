@@ -298,7 +298,7 @@ public sealed record UdpSettings : ProtocolSettings
     {
         ArgumentNullException.ThrowIfNull(root);
         List<ConfigurationProblem> problems = [];
-        var settings = SettingsValidator.ReadRoot(root, problems, defaults, out var found);
+        var settings = SettingsReader.ReadRoot(root, problems, defaults, out var found);
         ThrowIfAny(problems);
         warnings =
         [
@@ -314,7 +314,7 @@ public sealed record UdpSettings : ProtocolSettings
     /// </exception>
     public void EnsureValid()
     {
-        ThrowIfAny(SettingsValidator.Check(this));
+        ThrowIfAny(SettingsReader.Check(this));
         try
         {
             Validate();
@@ -345,7 +345,7 @@ public sealed record UdpSettings : ProtocolSettings
     internal static UdpSettings Read(Config section, UdpSettings defaults)
     {
         List<ConfigurationProblem> problems = [];
-        var settings = SettingsValidator.Read(section, problems, defaults);
+        var settings = SettingsReader.Read(section, problems, defaults);
         ThrowIfAny(problems);
         return settings;
     }

@@ -11,9 +11,13 @@ internal static class NodeProblems
 
     public static Problem ShutDown { get; } = Problem.Fatal(NodeProblemKind.ShutDown, "The actor system has shut down. Restart this process.");
 
-    public static Problem[] Of(TransportCore core) => core.System.WhenTerminated.IsCompleted
-        ? [ShutDown]
-        : [.. OfKeys(core.Tls), .. core.Remoting?.Problems() ?? [], .. OfChannels(core), .. core.Reports.Discarded.Problems()];
+    public static Problem[] Of(NodeServices services, OutboundLinks links)
+    {
+        if (services.System.WhenTerminated.IsCompleted)
+            return [ShutDown];
+        var ofRemoting = services.Remoting?.Problems() ?? [];
+        return [.. OfKeys(services.Tls), .. ofRemoting, .. OfChannels(links, services.Settings), .. services.Reports.Discarded.Problems()];
+    }
 
     /// <summary>Lists some nodes in a sentence.</summary>
     public static string Names<T>(IEnumerable<T> nodes)
@@ -32,15 +36,15 @@ internal static class NodeProblems
     }
 
     // The health check is about Akka's messages, so these don't change its status.
-    private static IEnumerable<Problem> OfChannels(TransportCore core)
+    private static IEnumerable<Problem> OfChannels(OutboundLinks all, UdpSettings settings)
     {
-        var links = core.Peers.Where(link => (link.Node is null || link.IsKept) && link is { IsResting: false, HasShutDown: false })
-            .Where(link => link.Node?.IsUsed != true)
+        var links = all.Where(link => (link.AkkaLink is null || link.IsKept) && link is { IsResting: false, Events.HasShutDown: false })
+            .Where(link => link.AkkaLink?.IsUsed != true)
             .ToLookup(link => link.Connection.State == OutboundState.Established);
         var missing = links[false].Where(link => link.Waits.Unavailable is not null);
         if (Names(missing.Select(link => link.Name.HostAndPort)) is not "" and var unreachable)
             yield return new(NodeProblemKind.NodeMissing, $"Channels can't reach {unreachable}.", IsBad: true, ProblemHealth.Healthy);
-        var detours = links[true].Where(link => link.UsesTcp && link.Peer.WebSocketUri is null && core.Settings.Path != PathKind.Tcp);
+        var detours = links[true].Where(link => link.UsesTcp && link.Peer.WebSocketUri is null && settings.Path != PathKind.Tcp);
         if (Names(detours.Select(link => link.Name.HostAndPort)) is not "" and var overTcp)
             yield return Problem.Note(NodeProblemKind.UsesTcp, ReasonText.OfTcp(overTcp));
     }

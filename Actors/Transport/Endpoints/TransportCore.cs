@@ -1,115 +1,67 @@
-using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
 using ActorUdp.Messaging;
 using ActorUdp.Protocol;
-using ActorUdp.Protocol.Wire;
-using ActorUdp.Security;
 using ActorUdp.Sockets;
-using ActorUdp.Timing;
 
 namespace ActorUdp.Endpoints;
 
 /// <summary>
-/// Creates the parts of one transport that outlive its actors, and ends them. Only the endpoints and the public API get it; other
-/// folders get the parts that they use. Thread-safe.
+/// Creates the parts of one transport from the bottom up, gives each the ones that it needs, starts the actors, and ends it all.
+/// No part gets this object. Its properties are for <see cref="UdpTransport"/>, the other packages, and the specs. Thread-safe.
 /// </summary>
-internal sealed class TransportCore : IDisposable, INoSerializationVerificationNeeded
+internal sealed class TransportCore : IDisposable
 {
-    /// <param name="system">The actor system.</param>
-    /// <param name="settings">The settings.</param>
+    private readonly Handshakes _handshakes;
+    private readonly LinkConnections _linkConnections;
+    private readonly IAkkaReceivers? _remoting;
+
+    /// <param name="services">Those of the node. They exist before any thread starts, because invalid settings make them throw.</param>
     /// <param name="remoting">Akka's remoting on this transport, or null.</param>
-    public TransportCore(ExtendedActorSystem system, UdpSettings settings, IRemoting? remoting = null)
+    public TransportCore(NodeServices services, IRemotingEntrance? remoting)
     {
-        System = system;
-        Events = EventQueue.Of(system);
-        Log = Events.Wrap(TransportLog.Of(system));
-        Settings = settings;
-        Remoting = remoting;
-        Protocol = MachineLimits.Apply(remoting is null ? settings : WithHeaders(settings)).Validate();
-        Environment = TransportEnvironment.Of(system);
-        Clock = new TransportClock(Environment.Time);
-        Reports = new NodeLog(Clock, Counters, Events, Log);
+        Services = services;
+        _remoting = remoting;
+        var settings = services.Settings;
 
-        // Before any thread starts, because invalid files make it throw.
-        Tls = remoting is null
-            ? TlsContext.Create(settings, TlsOptionsOf(system), Events.Wrap(TransportLog.Of(system)), Environment.Time)
-            : remoting.Tls;
-        if (!Environment.Network.IsSimulated)
-            Threads = new EndpointThreads(system, Clock, settings, prefersBatches: remoting is not null);
-        HandlerLock = Threads?.All.Count > 1 ? new() : null;
-        system.Settings.InjectTopLevelFallback(EndpointExecutorConfigurator.Reference(system));
-        Timer = Thread?.Timer ?? new DeadlineTimer(Clock, "actor-udp-timer");
-        Uid = remoting?.UidFrom(NewId()) ?? NewId();
-        Buffers = new SocketBuffers(settings.SocketReceiveBuffer, settings.SocketSendBuffer, Reports.OnClamped, settings.BatchIo ? Thread?.Poller : null)
-        {
-            SegmentationRefused = Reports.OnSegmentationRefused,
-            BatchesRefused = Reports.OnBatchesRefused,
-            Overflowed = Counters.SocketOverflow,
-        };
-        WebSockets = new WebSocketDialer(Environment.Network, Environment.Time, Buffers.Pool, settings.IdleTimeout);
-        Listener = new ListenerSocket(this);
-        Ports = new Ports(this);
-        Peers = new PeerTable(this);
-        Numbers = new(() => Peers.SelectMany(link => link.Numbered.Tables));
-        Connections = new(NewId, settings.MaximumInboundConnections, settings.MaximumInboundConnectionsPerHost);
+        // Threads.
+        Threads = new EndpointThreads(services);
+        services.System.Settings.InjectTopLevelFallback(EndpointExecutorConfigurator.Reference(services.System));
+        ListenerLink = new EndpointLink(services, Threads, Threads.First);
 
-        // So that `actorudp ping` works with every node. An application may use the name for itself.
-        Recipients.Register("ping", new Recipient((in ReceivedPayload ping) => ping.ReplyTo?.TrySend(ping.Payload)));
-        Security = new PeerSecurity(this);
-        Reports.NamesEachDialer = Tls is { Node.HasMode: true };
-        if (remoting is null && Tls is { Node.HasMode: true } && system.Provider.DefaultAddress.HasGlobalScope)
-        {
-            Log.Warning(
-                "actor-udp.tls protects only channels and streams here, and not the actors at {Address}, because "
-                    + "akka.actor.provider isn't that of ActorUdp.",
-                system.Provider.DefaultAddress);
-        }
+        // Ports.
+        Buffers = NewBuffers(services, Threads);
+        Listener = new ListenerSocket(services, Buffers, ListenerLink);
+        Ports = new Ports(services, Listener);
+        Identity = new OwnIdentity(services, Listener);
 
-        // Creates the source of the traces, about which .NET asks the application's listeners.
-        _ = TraceContext.HasListeners;
+        // The connections that peers dial.
+        Connections = new(services.NewId, settings.MaximumInboundConnections, settings.MaximumInboundConnectionsPerHost);
+        Inbound = new InboundLinks(services, Threads, Identity, Connections);
+
+        // Admission.
+        Refused = new RefusedPeers(services);
+        _handshakes = new Handshakes(services, Identity, Connections, Refused, ListenerLink);
+        ConnectionFactory = new ConnectionFactory(services, Identity, Inbound, Refused, Connections);
+
+        // Datagrams.
+        Sockets = new RoutedSockets(services, Buffers, Connections, _handshakes, ConnectionFactory);
+        Streams = new StreamAcceptor(services, Sockets);
+        WebSockets = new WebSocketDialer(services.Environment.Network, services.Environment.Time, Buffers.Pool, settings.IdleTimeout);
+
+        // The connections that this node dials.
+        var numbers = new NumberBudget(() => Outbound!.SelectMany(link => link.Numbered.Tables));
+        var channelParts = new ChannelLinkParts(Inbound, Sockets, WebSockets);
+        _linkConnections = new LinkConnections(services, ConnectionFactory, Connections, numbers);
+        Outbound = new OutboundLinks(services, Threads, Inbound, _linkConnections, Listener, Sockets, Refused, channelParts, remoting?.Links);
+        RefusedDialers = new RefusedDialers(Outbound, Inbound, Refused);
+        Security = new PeerSecurity(services, Outbound, Inbound);
     }
 
-    public ExtendedActorSystem System { get; }
+    public NodeServices Services { get; }
 
-    public EventQueue Events { get; }
+    public EndpointThreads Threads { get; }
 
-    /// <summary>The actor system's logger, for code that may run on the transport's thread.</summary>
-    public ILoggingAdapter Log { get; }
-
-    public NodeLog Reports { get; }
-
-    public UdpSettings Settings { get; }
-
-    /// <summary>How payloads are compressed on connections that this node dials, if the peer allows it.</summary>
-    public Compression Compression => Protocol.CompressionOf(isEncrypted: Tls?.Node.DialsTls == true);
-
-    /// <summary>Akka's remoting on this transport, or null.</summary>
-    public IRemoting? Remoting { get; }
-
-    public TransportEnvironment Environment { get; }
-
-    public ProtocolSettings Protocol { get; }
-
-    public TransportClock Clock { get; }
-
-    /// <summary>
-    /// They receive datagrams and run the endpoint actors. Null in a simulated network, where the default dispatcher does that.
-    /// </summary>
-    public EndpointThreads? Threads { get; }
-
-    /// <summary>The first of the <see cref="Threads"/>. It has the listener's socket, and all work without a link.</summary>
-    public EndpointThread? Thread => Threads?.All[0];
-
-    /// <summary>Lets only one of several <see cref="Threads"/> run a handler at a time. Null if there is one thread.</summary>
-    public Lock? HandlerLock { get; }
-
-    public DeadlineTimer Timer { get; }
-
-    public TransportCounters Counters { get; } = new();
-
-    public SendTotals SendTotals { get; } = new();
-
-    public ulong Uid { get; }
+    public EndpointLink ListenerLink { get; }
 
     public SocketBuffers Buffers { get; }
 
@@ -117,126 +69,118 @@ internal sealed class TransportCore : IDisposable, INoSerializationVerificationN
 
     public Ports Ports { get; }
 
-    public NumberBudget Numbers { get; }
+    public OwnIdentity Identity { get; }
+
+    /// <summary>The links of both directions, by the IDs in datagrams.</summary>
+    public ConnectionTable<EndpointLink, InboundLink> Connections { get; }
+
+    public InboundLinks Inbound { get; }
+
+    public RefusedPeers Refused { get; }
+
+    public ConnectionFactory ConnectionFactory { get; }
+
+    public RoutedSockets Sockets { get; }
+
+    public StreamAcceptor Streams { get; }
 
     public WebSocketDialer WebSockets { get; }
 
-    /// <summary>The setting <c>path</c> for channels. Akka's remoting has its own TCP, and simulated networks have none.</summary>
-    public PathKind Protocols => Remoting is null && !Environment.Network.IsSimulated ? Settings.Path : PathKind.Udp;
+    public OutboundLinks Outbound { get; }
+
+    public RefusedDialers RefusedDialers { get; }
+
+    public PeerSecurity Security { get; }
 
     public RecipientRegistry Recipients { get; } = new();
 
-    public string NodeName => Settings.NodeName.Length > 0 ? Settings.NodeName : System.Name;
-
-    /// <summary>The connections by the IDs in datagrams.</summary>
-    public ConnectionTable<EndpointLink, InboundLink> Connections { get; }
-
-    /// <summary>Null until the listener is bound.</summary>
-    public Handshakes Handshakes { get; private set; } = null!;
-
-    /// <summary>Null until the listener is bound.</summary>
+    /// <summary>Null until <see cref="Start"/>.</summary>
     public MeteredNode Metered { get; private set; } = null!;
-
-    /// <summary>This node's certificate and its rules for those of peers. Null without a certificate.</summary>
-    public TlsContext? Tls { get; }
-
-    public PeerSecurity Security { get; }
 
     /// <summary>The parent of all endpoint actors.</summary>
     public IActorRef Supervisor { get; private set; } = ActorRefs.Nobody;
 
-    /// <summary>The listener actor of this transport.</summary>
-    public IActorRef ListenerActor { get; set; } = ActorRefs.Nobody;
-
-    /// <summary>The address that this node advertises. Null until the listener is bound.</summary>
-    public PeerAddress LocalAddress { get; private set; } = null!;
-
-    /// <summary>Whether this node is shutting down.</summary>
-    public bool IsShuttingDown
-    {
-        get => Connections.IsShuttingDown;
-        set => Connections.IsShuttingDown = value;
-    }
-
-    /// <summary>The largest datagram in bytes that the sockets receive. Peers may send larger ones than this node does.</summary>
-    public int MaximumDatagram => Datagram.MaximumSize;
-
-    public PeerTable Peers { get; }
-
-    public ICollection<InboundLink> Inbound => Connections.Inbound;
-
-    /// <summary>An unpredictable random number other than 0, for connection IDs and UIDs.</summary>
-    public ulong NewId()
-    {
-        Span<byte> bytes = stackalloc byte[8];
-        ulong id;
-        do
-        {
-            Environment.Random.GetBytes(bytes);
-            id = BitConverter.ToUInt64(bytes);
-        }
-        while (id == 0);
-
-        return id;
-    }
-
-    public void Publish(TransportEvent message) => Events.Publish(message);
+    /// <summary>What is wrong with this node now.</summary>
+    public Problem[] Problems() => NodeProblems.Of(Services, Outbound);
 
     /// <summary>Starts the actors. Call it when the ports are bound.</summary>
-    /// <param name="name">The supervisor's name.</param>
-    /// <returns>The supervisor.</returns>
-    public IActorRef Start(string name)
+    public void Start()
     {
-        LocalAddress = AdvertisedAddress.Of(Settings, Listener.LocalEndPoint, out var advertise);
-        Handshakes = new Handshakes(this, advertise);
-        TransportMetrics.Add(Metered = new MeteredNode
-        {
-            Name = NodeName,
-            Address = LocalAddress.HostAndPort,
-            Counters = Counters,
-            SendTotals = SendTotals,
-            Events = Events,
-            Log = Log,
-            Peers = () => Peers.Where(link => !link.IsResting)
-                .Select(link => (link.Connection.Stats, link.UsesTcp ? "tcp" : link.UsesUnixSocket ? "unix" : "udp")),
-            BusyThreads = () => (Threads?.All ?? []).Select(thread => (thread.Name, thread.BusyTime)),
-            InboundConnections = () => Connections.InboundCount,
-            WaitingBytes = () => Remoting?.WaitingBytes ?? 0,
-            UnserializedMessages = () => Remoting?.UnserializedMessages ?? 0,
-            HeldMessages = () => Remoting?.HeldMessages ?? 0,
-            BusyPeers = () => Remoting?.BusyPeers ?? 0,
-            Statistics = () => Remoting?.ReadStatistics(Audience.Metrics),
-            Problems = () => NodeProblems.Of(this),
-            Security = new(Tls, Security.Issuers),
-            SystemName = System.Name,
-            Members = () => Remoting?.Members.Select(member => member.Address) ?? [],
-        });
-        Supervisor = System.SystemActorOf(EndpointSupervisor.Props(this), name);
-        ThreadWatch.Start(this, Threads?.All ?? []);
-        Ports.Start();
+        Identity.OnBound();
+        _handshakes.Start();
+        Metered = NewMeteredNode();
+        TransportMetrics.Add(Metered);
+        var listener = OrdinaryDispatcher.For(Props.Create(() =>
+            new Listener(Services, Listener, Ports, Identity, Sockets, Streams, _handshakes, Inbound, Outbound, RefusedDialers)));
+        var endpoints = new EndpointProps(Services, Threads, Outbound, Inbound, Recipients, Metered, _remoting);
+        var supervisor = Props.Create(() => new EndpointSupervisor(Services, Threads, Outbound, Inbound, listener, endpoints));
+        Supervisor = Services.System.SystemActorOf(OrdinaryDispatcher.For(supervisor), "actor-udp");
+        Outbound.Start(Supervisor);
+        ThreadWatch.Start(Services, Threads.All);
+        Streams.Start(Ports.Tcp);
         Security.Start();
-        return Supervisor;
     }
 
     public void Dispose()
     {
         Security.Dispose();
-        Listener.Dispose();
+        Streams.Dispose();
         Ports.Dispose();
-        Threads?.Dispose();
-        Timer.Dispose();
+        Threads.Dispose();
         if (Metered is not null)
             TransportMetrics.Remove(Metered);
-        Tls?.Dispose();
+        Services.Tls?.Dispose();
     }
 
-    private static TlsOptions? TlsOptionsOf(ActorSystem system) =>
-        system.Settings.Setup.Get<TlsSetup>() is { HasValue: true } setup ? setup.Value.Options : null;
-
-    /// <summary>Akka's messages may have the maximum size without their headers, on every channel.</summary>
-    private static UdpSettings WithHeaders(UdpSettings settings)
+    private static SocketBuffers NewBuffers(NodeServices services, EndpointThreads threads)
     {
-        var maximum = Math.Min(settings.MaximumMessageSize, (1 << 30) - IRemoting.MaximumHeader) + IRemoting.MaximumHeader;
-        return settings with { MaximumMessageSize = maximum, ControlMaximumMessageSize = maximum };
+        var settings = services.Settings;
+        var poller = settings.BatchIo ? threads.First?.Poller : null;
+        return new SocketBuffers(settings.SocketReceiveBuffer, settings.SocketSendBuffer, services.Reports.OnClamped, poller)
+        {
+            SegmentationRefused = services.Reports.OnSegmentationRefused,
+            BatchesRefused = services.Reports.OnBatchesRefused,
+            Overflowed = services.Counters.SocketOverflow,
+        };
     }
+
+    private static string CarrierOf(OutboundLink link) => link.UsesTcp ? "tcp" : link.UsesUnixSocket ? "unix" : "udp";
+
+    private MeteredNode NewMeteredNode() => new()
+    {
+        Name = Services.NodeName,
+        Address = Identity.Address.HostAndPort,
+        Counters = Services.Counters,
+        SendTotals = _linkConnections.Totals,
+        Events = Services.Events,
+        Log = Services.Log,
+        Peers = () => Outbound.Where(link => !link.IsResting).Select(link => (link.Connection.Stats, CarrierOf(link))),
+        BusyThreads = () => Threads.All.Select(thread => (thread.Name, thread.BusyTime)),
+        InboundConnections = () => Connections.InboundCount,
+        WaitingBytes = () => Services.Remoting?.WaitingBytes ?? 0,
+        UnserializedMessages = () => Services.Remoting?.UnserializedMessages ?? 0,
+        HeldMessages = () => Services.Remoting?.HeldMessages ?? 0,
+        BusyPeers = () => Services.Remoting?.BusyPeers ?? 0,
+        Statistics = () => Services.Remoting?.ReadStatistics(Audience.Metrics),
+        Problems = Problems,
+        Security = new(Services.Tls, Security.Issuers),
+        SystemName = Services.System.Name,
+        Members = () => Services.Remoting?.Members.Select(member => member.Address) ?? [],
+    };
+}
+
+/// <summary>Akka's remoting, as the transport's wiring sees it.</summary>
+internal interface IRemotingEntrance : IRemoting, IAkkaReceivers
+{
+    /// <summary>Creates Akka's parts of each link that this node dials.</summary>
+    ILinkParts Links { get; }
+
+    /// <summary>The transport is about to open its ports.</summary>
+    void Attach(TransportCore core);
+}
+
+/// <summary>An actor reference provider whose references use this transport.</summary>
+internal interface IRemotingProvider : IUdpProvider
+{
+    IRemotingEntrance Remoting { get; }
 }

@@ -17,7 +17,7 @@ internal sealed class NodeLog(TransportClock clock, TransportCounters counters, 
     public DiscardedMessages Discarded { get; } = new(clock);
 
     /// <summary>Whether failed handshakes of different hosts or certificates count as different reasons.</summary>
-    public bool NamesEachDialer { get; set; }
+    public bool NamesEachDialer { get; init; }
 
     /// <summary>
     /// Reports a received message that can't be delivered. Peers cause this, so that only one message a minute is logged for each peer, reason

@@ -16,7 +16,7 @@ internal static class Envelope
     private const int MaximumShortNumber = 31;
 
     /// <summary>The longest heading in bytes that gets a number. Limits the memory of a receiver.</summary>
-    public const int MaximumNumberedLength = 2 * (sizeof(byte) + RecipientRegistry.MaximumNameBytes);
+    public const int MaximumNumberedLength = 2 * (sizeof(byte) + RecipientName.MaximumNameBytes);
 
     /// <summary>The longest envelope in bytes.</summary>
     public const int MaximumLength = sizeof(ushort) + MaximumNumberedLength;
@@ -27,9 +27,9 @@ internal static class Envelope
     /// <exception cref="ArgumentException">A name is empty or longer than 255 bytes of UTF-8.</exception>
     public static byte[] Heading(string recipient, string? replyTo)
     {
-        RecipientRegistry.CheckName(recipient);
+        RecipientName.Check(recipient);
         if (replyTo is not null)
-            RecipientRegistry.CheckName(replyTo);
+            RecipientName.Check(replyTo);
         var heading = new byte[MaximumNumberedLength];
         var writer = new SpanWriter(heading);
         writer.WriteShortBytes(Encoding.UTF8.GetBytes(recipient));

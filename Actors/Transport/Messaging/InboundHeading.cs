@@ -10,8 +10,8 @@ namespace ActorUdp.Messaging;
 /// <param name="bytes">The heading.</param>
 /// <param name="replyKind">The kind of channel for replies.</param>
 /// <param name="recipients">The recipients of this node.</param>
-/// <param name="link">The connection.</param>
-internal sealed class InboundHeading(byte[] bytes, ChannelKind replyKind, RecipientRegistry recipients, InboundLink link)
+/// <param name="decoder">That of the connection.</param>
+internal sealed class InboundHeading(byte[] bytes, ChannelKind replyKind, RecipientRegistry recipients, MessageDecoder decoder)
 {
     private WeakReference<Recipient>? _recipient;
     private PeerChannel? _replyTo;
@@ -20,7 +20,9 @@ internal sealed class InboundHeading(byte[] bytes, ChannelKind replyKind, Recipi
     private static ReadOnlySpan<byte> OfRemoting => "/system/actor-udp"u8;
 
     /// <summary>The connection that the heading came on.</summary>
-    public InboundLink Link => link;
+    public InboundLink Link => decoder.Link;
+
+    public MessageDecoder Decoder => decoder;
 
     /// <summary>The recipient's name, for events.</summary>
     public string Name
@@ -40,7 +42,7 @@ internal sealed class InboundHeading(byte[] bytes, ChannelKind replyKind, Recipi
             if (_recipient is not null && _recipient.TryGetTarget(out var known) && !known.IsRevoked)
                 return known;
             Envelope.Split(bytes, out var name, out _);
-            var found = link.IsWebSocket && name.StartsWith(OfRemoting) ? null : recipients.Find(name);
+            var found = Link.IsWebSocket && name.StartsWith(OfRemoting) ? null : recipients.Find(name);
             _recipient = found?.Handle;
             return found;
         }
@@ -56,7 +58,7 @@ internal sealed class InboundHeading(byte[] bytes, ChannelKind replyKind, Recipi
                 Envelope.Split(bytes, out _, out var name);
                 _replyTo = name.IsEmpty
                     ? null
-                    : link.OpenReply(replyKind, Encoding.UTF8.GetString(name));
+                    : decoder.OpenReply(replyKind, Encoding.UTF8.GetString(name));
             }
             return _replyTo;
         }

@@ -12,9 +12,11 @@ namespace ActorUdp.Messaging;
 /// <see cref="MessageDropped"/>; the connection continues. Lives as long as the connection, like the numbers that the peer
 /// assigns. Owned by the receiver actor of the link.
 /// </summary>
-internal sealed class MessageDecoder(
-    InboundLink link, RecipientRegistry recipients, TransportCounters counters, NodeLog reports, int maximumMessage,
-    Lock? handlerLock)
+/// <param name="link">The connection.</param>
+/// <param name="recipients">Those of this node.</param>
+/// <param name="outbound">The links that replies use.</param>
+/// <param name="handlerLock">Taken while a handler runs; null: none.</param>
+internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipients, OutboundLinks outbound, Lock? handlerLock)
 {
     // Usually, only unreliable messages have headings without a number.
     private const int MaximumRecentHeadings = 16;
@@ -24,6 +26,7 @@ internal sealed class MessageDecoder(
 
     private readonly InboundNumbers<InboundHeading>?[] _numbers =
         new InboundNumbers<InboundHeading>?[LaneIds.FirstOrdinary + link.Connection.Peer.OrdinaryLanes];
+    private readonly TransportCounters _counters = link.Services.Counters;
     private InboundHeading?[] _recentHeadings = [];
     private long _delivered;
     private int _deliveredToActors;
@@ -32,6 +35,8 @@ internal sealed class MessageDecoder(
 
     // A message that is to be delivered again, on another thread. Until then, no other is polled, so that it remains valid.
     private InboundMessage _postponed;
+
+    public InboundLink Link => link;
 
     /// <summary>Whether the last message must be delivered on another thread, because it needs code of the application.</summary>
     public bool IsPostponed { get; private set; }
@@ -49,7 +54,7 @@ internal sealed class MessageDecoder(
         if (IsPostponed)
         {
             IsPostponed = false;
-            Deliver(_postponed);
+            Decode(_postponed);
         }
     }
 
@@ -60,7 +65,12 @@ internal sealed class MessageDecoder(
     /// <returns>Whether the message is postponed.</returns>
     public bool TryPostpone() => IsPostponed = EndpointThread.IsCurrent;
 
-    public void Deliver(in InboundMessage message)
+    /// <summary>A channel back to the dialer. It is limited like all peers that only received messages name. Thread-safe.</summary>
+    public PeerChannel OpenReply(ChannelKind kind, string recipient) =>
+        new(link.Services, outbound, link.Peer, kind, recipient, replyTo: null, link.Introducer) { IsTraced = true };
+
+    /// <summary>Reads the envelope of a message, and delivers its payload.</summary>
+    public void Decode(in InboundMessage message)
     {
         var bytes = message.Payload.Span;
         if (Envelope.TryReadNumber(bytes, out var known) && message.Lane >= 0 && _numbers[message.Lane]?.Find(known) is { } frequent)
@@ -72,13 +82,13 @@ internal sealed class MessageDecoder(
             && TryReadLength(ref bytes, out var length)
             && Envelope.TryRead(bytes, out var number, out var full, out var payload)
             && FindHeading(message, number, full) is { } heading
-            && (length == 0 || CompressedFormat.IsAllowed(link.Connection.Compression, length, payload.Length, maximumMessage)))
+            && (length == 0 || CompressedFormat.IsAllowed(link.Connection.Compression, length, payload.Length, link.Services.Protocol.MaximumMessageSize)))
         {
             Deliver(heading, message.Kind, payload, (int)length, traceParent);
         }
         else
         {
-            counters.Count(Verdict.BadEnvelope);
+            _counters.Count(Verdict.BadEnvelope);
             Drop(MessageDropReason.BadEnvelope, $"{message.Payload.Length} bytes");
         }
         if (IsPostponed)
@@ -93,7 +103,7 @@ internal sealed class MessageDecoder(
     {
         if (_delivered > 0)
         {
-            counters.Delivered(_delivered);
+            _counters.Delivered(_delivered);
             if (_deliveredToActors > 0)
                 EndpointThread.OnDelivered(_deliveredToActors);
             if (_hasMessages)
@@ -131,7 +141,7 @@ internal sealed class MessageDecoder(
         // The last character of the recipient's name. Names often differ only there.
         ref var known = ref _recentHeadings[(full.Length + full[full[0]]) % MaximumRecentHeadings];
         if (known is null || !known.Matches(full, replyKind))
-            known = new InboundHeading(full.ToArray(), replyKind, recipients, link);
+            known = new InboundHeading(full.ToArray(), replyKind, recipients, this);
         return known;
     }
 
@@ -205,7 +215,7 @@ internal sealed class MessageDecoder(
         _decompressed += target.Length;
         if (CompressedFormat.TryDecompress(link.Connection.Compression, payload, target))
             return true;
-        counters.Count(Verdict.BadEnvelope);
+        _counters.Count(Verdict.BadEnvelope);
         Drop(MessageDropReason.BadEnvelope, $"{payload.Length} compressed bytes that aren't a payload of {target.Length} bytes");
         return false;
     }
@@ -220,7 +230,7 @@ internal sealed class MessageDecoder(
         {
             try
             {
-                Handle(recipient.Handler!, new ReceivedBatch(heading, recipient, channel, payload, following, envelope, ref progress), traceParent);
+                CallInSpan(recipient.Handler!, new ReceivedBatch(heading, recipient, channel, payload, following, envelope, ref progress), traceParent);
                 _delivered += IsPostponed ? 0 : 1;
             }
             catch (Exception e)
@@ -240,7 +250,7 @@ internal sealed class MessageDecoder(
         }
     }
 
-    private static void Handle(PayloadBatchHandler handler, ReceivedBatch batch, string? traceParent)
+    private static void CallInSpan(PayloadBatchHandler handler, ReceivedBatch batch, string? traceParent)
     {
         if (traceParent is null)
         {
@@ -260,5 +270,5 @@ internal sealed class MessageDecoder(
     }
 
     private void Drop(MessageDropReason reason, string detail, string subject = "") =>
-        reports.OnDropped(new MessageDropped(link.Peer, reason, detail), subject);
+        link.Services.Reports.OnDropped(new MessageDropped(link.Peer, reason, detail), subject);
 }

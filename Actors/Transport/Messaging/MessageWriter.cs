@@ -10,14 +10,14 @@ namespace ActorUdp.Messaging;
 /// </summary>
 internal ref struct MessageWriter
 {
-    private readonly PeerLink _link;
+    private readonly OutboundLink _link;
     private readonly int _lane;
     private readonly Span<byte> _head;
 
     /// <param name="link">The peer.</param>
     /// <param name="lane">The lane.</param>
     /// <param name="head">Memory for what precedes the payload.</param>
-    public MessageWriter(PeerLink link, int lane, Span<byte> head)
+    public MessageWriter(OutboundLink link, int lane, Span<byte> head)
     {
         var numbered = link.Numbered;
         (_link, _lane) = (link, lane);

@@ -6,25 +6,14 @@ namespace ActorUdp.Messaging;
 /// <summary>The recipients that other nodes may send to by name. Thread-safe.</summary>
 internal sealed class RecipientRegistry
 {
-    public const int MaximumNameBytes = 255;
-
     private readonly ConcurrentDictionary<string, Recipient> _byName = new(StringComparer.Ordinal);
 
     // Held while a name changes, so that the replaced recipient is revoked exactly once.
     private readonly Lock _changing = new();
 
-    /// <exception cref="ArgumentException">The name is empty or longer than 255 bytes of UTF-8.</exception>
-    public static void CheckName(string name)
-    {
-        ArgumentException.ThrowIfNullOrEmpty(name);
-        var bytes = Encoding.UTF8.GetByteCount(name);
-        if (bytes > MaximumNameBytes)
-            throw new ArgumentException($"The recipient name '{name[..32]}…' takes {bytes} bytes of UTF-8; allowed are 1 to {MaximumNameBytes}.", nameof(name));
-    }
-
     public void Register(string name, Recipient recipient)
     {
-        CheckName(name);
+        RecipientName.Check(name);
         lock (_changing)
         {
             _byName.TryGetValue(name, out var before);
@@ -58,7 +47,7 @@ internal sealed class RecipientRegistry
 
     public Recipient? Find(ReadOnlySpan<byte> utf8)
     {
-        Span<char> name = stackalloc char[MaximumNameBytes];
+        Span<char> name = stackalloc char[RecipientName.MaximumNameBytes];
         var length = Encoding.UTF8.GetChars(utf8, name);
         return _byName.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name[..length], out var found) ? found : null;
     }

@@ -113,7 +113,7 @@ internal sealed class KeySource
         catch (Exception e)
         {
             var cause = Directory.Exists(_settings.TlsSecretFile) ? "it is a folder. Name a file in it" : e.Message.TrimEnd('.');
-            throw new ConfigurationException(Secret.Mask($"{SecretOrigin}: {cause}"));
+            throw new ConfigurationException(SecretText.Mask($"{SecretOrigin}: {cause}"));
         }
         if (_secrets?.Text != text)
         {

@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text.RegularExpressions;
+using ActorUdp.Configuration;
 
 namespace ActorUdp.Security;
 
@@ -9,9 +9,9 @@ namespace ActorUdp.Security;
 /// Turns shared secrets into ordinary certificates. A secret is the private key of an authority: the numbers d, x and y of a
 /// P-256 key. The first secret issues this node's certificate, and all are trusted.
 /// </summary>
-internal static partial class Secret
+internal static class Secret
 {
-    private const string Prefix = "actorudp-secret-";
+    private const string Prefix = SecretText.Prefix;
     private const int NumberSize = 32;
     private const int EncodedLength = 4 * NumberSize;
     private const int MaximumCount = 16;
@@ -25,10 +25,6 @@ internal static partial class Secret
         var numbers = key.ExportParameters(includePrivateParameters: true);
         return Prefix + Base64Url.EncodeToString([.. numbers.D!, .. numbers.Q.X!, .. numbers.Q.Y!]);
     }
-
-    public static bool IsIn(string? text) => text?.Contains(Prefix, StringComparison.Ordinal) == true && Pattern().IsMatch(text);
-
-    public static string Mask(string text) => IsIn(text) ? Pattern().Replace(text, "(secret)") : text;
 
     /// <param name="text">Secrets, separated by white space.</param>
     /// <param name="origin">Where they come from, for messages.</param>
@@ -89,8 +85,4 @@ internal static partial class Secret
             .Create(authority, _from.AddDays(1), _until.AddDays(-1), RandomNumberGenerator.GetBytes(12));
         return CertificateFiles.ForTls(issued.CopyWithPrivateKey(key));
     }
-
-    // Longer than what follows in the name of a file.
-    [GeneratedRegex(Prefix + "[A-Za-z0-9_-]{64,}")]
-    private static partial Regex Pattern();
 }

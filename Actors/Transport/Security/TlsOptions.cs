@@ -99,20 +99,3 @@ public sealed record TlsOptions
         TlsTrustedCa = settings.TlsTrustedCa.Length > 0 ? settings.TlsTrustedCa : Path.Combine(Folder, AuthoritiesFile),
     };
 }
-
-/// <summary>
-/// Adds <see cref="TlsOptions"/> to an actor system: <c>ActorSystem.Create(name, BootstrapSetup.Create().And(new
-/// TlsSetup(options)))</c>. Without a secret, they have an effect only if the configuration turns TLS on.
-/// </summary>
-/// <param name="options">The options.</param>
-public sealed class TlsSetup(TlsOptions options) : Setup
-{
-    /// <summary>The options.</summary>
-    public TlsOptions Options { get; } = options;
-
-    /// <summary>The certificates in use, for Akka's TCP transport. Set before that starts.</summary>
-    internal TlsContext? Context { get; set; }
-
-    /// <summary>The setup that applies these options to Akka's TCP transport; null if there is none.</summary>
-    internal Setup? ForTcp { get; set; }
-}

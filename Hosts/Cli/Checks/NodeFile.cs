@@ -103,7 +103,7 @@ internal static class NodeFile
             if (!HasErrors(own ??= SettingsValidator.Check(file, defaults))
                 && problems.All(problem => problem.Kind != ProblemKind.WrongValue))
             {
-                var settings = SettingsValidator.Read(SettingKeys.SectionOf(file), [], AkkaTls.Add(defaults, config, section));
+                var settings = SettingsReader.Read(SettingKeys.SectionOf(file), [], AkkaTls.Add(defaults, config, section));
                 if (!hasCertificate && NodeWarnings.FindUnusedTls(config) is { } unused)
                     Add([unused]);
                 problems.AddRange([.. NodeWarnings.Find(written, settings, HasCluster(file), hasCertificate: true)

@@ -13,7 +13,7 @@ internal static class ProgramFolder
     /// <param name="section">Its section <c>actor-udp</c>.</param>
     public static IEnumerable<ConfigurationProblem> CheckFastMessages(string file, Config section)
     {
-        var messages = SettingsValidator.Read(section, []).FastMessages;
+        var messages = SettingsReader.Read(section, []).FastMessages;
         if (messages.Count == 0)
             return [];
         var value = string.Join(", ", messages);

@@ -95,8 +95,8 @@ internal static class DemoHost
         var core = UdpTransport.Get(system).Core;
         return new JsonObject
         {
-            ["certificate"] = core.Tls!.Certificate.Thumbprint,
-            ["authorities"] = string.Join(' ', core.Tls.Rules.ChainPolicy().CustomTrustStore.Select(one => one.Thumbprint)),
+            ["certificate"] = core.Services.Tls!.Certificate.Thumbprint,
+            ["authorities"] = string.Join(' ', core.Services.Tls.Rules.ChainPolicy().CustomTrustStore.Select(one => one.Thumbprint)),
             ["isEncrypted"] = core.Inbound.All(link => link.Connection.Peer.IsEncrypted),
         };
     }

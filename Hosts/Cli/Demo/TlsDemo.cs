@@ -158,7 +158,7 @@ internal sealed class TlsDemo : IDisposable
         var address = Address.Parse(member.Address);
         var options = new HostOptions { DefaultName = "another node", TlsFolder = folder, IsClient = true, Settings = "akka.loglevel = ERROR\n" };
         await using var other = await HostSystem.StartAsync(options, system =>
-            TransportEnvironment.Attach(system, TransportEnvironment.System with { Time = new SlowClock() }));
+            UdpTransport.UseEnvironment(system, TransportEnvironment.System with { Time = new SlowClock() }));
         try
         {
             await other.ConnectAsync(new PeerAddress(address.Host, address.Port!.Value), _cancelled);

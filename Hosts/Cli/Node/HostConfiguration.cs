@@ -66,7 +66,7 @@ internal static class HostConfiguration
         {
             Set(text, "tls.secret-file", SettingKind.Quote(options.TlsFolder));
         }
-        else if (Secret.IsIn(options.TlsFolder))
+        else if (SecretText.IsIn(options.TlsFolder))
         {
             throw new CommandException("--tls needs the file with the secret, not the secret itself.", ExitCode.Usage);
         }

@@ -15,7 +15,7 @@ internal sealed class ProblemCheck(SimulatedNetwork network, Recorder recorder)
     public void Look(IEnumerable<SimulatedNode> all)
     {
         var nodes = all.Where(node => node.IsRunning).ToLookup(node => node.IsAkkaAlone);
-        var problems = nodes[false].SelectMany(node => NodeProblems.Of(node.Udp.Core).Select(problem => (node.Name, Problem: problem))).ToList();
+        var problems = nodes[false].SelectMany(node => node.Udp.Core.Problems().Select(problem => (node.Name, Problem: problem))).ToList();
         if (problems.Find(one => one.Problem.IsBad) is ({ } name, var red))
             _firstRed ??= $"{name} is red at {Outcomes.Format(network.Elapsed.TotalSeconds)} s: {red.Text}";
 

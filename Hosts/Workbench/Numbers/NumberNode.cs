@@ -118,7 +118,7 @@ internal sealed class NumberNode : IAsyncDisposable
         _host = await HostSystem.StartAsync(hostOptions, system =>
         {
             if (_options.HasSteppingClock)
-                TransportEnvironment.Attach(system, new TransportEnvironment { Time = _time });
+                UdpTransport.UseEnvironment(system, new TransportEnvironment { Time = _time });
             HostSystem.OpenEvents(system, OnEvent);
         });
         for (var recipient = 0; recipient < Recipients; recipient++)

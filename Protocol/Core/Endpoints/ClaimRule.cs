@@ -31,11 +31,11 @@ internal readonly struct ClaimRule(long silence)
     /// <param name="claim">The process.</param>
     /// <param name="since">When the other one has first answered.</param>
     /// <param name="now">The current time.</param>
-    public ClaimWay BesideOther(in Claim claim, long since, long now)
+    public ProcessWay BesideOther(in Claim claim, long since, long now)
     {
         if (Runs(claim, since, now))
-            return ClaimWay.Flow;
-        return claim.HadFlow ? ClaimWay.Nowhere : ClaimWay.Address;
+            return ProcessWay.Flow;
+        return claim.HadFlow ? ProcessWay.Nowhere : ProcessWay.Address;
     }
 
     /// <summary>A process that had the address has probably ended if the address no longer leads to it. It must show that it runs.</summary>

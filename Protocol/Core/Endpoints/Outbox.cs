@@ -5,7 +5,7 @@ namespace ActorUdp.Protocol;
 /// <param name="Lane">Its lane.</param>
 /// <param name="Since">When it began to wait, in nanoseconds.</param>
 /// <param name="Order">Its place among those in all lanes.</param>
-internal readonly record struct Held<T>(T Message, int Lane, long Since, long Order = 0);
+internal readonly record struct Waiting<T>(T Message, int Lane, long Since, long Order = 0);
 
 /// <summary>
 /// The messages that wait for a peer, and their order. On the connection, each lane keeps its own order. Akka's own remoting has
@@ -21,8 +21,8 @@ internal abstract class Outbox<T>(int lanes)
     // For how many messages a lane keeps its memory after a backlog.
     private const int MaximumKept = 4_096;
 
-    private readonly InputQueue<(Held<T> Held, Action<MonotonicNanos>? Input)> _arrivals = new();
-    private readonly Queue<Held<T>>[] _lanes = [.. Enumerable.Range(0, lanes).Select(_ => new Queue<Held<T>>())];
+    private readonly InputQueue<(Waiting<T> Entry, Action<MonotonicNanos>? Input)> _arrivals = new();
+    private readonly Queue<Waiting<T>>[] _lanes = [.. Enumerable.Range(0, lanes).Select(_ => new Queue<Waiting<T>>())];
     private readonly int[] _pauses = new int[lanes];
 
     // What new messages must not overtake: the messages and pauses of each lane, and last the inputs. A message counts from
@@ -34,7 +34,7 @@ internal abstract class Outbox<T>(int lanes)
     public Owner Owner { get; set; } = new();
 
     /// <summary>Whether messages or inputs wait. Any thread.</summary>
-    public bool IsHolding
+    public bool HasWaiting
     {
         get
         {
@@ -54,7 +54,7 @@ internal abstract class Outbox<T>(int lanes)
     public int Capacity => _lanes.Sum(lane => lane.Capacity);
 
     /// <summary>The first message of each lane that has one, and isn't paused.</summary>
-    protected IEnumerable<Held<T>> Firsts =>
+    protected IEnumerable<Waiting<T>> Firsts =>
         Owner.Checked(_lanes).Where((lane, index) => lane.Count > 0 && _pauses[index] == 0).Select(lane => lane.Peek());
 
     /// <summary>How many messages wait in a lane. Any thread.</summary>
@@ -63,7 +63,7 @@ internal abstract class Outbox<T>(int lanes)
     /// <summary>Whether a new message would overtake a waiting one. Akka's own remoting has no lanes. Any thread.</summary>
     /// <param name="state">The state of the route, as the sender's turn has published it.</param>
     /// <param name="lane">The lane of the message.</param>
-    public bool HasBacklog(RouteState state, int lane) => state == RouteState.Plain ? IsHolding : CountOf(lane) != 0;
+    public bool HasBacklog(RouteState state, int lane) => state == RouteState.Plain ? HasWaiting : CountOf(lane) != 0;
 
     /// <summary>How a new message for the address travels. Any thread.</summary>
     /// <inheritdoc cref="HasBacklog" path="/param"/>
@@ -94,9 +94,9 @@ internal abstract class Outbox<T>(int lanes)
                 Run(input, now);
                 continue;
             }
-            OnArrived(arrival.Held);
-            _lanes[arrival.Held.Lane].Enqueue(arrival.Held with { Order = ++_order });
-            newest = arrival.Held.Since;
+            OnArrived(arrival.Entry);
+            _lanes[arrival.Entry.Lane].Enqueue(arrival.Entry with { Order = ++_order });
+            newest = arrival.Entry.Since;
         }
         return newest;
     }
@@ -115,22 +115,22 @@ internal abstract class Outbox<T>(int lanes)
     }
 
     /// <summary>Takes messages out, in the order of sending.</summary>
-    public List<Held<T>> Remove(Func<Held<T>, bool> includes)
+    public List<Waiting<T>> Remove(Func<Waiting<T>, bool> includes)
     {
-        List<Held<T>> removed = [];
+        List<Waiting<T>> removed = [];
         foreach (var lane in Owner.Checked(_lanes))
         {
             for (var left = lane.Count; left > 0; left--)
             {
-                var held = lane.Dequeue();
-                if (includes(held))
-                    removed.Add(held);
+                var waiting = lane.Dequeue();
+                if (includes(waiting))
+                    removed.Add(waiting);
                 else
-                    lane.Enqueue(held);
+                    lane.Enqueue(waiting);
             }
         }
         removed.Sort(static (one, other) => one.Order.CompareTo(other.Order));
-        foreach (var lane in removed.CountBy(held => held.Lane))
+        foreach (var lane in removed.CountBy(waiting => waiting.Lane))
             OnLeft(lane.Key, lane.Value);
         return removed;
     }
@@ -145,17 +145,17 @@ internal abstract class Outbox<T>(int lanes)
     }
 
     /// <summary>Ends a pause, and puts messages before all others of the lane.</summary>
-    public void Resume(int lane, IReadOnlyCollection<Held<T>> first)
+    public void Resume(int lane, IReadOnlyCollection<Waiting<T>> first)
     {
         Owner.Checked(_pauses)[lane]--;
-        foreach (var held in first)
-            OnArrived(held);
+        foreach (var waiting in first)
+            OnArrived(waiting);
         _lanes[lane] = new([.. first, .. _lanes[lane]]);
         Interlocked.Add(ref _counts[lane], first.Count - 1);
     }
 
     /// <summary>Closes the outbox if nothing waits.</summary>
-    public bool TryClose() => !IsHolding && Owner.Checked(_arrivals).TryClose();
+    public bool TryClose() => !HasWaiting && Owner.Checked(_arrivals).TryClose();
 
     /// <summary>Asks for a turn of the owner. Any thread.</summary>
     protected abstract void Wake();
@@ -164,20 +164,20 @@ internal abstract class Outbox<T>(int lanes)
     protected abstract long SizeOf(in T message);
 
     /// <summary>A message has entered its lane.</summary>
-    protected abstract void OnArrived(in Held<T> held);
+    protected abstract void OnArrived(in Waiting<T> waiting);
 
     /// <summary>Queues a message on the connection, or reports that it is lost. Returns false if it must wait.</summary>
-    protected abstract bool TryQueue(in Held<T> held);
+    protected abstract bool TryQueue(in Waiting<T> waiting);
 
     /// <summary>Passes a message to Akka's own remoting, or reports that it is lost.</summary>
-    protected abstract void SendPlain(in Held<T> held);
+    protected abstract void SendPlain(in Waiting<T> waiting);
 
-    private bool TryAdd(in Held<T> held, Action<MonotonicNanos>? input)
+    private bool TryAdd(in Waiting<T> waiting, Action<MonotonicNanos>? input)
     {
-        Interlocked.Increment(ref _counts[held.Lane]);
-        var isAdded = _arrivals.TryAdd((held, input), out var isFirst);
+        Interlocked.Increment(ref _counts[waiting.Lane]);
+        var isAdded = _arrivals.TryAdd((waiting, input), out var isFirst);
         if (!isAdded)
-            Interlocked.Decrement(ref _counts[held.Lane]);
+            Interlocked.Decrement(ref _counts[waiting.Lane]);
         else if (isFirst)
             Wake();
         return isAdded;
@@ -216,18 +216,18 @@ internal abstract class Outbox<T>(int lanes)
         {
             if (EarliestLane() is not { } lane)
                 return false;
-            var held = lane.Peek();
-            SendPlain(held);
+            var waiting = lane.Peek();
+            SendPlain(waiting);
             size += SizeOf(lane.Dequeue().Message);
-            OnLeft(held.Lane, 1);
+            OnLeft(waiting.Lane, 1);
         }
         return true;
     }
 
     /// <summary>The lane with the earliest message; null if there is none, or an earlier one may still be prepared.</summary>
-    private Queue<Held<T>>? EarliestLane()
+    private Queue<Waiting<T>>? EarliestLane()
     {
-        Queue<Held<T>>? earliest = null;
+        Queue<Waiting<T>>? earliest = null;
         foreach (var lane in _pauses.AsSpan().ContainsAnyExcept(0) ? [] : _lanes)
         {
             if (lane.Count > 0 && (earliest is null || lane.Peek().Order < earliest.Peek().Order))

@@ -61,8 +61,8 @@ internal readonly record struct RouteFacts(
 internal sealed record Patience(long Answer, long Gate, long System);
 
 /// <summary>
-/// Decides how one peer is reached, and how long messages wait for it. A pure state machine (see <see cref="RouteTable"/>): what happens and the
-/// time are arguments. The second path carries the same datagrams over TCP. Owned by the sender.
+/// Decides on which path one peer is reached, and how long messages wait for it. <see cref="RouteTable"/> has its states, and
+/// <see cref="PeerDialing"/> tells the story. Pure: what happens and the time are arguments. Owned by the sender.
 /// </summary>
 /// <param name="patience">How long messages wait; null: the connection alone decides that.</param>
 /// <param name="now">The current time.</param>
@@ -114,8 +114,8 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
 
     private const long Never = long.MinValue / 2;
 
+    private readonly PeerSilence _silence = new(now);
     private RouteState _state = RouteState.Asked;
-    private long _silentSince = now.Value;
     private long _waitingSince = now.Value;
     private long _triedAt = Never;
     private long _polledAt = now.Value;
@@ -123,14 +123,16 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     private long _tlsFailedAt = Never;
     private long _expectedAt = Never;
     private long _gaveUpAt = Never;
-    private long _unansweredSince = Deadline.Never;
-    private long _overdueAt = Deadline.Never;
     private int _emptyAnswers;
     private bool _isTrying;
     private bool _checksSoon;
     private bool _isUrgent;
-    private bool _holdsRefusal;
     private bool _wasMissing;
+
+    // Whether a refusal over UDP only counts if the attempt on the second path fails, too.
+    private bool _defersRefusal;
+
+    // Whether the peer has answered on the second path, and is asked over UDP once more.
     private bool _isLastChance;
     private bool _wasBackingOff;
     private bool _wasProving;
@@ -170,16 +172,16 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         RouteState.Plain => Deadline.Never,
 
         // The facts are only read again when the answer is overdue.
-        RouteState.Udp when _overdueAt > _polledAt => _overdueAt,
-        RouteState.Udp => Math.Max(_unansweredSince + Grace, AttemptAt),
-        RouteState.UdpSilent when _isLastChance && !_isTrying && Facts.AllowsSecondPath => _silentSince + Grace,
+        RouteState.Udp when _silence.OverdueAt > _polledAt => _silence.OverdueAt,
+        RouteState.Udp => Math.Max(_silence.UnansweredSince + Grace, AttemptAt),
+        _ when _isLastChance && !_isTrying && Facts.AllowsSecondPath => _silence.Since + Grace,
         RouteState.SecondPath => AllowsUdp ? _probedAt + ProbeInterval : Deadline.Never,
-        RouteState.AskedOnSecondPath or RouteState.SecondPathSilent => _silentSince + SecondPathPatience,
+        RouteState.AskedOnSecondPath or RouteState.SecondPathSilent => _silence.Since + SecondPathPatience,
         RouteState.Asked when _checksSoon && !_isTrying && Facts.AllowsSecondPath =>
             Math.Max(_triedAt + CheckInterval, _tlsFailedAt + TlsPause),
-        RouteState.Asked when Facts.PreparesSecondPath && _triedAt == Never && !_wasProving && !_holdsRefusal =>
-            Math.Max(_silentSince + Math.Min(Grace, CheckInterval), AttemptAt),
-        _ => Math.Max(_holdsRefusal ? Never : _silentSince + Grace, AttemptAt),
+        RouteState.Asked when Facts.PreparesSecondPath && _triedAt == Never && !_wasProving && !_defersRefusal =>
+            Math.Max(_silence.Since + Math.Min(Grace, CheckInterval), AttemptAt),
+        _ => Math.Max(_defersRefusal ? Never : _silence.Since + Grace, AttemptAt),
     };
 
     private long AttemptAt => Facts.AllowsSecondPath
@@ -197,10 +199,9 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     {
         _ when !AllowsUdp => 0,
         RouteState.Settling => 0,
-        RouteState.Asked when Facts.HasDialedOnSecondPath => 0,
+        RouteState.Asked or RouteState.Udp when Facts.HasDialedOnSecondPath => 0,
+        _ when _isLastChance => HeadStart,
         RouteState.Asked => patience is null || _wasProving ? DialGrace : HeadStart,
-        RouteState.Udp when Facts.HasDialedOnSecondPath => 0,
-        RouteState.UdpSilent when _isLastChance => HeadStart,
         _ => SilenceGrace,
     };
 
@@ -210,35 +211,45 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     {
         if (RouteTable.Next(_state, input) is not { } next)
             return false;
-        var (previous, wasUndecided) = (_state, IsUndecided);
-        (_state, _checksSoon, _isUrgent) = (next, false, false);
+        var wasUndecided = IsUndecided;
+        if (_state != RouteState.Settling)
+            _silence.Restart(now);
+        _state = next;
+        _checksSoon = false;
+        _isUrgent = false;
         _isLastChance = false;
-        if (previous != RouteState.Settling)
-            _silentSince = now.Value;
         if (!wasUndecided && IsUndecided)
             _waitingSince = now.Value;
         if (Responds || next == RouteState.Plain)
-            (_probedAt, _emptyAnswers, _wasMissing, _holdsRefusal) = (now.Value, 0, false, false);
+        {
+            _probedAt = now.Value;
+            _emptyAnswers = 0;
+            _wasMissing = false;
+            _defersRefusal = false;
+        }
         if (next == RouteState.Plain)
-            (_triedAt, _gaveUpAt, _isTrying) = (Never, Never, false);
+        {
+            _triedAt = Never;
+            _gaveUpAt = Never;
+            _isTrying = false;
+        }
         return true;
     }
 
-    /// <summary>A turn of the owner begins. The time by which it is late is no silence, because the peer wasn't asked again.</summary>
+    /// <summary>A turn of the owner begins. The time by which it is late is no silence, because the node didn't listen.</summary>
     /// <param name="due">When the turn was due. Work that the last turn has left undone waits for something else, and isn't late.</param>
     /// <param name="now">The current time.</param>
     public void OnTurn(MonotonicNanos due, MonotonicNanos now)
     {
-        var late = now.Value - due.Value;
-        if (late <= 0 || due.Value <= _polledAt)
-            return;
-
-        // After a turn that has failed, the next one reports the same delay again.
-        _silentSince = Math.Min(_silentSince + late, now.Value);
+        if (due.Value > _polledAt && due < now)
+            _silence.Exclude(due.Value, now);
     }
 
+    /// <summary>A turn begins that this node has needed to open its socket. The time since the last one is no silence.</summary>
+    public void OnTurnWithoutSocket(MonotonicNanos now) => _silence.Exclude(_polledAt, now);
+
     /// <summary>Whether the peer answers, and no answer over UDP is overdue.</summary>
-    public bool IsWell(MonotonicNanos now) => Responds && (_state != RouteState.Udp || now.Value < _overdueAt);
+    public bool IsWell(MonotonicNanos now) => Responds && (_state != RouteState.Udp || now.Value < _silence.OverdueAt);
 
     /// <summary>The connection responds or doesn't.</summary>
     public void Observe(bool responds, MonotonicNanos now) => Fire(responds ? Answered : Silent, now);
@@ -252,7 +263,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
             Fire(Replaced, now);
         Observe(connection.IsPathValidated && !connection.IsSearching, now);
         if (patience is not null)
-            (_unansweredSince, _overdueAt) = connection.Unanswered;
+            _silence.Observe(connection.Unanswered.Since, connection.Unanswered.OverdueAt);
         if (IsWell(now))
             _wasMissing = false;
 
@@ -264,8 +275,12 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         // The facts may be a turn older than the state of the connection.
         var isRefusing = Facts.IsRejecting && (isBackingOff || _wasBackingOff);
         if (isRefusing || hasGotRetry || connection.IsHandshakeAnswered(now))
-            _silentSince = now.Value;
-        (_wasBackingOff, _wasProving) = (isBackingOff, isProving);
+        {
+            _silence.Restart(now);
+            _isLastChance &= _state != RouteState.Asked;
+        }
+        _wasBackingOff = isBackingOff;
+        _wasProving = isProving;
     }
 
     /// <summary>The network reported that nobody listens at the peer's UDP port.</summary>
@@ -276,17 +291,18 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     {
         if (_state == RouteState.Udp || UsesSecondPath)
             return false;
-        _silentSince = Math.Min(_silentSince, now.Value - DialGrace);
-        return _holdsRefusal = Facts.AllowsSecondPath && (_isTrying || now.Value >= AttemptAt);
+        _silence.RaiseTo(DialGrace, now);
+        _defersRefusal = Facts.AllowsSecondPath && (_isTrying || now.Value >= AttemptAt);
+        return _defersRefusal;
     }
 
     /// <summary>The peer can be reached on the second path.</summary>
     public SecondPathUse OnSecondPathFound(MonotonicNanos now)
     {
         var isOverdue = OnHeardElsewhere(now);
-        var wasRefused = _holdsRefusal;
-        var isNeeded = isOverdue || wasRefused || now.Value - _silentSince >= Grace;
-        (_isTrying, _holdsRefusal) = (false, false);
+        var wasRefused = _defersRefusal;
+        var isNeeded = isOverdue || wasRefused || now.Value - _silence.Since >= Grace;
+        EndAttempt();
 
         // It was found too early, so the next attempt follows as soon as UDP has had its time.
         if (!isNeeded && Facts.PreparesSecondPath)
@@ -294,13 +310,15 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         if (!isNeeded || RouteTable.Next(_state, SecondPathFound) is null)
             return SecondPathUse.None;
 
-        // Silence only shows that UDP is blocked if it lasts while the peer answers on the other path.
-        var mayHaveWoken = _state == RouteState.UdpSilent && !_isLastChance && !wasRefused;
-        if ((_wasMissing || mayHaveWoken) && AllowsUdp && !Facts.HasDialedOnSecondPath)
+        // A peer that has answered over UDP may only have paused. UDP is blocked if the silence outlasts the answer here.
+        var hasAnsweredOverUdp = _state == RouteState.UdpSilent || _wasProving;
+        var mayHaveWoken = hasAnsweredOverUdp && !_isLastChance && !wasRefused;
+        var mayAnswerOverUdp = AllowsUdp && !Facts.HasDialedOnSecondPath;
+        if (mayAnswerOverUdp && (_wasMissing || mayHaveWoken))
         {
             _wasMissing = false;
-            _isLastChance = _state == RouteState.UdpSilent;
-            _silentSince = now.Value;
+            _isLastChance = hasAnsweredOverUdp;
+            _silence.Restart(now);
             return SecondPathUse.AfterUdp;
         }
         Fire(SecondPathFound, now);
@@ -317,16 +335,17 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     }
 
     /// <summary>The attempt to find the second path ends without a result, because the peer has answered over UDP.</summary>
-    public void OnSecondPathNotNeeded() => (_isTrying, _holdsRefusal) = (false, false);
+    public void OnSecondPathNotNeeded() => EndAttempt();
 
     /// <summary>The attempt to find the second path has failed.</summary>
     /// <returns>Whether an earlier refusal over UDP counts now.</returns>
     public bool OnSecondPathMissing()
     {
-        var wasHeld = _holdsRefusal;
-        (_isTrying, _holdsRefusal, _wasMissing) = (false, false, true);
+        var wasRefused = _defersRefusal;
+        EndAttempt();
+        _wasMissing = true;
         _isLastChance = false;
-        return wasHeld;
+        return wasRefused;
     }
 
     /// <summary>The peer answered through Akka's own remoting that it doesn't have this transport.</summary>
@@ -337,8 +356,12 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
 
         // A peer that was missing is starting now, so it gets its time.
         if (_isUrgent && !_wasMissing)
-            (_checksSoon, _isTrying) = (true, false);
-        return ++_emptyAnswers >= EmptyAnswersNeeded && Fire(TransportMissing, now);
+        {
+            _checksSoon = true;
+            _isTrying = false;
+        }
+        _emptyAnswers++;
+        return _emptyAnswers >= EmptyAnswersNeeded && Fire(TransportMissing, now);
     }
 
     /// <summary>The peer answered through Akka's own remoting that it has this transport. All that was sent there before has arrived.</summary>
@@ -370,11 +393,15 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         if (Responds)
             Fire(Replaced, now);
         Fire(SecondPathFailed, now);
-        (_waitingSince, _gaveUpAt) = (now.Value, Never);
+        BeginToWait(now);
     }
 
     /// <summary>If the peer hasn't answered, the second path is tried without the usual pauses, to see whether it runs.</summary>
-    public void CheckSoon() => _checksSoon = _isUrgent = _state == RouteState.Asked;
+    public void CheckSoon()
+    {
+        _checksSoon = _state == RouteState.Asked;
+        _isUrgent = _checksSoon;
+    }
 
     /// <summary>A TLS handshake with the peer has failed.</summary>
     public void OnTlsFailed(MonotonicNanos now) => _tlsFailedAt = now.Value;
@@ -386,7 +413,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     {
         if (_gaveUpAt == Never || since.Value - _gaveUpAt < Math.Max(patience!.Gate, 1))
             return false;
-        (_gaveUpAt, _waitingSince) = (Never, since.Value);
+        BeginToWait(since);
         return true;
     }
 
@@ -404,7 +431,9 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         var work = RouteWork.None;
         if (now.Value >= PathAt)
         {
-            (_triedAt, _isTrying, _checksSoon) = (now.Value, true, false);
+            _triedAt = now.Value;
+            _isTrying = true;
+            _checksSoon = false;
             work = RouteWork.TrySecondPath;
         }
         return IsUndecided && patience is not null ? work | GiveUp(now.Value) : work;
@@ -413,6 +442,18 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     /// <summary>The peer runs. If its answer over UDP is overdue, it counts as silent without a further wait.</summary>
     /// <returns>Whether it has become silent.</returns>
     private bool OnHeardElsewhere(MonotonicNanos now) => _state == RouteState.Udp && !IsWell(now) && Fire(Silent, now);
+
+    private void EndAttempt()
+    {
+        _isTrying = false;
+        _defersRefusal = false;
+    }
+
+    private void BeginToWait(MonotonicNanos since)
+    {
+        _waitingSince = since.Value;
+        _gaveUpAt = Never;
+    }
 
     private RouteWork GiveUp(long now)
     {

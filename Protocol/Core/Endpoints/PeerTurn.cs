@@ -40,10 +40,10 @@ internal interface ISender : IPeerUse
 /// then wake the sender.
 /// </summary>
 /// <param name="owner">Held during each turn.</param>
-/// <param name="routing">Chooses the path.</param>
+/// <param name="dialing">Chooses the path.</param>
 /// <param name="settings">Valid settings.</param>
 /// <param name="now">The current time.</param>
-internal sealed class PeerTurn(Owner owner, PeerRouting routing, ProtocolSettings settings, MonotonicNanos now)
+internal sealed class PeerTurn(Owner owner, PeerDialing dialing, ProtocolSettings settings, MonotonicNanos now)
 {
     private readonly PeerInterest _interest = new(MonotonicNanos.ToNanos(settings.IdleTimeout), now);
     private readonly InputQueue<Action<MonotonicNanos>> _posted = new();
@@ -53,7 +53,10 @@ internal sealed class PeerTurn(Owner owner, PeerRouting routing, ProtocolSetting
     private ulong _dialedBy;
     private long _flushEnd = Deadline.Never;
 
-    public PeerRouting Routing => owner.Checked(routing);
+    // The last result of NextTimeout.
+    private MonotonicNanos? _dueAt;
+
+    public PeerDialing Dialing => owner.Checked(dialing);
 
     /// <summary>Whether the connection ends in the next turn, so that it must accept no messages. Any thread.</summary>
     public bool IsDropped => _drop is not null;
@@ -61,7 +64,7 @@ internal sealed class PeerTurn(Owner owner, PeerRouting routing, ProtocolSetting
     /// <summary>Whether the connection closes or ends. Any thread.</summary>
     public bool IsEnding => IsDropped || _close is not null;
 
-    private bool IsPlain => routing.Route.State == RouteState.Plain;
+    private bool IsPlain => dialing.Route.State == RouteState.Plain;
 
     /// <summary>Requests to flush and close the connection.</summary>
     public void Close(CloseReason reason) => _close ??= new(reason);
@@ -95,8 +98,9 @@ internal sealed class PeerTurn(Owner owner, PeerRouting routing, ProtocolSetting
     public MonotonicNanos? NextTimeout(OutboundConnection connection, long own = Deadline.Never)
     {
         var next = Deadline.Earliest(
-            connection.NextTimeout?.Value ?? Deadline.Never, routing.Route.NextTimeout?.Value ?? Deadline.Never, _flushEnd, own);
-        return next == Deadline.Never ? null : new MonotonicNanos(next);
+            connection.NextTimeout?.Value ?? Deadline.Never, dialing.Route.NextTimeout?.Value ?? Deadline.Never, _flushEnd, own);
+        _dueAt = next == Deadline.Never ? null : new MonotonicNanos(next);
+        return _dueAt;
     }
 
     /// <summary>Does all work that is due. Afterwards, the sender ends if the connection is closed.</summary>
@@ -104,34 +108,53 @@ internal sealed class PeerTurn(Owner owner, PeerRouting routing, ProtocolSetting
     public bool Run(ISender sender, OutboundConnection connection, MonotonicNanos now)
     {
         owner.Check();
-        if (!routing.Route.Responds && NextTimeout(connection) is { } due)
-            routing.Route.OnTurn(due, now);
+        dialing.OnTurn(_dueAt, now);
         if (MustOpen(sender, connection))
             connection.Open(now);
+
+        // 1. Take the peer's acknowledgements and other answers.
         var more = sender.Receive(now);
+
+        // 2. Do what other threads have requested, and what is due.
         ApplyRequests(sender, connection, now);
         if (connection.NextTimeout <= now)
             connection.OnTimeout(now);
 
-        // The route depends on what the events say about the peer.
+        // 3. Publish the events. The next step depends on what they say about the peer.
         PublishEvents(sender, connection);
         if (connection.State == OutboundState.Closed)
             return false;
-        more |= sender.Transmit(routing.Poll(connection, now), now);
-        switch (Volatile.Read(ref _dialedBy) != 0 ? Interest.Wanted : _interest.Poll(connection, sender, now))
+
+        // 4. Choose the path.
+        var work = dialing.Poll(connection, now);
+
+        // 5. Send datagrams.
+        more |= sender.Transmit(work, now);
+
+        // 6. End the connection if nobody wants the peer any more.
+        more |= EndIfUnwanted(sender, connection, now);
+        more |= PublishEvents(sender, connection);
+        return more || MustOpen(sender, connection);
+    }
+
+    /// <summary>Returns whether another turn must follow, to close the connection.</summary>
+    private bool EndIfUnwanted(ISender sender, OutboundConnection connection, MonotonicNanos now)
+    {
+        var hasPeerDialed = Volatile.Read(ref _dialedBy) != 0;
+        switch (hasPeerDialed ? Interest.Wanted : _interest.Poll(connection, sender, now))
         {
             case Interest.Ended when IsPlain:
                 connection.Rest(UndeliveredReason.GaveUp, now);
-                break;
+                return false;
             case Interest.Ended:
                 connection.Abort(UndeliveredReason.GaveUp, now);
-                break;
+                return false;
             case Interest.Idle when _close is null:
                 Close(CloseReason.Requested);
-                more = true;
-                break;
+                return true;
+            default:
+                return false;
         }
-        return PublishEvents(sender, connection) || more || MustOpen(sender, connection);
     }
 
     /// <summary>Returns whether there were any.</summary>
@@ -169,7 +192,7 @@ internal sealed class PeerTurn(Owner owner, PeerRouting routing, ProtocolSetting
             connection.Abort(_drop?.Value ?? UndeliveredReason.Closed, now);
         if (Interlocked.Exchange(ref _isRefused, false))
         {
-            routing.OnRefused(connection, now);
+            dialing.OnRefused(connection, now);
             sender.OnRefused();
         }
         sender.OnStep();

@@ -14,13 +14,13 @@ internal static class WayRule
     /// <summary>Whether a new message uses a flow, instead of the address.</summary>
     /// <param name="namesProcess">Whether it names a process. Otherwise, the flow is that of the address's stand-in.</param>
     /// <param name="hasFlow">Whether earlier messages were moved to that flow, because the address didn't lead there.</param>
-    /// <param name="isHeld">Whether earlier messages for the process still wait at the address.</param>
+    /// <param name="isDelayed">Whether earlier messages for the process still wait at the address.</param>
     /// <param name="isConnectedToAkka">Whether a node that may have no ActorUdp is connected from that address.</param>
-    public static bool UsesFlow(bool namesProcess, bool hasFlow, bool isHeld, bool isConnectedToAkka)
+    public static bool UsesFlow(bool namesProcess, bool hasFlow, bool isDelayed, bool isConnectedToAkka)
     {
         if (!hasFlow)
             return false;
-        return namesProcess ? !isHeld : !isConnectedToAkka;
+        return namesProcess ? !isDelayed : !isConnectedToAkka;
     }
 
     /// <summary>How a new message travels on its link.</summary>
@@ -42,17 +42,17 @@ internal static class WayRule
     }
 
     /// <summary>How the messages for a process travel that wait at the link of its address.</summary>
-    public static ClaimWay OfWaiting(in WaitingFacts process)
+    public static ProcessWay OfWaiting(in WaitingFacts process)
     {
         if (process.HasAddress)
-            return ClaimWay.Address;
+            return ProcessWay.Address;
         if (process.FollowsUndecided)
-            return ClaimWay.Wait;
+            return ProcessWay.Wait;
         if (process.HasFlow)
-            return ClaimWay.Flow;
+            return ProcessWay.Flow;
         if (process.BesideOther is { } way)
             return way;
-        return process.IsDialOverdue && process.Runs ? ClaimWay.Flow : ClaimWay.Wait;
+        return process.IsDialOverdue && process.Runs ? ProcessWay.Flow : ProcessWay.Wait;
     }
 }
 
@@ -70,7 +70,7 @@ internal enum Way
 }
 
 /// <summary>How waiting messages for one process travel.</summary>
-internal enum ClaimWay
+internal enum ProcessWay
 {
     /// <summary>That isn't known yet.</summary>
     Wait,
@@ -98,7 +98,7 @@ internal readonly record struct WaitingFacts
     public bool HasFlow { get; init; }
 
     /// <summary>The result of <see cref="ClaimRule.BesideOther"/>; null unless another process answers at the address.</summary>
-    public ClaimWay? BesideOther { get; init; }
+    public ProcessWay? BesideOther { get; init; }
 
     /// <summary>Whether dialing has failed, or has had its time.</summary>
     public bool IsDialOverdue { get; init; }

@@ -13,7 +13,6 @@ internal sealed class SenderLink : EndpointLink, ISender
 
     private readonly SenderCheck _check;
     private readonly SecondPath _second;
-    private readonly AddressSearch _search;
 
     // Without a pause, a peer that rejects each dial would use up all ports.
     private readonly long _nextMessageAt;
@@ -31,7 +30,6 @@ internal sealed class SenderLink : EndpointLink, ISender
         _nextMessageAt = World.Clock.NowNanos + (10 * MonotonicNanos.PerMillisecond);
         TargetPlace = place;
         Target = HasHostName ? World.Places[place].Address : name;
-        _search = new AddressSearch(HasHostName);
         Connection = new OutboundConnection(node.Settings, node.Identity, node.NewId, (ulong)node.Random.Next(), node.Clock.Now, node.NewTls(name))
         {
             Owner = Owner,
@@ -42,7 +40,8 @@ internal sealed class SenderLink : EndpointLink, ISender
         _check = new SenderCheck(this);
         _socket = NewSocket();
         _second = new SecondPath(this);
-        Turn = new PeerTurn(Owner, new PeerRouting(new PeerRoute(patience: null, Now), _second), node.Settings, Now);
+        var dialing = new PeerDialing(new PeerRoute(patience: null, Now), _second, HasHostName);
+        Turn = new PeerTurn(Owner, dialing, node.Settings, Now);
     }
 
     public ReceiverLink? Flow { get; }
@@ -241,22 +240,23 @@ internal sealed class SenderLink : EndpointLink, ISender
             Target = Flow.Path;
             return;
         }
+        var search = Turn.Dialing.Search;
         if (UsesSecondPath)
-            _search.OnSecondPath();
-        if (UsesSecondPath || _search.Poll(Connection, hasSocket: true, isBroken: false, Now) is not { } avoidsCurrent)
+            search.OnSecondPath();
+        if (UsesSecondPath || search.Poll(Connection, hasSocket: true, isBroken: false, Now) is not { } avoidsCurrent)
             return;
         var found = HasHostName ? World.Places[TargetPlace].Resolve(Target, avoidsCurrent) : Target;
-        _search.OnFound(Connection, Now);
+        search.OnFound(Connection, Now);
         if (found != Target)
         {
             Target = found;
             Connection.OnPathChanged(Now);
         }
-        else if (!_search.IsSocketOld)
+        else if (!search.IsSocketOld)
         {
             return;
         }
-        _search.OnSocketReplaced();
+        search.OnSocketReplaced();
         ReplaceSocket();
     }
 
@@ -313,9 +313,9 @@ internal sealed class SecondPath(SenderLink link) : ISecondPath
     {
         if (IsClosed)
         {
-            link.Turn.Routing.OnMissing(link.Connection, isRefused: false, now);
+            link.Turn.Dialing.OnMissing(link.Connection, isRefused: false, now);
         }
-        else if (link.Turn.Routing.OnFound(link.Connection, now))
+        else if (link.Turn.Dialing.OnFound(link.Connection, now))
         {
             var address = new Address(link.Node.Place.Address.Machine, World.NewPort());
             Socket?.Close();
@@ -324,7 +324,7 @@ internal sealed class SecondPath(SenderLink link) : ISecondPath
         }
     });
 
-    public void ProbeUdp() => After(now => _ = IsUdpOpen && link.Turn.Routing.Route.Fire(RouteInput.UdpAnswered, now));
+    public void ProbeUdp() => After(now => _ = IsUdpOpen && link.Turn.Dialing.Route.Fire(RouteInput.UdpAnswered, now));
 
     public void Leave()
     {

@@ -34,9 +34,9 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
 
     public bool IsKept => false;
 
-    public bool IsExpected => IsHolding;
+    public bool IsExpected => HasWaiting;
 
-    public RouteFacts Facts => new() { AllowsSecondPath = IsHolding || !Connection.IsDrained, IsRefused = _isRefused };
+    public RouteFacts Facts => new() { AllowsSecondPath = HasWaiting || !Connection.IsDrained, IsRefused = _isRefused };
 
     public bool AllowsUdp => true;
 
@@ -49,7 +49,7 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
     /// <summary>The application sends a message.</summary>
     public void Send(int number, int lane)
     {
-        var message = new Held<int>(number, lane, run.Clock.NowNanos);
+        var message = new Waiting<int>(number, lane, run.Clock.NowNanos);
         var way = WayOf(State, lane);
         if (way == Way.Plain)
             SendPlain(message);
@@ -63,10 +63,10 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
             return;
         if (Connection.IsInDoubt(uid))
             Turn.OnPeerDialed(Connection, uid);
-        Post(now => Turn.Routing.Route.OnPeerDialed(now));
+        Post(now => Turn.Dialing.Route.OnPeerDialed(now));
     }
 
-    public void OnDisassociated() => Post(now => Turn.Routing.Route.Fire(RouteInput.PlainEnded, now));
+    public void OnDisassociated() => Post(now => Turn.Dialing.Route.Fire(RouteInput.PlainEnded, now));
 
     public bool Receive(MonotonicNanos now)
     {
@@ -77,8 +77,8 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
 
     void ISender.Collect(MonotonicNanos now)
     {
-        if (Collect(now) is { } since && !Turn.Routing.Route.IsConnected)
-            Turn.Routing.Route.OnMessageWaits(new(since));
+        if (Collect(now) is { } since && !Turn.Dialing.Route.IsConnected)
+            Turn.Dialing.Route.OnMessageWaits(new(since));
     }
 
     public bool Transmit(RouteWork work, MonotonicNanos now)
@@ -86,7 +86,7 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
         Publish();
         var more = Move(State);
         if (!more && work.HasFlag(RouteWork.GiveUp))
-            Remove(_ => true).ForEach(held => run.Note($"message {held.Message} is given up"));
+            Remove(_ => true).ForEach(waiting => run.Note($"message {waiting.Message} is given up"));
         while (Connection.PollTransmit(_buffer, now) is > 0 and var length)
             Transmit(_buffer[..length]);
         return more;
@@ -105,8 +105,8 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
     public void Try() => Later(now =>
     {
         if (run.Process is null || _question is not null)
-            Turn.Routing.OnMissing(Connection, isRefused: false, now);
-        if (run.Process is null || Turn.Routing.Route.State == RouteState.Plain)
+            Turn.Dialing.OnMissing(Connection, isRefused: false, now);
+        if (run.Process is null || Turn.Dialing.Route.State == RouteState.Plain)
             return;
         var question = _question = new();
         run.Process.Ask(hasTransport => Later(answeredAt =>
@@ -114,13 +114,13 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
             if (question != _question)
                 return;
             _question = null;
-            _ = hasTransport ? Turn.Routing.OnFound(Connection, answeredAt) : Turn.Routing.OnTransportMissing(
+            _ = hasTransport ? Turn.Dialing.OnFound(Connection, answeredAt) : Turn.Dialing.OnTransportMissing(
                 Connection, answeredAt);
         }));
     });
 
     // Datagrams take the same way on both paths.
-    public void ProbeUdp() => Later(now => Turn.Routing.Route.Fire(RouteInput.UdpAnswered, now));
+    public void ProbeUdp() => Later(now => Turn.Dialing.Route.Fire(RouteInput.UdpAnswered, now));
 
     public void Leave()
     {
@@ -130,29 +130,29 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
 
     protected override long SizeOf(in int message) => _size;
 
-    protected override void OnArrived(in Held<int> held)
+    protected override void OnArrived(in Waiting<int> waiting)
     {
     }
 
-    protected override bool TryQueue(in Held<int> held)
+    protected override bool TryQueue(in Waiting<int> waiting)
     {
         if (_epoch == 0)
             return false;
-        var body = BitConverter.GetBytes(held.Message);
+        var body = BitConverter.GetBytes(waiting.Message);
         var result = Connection.Send(
-            new() { Lane = LaneIds.FirstOrdinary + held.Lane, Body = body, Epoch = _epoch }, out var wake);
+            new() { Lane = LaneIds.FirstOrdinary + waiting.Lane, Body = body, Epoch = _epoch }, out var wake);
         if (wake)
             Wake();
         return result == SendResult.Accepted;
     }
 
-    protected override void SendPlain(in Held<int> held) => run.Process?.SendPlain(held.Message, held.Lane);
+    protected override void SendPlain(in Waiting<int> waiting) => run.Process?.SendPlain(waiting.Message, waiting.Lane);
 
     private void Publish()
     {
-        if (State != Turn.Routing.Route.State)
-            run.Note($"the route is {Turn.Routing.Route.State}");
-        (State, _epoch) = (Turn.Routing.Route.State, Connection.Epoch);
+        if (State != Turn.Dialing.Route.State)
+            run.Note($"the route is {Turn.Dialing.Route.State}");
+        (State, _epoch) = (Turn.Dialing.Route.State, Connection.Epoch);
     }
 
     private void Post(Action<MonotonicNanos> input) => TryPost(now =>
@@ -196,13 +196,13 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
     {
         _turnAt = Deadline.Never;
         var now = run.Clock.Now;
-        if (_link is null && !IsHolding)
+        if (_link is null && !HasWaiting)
             return;
         if (_link is null)
         {
             Owner = new();
-            var routing = new PeerRouting(new PeerRoute(_patience, now), this);
-            _link = (new(Owner, routing, run.Settings, now),
+            var dialing = new PeerDialing(new PeerRoute(_patience, now), this);
+            _link = (new(Owner, dialing, run.Settings, now),
                 new(run.Settings, _identity, run.NewId, run.NewId(), now) { Owner = Owner });
         }
         using var owned = Owner.Enter();

@@ -15,12 +15,20 @@ public sealed class LateTurnsSpec
             var wired = new Wired();
             var sender = new UnheardSender(wired);
             var owner = new Owner();
-            var routing = new PeerRouting(new PeerRoute(patience: null, wired.Now), sender);
-            var turn = new PeerTurn(owner, routing, ProtocolSettings.Default, wired.Now);
+            var dialing = new PeerDialing(new PeerRoute(patience: null, wired.Now), sender);
+            var turn = new PeerTurn(owner, dialing, ProtocolSettings.Default, wired.Now);
             using var scope = owner.Enter();
             long waited = 0;
 
-            turn.Run(sender, wired.Outbound, wired.Now);
+            // The first turn is late, and so are those that wait for a socket.
+            for (var delays = random.Next(3); delays >= 0; delays--)
+            {
+                wired.Pass(TimeSpan.FromMilliseconds(random.Next(1_500)));
+                sender.HasSocket = delays == 0;
+                turn.Run(sender, wired.Outbound, wired.Now);
+                if (!sender.HasSocket)
+                    dialing.OnSocketDelayed();
+            }
             while (!sender.HasTriedSecondPath && waited <= PeerRoute.DialGrace)
             {
                 var wait = turn.NextTimeout(wired.Outbound)!.Value.Value - wired.Now.Value;
@@ -31,13 +39,15 @@ public sealed class LateTurnsSpec
             }
 
             Assert.Equal(PeerRoute.DialGrace, waited);
-            Assert.True(routing.OnFound(wired.Outbound, wired.Now));
+            Assert.True(dialing.OnFound(wired.Outbound, wired.Now));
         }
     }
 
     private sealed class UnheardSender(Wired wired) : ISender, ISecondPath
     {
         public bool HasTriedSecondPath { get; private set; }
+
+        public bool HasSocket { get; set; }
 
         public RouteFacts Facts => new() { AllowsSecondPath = true };
 
@@ -57,7 +67,8 @@ public sealed class LateTurnsSpec
 
         public bool Transmit(RouteWork work, MonotonicNanos now)
         {
-            wired.Sent();
+            if (HasSocket)
+                wired.Sent();
             return false;
         }
 

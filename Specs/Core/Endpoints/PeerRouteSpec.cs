@@ -114,6 +114,25 @@ public sealed class PeerRouteSpec
     }
 
     [Fact]
+    public void A_peer_that_pauses_in_the_handshake_is_asked_over_UDP_again_before_it_changes_its_path()
+    {
+        var wired = new Wired();
+        var route = new PeerRoute(_patience, wired.Now) { Facts = _facts };
+        wired.Outbound.Open(wired.Now);
+        wired.Outbound.OnDatagram(new(wired.Arrive(wired.Sent().Single())!, wired.Now));
+        route.Observe(wired.Outbound, wired.Now);
+        Assert.Equal(OutboundState.Proving, wired.Outbound.State);
+        wired.Pass(TimeSpan.FromSeconds(1));
+        Assert.Equal(RouteWork.TrySecondPath, route.Poll(wired.Now));
+
+        Assert.Equal(SecondPathUse.AfterUdp, route.OnSecondPathFound(wired.Now));
+
+        wired.Pass(TimeSpan.FromMilliseconds(200));
+        Assert.Equal(RouteWork.TrySecondPath, route.Poll(wired.Now));
+        Assert.Equal(SecondPathUse.Now, route.OnSecondPathFound(wired.Now));
+    }
+
+    [Fact]
     public void A_connected_peer_only_changes_its_path_if_UDP_stays_silent_after_an_answer_on_the_other()
     {
         _route.Observe(responds: true, At(10));

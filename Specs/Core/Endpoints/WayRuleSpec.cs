@@ -16,8 +16,8 @@ public sealed class WayRuleSpec
     [InlineData(false, false, false, false, "address")]
     [InlineData(false, true, false, false, "flow")]
     [InlineData(false, true, false, true, "address")]
-    public void A_new_message_chooses_its_link(bool namesProcess, bool hasFlow, bool isHeld, bool isConnectedToAkka, string link) =>
-        Assert.Equal(link == "flow", WayRule.UsesFlow(namesProcess, hasFlow, isHeld, isConnectedToAkka));
+    public void A_new_message_chooses_its_link(bool namesProcess, bool hasFlow, bool isDelayed, bool isConnectedToAkka, string link) =>
+        Assert.Equal(link == "flow", WayRule.UsesFlow(namesProcess, hasFlow, isDelayed, isConnectedToAkka));
 
     [Theory]
 
@@ -59,7 +59,7 @@ public sealed class WayRuleSpec
             HasAddress = words.Contains("address"),
             FollowsUndecided = words.Contains("undecided"),
             HasFlow = words.Contains("flow"),
-            BesideOther = words is ["other", var beside, ..] ? Enum.Parse<ClaimWay>(beside) : null,
+            BesideOther = words is ["other", var beside, ..] ? Enum.Parse<ProcessWay>(beside) : null,
             IsDialOverdue = words.Contains("overdue"),
             Runs = words.Contains("runs"),
         };

@@ -48,7 +48,7 @@ internal sealed class GatewayNode : IAsyncDisposable
     {
         var node = new GatewayNode(settings, certificate, services);
         configure?.Invoke(node);
-        node.Server.MapActorUdpGateway("/cluster", node.Udp.Core.System);
+        node.Server.MapActorUdpGateway("/cluster", node.Udp.Core.Services.System);
         await node.Server.StartAsync();
         return node;
     }
@@ -84,7 +84,7 @@ internal sealed class GatewayNode : IAsyncDisposable
         await Task.WhenAll(_systems.Skip(1).Select(system => system.Terminate())).WaitAsync(_timeout);
         _relays.ForEach(relay => relay.Dispose());
         await Server.DisposeAsync();
-        await Udp.Core.System.Terminate().WaitAsync(_timeout);
+        await Udp.Core.Services.System.Terminate().WaitAsync(_timeout);
     }
 
     private UdpTransport NewTransport(string name, string settings)

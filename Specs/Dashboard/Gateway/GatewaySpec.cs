@@ -96,7 +96,7 @@ public sealed class GatewaySpec
     [Fact]
     public async Task The_dashboard_shows_the_path()
     {
-        await using GatewayNode node = await GatewayNode.Start(configure: node => node.Server.MapActorUdp("/actor-udp", node.Udp.Core.System));
+        await using GatewayNode node = await GatewayNode.Start(configure: node => node.Server.MapActorUdp("/actor-udp", node.Udp.Core.Services.System));
         await node.StartClient().ConnectAsync(node.Address);
         using var client = new HttpClient { BaseAddress = node.Url };
 

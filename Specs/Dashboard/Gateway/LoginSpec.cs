@@ -69,7 +69,7 @@ public sealed class LoginSpec
         {
             node.Server.MapGet("/login", (HttpContext context) => context.SignInAsync(new(new ClaimsIdentity([new(ClaimTypes.Name, "Ada")], "password"))));
             node.Server.MapGet("/page", () => "text").RequireAuthorization();
-            node.Server.MapActorUdpGateway("/members", node.Udp.Core.System).RequireAuthorization();
-            node.Server.MapActorUdpGateway("/admins", node.Udp.Core.System).RequireAuthorization(policy => policy.RequireRole("admin"));
+            node.Server.MapActorUdpGateway("/members", node.Udp.Core.Services.System).RequireAuthorization();
+            node.Server.MapActorUdpGateway("/admins", node.Udp.Core.Services.System).RequireAuthorization(policy => policy.RequireRole("admin"));
         });
 }

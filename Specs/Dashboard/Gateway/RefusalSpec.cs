@@ -85,7 +85,7 @@ public sealed class RefusalSpec
         var attempts = 0;
         var client = node.StartClient(configure: _ => Interlocked.Increment(ref attempts));
         var log = new List<string>();
-        client.Core.System.EventStream.Subscribe(client.Core.System.ActorOf(Props.Create(() => new Recorder(log))), typeof(Warning));
+        client.Core.Services.System.EventStream.Subscribe(client.Core.Services.System.ActorOf(Props.Create(() => new Recorder(log))), typeof(Warning));
 
         client.Open(PeerAddress.Parse($"{node.Address}/other"), ChannelKind.Ordinary, "nobody").TrySend("");
 
@@ -130,7 +130,7 @@ public sealed class RefusalSpec
 
         first.Abort();
         var host = HostCounts.HostOf(new IPEndPoint(IPAddress.Loopback, 0).Serialize());
-        await Eventually.Holds(() => node.Udp.Core.Ports.TryReserve(host), () => "The connection still counts.");
+        await Eventually.Holds(() => node.Udp.Core.Streams.TryReserve(host), () => "The connection still counts.");
     }
 
     [Fact]

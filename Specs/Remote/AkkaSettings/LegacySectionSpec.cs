@@ -30,7 +30,7 @@ public sealed class LegacySectionSpec(Certificates certificates) : SettingsSpec,
         var remoting = NodeWiring.Of(node.System)!;
         Assert.Equal("127.0.0.1", node.Address.Host);
         Assert.Equal($"127.0.0.1:{node.Address.Port}", $"{remoting.Local.Core.Listener.LocalEndPoint}");
-        Assert.Equal(100 << 20, remoting.Local.Core.Settings.MaximumMessageSize);
+        Assert.Equal(100 << 20, remoting.Local.Services.Settings.MaximumMessageSize);
         Assert.Equal(MonotonicNanos.ToNanos(TimeSpan.FromSeconds(77)), remoting.Local.Patience.Answer);
     }
 
@@ -64,7 +64,7 @@ public sealed class LegacySectionSpec(Certificates certificates) : SettingsSpec,
 
     [Fact]
     public void It_chooses_the_kind_of_address() =>
-        Assert.True(NodeWiring.Of(Start("a", Remoting.Udp, $"{Helios}.dns-use-ipv6 = on").System)!.Local.Core.Settings.PrefersIPv6);
+        Assert.True(NodeWiring.Of(Start("a", Remoting.Udp, $"{Helios}.dns-use-ipv6 = on").System)!.Local.Services.Settings.PrefersIPv6);
 
     [Theory]
     [InlineData("enable-ssl = on", "actor-udp.tls.mode = accept")]

@@ -17,11 +17,12 @@ public sealed class UdpProbeSpec : NodesSpec
         // The first socket is that of the listener.
         var network = new FaultyNetwork { Socket = inner => ++sockets == 2 ? new Stopping(inner) : inner };
         using var system = ActorSystem.Create("observer", "akka.loglevel = OFF");
-        TransportEnvironment.Attach(system, TransportEnvironment.System with { Network = network });
+        UdpTransport.UseEnvironment(system, TransportEnvironment.System with { Network = network });
         var answer = new TaskCompletionSource<int?>(TaskCreationOptions.RunContinuationsAsynchronously);
         var core = UdpTransport.Get(system).Core;
         using var probe = new UdpProbe(
-            core, target.LocalAddress, target.Core.Listener.LocalEndPoint, uid => answer.TrySetResult(uid?.Value));
+            core.ConnectionFactory, core.Sockets, target.LocalAddress, target.Core.Listener.LocalEndPoint,
+            uid => answer.TrySetResult(uid?.Value));
 
         probe.Send();
 

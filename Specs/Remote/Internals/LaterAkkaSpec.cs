@@ -94,7 +94,7 @@ public sealed class LaterAkkaSpec
             NodeWiring.Of(system)!.Local.Log.Warning(Warnings.Last);
             await Eventually.Holds(() => Warnings.Lines.Contains(Warnings.Last), () => "The last line isn't logged.");
             string[] lines = [.. Warnings.Lines.Where(line => line.Contains("doesn't work with", StringComparison.Ordinal))];
-            var problems = NodeProblems.Of(UdpTransport.Get(system).Core).Where(problem => problem.Kind == NodeProblemKind.FeatureOff);
+            var problems = UdpTransport.Get(system).Core.Problems().Where(problem => problem.Kind == NodeProblemKind.FeatureOff);
             Assert.Equal(lines.Order().Select(line => Problem.Warning(NodeProblemKind.FeatureOff, line)), problems.OrderBy(problem => problem.Text));
             return lines;
         }

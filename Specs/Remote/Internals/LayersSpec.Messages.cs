@@ -2,23 +2,21 @@ using System.Text.RegularExpressions;
 
 namespace ActorUdp.Specs.Remote;
 
-// The rules within the folder Messages. A file uses another one if its code names a type of it.
+// The rules within the folder Messages.
 public sealed partial class LayersSpec
 {
     private const int LargestCycle = 8;
 
     // From the bottom. Hooks are interfaces between these, and the files beside the folders are on top.
-    private static readonly string[][] _messageLayers = [["References"], ["Records", "Peers"], ["Sending"], ["Receiving"], ["Links"]];
+    private static readonly string[][] _messageLayers =
+        [["References"], ["Records", "Peers"], ["Flows"], ["Sending"], ["Receiving"], ["Links"]];
 
-    private static readonly Lazy<Dictionary<string, HashSet<string>>> _usedFiles = new(FindUsedFiles);
+    private static readonly Lazy<FileGraph> _usedFiles = new(() => new("Remote/Messages"));
 
     [Fact]
     public void No_cycle_in_the_path_of_messages_has_more_than_eight_files()
     {
-        var reached = _usedFiles.Value.Keys.ToDictionary(file => file, ReachedFrom);
-        var cycles = reached.Keys.Select(file => reached[file].Where(other => reached[other].Contains(file)).Order().ToArray());
-
-        var largest = cycles.MaxBy(cycle => cycle.Length)!;
+        var largest = _usedFiles.Value.FindLargestCycle();
 
         // The lanes of a connection wake each other, so the search must find a cycle.
         Assert.True(largest.Length is > 1 and <= LargestCycle, string.Join(", ", largest));
@@ -26,10 +24,9 @@ public sealed partial class LayersSpec
 
     [Fact]
     public void A_folder_of_the_path_only_uses_those_below_it() => Assert.Empty(
-        from file in _usedFiles.Value
-        from used in file.Value
-        where LayerOf(file.Key) is >= 0 and var own && LayerOf(used) > own
-        select $"{file.Key} uses {used}");
+        from use in _usedFiles.Value.Uses
+        where LayerOf(use.File) is >= 0 and var own && LayerOf(use.Used) > own
+        select $"{use.File} uses {use.Used}");
 
     [Theory]
     [InlineData("Sending", "MessageSender", "WayChooser ShardOrder MessageEncoder LaneOrder PeerQueues")]
@@ -54,16 +51,19 @@ public sealed partial class LayersSpec
         Assert.Empty(_usedFiles.Value[$"Sending/{stage}.cs"].Intersect(others.Split(' ').Select(name => $"Sending/{name}.cs")));
 
     [Fact]
-    public void Only_one_stage_of_sending_knows_about_claims() => Assert.Equal(
-        ["WayChooser.cs"],
-        Code("Remote/Messages/Sending").Where(line => line.Text.Contains("Claim", StringComparison.Ordinal))
-            .Select(line => Path.GetFileName(line.File)).Distinct());
+    public void Only_the_folder_of_flows_knows_about_claims()
+    {
+        var files = Code("Remote").Where(line => ClaimType().IsMatch(line.Text)).Select(line => line.File).Distinct().ToArray();
+
+        Assert.InRange(files.Length, 1, 8);
+        Assert.All(files, file => Assert.Equal("Flows", Path.GetFileName(Path.GetDirectoryName(file))));
+    }
 
     [Fact]
     public void Only_features_that_work_on_the_transport_get_its_core() => Assert.Equal(
         [
-            "FailoverPort.cs", "FastFailover.cs", "LivenessLog.cs", "LivenessWatch.cs", "MemberWatch.cs", "NameQuestion.cs",
-            "ObservedNode.cs", "TcpGreeting.cs", "TcpTransport.cs", "TestLink.cs", "WatchedSeed.cs",
+            "FailoverPort.cs", "FastFailover.cs", "LivenessWatch.cs", "MemberWatch.cs", "NameQuestion.cs", "SeedCheck.cs",
+            "TcpGreeting.cs", "TcpTransport.cs",
         ],
         Code([.. _folderOfType.Values.Except([Wiring, .. _layers]).Select(feature => $"Remote/{feature}")])
             .Where(line => Core().IsMatch(line.Text))
@@ -77,36 +77,6 @@ public sealed partial class LayersSpec
         _ => _messageLayers.Length,
     };
 
-    private static HashSet<string> ReachedFrom(string file)
-    {
-        HashSet<string> reached = [];
-        Stack<string> open = new([file]);
-        while (open.TryPop(out var next))
-        {
-            foreach (var used in _usedFiles.Value[next].Where(reached.Add))
-                open.Push(used);
-        }
-        return reached;
-    }
-
-    private static Dictionary<string, HashSet<string>> FindUsedFiles()
-    {
-        var folder = Path.Combine(Readme.Repository, "Actors", "Remote", "Messages");
-        var files = Code("Remote/Messages").ToLookup(line => Path.GetRelativePath(folder, line.File).Replace('\\', '/'), line => line.Text);
-        var fileOfType = (
-            from file in files
-            from line in file
-            from match in Declaration().Matches(line)
-            select (match.Groups[1].Value, file.Key)).ToDictionary();
-        return files.ToDictionary(file => file.Key, file => (
-            from line in file
-            from name in TypeName().Matches(line)
-            let used = fileOfType.GetValueOrDefault(name.Value)
-            where used is not null && used != file.Key
-            select used).ToHashSet());
-    }
-
-    // Behind a dot, it is a member.
-    [GeneratedRegex(@"(?<![\w.])[A-Z]\w+")]
-    private static partial Regex TypeName();
+    [GeneratedRegex(@"\bClaim(ant|Rule|Router)?\b")]
+    private static partial Regex ClaimType();
 }

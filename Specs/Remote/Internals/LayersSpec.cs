@@ -15,7 +15,7 @@ public sealed partial class LayersSpec
     // By their files, because public types have the namespace of the package in any folder.
     private static readonly Dictionary<string, string> _folderOfType = (
         from line in Code("Remote")
-        from match in Declaration().Matches(line.Text)
+        from match in FileGraph.Declaration().Matches(line.Text)
         let parts = Path.GetRelativePath(Readme.Repository, line.File).Split(Path.DirectorySeparatorChar)
         select (match.Groups[1].Value, parts.Length > 3 ? parts[2] : Wiring)).Distinct().ToDictionary();
 
@@ -55,15 +55,6 @@ public sealed partial class LayersSpec
     public void The_path_of_messages_knows_no_type_of_the_cluster() =>
         Assert.DoesNotContain(Code("Remote/Messages"), line => line.Text.Contains("Akka.Cluster", StringComparison.Ordinal));
 
-    [Fact]
-    public void Only_the_endpoints_and_the_public_API_get_the_core_of_the_transport()
-    {
-        var folders = Directory.GetDirectories(Path.Combine(Readme.Repository, "Actors", "Transport"))
-            .Where(folder => Path.GetFileName(folder) != "Endpoints");
-
-        Assert.DoesNotContain(Code([.. folders]), line => Core().IsMatch(line.Text));
-    }
-
     private static string FolderOf(Type type) => _folderOfType[type.Name.Split('`')[0]];
 
     private static IEnumerable<string> Uses(string folder, IEnumerable<Type> others)
@@ -80,9 +71,6 @@ public sealed partial class LayersSpec
         from line in File.ReadLines(file)
         where !line.TrimStart().StartsWith("//", StringComparison.Ordinal)
         select (file, line);
-
-    [GeneratedRegex(@"^(?:internal|public) [a-z ]*(?:class|record|enum|interface|struct|delegate \S+) (\w+)")]
-    private static partial Regex Declaration();
 
     [GeneratedRegex(@"\bTransportCore\b|\.Core\b")]
     private static partial Regex Core();

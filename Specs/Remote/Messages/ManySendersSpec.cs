@@ -68,7 +68,7 @@ public sealed class ManySendersSpec : NodesSpec
         })));
         while (!sent.IsCompleted)
         {
-            foreach (var table in UdpTransport.Get(a.System).Core.Peers.SelectMany(link => link.Numbered.Tables))
+            foreach (var table in UdpTransport.Get(a.System).Core.Outbound.SelectMany(link => link.Numbered.Tables))
                 table.Sweep();
         }
 

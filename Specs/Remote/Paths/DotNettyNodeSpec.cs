@@ -110,7 +110,7 @@ public sealed class DotNettyNodeSpec : NodesSpec
 
         await old.DisposeAsync();
 
-        await Eventually.Holds(() => remoting.Peers.Count + remoting.Local.Core.Peers.Count == 0, () => "It is still known.");
+        await Eventually.Holds(() => remoting.Peers.Count + remoting.Local.Core.Outbound.Count == 0, () => "It is still known.");
     }
 
     [Fact]

@@ -49,7 +49,7 @@ public sealed class HiddenClientSpec : SecretsSpec
         TestProbe desk = server.Probe(), inbox = client.Probe();
         ActorAt(client, server, desk).Tell("hello");
         await desk.ExpectMsgAsync("hello", Patience);
-        await UdpTransport.Get(client.System).FlushAsync(UdpTransport.Get(server.System).Core.LocalAddress, Patience);
+        await UdpTransport.Get(client.System).FlushAsync(UdpTransport.Get(server.System).Core.Identity.Address, Patience);
 
         firewall.IsClosed = true;
         ActorAt(server, client, inbox).Tell("to the address");

@@ -131,7 +131,7 @@ public sealed class PathSettingSpec : TwoPathsSpec
         var link = NodeWiring.Of(observer.System)!.Peers.Find(behind.Address)!.Snapshot.Link!;
 
         proxy.Stop();
-        var stopped = link.Core.Clock.Now;
+        var stopped = link.Services.Clock.Now;
         await Eventually.Holds(() => link.PortClosedAt > stopped && link.Waits.Unavailable is not null, () => $"{View()}");
         await Eventually.Holds(() => View() is { IsUnreachable: true, State: "Silent" }, () => $"{View()}");
         proxy.Start();

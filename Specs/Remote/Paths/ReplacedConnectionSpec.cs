@@ -14,14 +14,14 @@ public sealed class ReplacedConnectionSpec : TwoPathsSpec
         RemoteNode a = Start("a"), b = Start("b");
         await a.Reaches(b);
         var (core, dropped) = (NodeWiring.Of(b.System)!.Local.Core, b.Subscribe(typeof(MessageDropped)));
-        var first = (InboundPeer)core.Inbound.Single(link => !link.Connection.Peer.IsOverFlow).RemotingState!;
+        var first = (InboundPeer)NodeWiring.Of(b.System)!.Flows.OriginOf(core.Inbound.Single(link => !link.Connection.Peer.IsOverFlow))!;
 
         // Without a channel, the handshake would refuse that name.
         await UdpTransport.Get(a.System).ConnectAsync(new PeerAddress("localhost", b.Address.Port!.Value)).WaitAsync(_timeout);
         a.System.ActorSelection($"{b.Address.WithHost("localhost")}/user").Tell("hello");
         await dropped.ExpectMsgAsync<MessageDropped>(_timeout);
 
-        var lanes = Enumerable.Range(0, core.Protocol.LaneCount).Select(first.Find).OfType<InboundLane>().ToArray();
+        var lanes = Enumerable.Range(0, core.Services.Protocol.LaneCount).Select(first.Find).OfType<InboundLane>().ToArray();
         Assert.NotEmpty(lanes);
         Assert.All(lanes, lane => Assert.Equal(0UL, lane.Barrier));
     }
@@ -51,7 +51,8 @@ public sealed class ReplacedConnectionSpec : TwoPathsSpec
         link.Drop(UndeliveredReason.GaveUp);
         await Eventually.Holds(() => link.IsRemoved, () => "The link hasn't ended.");
         target.Tell(new Numbered("e", 2));
-        InboundPeer? Next() => core.Inbound.Where(next => next.Path.IsTcp).Select(next => next.RemotingState).OfType<InboundPeer>().FirstOrDefault();
+        InboundPeer? Next() =>
+            core.Inbound.Where(next => next.Path.IsTcp).Select(NodeWiring.Of(core.Services.System)!.Flows.OriginOf).OfType<InboundPeer>().FirstOrDefault();
         await Eventually.Holds(() => Next() is not null, () => "No message has arrived over TCP.");
         var waits = Next()!.MustWait(isControl: false);
         released.Release();

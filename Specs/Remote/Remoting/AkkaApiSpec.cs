@@ -64,8 +64,8 @@ public sealed class AkkaApiSpec
         // The type that Akka's watchers use.
         ((IRemoteActorRefProvider)((ExtendedActorSystem)a.System).Provider).Quarantine(b.Address, b.Uid);
 
-        Assert.True(core.Peers.Refuses!(peer, UdpTransport.Get(b.System).Uid));
-        Assert.False(core.Peers.Refuses(peer, UdpTransport.Get(a.System).Uid));
+        Assert.True(core.Refused.IsBlocked!(peer, UdpTransport.Get(b.System).Uid));
+        Assert.False(core.Refused.IsBlocked(peer, UdpTransport.Get(a.System).Uid));
     }
 
     [Fact]

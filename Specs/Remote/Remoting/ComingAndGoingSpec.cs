@@ -100,7 +100,7 @@ public sealed class ComingAndGoingSpec
             peer.Link().Post(_ => turn.SetResult());
             await turn.Task.WaitAsync(_timeout);
         }
-        Assert.True(peer.IsHolding);
+        Assert.True(peer.HasWaiting);
         firewall.Skip(TimeSpan.FromSeconds(6));
         await deadLetters.FishForMessageAsync(message => message is DeadLetter { Message: "waits" }, _timeout);
     }
@@ -140,6 +140,6 @@ public sealed class ComingAndGoingSpec
         await using var node = RemoteNode.Start("node");
         var available = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
-        Assert.InRange(NodeWiring.Of(node.System)!.Local.Core.Settings.OverflowQueue, Math.Min(available / 2, 64L << 30) - (1 << 20), Math.Max(available / 2, 256 << 20));
+        Assert.InRange(NodeWiring.Of(node.System)!.Local.Services.Settings.OverflowQueue, Math.Min(available / 2, 64L << 30) - (1 << 20), Math.Max(available / 2, 256 << 20));
     }
 }

@@ -48,7 +48,7 @@ public sealed class LeavingSpec
         await Eventually.Holds(
             () => others.All(node => NodeWiring.Of(node.System) is { } remoting
                 && remoting.Peers.Find(address) is null
-                && remoting.Local.Core.Peers.All(peer => peer.Peer.Port != address.Port)),
+                && remoting.Local.Core.Outbound.All(peer => peer.Peer.Port != address.Port)),
             () => "The other members still try to reach it.");
     }
 

@@ -41,7 +41,7 @@ public sealed class LifecycleEventsSpec : NodesSpec
             {
                 SpinWait.SpinUntil(() => link.IsRemoved, _timeout);
                 var published = new TaskCompletionSource();
-                udp.Local.Core.Events.Run(published.SetResult);
+                udp.Local.Services.Events.Run(published.SetResult);
                 published.Task.Wait(_timeout);
             });
         }

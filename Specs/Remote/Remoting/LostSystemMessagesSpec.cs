@@ -35,11 +35,11 @@ public sealed class LostSystemMessagesSpec : NodesSpec
             () => "The node isn't forgotten.");
         await a.Reaches(b);
         var (peer, link) = (recipient.Peer, recipient.Peer.Link());
-        await Eventually.Holds(() => !peer.IsHolding && link.Connection.IsDrained, () => "Messages aren't confirmed.");
+        await Eventually.Holds(() => !peer.HasWaiting && link.Connection.IsDrained, () => "Messages aren't confirmed.");
 
         firewall.IsClosed = true;
         remoting.Sender.Continue(forgotten, new(new Terminate(), Sender: null, recipient, Sequence: default));
-        await Eventually.Holds(() => !peer.IsHolding, () => "The message isn't queued.");
+        await Eventually.Holds(() => !peer.HasWaiting, () => "The message isn't queued.");
         link.Drop(UndeliveredReason.GaveUp);
 
         await Eventually.Holds(() => remoting.Quarantines.IsIncomplete(peer.Name, b.Uid), () => "The loss isn't noticed.");
@@ -60,7 +60,7 @@ public sealed class LostSystemMessagesSpec : NodesSpec
         {
             recipient.Tell(i);
             firewall.Skip(TimeSpan.FromSeconds(10));
-            for (var turns = 0; turns < 3 && recipient.Peer.IsHolding; turns++)
+            for (var turns = 0; turns < 3 && recipient.Peer.HasWaiting; turns++)
             {
                 var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
                 link.Post(_ => turn.SetResult());

@@ -20,8 +20,8 @@ public sealed class OwnershipSpec : NodesSpec
         [
             () => _ = link.Route,
             () => _ = link.SecondPath,
-            () => _ = link.EndPoint,
-            () => link.Connection.OnTimeout(link.Core.Clock.Now),
+            () => _ = link.Socket,
+            () => link.Connection.OnTimeout(link.Services.Clock.Now),
             () => _ = AkkaLink.Of(link),
             () => _ = peer.Reported,
             () => peer.Snapshot = peer.Snapshot with { },
@@ -81,7 +81,7 @@ public sealed class OwnershipSpec : NodesSpec
                 missing.SendSystemMessage(new Terminate());
         });
         await a.Reaches(b);
-        await Eventually.Holds(() => !peer.IsHolding, () => "They still wait.");
+        await Eventually.Holds(() => !peer.HasWaiting, () => "They still wait.");
 
         Assert.Equal("after", await echo.Ask<string>("after", _timeout));
         Assert.False(NodeWiring.Of(a.System)!.Quarantines.IsBlocked(peer.Name, b.Uid));

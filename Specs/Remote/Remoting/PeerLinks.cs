@@ -6,7 +6,7 @@ namespace ActorUdp.Specs.Remote;
 internal static class PeerLinks
 {
     /// <summary>The link of a peer. It waits until a sender has taken the peer.</summary>
-    public static PeerLink Link(this RemotePeer peer)
+    public static OutboundLink Link(this RemotePeer peer)
     {
         Assert.True(
             SpinWait.SpinUntil(() => peer.Snapshot.Link is not null, TimeSpan.FromSeconds(60)), "No sender takes the peer.");

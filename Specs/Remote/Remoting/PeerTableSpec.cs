@@ -152,7 +152,7 @@ public sealed class PeerTableSpec : IAsyncLifetime
 
     private Task AllConfirmed(RemoteNode other) => Eventually.Holds(
         () => Remoting.Peers.Of(other.Address) is
-        { IsHolding: false, Snapshot: { IsConnected: true, Link.Connection: { Epoch: not 0, IsDrained: true } } },
+        { HasWaiting: false, Snapshot: { IsConnected: true, Link.Connection: { Epoch: not 0, IsDrained: true } } },
         () => "Messages are not confirmed.");
 
     private sealed record SlowlyRead(int Number)

@@ -141,7 +141,7 @@ public sealed class RestartedCallerSpec : NodesSpec
 
     /// <summary>Waits for the attempt to connect in which DotNetty would drop the answer.</summary>
     private static Task FindsNobody(RemoteNode server, UdpActorRef caller) => Eventually.Holds(
-        () => caller.Peer.Snapshot.HeldAt is > PeerSnapshot.Never and var told && caller.Peer.AbsenceTimes.OnTcp >= told,
+        () => caller.Peer.Snapshot.WaitedAt is > PeerSnapshot.Never and var told && caller.Peer.AbsenceTimes.OnTcp >= told,
         () => $"{server.Address} doesn't try to connect.");
 
     /// <summary>Ends the link, as happens when a port is closed and no message waits for it.</summary>

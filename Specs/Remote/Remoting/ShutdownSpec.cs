@@ -88,7 +88,7 @@ public sealed class ShutdownSpec
             () =>
             {
                 recipient.Tell(++sent);
-                return NodeWiring.Of(a.System)!.Peers.Of(b.Address).IsHolding;
+                return NodeWiring.Of(a.System)!.Peers.Of(b.Address).HasWaiting;
             },
             () => "No message waits.");
 

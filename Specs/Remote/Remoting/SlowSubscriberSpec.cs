@@ -27,7 +27,7 @@ public sealed class SlowSubscriberSpec : NodesSpec
             {
                 for (var i = 0; i < Fitting; i++)
                     target.Tell(new string('x', 10_000));
-                await Eventually.Holds(() => remoting.Peers.Find(missing) is not { IsHolding: true }, () =>
+                await Eventually.Holds(() => remoting.Peers.Find(missing) is not { HasWaiting: true }, () =>
                     "Messages still wait.");
                 Assert.InRange((round * Fitting) - Volatile.Read(ref published), 0, Fitting);
             }
@@ -67,7 +67,7 @@ public sealed class SlowSubscriberSpec : NodesSpec
         using (Block(a))
         {
             for (var i = 0; i < Events; i++)
-                core.Publish(new MessagesUndelivered(core.LocalAddress, Count: 2, Bytes: 0, UndeliveredReason.GaveUp));
+                core.Services.Publish(new MessagesUndelivered(core.Identity.Address, Count: 2, Bytes: 0, UndeliveredReason.GaveUp));
         }
 
         var warning = await warnings.FishForMessageAsync<Warning>(
@@ -82,7 +82,7 @@ public sealed class SlowSubscriberSpec : NodesSpec
         var released = new TaskCompletionSource();
         Subscriber.Add<Release>(node, _ => released.Task.Wait());
         var release = new Release(released);
-        NodeWiring.Of(node.System)!.Local.Core.Events.Publish(release);
+        NodeWiring.Of(node.System)!.Local.Services.Events.Publish(release);
         return release;
     }
 

@@ -58,8 +58,8 @@ public sealed class GatewayClientSpec : NodesSpec
         var (near, far) = (Open(socket, isServer: false), Open(listener.AcceptSocket(), isServer: true));
         var path = new StreamSocket(
             far, socket.LocalEndPoint!.Serialize(), core.Buffers.Pool, TimeProvider.System, _timeout, _timeout);
-        Assert.True(core.Ports.TryReserve(0));
-        _ = core.Ports.ReceiveAsync(path, 0);
+        Assert.True(core.Streams.TryReserve(0));
+        _ = core.Streams.ReceiveAsync(path, 0);
 
         // Both loops end with the exception of a closed socket.
         var relay = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));

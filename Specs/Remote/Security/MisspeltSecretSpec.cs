@@ -38,7 +38,7 @@ public sealed class MisspeltSecretSpec
 
         var error = Assert.ThrowsAny<Exception>(() => RemoteNode.Start("a", settings: setting));
 
-        Assert.False(Secret.IsIn($"{error} {string.Concat(Errors(setting).Select(problem => problem.Key + problem.Value))}"));
+        Assert.False(SecretText.IsIn($"{error} {string.Concat(Errors(setting).Select(problem => problem.Key + problem.Value))}"));
     }
 
     [Theory]

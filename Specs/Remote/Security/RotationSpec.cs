@@ -13,7 +13,7 @@ public sealed class RotationSpec : SecretsSpec
     public async Task Three_steps_replace_the_secret_without_a_loss_or_a_new_connection(string path)
     {
         var (a, b, traffic) = await Connect(path, Old);
-        var connection = NodeWiring.Of(a.System)!.Local.Core.Peers.Single().Connection;
+        var connection = NodeWiring.Of(a.System)!.Local.Core.Outbound.Single().Connection;
         var epoch = connection.Epoch;
 
         foreach (var secrets in (string[][])[[Old, New], [New, Old], [New]])

@@ -65,7 +65,7 @@ public sealed class ClientSpec : NetworkSpec
 
         [MethodImpl(MethodImplOptions.NoInlining)]
         static WeakReference[] LinksOf(Party party) =>
-            [.. party.Node.Udp.Core.Inbound.Concat<object>(party.Node.Udp.Core.Peers).Select(link => new WeakReference(link))];
+            [.. party.Node.Udp.Core.Inbound.Concat<object>(party.Node.Udp.Core.Outbound).Select(link => new WeakReference(link))];
     }
 
     [Fact]

@@ -41,7 +41,7 @@ public sealed class BusyNodeSpec : NetworkSpec
         await shop.Pass(S(8));
         Assert.NotEmpty(shop["a"].State.Unreachable);
         Assert.Equal(RemotePeerState.Busy, StateOf(shop, "c"));
-        Assert.Contains(shop.Network["a"].Udp.Core.Remoting!.Members, member => member is { State: "Busy", IsUnreachable: true });
+        Assert.Contains(shop.Network["a"].Udp.Core.Services.Remoting!.Members, member => member is { State: "Busy", IsUnreachable: true });
         shop.Network.Resume("c");
         await shop.Pass(S(5));
 
@@ -208,10 +208,10 @@ public sealed class BusyNodeSpec : NetworkSpec
     public async Task After_a_crash_work_continues_when_the_blocked_node_wakes_up(string blocked, string victim, int seconds)
     {
         await using var shop = await ShopCluster.Start(5, _patient + ShopCluster.On);
-        Assert.All(shop.Network["d"].Udp.Core.Remoting!.Members, member => Assert.Equal("ready", member.Failover));
+        Assert.All(shop.Network["d"].Udp.Core.Services.Remoting!.Members, member => Assert.Equal("ready", member.Failover));
         shop.Network.Block(blocked);
         await shop.Pass(S(5));
-        Assert.Contains(shop.Network["d"].Udp.Core.Remoting!.Members, member => member.Failover == $"waits for {blocked}:9000");
+        Assert.Contains(shop.Network["d"].Udp.Core.Services.Remoting!.Members, member => member.Failover == $"waits for {blocked}:9000");
 
         await shop.Crash(victim);
         await shop.Pass(S(seconds));

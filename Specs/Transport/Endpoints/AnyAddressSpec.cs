@@ -91,7 +91,7 @@ public sealed class AnyAddressSpec
 
         var listing = LeastAllocated(
             () => Array.ForEach(NetworkInterface.GetAllNetworkInterfaces(), device => device.GetIPProperties()));
-        var check = LeastAllocated(() => Assert.False(AdvertisedAddress.IsOwn(server.Udp.Core, dialed)));
+        var check = LeastAllocated(() => Assert.False(server.Udp.Core.Identity.IsDialedAs(dialed)));
 
         Assert.True(check < listing / 2, $"A check allocates {check} bytes, and a list of the interfaces {listing}.");
     }

@@ -39,7 +39,7 @@ public sealed class BusyDialerSpec
         await using var node = Node.Start("a", network, $"threads = 1, {Node.ShortShutdown}");
         isDialing = true;
 
-        using (new Blocker(node.Udp.Core.Threads!.All[0]))
+        using (new Blocker(node.Udp.Core.Threads.All[0]))
         {
             var address = new PeerAddress("127.0.0.1", ((IPEndPoint)peer.LocalEndpoint).Port);
             node.Udp.Open(address, ChannelKind.Ordinary, "orders").TrySend("hello"u8);

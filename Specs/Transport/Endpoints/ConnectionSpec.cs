@@ -265,7 +265,7 @@ public sealed class ConnectionSpec
         await using var a = Node.Start("a", isUnix);
         await using var b = Node.Start("b", isUnix);
         await a.Udp.ConnectAsync(b.Address);
-        var link = a.Udp.Core.Peers.Find(b.Address)!;
+        var link = a.Udp.Core.Outbound.Find(b.Address)!;
 
         await a.Udp.DisconnectAsync(b.Address);
 

@@ -212,8 +212,8 @@ public sealed class HostilePeerSpec
             await using var client = Node.Start("client", isUnix);
             Assert.Equal("hi", await client.Udp.Ask(node.Address, "echo", "hi"));
         }
-        await Task.Run(() => SpinWait.SpinUntil(() => node.Udp.Core.Peers.Count == 0 && node.Udp.Core.Connections.InboundCount == 0, TimeSpan.FromSeconds(20)));
-        Assert.Empty(node.Udp.Core.Peers);
+        await Task.Run(() => SpinWait.SpinUntil(() => node.Udp.Core.Outbound.Count == 0 && node.Udp.Core.Connections.InboundCount == 0, TimeSpan.FromSeconds(20)));
+        Assert.Empty(node.Udp.Core.Outbound);
         Assert.Empty(node.Udp.Core.Inbound);
     }
 
@@ -237,10 +237,10 @@ public sealed class HostilePeerSpec
             NamedPeers.Send(dialer, $"127.0.{i / 250}.{(i % 250) + 1}:{((IPEndPoint)victim.LocalEndPoint!).Port}");
         }
         dialer.Run(() => dialer.Connection.IsDrained);
-        await Task.Run(() => SpinWait.SpinUntil(() => node.Udp.Core.Peers.Count > 0, TimeSpan.FromSeconds(20)));
-        Assert.InRange(node.Udp.Core.Peers.Count, 1, 64);
+        await Task.Run(() => SpinWait.SpinUntil(() => node.Udp.Core.Outbound.Count > 0, TimeSpan.FromSeconds(20)));
+        Assert.InRange(node.Udp.Core.Outbound.Count, 1, 64);
 
-        dialer.Run(() => node.Udp.Core.Peers.Count == 0);
+        dialer.Run(() => node.Udp.Core.Outbound.Count == 0);
         long received = 0;
         var buffer = new byte[ushort.MaxValue];
         while (victim.Available > 0)

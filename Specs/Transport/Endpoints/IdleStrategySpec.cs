@@ -52,13 +52,13 @@ public sealed class IdleStrategySpec
         var inbox = b.Named("inbox");
         await a.Udp.ConnectAsync(b.Address);
         var channel = a.Udp.Open(b.Address, ChannelKind.Ordinary, "inbox");
-        var link = a.Udp.Core.Peers.Find(b.Address)!;
+        var link = a.Udp.Core.Outbound.Find(b.Address)!;
         var sentHere = false;
 
         // Repeat, because sometimes a heartbeat or acknowledgement wakes the sender first, or this thread loses its core.
         for (var i = 0; i < 1_000 && !sentHere; i++)
         {
-            Assert.True(SpinWait.SpinUntil(() => a.Udp.Core.Clock.Now.Value - link.LastTurn > 200_000, TimeSpan.FromSeconds(20)));
+            Assert.True(SpinWait.SpinUntil(() => a.Udp.Core.Services.Clock.Now.Value - link.LastTurn > 200_000, TimeSpan.FromSeconds(20)));
             threads.Clear();
             channel.TrySend("message " + i);
             sentHere = threads.Contains(Environment.CurrentManagedThreadId);
@@ -76,13 +76,13 @@ public sealed class IdleStrategySpec
         var inbox = b.Named("inbox");
         await a.Udp.ConnectAsync(b.Address);
         var channel = a.Udp.Open(b.Address, ChannelKind.Ordinary, "inbox");
-        var link = a.Udp.Core.Peers.Find(b.Address)!;
+        var link = a.Udp.Core.Outbound.Find(b.Address)!;
         var large = new byte[1 << 20];
 
         for (var (i, sentHere) = (0, 0); sentHere < 20; i++)
         {
             Assert.True(i < 1_000, "The calling thread sends nothing.");
-            Assert.True(SpinWait.SpinUntil(() => a.Udp.Core.Clock.Now.Value - link.LastTurn > 200_000, TimeSpan.FromSeconds(20)));
+            Assert.True(SpinWait.SpinUntil(() => a.Udp.Core.Services.Clock.Now.Value - link.LastTurn > 200_000, TimeSpan.FromSeconds(20)));
             threads.Clear();
             channel.TrySend(large);
             var datagrams = threads.Count(thread => thread == Environment.CurrentManagedThreadId);

@@ -43,7 +43,7 @@ public sealed class IntroductionSpec
             NamedPeers.Send(attacker, $"127.0.1.{i}:{mute.Port}");
         NamedPeers.Send(attacker, peer.Address.HostAndPort);
         attacker.Run(() => attacker.Connection.IsDrained);
-        await Task.Run(() => SpinWait.SpinUntil(() => node.Udp.Core.Peers.Find(peer.Address) is not null, TimeSpan.FromSeconds(20)));
+        await Task.Run(() => SpinWait.SpinUntil(() => node.Udp.Core.Outbound.Find(peer.Address) is not null, TimeSpan.FromSeconds(20)));
 
         node.Open(peer, "inbox").TrySend("hello");
 
@@ -84,7 +84,7 @@ public sealed class IntroductionSpec
         {
             address = PeerAddress.Parse(mute.Address);
             NamedPeers.Send(attacker, mute.Address);
-            attacker.Run(() => node.Udp.Core.Peers.Find(address)?.Connection.State == OutboundState.BackingOff);
+            attacker.Run(() => node.Udp.Core.Outbound.Find(address)?.Connection.State == OutboundState.BackingOff);
         }
         await using var client = Node.Start("client", at: address);
         var answer = client.Udp.Ask(node.Address, "echo", "hi");
@@ -104,14 +104,14 @@ public sealed class IntroductionSpec
         Assert.True(attacker.Connect());
         using var listener = new ManualListener("127.0.0.1");
         NamedPeers.Send(attacker, listener.Address);
-        PeerLink? link = null;
-        attacker.Run(() => (link = node.Udp.Core.Peers.Find(PeerAddress.Parse(listener.Address)))?.Connection.State == OutboundState.Dialing);
+        OutboundLink? link = null;
+        attacker.Run(() => (link = node.Udp.Core.Outbound.Find(PeerAddress.Parse(listener.Address)))?.Connection.State == OutboundState.Dialing);
         link!.OnRefused();
         attacker.Run(() => link.Connection.Refusal == SendResult.NotConnected);
 
         using var client = new HostilePeer(node.EndPoint, listener.Address);
         Assert.True(client.Connect());
-        client.Run(() => link.Connection.Refusal is null && link.Connection.IsExpected(node.Udp.Core.Clock.Now));
+        client.Run(() => link.Connection.Refusal is null && link.Connection.IsExpected(node.Udp.Core.Services.Clock.Now));
         link.OnRefused();
         client.Send("echo", [], "x");
         client.Run(() => client.Connection.IsDrained);
@@ -173,7 +173,7 @@ public sealed class IntroductionSpec
             attacker.Run(() => attacker.Connection.IsDrained);
             for (var j = 0; j < 10; j++)
                 listener.Receive();
-            most = Math.Max(most, node.Udp.Core.Peers.Count);
+            most = Math.Max(most, node.Udp.Core.Outbound.Count);
         }
         Assert.InRange(most, 1, 100);
     }

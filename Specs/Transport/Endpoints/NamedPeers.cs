@@ -21,7 +21,8 @@ internal static class NamedPeers
             var text = Encoding.ASCII.GetString(message.Payload).TrimEnd('\0');
             var dialer = message.Peer;
             var introducer = core.Inbound.First(link => link.Peer == dialer).Introducer;
-            new PeerChannel(core, PeerAddress.Parse(text), ChannelKind.Ordinary, Target, replyTo: null, introducer).TrySend(text);
+            new PeerChannel(core.Services, core.Outbound, PeerAddress.Parse(text), ChannelKind.Ordinary, Target, replyTo: null, introducer)
+                .TrySend(text);
         });
     }
 

@@ -58,12 +58,12 @@ public sealed class PortsSpec
         node.Udp.RegisterEcho();
         using var socket = await Connect(node);
         var core = other.Udp.Core;
-        var dial = core.Handshakes.NewConnection(node.Address);
-        dial.Open(core.Clock.Now);
+        var dial = core.ConnectionFactory.Create(node.Address);
+        dial.Open(core.Services.Clock.Now);
         var hello = Poll();
-        dial.OnDatagram(new(await Exchange(hello), core.Clock.Now, isFromPeer: true));
+        dial.OnDatagram(new(await Exchange(hello), core.Services.Clock.Now, isFromPeer: true));
         var proven = Poll();
-        var listener = (ActorRefWithCell)node.Udp.Core.ListenerActor;
+        var listener = (ActorRefWithCell)node.Udp.Core.ListenerLink.Actor!;
         listener.Suspend();
 
         for (var i = 0; i < 1_000; i++)
@@ -78,8 +78,8 @@ public sealed class PortsSpec
 
         byte[] Poll()
         {
-            var datagram = new byte[core.Protocol.LargestDatagram];
-            return datagram[..dial.PollTransmit(datagram, core.Clock.Now)];
+            var datagram = new byte[core.Services.Protocol.LargestDatagram];
+            return datagram[..dial.PollTransmit(datagram, core.Services.Clock.Now)];
         }
 
         async Task<byte[]> Exchange(byte[] datagram)

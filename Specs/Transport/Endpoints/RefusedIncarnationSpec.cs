@@ -8,7 +8,7 @@ public abstract class RefusedIncarnationSpec(bool isUnix)
         await using var a = Node.Start("a", isUnix);
         await using var b = Node.Start("b", isUnix);
         var refused = b.Udp.Uid;
-        a.Udp.Core.Peers.Refuses = (_, uid) => uid == refused;
+        a.Udp.Core.Refused.IsBlocked = (_, uid) => uid == refused;
 
         var why = await Assert.ThrowsAsync<PeerUnavailableException>(() => b.Udp.ConnectAsync(a.Address));
 
@@ -21,7 +21,7 @@ public abstract class RefusedIncarnationSpec(bool isUnix)
     {
         await using var a = Node.Start("a", isUnix);
         var undelivered = a.Events<MessagesUndelivered>();
-        a.Udp.Core.Peers.Refuses = (_, _) => true;
+        a.Udp.Core.Refused.IsBlocked = (_, _) => true;
 
         // Open starts to dial. After the answer is refused, the channel accepts no messages.
         PeerAddress address;
@@ -55,8 +55,8 @@ public abstract class RefusedIncarnationSpec(bool isUnix)
             await old.Udp.ConnectAsync(a.Address);
             var eventsOfOld = old.Events<TransportEvent>();
 
-            a.Udp.Core.Peers.Refuses = (_, uid) => uid == refused;
-            a.Udp.Core.Peers.DropRefused(address);
+            a.Udp.Core.Refused.IsBlocked = (_, uid) => uid == refused;
+            a.Udp.Core.Outbound.DropRefused(address);
 
             Assert.Equal(a.Address, (await eventsOfOld.Next<PeerClosed>()).Peer);
             Assert.Equal(RejectReason.Refused, (await eventsOfOld.Next<PeerRejected>()).Reason);

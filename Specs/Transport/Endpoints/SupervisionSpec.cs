@@ -101,7 +101,7 @@ public abstract class SupervisionSpec(bool isUnix) : IAsyncLifetime
         await _a.Udp.ConnectAsync(_b.Address);
         await _a.Udp.ConnectAsync(c.Address);
 
-        _a.Udp.Core.Peers.Find(_b.Address)!.Actor!.Tell(Kill.Instance);
+        _a.Udp.Core.Outbound.Find(_b.Address)!.Actor!.Tell(Kill.Instance);
         await restarted.Next();
         var inbox = c.Named("inbox");
         _a.Open(c, "inbox").TrySend("hello");
@@ -138,7 +138,7 @@ public abstract class SupervisionSpec(bool isUnix) : IAsyncLifetime
         await connected.Next();
 
         _a.System.ActorSelection("/system/actor-udp").Tell(new StartSender(null!));
-        await Task.Run(() => SpinWait.SpinUntil(() => _a.Udp.Core.Peers.Count == 0, TimeSpan.FromSeconds(20)));
+        await Task.Run(() => SpinWait.SpinUntil(() => _a.Udp.Core.Outbound.Count == 0, TimeSpan.FromSeconds(20)));
         remote.TrySend("after");
         Assert.Equal("after", await inbox.NextText());
         await connected.Next();
@@ -156,10 +156,10 @@ public abstract class SupervisionSpec(bool isUnix) : IAsyncLifetime
         Assert.Equal("before", await inbox.NextText());
 
         // The removal of a link needs this lock, so it stops halfway.
-        lock (_a.Udp.Core.Threads!.All)
+        lock (_a.Udp.Core.Threads.All)
         {
             _a.System.ActorSelection("/system/actor-udp/sender-*").Tell(EndLink.Instance);
-            Assert.True(SpinWait.SpinUntil(() => _a.Udp.Core.Peers.Count == 0, TimeSpan.FromSeconds(60)));
+            Assert.True(SpinWait.SpinUntil(() => _a.Udp.Core.Outbound.Count == 0, TimeSpan.FromSeconds(60)));
             Assert.Equal(SendResult.Accepted, remote.TrySend("after"));
         }
 

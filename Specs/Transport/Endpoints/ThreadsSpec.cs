@@ -40,7 +40,7 @@ public sealed class ThreadsSpec
 
         Assert.Equal(0, overlaps);
         Assert.Equal(["actor-udp-2", "actor-udp-3", "actor-udp-4"], seen.Keys.Select(key => key.Thread).Order());
-        Assert.Equal(3, hub.Udp.Core.Peers.DistinctBy(link => link.Thread).Count());
+        Assert.Equal(3, hub.Udp.Core.Outbound.DistinctBy(link => link.Thread).Count());
     }
 
     [Fact]
@@ -49,13 +49,13 @@ public sealed class ThreadsSpec
         await using Node hub = Node.Start("hub", "threads = 2"), a = Node.Start("a"), b = Node.Start("b"), c = Node.Start("c");
         await hub.Udp.ConnectAsync(a.Address);
         await hub.Udp.ConnectAsync(b.Address);
-        var freed = hub.Udp.Core.Peers.Find(b.Address)!.Thread;
+        var freed = hub.Udp.Core.Outbound.Find(b.Address)!.Thread;
 
         await hub.Udp.DisconnectAsync(b.Address);
         await hub.Udp.ConnectAsync(c.Address);
 
-        Assert.Same(freed, hub.Udp.Core.Peers.Find(c.Address)!.Thread);
-        Assert.NotSame(freed, hub.Udp.Core.Peers.Find(a.Address)!.Thread);
+        Assert.Same(freed, hub.Udp.Core.Outbound.Find(c.Address)!.Thread);
+        Assert.NotSame(freed, hub.Udp.Core.Outbound.Find(a.Address)!.Thread);
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class ThreadsSpec
     {
         using var metrics = new CollectedMetrics();
         await using var node = Node.Start("node", Four);
-        var (warnings, thread) = (node.Events<Warning>(), node.Udp.Core.Threads!.All[index]);
+        var (warnings, thread) = (node.Events<Warning>(), node.Udp.Core.Threads.All[index]);
 
         using (new Blocker(thread))
             await NextWith(warnings, $"thread {thread.Name} has stalled");
@@ -95,7 +95,7 @@ public sealed class ThreadsSpec
         var time = new SkippingTime();
         var settings = $"threads = {threads} }} akka {{ loglevel = INFO";
         await using var node = Node.Start("node", new FaultyNetwork { Time = time }, settings);
-        var (lines, thread) = (node.Events<Info>(), node.Udp.Core.Threads!.All[^1]);
+        var (lines, thread) = (node.Events<Info>(), node.Udp.Core.Threads.All[^1]);
         using var blocker = new Blocker(thread);
 
         // In steps, because the thread adds up its time between turns.

@@ -62,7 +62,7 @@ public sealed class UnusablePathSpec
         Assert.Equal($"this machine can't reach {b.Address}: {new SocketException((int)error).Message}", why.Message);
 
         failure.Value = SocketError.ConnectionRefused;
-        var link = a.Udp.Core.Peers.Find(b.Address)!;
+        var link = a.Udp.Core.Outbound.Find(b.Address)!;
         await Eventually.Holds(() => link.Waits.Unavailable?.Message == $"nobody listens at {b.Address}", () => $"{link.Waits.Unavailable}");
     }
 

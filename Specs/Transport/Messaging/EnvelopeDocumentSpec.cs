@@ -9,7 +9,7 @@ public sealed class EnvelopeDocumentSpec
     [Fact]
     public void Limits_match_the_code() => Assert.Equal(
         [
-            $"{nameof(RecipientRegistry.MaximumNameBytes)} {RecipientRegistry.MaximumNameBytes}",
+            $"{nameof(RecipientName.MaximumNameBytes)} {RecipientName.MaximumNameBytes}",
             $"{nameof(Envelope.MaximumNumber)} {Envelope.MaximumNumber}",
         ],
         DocumentTables.Load()["EnvelopeLimits"].Select(row => $"{row[0]} {row[1]}"));

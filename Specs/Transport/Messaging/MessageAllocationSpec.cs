@@ -111,7 +111,8 @@ public sealed class MessageAllocationSpec : IAsyncLifetime
     private long LeastAllocatedByReceiving(string recipient, ChannelKind kind)
     {
         // The decoder of no receiver, but with the connection from a to b.
-        var decoder = _b.Udp.Core.Inbound.Single().NewDecoder();
+        var core = _b.Udp.Core;
+        var decoder = new ActorUdp.Messaging.MessageDecoder(core.Inbound.Single(), core.Recipients, core.Outbound, core.Threads.HandlerLock);
         var isReliable = kind != ChannelKind.Unreliable;
         var channel = isReliable ? LaneIds.FirstOrdinary : ChannelKinds.UnreliableLane;
         var message = Message(isReliable ? 1 : 0, Envelope.Heading(recipient, "replies"));
@@ -121,7 +122,7 @@ public sealed class MessageAllocationSpec : IAsyncLifetime
         {
             var allocated = AllocatedBy(() =>
             {
-                decoder.Deliver(new InboundMessage(channel, kind, message));
+                decoder.Decode(new InboundMessage(channel, kind, message));
                 message = next;
             });
             least = run == 0 ? least : Math.Min(least, allocated);

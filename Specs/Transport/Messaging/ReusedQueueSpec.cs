@@ -30,7 +30,7 @@ public sealed class ReusedQueueSpec : IAsyncLifetime
             await Send(count);
 
         // A segment of the queue has room for three of these messages. This one now has at most 32 uses left.
-        StateOf(TailOf(LogsOf(_a.Udp.Core.Peers.Dial(_b.Address).Connection)[channel.Number])) |= ulong.MaxValue << 49;
+        StateOf(TailOf(LogsOf(_a.Udp.Core.Outbound.Dial(_b.Address).Connection)[channel.Number])) |= ulong.MaxValue << 49;
         for (var i = 0; i < 300; i++)
             await Send(i < 200 ? 1 : 3);
         Assert.Equal(Enumerable.Range(0, sent), received);

@@ -40,7 +40,7 @@ public sealed class WaitingSendSpec : IAsyncLifetime
         using var relay = new UdpRelay();
         await using var peer = Node.Start("peer");
         var waiting = FillAndSend(relay.Address);
-        _node.Udp.Core.Peers.Refuses = (_, _) => true;
+        _node.Udp.Core.Refused.IsBlocked = (_, _) => true;
         relay.Node = peer.EndPoint;
         Assert.Equal(SendResult.NotConnected, await waiting.WaitAsync(_patience));
     }
@@ -64,7 +64,7 @@ public sealed class WaitingSendSpec : IAsyncLifetime
         using var mute = new MuteSocket();
         var waiting = FillAndSend(mute.Address);
         var flushed = _node.Udp.FlushAsync(mute.Address, _patience);
-        var link = _node.Udp.Core.Peers.Find(mute.Address)!;
+        var link = _node.Udp.Core.Outbound.Find(mute.Address)!;
         link.Post(_ => throw new ProtocolInvariantException("the spec says so"));
         Assert.Equal(SendResult.Accepted, await waiting.WaitAsync(_patience));
         Assert.False(await flushed);

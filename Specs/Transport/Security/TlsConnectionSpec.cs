@@ -157,8 +157,8 @@ public sealed class UdpTlsConnectionSpec() : TlsConnectionSpec(isUnix: false)
     {
         await using var node = Node.Start("node", "hostname = \"::1\"");
 
-        Assert.True(AdvertisedAddress.IsOwn(node.Udp.Core, $"[::1%5]:{node.Address.Port}"));
-        Assert.False(AdvertisedAddress.IsOwn(node.Udp.Core, $"[::2%5]:{node.Address.Port}"));
+        Assert.True(node.Udp.Core.Identity.IsDialedAs($"[::1%5]:{node.Address.Port}"));
+        Assert.False(node.Udp.Core.Identity.IsDialedAs($"[::2%5]:{node.Address.Port}"));
     }
 }
 

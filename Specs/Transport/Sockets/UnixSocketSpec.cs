@@ -98,7 +98,7 @@ public sealed class UnixSocketSpec : IDisposable
         await Eventually.Holds(() => !File.Exists(ofPeer), () => "the file of the crashed peer is left");
 
         File.Delete(path);
-        node.Udp.Core.ListenerActor.Tell(Listener.Chore.CheckFile);
+        node.System.ActorSelection("/system/actor-udp/listener").Tell(Listener.Chore.CheckFile);
 
         Assert.Equal("after", await client.Udp.Ask(node.Address, "echo", "after"));
     }
@@ -121,7 +121,7 @@ public sealed class UnixSocketSpec : IDisposable
                     stopped[^1].SendNow(hello);
             });
         }
-        node.Udp.Core.ListenerActor.Tell(Listener.Chore.CheckFile);
+        node.System.ActorSelection("/system/actor-udp/listener").Tell(Listener.Chore.CheckFile);
         await restarted.Next();
 
         Assert.Equal("hi", await client.Udp.Ask(node.Address, "echo", "hi"));

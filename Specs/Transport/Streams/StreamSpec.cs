@@ -134,7 +134,7 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
         await using var node = Node.Start("node", isUnix, Settings);
         await node.Udp.Bound;
         var sending = _sender.Udp.SendStreamAsync(node.Address, "name", new GeneratedContent(1));
-        await Eventually.Holds(() => node.Udp.Core.Counters.MessagesDelivered > 0, () => "The stream wasn't offered.");
+        await Eventually.Holds(() => node.Udp.Core.Services.Counters.MessagesDelivered > 0, () => "The stream wasn't offered.");
 
         node.Udp.ReceiveStreams(new StreamFolder(_folder.Path));
 

@@ -7,10 +7,10 @@ namespace ActorUdp.Remote.Messages;
 internal interface IPeerObserver
 {
     /// <summary>Called in each turn of the link's sender, after its datagrams and events.</summary>
-    void OnTurn(PeerLink link, MonotonicNanos now);
+    void OnTurn(OutboundLink link, MonotonicNanos now);
 
     /// <summary>The link has ended. Called by its owner.</summary>
-    void OnRemoved(PeerLink link);
+    void OnRemoved(OutboundLink link);
 
     /// <summary>An attempt over TCP begins. Any thread.</summary>
     void OnPortTried();

@@ -9,8 +9,9 @@ namespace ActorUdp.Remote.Messages;
 /// ends, each peer is retired, or moves to a new link. Owned by the link's sender.
 /// </summary>
 internal sealed class AkkaLink(
-    PeerLink link, RemoteRefs refs, RemotePeers peers, MessageEncoder encoder, DepartedNodes departed, Quarantines quarantines,
-    PassiveConnections passive, Lifetimes lifetimes, NodeReports reports, IMembers? members) : LinkPeers(link), IAkkaLink
+    OutboundLink link, LinkFlows flows, RemoteRefs refs, RemotePeers peers, MessageEncoder encoder, DepartedNodes departed,
+    Quarantines quarantines, PassiveConnections passive, Lifetimes lifetimes, NodeReports reports, IMembers? members)
+    : LinkPeers(link), IAkkaLink
 {
     private readonly LocalNode _local = refs.Local;
 
@@ -24,31 +25,32 @@ internal sealed class AkkaLink(
     private (AkkaUid Uid, bool IsSilent) _silence;
 
     /// <summary>
-    /// The peers that may be asked through Akka's own remoting. Akka opens a connection for each name. The system that gets one
-    /// for another name stops reading the connection that it has opened, so no message would reach it any more.
+    /// The peers that may be asked through Akka's own remoting whether their node has ActorUdp. If a system at this address is
+    /// connected to Akka, peers with another system name are left out. Akka would open a second connection for their question, and
+    /// that system would then stop reading its first one.
     /// </summary>
     public IEnumerable<RemotePeer> Candidates => Peers.Except(_dialer.Others);
 
-    public bool IsExpected => Router.IsSearching
-        || Array.Exists(Peers, peer => peer.IsUsed || peer.StandIn is not null || peer.Client is { HasWatches: true });
+    /// <inheritdoc cref="LinkFlows.IsSearching"/>
+    public bool IsSearching => flows.IsSearching;
+
+    public bool IsExpected => IsSearching || Array.Exists(Peers, IsNeeded);
 
     public bool IsUsed => Peers is [_, ..];
 
-    public long NextTimeout => Math.Min(Router.NextTimeout, Flow.NextTimeout);
+    public bool IsHeardOnFlow => flows.IsHeard;
 
-    public required ClaimRouter Router { get; init; }
-
-    public required HolderFlow Flow { get; init; }
+    public long NextTimeout => flows.NextTimeout;
 
     /// <summary>Any thread.</summary>
     public IPeerObserver? Observer => members?.ObserverOf(Link.Peer);
 
     /// <summary>Whether messages for the node aren't confirmed yet.</summary>
-    public bool IsAwaited => Array.Exists(Peers, peer => peer.IsHolding) || !Link.Connection.IsDrained;
+    public bool IsAwaited => Array.Exists(Peers, peer => peer.HasWaiting) || !Link.Connection.IsDrained;
 
     /// <summary>Whether the cluster has removed the node, and no other process has connected from its address since then.</summary>
     public bool IsRemovedMember => Array.Exists(Peers, peer => peer.Snapshot.Removed is { IsKnown: true } removed
-        && (Link.Core.Peers.DialersAt(Link.Peer) is not [var latest, ..] || AkkaUid.In(latest.Connection.Peer.Uid) == removed));
+        && (_local.Inbound.DialersAt(Link.Peer) is not [var latest, ..] || AkkaUid.In(latest.Connection.Peer.Uid) == removed));
 
     /// <summary>The process that the link was last connected to.</summary>
     public AkkaUid Uid => AkkaUid.In(Link.Connection.RemoteUid);
@@ -58,7 +60,7 @@ internal sealed class AkkaLink(
         && Link.SecondPath.Facts.IsRefused;
 
     /// <summary>The node of a link. Only its sender's turn may call this.</summary>
-    public static new AkkaLink Of(PeerLink other) => (AkkaLink)LinkPeers.Of(other);
+    public static new AkkaLink Of(OutboundLink other) => (AkkaLink)LinkPeers.Of(other);
 
     /// <summary>Requests a call in the next turn of a peer's sender, also if that of another link takes over.</summary>
     /// <returns>False if the peer is retired.</returns>
@@ -85,7 +87,7 @@ internal sealed class AkkaLink(
     public void OnTransportMissing(Address system, MonotonicNanos now)
     {
         departed.Remove(Link.Peer);
-        if (!Link.Turn.Routing.OnTransportMissing(Link.Connection, now))
+        if (!Link.Dialing.OnTransportMissing(Link.Connection, now))
             return;
         _plain = system;
         Link.DialLimits.OnResting();
@@ -139,7 +141,7 @@ internal sealed class AkkaLink(
             peer.OverflowQueue.TakePrepared();
             if (peer.OverflowQueue.Collect(now) is not { } since || Link.Route.IsConnected)
                 continue;
-            peer.Snapshot = peer.Snapshot with { HeldAt = since };
+            peer.Snapshot = peer.Snapshot with { WaitedAt = since };
             Link.Route.OnMessageWaits(new(since));
             CheckPassive();
         }
@@ -147,47 +149,31 @@ internal sealed class AkkaLink(
 
     bool IAkkaLink.OnTurn(RouteWork work, MonotonicNanos now)
     {
-        var more = false;
+        // 1. Tell others what the connection has found. Without TCP, a closed UDP port shows that no process runs there.
         if (!_local.HasTcp && Link.Connection.State == OutboundState.BackingOff && Link.Waits.Unavailable is { IsRefusal: true })
             OnVacant(now);
         Observer?.OnTurn(Link, now);
         ReportSilence(now);
-        if (IsUsed)
-            Flow.OnTurn(now);
-        Router.OnTurn(work, now);
+
+        // 2. If the address doesn't answer, look for a flow that the node has opened.
+        flows.OnTurn(work, IsUsed, now);
+        var more = false;
         foreach (var peer in Peers)
         {
-            var queue = peer.OverflowQueue;
-            if (peer.Client is null)
-                Router.Route(peer, now);
+            // 3. Move messages to flows. That comes first, because new messages follow the snapshot, and must not overtake them.
+            flows.MoveMessages(peer, now);
+
+            // 4. Publish the snapshot.
             Publish(peer);
             reports.CheckThrottle(peer);
-            Router.Decide(peer);
-            LimitIfPortIsClosed(peer);
-            if (queue.Move(Link.Route.State))
-            {
-                more = true;
-            }
-            else if (queue.SystemMessages > _local.Limits.SystemMessages && Uid.IsKnown)
-            {
-                quarantines.Begin(Peers, Uid, $"more than {_local.Limits.SystemMessages} system messages wait for it");
-                GiveUp(peer, new(UnsentReason.Quarantined, ReasonText.NodeQuarantined), includesSystem: true);
-            }
-            else if (work.HasFlag(RouteWork.GiveUp) && peer.IsHolding)
-            {
-                // The route doesn't know how long a system message has waited, because its time begins again with later messages.
-                var isOverdue = queue.HoldsSystemMessageSince(now.Value - _local.Patience.System);
-                GiveUp(peer, reports.WhyGivenUp(peer, IsRemovedMember), isOverdue || work.HasFlag(RouteWork.GiveUpSystem));
-            }
-            var refuses = queue.SystemMessages >= _local.Limits.SystemMessages && !Uid.IsKnown && Link.Route.IsUndecided;
-            if (refuses != peer.Snapshot.RefusesSystemMessages)
-                peer.Snapshot = peer.Snapshot with { RefusesSystemMessages = refuses };
-            if (encoder.AcceptsFormats && peer.IsHolding)
-                RenewOutdated(peer);
-            queue.HasSentSystemMessage = queue.HasSentSystemMessage && !Link.Connection.IsDrained;
-            if (!peer.IsHolding)
-                queue.Claims.Remove(static _ => true);
-            peer.Client?.OnTurn(Link, isStandIn: peers.Find(peer.Address)?.StandIn == peer, now);
+
+            // 5. Send the waiting messages along the route, or give them up.
+            flows.Decide(peer);
+            more |= SendWaiting(peer, work, now);
+
+            // 6. Prepare those that are left for the next turn.
+            KeepWaiting(peer);
+            flows.EndTurn(peer, now);
         }
         return more;
     }
@@ -203,7 +189,7 @@ internal sealed class AkkaLink(
                 QuarantineIfIncomplete();
                 break;
             case ConnectionEventKind.TlsFailed:
-                Link.Route.OnTlsFailed(Link.Core.Clock.Now);
+                Link.Route.OnTlsFailed(Link.Services.Clock.Now);
                 break;
             case ConnectionEventKind.Rejected when happened.Text == OutboundConnection.BlockedHere:
                 // Akka's log says that all messages to it become dead letters.
@@ -218,8 +204,8 @@ internal sealed class AkkaLink(
                 break;
             case ConnectionEventKind.ClosedByPeer when happened.Close == CloseReason.Shutdown:
                 departed.Add(Link.Peer, Link.UsesTcp);
-                Link.Route.Fire(RouteInput.SecondPathFailed, Link.Core.Clock.Now);
-                OnVacant(Link.Core.Clock.Now);
+                Link.Route.Fire(RouteInput.SecondPathFailed, Link.Services.Clock.Now);
+                OnVacant(Link.Services.Clock.Now);
                 break;
         }
         foreach (var peer in Peers)
@@ -239,11 +225,11 @@ internal sealed class AkkaLink(
 
     void IAkkaLink.OnRemoved(string? refusal, MonotonicNanos now)
     {
-        var why = Link.Core.IsShuttingDown ? Rejection.ShuttingDown
+        var why = Link.Services.IsShuttingDown ? Rejection.ShuttingDown
             : refusal is null ? (Rejection?)null
             : new(UnsentReason.NoAnswer, Link.Peer.IsUnadvertised ? "the connection of its process has ended" : refusal);
         Observer?.OnRemoved(Link);
-        Router.Resume(all: true);
+        flows.OnRemoved();
         foreach (var peer in Peers)
         {
             peer.Snapshot = peer.Snapshot with { State = RouteState.Asked, Terms = ConnectionTerms.None, EndPoint = null };
@@ -252,7 +238,7 @@ internal sealed class AkkaLink(
             {
                 peer.OverflowQueue.Refuse(final, now);
                 GiveUp(peer, final, includesSystem: true);
-                peers.Remove(peer);
+                Remove(peer);
             }
             else if (!TryRetire(peer))
             {
@@ -263,9 +249,54 @@ internal sealed class AkkaLink(
         Peers = [];
     }
 
+    private static bool IsNeeded(RemotePeer peer) =>
+        peer.IsUsed || peer.StandIn is not null || peer.OverflowQueue.Watches is { IsEmpty: false };
+
+    /// <returns>Whether more of them can be queued at once.</returns>
+    private bool SendWaiting(RemotePeer peer, RouteWork work, MonotonicNanos now)
+    {
+        var queue = peer.OverflowQueue;
+        LimitIfPortIsClosed(peer);
+        if (queue.Move(Link.Route.State))
+            return true;
+        if (queue.SystemMessages > _local.Limits.SystemMessages && Uid.IsKnown)
+        {
+            quarantines.Begin(Peers, Uid, $"more than {_local.Limits.SystemMessages} system messages wait for it");
+            GiveUp(peer, new(UnsentReason.Quarantined, ReasonText.NodeQuarantined), includesSystem: true);
+        }
+        else if (work.HasFlag(RouteWork.GiveUp) && peer.HasWaiting)
+        {
+            // The route doesn't know how long a system message has waited, because its time begins again with later messages.
+            var isOverdue = queue.HasSystemMessageSince(now.Value - _local.Patience.System);
+            GiveUp(peer, reports.WhyGivenUp(peer, IsRemovedMember), isOverdue || work.HasFlag(RouteWork.GiveUpSystem));
+        }
+        return false;
+    }
+
+    private void KeepWaiting(RemotePeer peer)
+    {
+        // Before the first answer, there is no process that could be quarantined for too many system messages.
+        var queue = peer.OverflowQueue;
+        var hasNeverAnswered = !Uid.IsKnown && Link.Route.IsUndecided;
+        var refuses = hasNeverAnswered && queue.SystemMessages >= _local.Limits.SystemMessages;
+        if (refuses != peer.Snapshot.RefusesSystemMessages)
+            peer.Snapshot = peer.Snapshot with { RefusesSystemMessages = refuses };
+        if (encoder.AcceptsFormats && peer.HasWaiting)
+            RenewOutdated(peer);
+        if (queue.HasSentSystemMessage && Link.Connection.IsDrained)
+            queue.HasSentSystemMessage = false;
+    }
+
+    private void Remove(RemotePeer peer)
+    {
+        peers.Remove(peer);
+        flows.OnRetired(peer);
+    }
+
     private void ReportSilence(MonotonicNanos now)
     {
-        var (before, current) = (_silence, (Uid, IsSilent: Link.Connection.IsOverdue(now)));
+        var before = _silence;
+        var current = (Uid, IsSilent: Link.Connection.IsOverdue(now));
         if (current == before)
             return;
         _silence = current;
@@ -278,15 +309,17 @@ internal sealed class AkkaLink(
     /// <summary>Publishes what has changed since the last turn.</summary>
     private void Publish(RemotePeer peer)
     {
-        var (known, state, terms) = (peer.Snapshot, Link.Route.State, Link.Connection.Terms);
-        if (known.State == state && ReferenceEquals(known.Terms, terms) && ReferenceEquals(known.EndPoint, Link.EndPoint))
+        var known = peer.Snapshot;
+        var state = Link.Route.State;
+        var terms = Link.Connection.Terms;
+        if (known.State == state && ReferenceEquals(known.Terms, terms) && ReferenceEquals(known.EndPoint, Link.Socket.EndPoint))
             return;
         var isOther = terms.Uid != 0 && terms.Uid != known.Incarnation?.Uid;
         peer.Snapshot = known with
         {
             State = state,
             Terms = terms,
-            EndPoint = Link.EndPoint,
+            EndPoint = Link.Socket.EndPoint,
             Incarnation = isOther ? new Incarnation(peer, terms.Uid, terms.Features) { Lifetime = lifetimes.OfNewProcess(peer, Link) } : known.Incarnation,
         };
         if (state.Responds() && !known.IsConnected)
@@ -306,12 +339,12 @@ internal sealed class AkkaLink(
     /// <summary>A system that is connected to Akka's own remoting is asked at once. It may have no open port.</summary>
     private void CheckPassive()
     {
-        if (Link.Route.State == RouteState.Asked && Array.Exists(Peers, peer => peer.IsHolding && passive.Reaches(peer)))
+        if (Link.Route.State == RouteState.Asked && Array.Exists(Peers, peer => peer.HasWaiting && passive.Reaches(peer)))
             Link.Route.CheckSoon();
     }
 
     private void RenewOutdated(RemotePeer peer) => peer.OverflowQueue.RenewOutdated(record =>
-        encoder.Encode(record.Message, record.Sender, record.Recipient, peer) with { Kind = record.Kind, Checkpoint = record.Checkpoint });
+        encoder.EncodeAgain(record.Message, record.Sender, record.Recipient, peer) with { Kind = record.Kind, Checkpoint = record.Checkpoint });
 
     private void OnVacant(MonotonicNanos at) => Array.ForEach(Peers, peer => peer.AbsenceTimes.OnAllPaths = at.Value);
 
@@ -342,7 +375,7 @@ internal sealed class AkkaLink(
         if (peer.IsUsed || !peer.TryClose())
             return false;
         peer.Snapshot = new() { Link = Link };
-        peers.Remove(peer);
+        Remove(peer);
         return true;
     }
 }

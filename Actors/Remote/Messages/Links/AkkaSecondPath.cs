@@ -11,10 +11,10 @@ namespace ActorUdp.Remote.Messages;
 /// <c>/system/actor-udp</c>. If it has, the same datagrams travel as Akka's messages. If not, Akka's remoting delivers the messages.
 /// </summary>
 internal sealed class AkkaSecondPath(
-    PeerLink link, RemoteRefs refs, AkkaCalls akka, AkkaSocket socket, ConcurrentDictionary<string, AkkaSecondPath> questions,
+    OutboundLink link, RemoteRefs refs, AkkaCalls akka, AkkaSocket socket, ConcurrentDictionary<string, AkkaSecondPath> questions,
     IPortChecker ports, ReachedPorts reached, DepartedNodes departed, PassiveConnections passive, NodeReports reports,
     IMembers? members)
-    : SecondPath(link)
+    : SecondPath(link, refs.Local.Inbound)
 {
     private const string Supervisor = "actor-udp";
 
@@ -42,7 +42,7 @@ internal sealed class AkkaSecondPath(
 
     public override RouteFacts Facts => Node is not { Peers: [_, ..] } node ? default : new()
     {
-        AllowsSecondPath = (node.IsAwaited || node.Router.IsSearching || Link.CarriesAnswers)
+        AllowsSecondPath = (node.IsAwaited || node.IsSearching || Link.CarriesAnswers)
             && _local.HasTcp && !Link.Peer.IsUnadvertised && !IsTooEarlyForTls,
         PausedUntil = departed.PausedUntil(Link.Peer),
         IsRefused = Link.Waits.Unavailable?.IsRefusal == true && !MayAnswer,
@@ -61,8 +61,8 @@ internal sealed class AkkaSecondPath(
     private IPeerObserver? Observer => members?.ObserverOf(Link.Peer);
 
     /// <summary>The path of a connection that the node has opened through Akka's own remoting, and has just used.</summary>
-    private ArrivalPath? PathOfDialer => Core.Peers.DialersAt(Link.Peer) is [{ Path.Source: ActorAddress source } dialer, ..]
-        && Core.Clock.Now.Value - dialer.Connection.HeardAt.Value < PeerRoute.DialGrace
+    private ArrivalPath? PathOfDialer => Inbound.DialersAt(Link.Peer) is [{ Path.Source: ActorAddress source } dialer, ..]
+        && Services.Clock.Now.Value - dialer.Connection.HeardAt.Value < PeerRoute.DialGrace
         && Node.Candidates.Any(peer => peer.Address.Equals(source.Actor.Path.Address))
             ? dialer.Path
             : null;
@@ -74,7 +74,7 @@ internal sealed class AkkaSecondPath(
 
     /// <summary>Whether the node gets Akka's <c>connection-timeout</c>, although its UDP port may be closed.</summary>
     private bool MayAnswer => _expectedSince is { } since
-        && Core.Clock.Now.Value - since < Math.Min(_local.Patience.Answer, _local.Tls is null ? LongestSilence : long.MaxValue)
+        && Services.Clock.Now.Value - since < Math.Min(_local.Patience.Answer, _local.Tls is null ? LongestSilence : long.MaxValue)
         && !(departed.LeftAt(Link.Peer) > since);
 
     /// <summary>An answer has arrived at this node's supervisor: whether an actor exists. Any thread.</summary>
@@ -87,7 +87,8 @@ internal sealed class AkkaSecondPath(
     /// </summary>
     public override void Try()
     {
-        var (isSettling, hasDialed, began) = (Link.Route.State == RouteState.Settling, PathOfDialer is not null, Core.Clock.Now);
+        var hasDialed = PathOfDialer is not null;
+        var began = Services.Clock.Now;
 
         // Its datagrams show that the system has ActorUdp, as an answer would.
         if (PathOfDialer is { Source: ActorAddress dialer })
@@ -107,10 +108,7 @@ internal sealed class AkkaSecondPath(
             Link.Post(now => OnTlsFailed(problem, now));
         };
 
-        // A node that responds over UDP may have a wrong certificate, and DotNetty ends a node whose TLS handshake fails. So a
-        // connection without a handshake isn't tried with TLS either. With a mode, only an earlier answer is a reason to ask.
-        var asksUdp = _local.Tls is { Node.DialsTls: true } tls && AllowsUdp && !isSettling && !hasDialed && !Link.Route.HasAskedOverUdp
-            && (!tls.Node.HasMode || (Link.AnsweredAt is not null && !Link.NeedsTcp));
+        var asksUdp = !hasDialed && MustAskOverUdp();
         var system = Node.Candidates.ToArray() is [var only] ? only.Address : null;
         Run(() => CheckAsync(system, asksUdp, mismatch, began), (result, now) => OnChecked(result, began, now));
     }
@@ -128,15 +126,38 @@ internal sealed class AkkaSecondPath(
     protected override void OnProbed(bool responds)
     {
         if (Link.UsesTcp)
-            Array.ForEach(Node.Peers, peer => reports.OnProbed(peer, responds, HasSmallMtu));
+            Array.ForEach(Node.Peers, peer => reports.OnProbed(peer, responds, Link.Locator.HasSmallMtu));
     }
+
+    /// <summary>
+    /// A node that responds over UDP may have a wrong certificate, and DotNetty ends a node whose TLS handshake fails. So with TLS,
+    /// TCP is only tried if a Hello has no answer.
+    /// </summary>
+    private bool MustAskOverUdp()
+    {
+        if (_local.Tls is not { Node.DialsTls: true } tls || !AllowsUdp)
+            return false;
+        if (Link.Route.State == RouteState.Settling || Link.Route.HasAskedOverUdp)
+            return false;
+
+        // With a mode, a failed handshake does no harm. Only an earlier answer over UDP is a reason to ask.
+        return !tls.Node.HasMode || Link.Dialing is { AnsweredAt: not null, NeedsTcp: false };
+    }
+
+    /// <summary>Whether the node has answered over UDP since a check began.</summary>
+    private bool HasAnsweredSince(MonotonicNanos began, MonotonicNanos now) => Link.Route.State switch
+    {
+        RouteState.Udp => Link.Route.IsWell(now),
+        RouteState.Asked => Link.Connection.State == OutboundState.Proving && Link.Dialing.AnsweredAt >= began,
+        _ => false,
+    };
 
     private void AskPassively(RemotePeer[] peers, bool wasOpen, MonotonicNanos now)
     {
         if (!wasOpen || _expectedSince is null)
             _expectedSince = now.Value;
         if (wasOpen)
-            Link.Turn.Routing.OnMissing(Link.Connection, isRefused: false, now);
+            Link.Dialing.OnMissing(Link.Connection, isRefused: false, now);
         if (!Link.IsRemoved && Link.Route.State != RouteState.Plain)
             Ask(peers, isPassive: true);
     }
@@ -159,8 +180,8 @@ internal sealed class AkkaSecondPath(
     /// <summary>The node is known to have ActorUdp. The Hello needn't wait for the answer, unless earlier messages must arrive first.</summary>
     private void UseEarly(ArrivalPath path, MonotonicNanos now)
     {
-        if (!Link.IsRemoved && Link.Route.State == RouteState.Asked && _local.AllowsTcp && Link.OnSecondPathFound(now))
-            Detour = path;
+        if (!Link.IsRemoved && Link.Route.State == RouteState.Asked && _local.AllowsTcp)
+            TryUse(path, now);
     }
 
     private void OnChecked(PortCheck result, MonotonicNanos began, MonotonicNanos now)
@@ -168,12 +189,11 @@ internal sealed class AkkaSecondPath(
         IsPortClosed = result.IsClosed;
 
         // The question would open a connection of Akka, which stays until one of the nodes ends.
-        var isProving = Link.Route.State == RouteState.Asked && Link.Connection.State == OutboundState.Proving;
-        var hasAnswered = (Link.Route.State == RouteState.Udp && Link.Route.IsWell(now)) || (isProving && Link.AnsweredAt >= began);
-        if (Flow is not null || (result.Runs && hasAnswered))
+        if (Flow is not null || (result.Runs && HasAnsweredSince(began, now)))
         {
             Link.Route.OnSecondPathNotNeeded();
-            (Problem, _expectedSince) = (null, null);
+            Problem = null;
+            _expectedSince = null;
             Keep(null);
             return;
         }
@@ -191,7 +211,7 @@ internal sealed class AkkaSecondPath(
 
         // If the last question is still open, the port may belong to another program or system.
         if (!result.Runs || _question is not null)
-            Link.Turn.Routing.OnMissing(Link.Connection, isRefused: result.IsClosed && !AllowsUdp, now);
+            Link.Dialing.OnMissing(Link.Connection, isRefused: result.IsClosed && !AllowsUdp, now);
 
         // While messages use Akka's remoting, an answer wouldn't follow all of them.
         if (result.Runs && Link.Route.State != RouteState.Plain)
@@ -205,7 +225,7 @@ internal sealed class AkkaSecondPath(
     private void OnTlsFailed(string problem, MonotonicNanos now)
     {
         Link.Route.OnTlsFailed(now);
-        Core.Peers.Refused.OnTlsFailed(Link.Peer, problem);
+        Link.Events.NoteTlsFailure(problem);
         Array.ForEach(Node.Peers, peer => reports.OnTlsFailedOverTcp(peer, problem));
     }
 
@@ -213,7 +233,7 @@ internal sealed class AkkaSecondPath(
     private async Task<PortCheck> CheckAsync(Address? system, bool asksUdp, Action<string>? mismatch, MonotonicNanos began)
     {
         Observer?.OnPortTried();
-        if (asksUdp && await RespondsOverUdpAsync(addresses: 1).ConfigureAwait(false))
+        if (asksUdp && await Link.Locator.RespondsAsync(addresses: 1).ConfigureAwait(false))
             return default;
         var isOpen = false;
         var result = await ports.RunAsync(Link.Peer, OnOpen, mismatch, Keep, SystemInDoubt).ConfigureAwait(false);
@@ -245,8 +265,10 @@ internal sealed class AkkaSecondPath(
     private void Ask(IEnumerable<RemotePeer> peers, bool isPassive)
     {
         Forget();
-        questions[_question = $"{Core.NewId()}"] = this;
-        (_askedAt, _isPassive) = (Core.Clock.Now, isPassive);
+        _question = $"{Services.NewId()}";
+        questions[_question] = this;
+        _askedAt = Services.Clock.Now;
+        _isPassive = isPassive;
 
         // While Akka doesn't connect to a node, its dead letters answer that no actor exists there. The system guardian exists at
         // each node, so the answer about it shows who answers.
@@ -255,7 +277,7 @@ internal sealed class AkkaSecondPath(
             using var behindMessages = peer.PlainLock.EnterScope();
             var guardian = refs.ActorAt(peer.Address, RemotingInternals.Guardian);
             foreach (var actor in (UdpActorRef[])[SupervisorAt(peer.Address), guardian])
-                akka.TrySend(new Identify($"{_question} {actor.Path}"), Core.Supervisor, actor);
+                akka.TrySend(new Identify($"{_question} {actor.Path}"), _local.Core.Supervisor, actor);
         }
     }
 
@@ -276,8 +298,7 @@ internal sealed class AkkaSecondPath(
         {
             Forget();
             Problem = null;
-            if (Link.OnSecondPathFound(now))
-                Detour = PathTo(actor.Address);
+            TryUse(PathTo(actor.Address), now);
         }
         else if (actor.Name == Supervisor)
         {
@@ -293,10 +314,20 @@ internal sealed class AkkaSecondPath(
             Node.OnGated(_askedAt);
             if (_local.Tls?.Node.DialsTls == true)
             {
-                Core.Peers.Refused.OnClosedAfterTls(Link.Peer);
+                NoteClosedAfterTls();
                 Observer?.OnAnsweredOverTcp();
             }
         }
+    }
+
+    /// <summary>Over TCP, a node that refuses a certificate only closes the connection, after the handshake.</summary>
+    private void NoteClosedAfterTls()
+    {
+        var text = $"{Link.Peer.HostAndPort} completes the TLS handshake over TCP, but Akka.Remote can't connect to it. "
+            + "Its log says whether it refuses this node's certificate";
+
+        // Akka's next attempt may only fail at its connection-timeout.
+        _local.Refused.Add(Link.Peer, Link.IsRequested, text, longer: _local.Patience.Answer + _local.Patience.Gate);
     }
 
     // The path without UID remains valid when the node restarts.

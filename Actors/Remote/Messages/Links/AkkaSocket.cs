@@ -42,7 +42,7 @@ internal sealed class AkkaSocket(LocalNode local, AkkaCalls akka) : IDatagramSoc
                 _known.Clear();
             _known[sender] = source = new ActorAddress(sender);
         }
-        _router ??= new DatagramRouter(local.Core, this, owner: null, static _ => { });
+        _router ??= local.Core.Sockets.NewRouter(this);
         _router.OnDatagram(datagram, source, memory: null);
         _router.OnBatchEnd();
     }

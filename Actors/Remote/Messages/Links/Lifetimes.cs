@@ -4,14 +4,14 @@ using ActorUdp.Endpoints;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>Finds out when the process at an address has started, so that it gets no answers for an earlier one. Thread-safe.</summary>
-internal sealed class Lifetimes(IPortChecker ports)
+internal sealed class Lifetimes(LocalNode local, IPortChecker ports)
 {
     private const int MaximumRemembered = 1_000;
 
     private readonly ConcurrentDictionary<Address, LastProcess> _remembered = new();
 
     /// <summary>What is known about the start of the process that has just answered for the first time.</summary>
-    public Lifetime OfNewProcess(RemotePeer peer, PeerLink link)
+    public Lifetime OfNewProcess(RemotePeer peer, OutboundLink link)
     {
         var uid = link.Connection.RemoteUid;
         var (after, closedAt) = (peer.AbsenceTimes.OnAllPaths, peer.AbsenceTimes.OnTcp);
@@ -19,22 +19,22 @@ internal sealed class Lifetimes(IPortChecker ports)
             after = Math.Max(after, last.Uid == uid ? last.StartedAfter : last.HeardAt);
 
         // It may have run while this node couldn't reach it.
-        foreach (var dialer in link.Core.Peers.DialersAt(link.Peer).Where(dialer => dialer.Connection.Peer.Uid == uid))
+        foreach (var dialer in local.Inbound.DialersAt(link.Peer).Where(dialer => dialer.Connection.Peer.Uid == uid))
             (after, closedAt) = (Math.Min(after, dialer.AcceptedAt), Math.Min(closedAt, dialer.AcceptedAt));
-        return new(uid, after, link.Core.Clock.Now.Value) { Tcp = (closedAt, new(() => CheckPort(peer))) };
+        return new(uid, after, link.Services.Clock.Now.Value) { Tcp = (closedAt, new(() => CheckPort(peer))) };
     }
 
     /// <summary>Keeps the process of a peer that retires, because actors may still have answers for its callers.</summary>
-    public void Remember(RemotePeer peer, PeerLink link)
+    public void Remember(RemotePeer peer, OutboundLink link)
     {
-        if (peer.Claimant is not null || LastProcessOf(peer, link) is not { } last)
+        if (peer.Process is not null || LastProcessOf(peer, link) is not { } last)
             return;
         if (_remembered.Count >= MaximumRemembered)
             _remembered.Clear();
         _remembered[peer.Address] = last;
     }
 
-    private static LastProcess? LastProcessOf(RemotePeer peer, PeerLink link)
+    private static LastProcess? LastProcessOf(RemotePeer peer, OutboundLink link)
     {
         var heard = link.Connection.Heard;
         return peer.Snapshot.Incarnation is { Lifetime: var lifetime, Uid: var uid }

@@ -17,9 +17,9 @@ internal sealed class NodeReports(
         _ when HasShutDown(peer, within: local.Patience.Answer + local.Patience.Gate) =>
             new(UnsentReason.NoAnswer, ReasonText.NodeShutDown) { IsKnown = true },
         _ when peer.Reported.HasTlsFailed => new(UnsentReason.TlsFailed, ReasonText.NodeTlsFailed),
-        _ when peer.Snapshot.Link!.AwaitsName =>
+        _ when peer.Snapshot.Link!.Socket.AwaitsName =>
             new(UnsentReason.NoAnswer, ReasonText.OfName(peer.Name.Host, "the lookup hasn't ended in time")),
-        _ when peer.Claimant is null && peer.Snapshot.Link!.Waits.Unavailable is { Reason: not UnavailableReason.Closed } cause =>
+        _ when peer.Process is null && peer.Snapshot.Link!.Waits.Unavailable is { Reason: not UnavailableReason.Closed } cause =>
             new(UnsentReason.NoAnswer, cause.Message),
         _ => new(UnsentReason.NoAnswer, ReasonText.NodeSilent),
     };
@@ -29,7 +29,7 @@ internal sealed class NodeReports(
     {
         peer.Reported.HasTlsFailed = false;
         peer.Reported.IsQuarantinedThere = false;
-        peer.Snapshot = peer.Snapshot with { IsSilent = false, HeldAt = PeerSnapshot.Never };
+        peer.Snapshot = peer.Snapshot with { IsSilent = false, WaitedAt = PeerSnapshot.Never };
         events.Announce(peer, isAssociated: true);
         if (usesUdp)
             local.Log.Info("Messages to {Node} use UDP.", peer.Address);
@@ -60,7 +60,7 @@ internal sealed class NodeReports(
                 break;
             case ConnectionEventKind.Rejected
                 when happened.Reject == RejectReason.Refused && happened.Text != OutboundConnection.BlockedHere && !peer.Reported.IsQuarantinedThere
-                    && (peer.Claimant is null || members?.Reserves(peer.Name) != true):
+                    && (peer.Process is null || members?.Reserves(peer.Name) != true):
                 peer.Reported.IsQuarantinedThere = true;
                 if (testLinks?.Find(peer.Name) is { } link)
                     link.Hear(QuarantineOf(peer));
@@ -121,7 +121,7 @@ internal sealed class NodeReports(
     }
 
     // The end of a client says nothing about others with its address.
-    private static PeerAddress LinkNameOf(RemotePeer peer) => peer.Claimant?.Alias ?? peer.Name;
+    private static PeerAddress LinkNameOf(RemotePeer peer) => peer.Process?.Alias ?? peer.Name;
 
     private Action QuarantineOf(RemotePeer peer) => () =>
         events.Publish(new ThisActorSystemQuarantinedEvent(local.DefaultAddress, peer.Address));

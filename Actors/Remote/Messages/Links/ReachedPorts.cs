@@ -10,11 +10,11 @@ namespace ActorUdp.Remote.Messages;
 /// </summary>
 internal sealed class ReachedPorts
 {
-    private readonly ConcurrentDictionary<PeerLink, IPEndPoint> _ports = [];
+    private readonly ConcurrentDictionary<OutboundLink, IPEndPoint> _ports = [];
 
     /// <summary>Notes the port of a link.</summary>
     /// <returns>Whether another name leads there, too. That may be right: an ingress tells names apart by TLS.</returns>
-    public bool AddAndIsShared(PeerLink link, IPEndPoint port)
+    public bool AddAndIsShared(OutboundLink link, IPEndPoint port)
     {
         _ports[link] = port;
         if (link.IsRemoved)
@@ -22,5 +22,5 @@ internal sealed class ReachedPorts
         return _ports.Any(other => other.Value.Equals(port) && other.Key.Peer != link.Peer);
     }
 
-    public void Remove(PeerLink link) => _ports.TryRemove(link, out _);
+    public void Remove(OutboundLink link) => _ports.TryRemove(link, out _);
 }

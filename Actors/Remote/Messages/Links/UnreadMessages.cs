@@ -8,7 +8,7 @@ namespace ActorUdp.Remote.Messages;
 /// Messages that no process has received: another one has replaced the one that they were sent to. Their records use numbers of a connection that has
 /// ended, so they are read and written again.
 /// </summary>
-internal sealed class UnreadMessages(RemoteRefs refs, MessageEncoder encoder, PeerLink link, RemotePeer peer)
+internal sealed class UnreadMessages(RemoteRefs refs, MessageEncoder encoder, OutboundLink link, RemotePeer peer)
 {
     private readonly Asker? _asker = peer.Snapshot.Incarnation?.Lifetime.LatestAsker;
 
@@ -24,9 +24,9 @@ internal sealed class UnreadMessages(RemoteRefs refs, MessageEncoder encoder, Pe
             unread.RemoveAll(message => message.Lane == lane && TryTake(message.Message, messages));
 
             // They come before all messages that wait.
-            var now = link.Core.Clock.Now.Value;
+            var now = link.Services.Clock.Now.Value;
             peer.OverflowQueue.Prepare(lane, messages.Select((message, i) =>
-                new Held<OutboundWireRecord>(Read(message, headings, senders), lane, now, Order: long.MinValue + i)));
+                new Waiting<OutboundWireRecord>(Read(message, headings, senders), lane, now, Order: long.MinValue + i)));
         }
     }
 
@@ -52,7 +52,7 @@ internal sealed class UnreadMessages(RemoteRefs refs, MessageEncoder encoder, Pe
             var sender = record.Sender.IsNone ? null : PartOf(record.Sender, senders).Actor(refs, temporary);
             var recipient = (UdpActorRef)PartOf(record.Recipient, headings).Actor(refs, temporary);
             var trace = TraceFormat.Read(record.Trace);
-            return encoder.Encode(message, trace is null ? sender : new TracedSender(sender, trace), recipient, peer);
+            return encoder.EncodeAgain(message, trace is null ? sender : new TracedSender(sender, trace), recipient, peer);
         }
         catch (Exception)
         {
@@ -64,7 +64,7 @@ internal sealed class UnreadMessages(RemoteRefs refs, MessageEncoder encoder, Pe
                 Count = 1,
                 Bytes = bytes.Length,
             };
-            peer.OverflowQueue.TryPost(_ => new PeerEventTranslator(peer.Snapshot.Link!).Publish(lost, refusal: null));
+            peer.OverflowQueue.TryPost(_ => peer.Snapshot.Link!.Events.Publish(lost, refusal: null));
             return new() { Kind = WireRecordKind.Message };
         }
     }
@@ -74,7 +74,7 @@ internal sealed class UnreadMessages(RemoteRefs refs, MessageEncoder encoder, Pe
         if (record.Length == 0)
             return record.Payload.ToArray();
         var payload = new byte[record.Length];
-        CompressedFormat.TryDecompress(link.Core.Compression, record.Payload, payload);
+        CompressedFormat.TryDecompress(link.Services.Compression, record.Payload, payload);
         return payload;
     }
 

@@ -15,7 +15,7 @@ internal sealed class AkkaCalls(LocalNode local, DeadLetterLog deadLetters)
     private readonly OrderedCalls _waiting = new(work => local.Control.Execute(work));
 
     /// <summary>Whether calls wait.</summary>
-    public bool IsHolding => !_waiting.IsEmpty;
+    public bool HasWaiting => !_waiting.IsEmpty;
 
     /// <summary>Sends a message. Returns false if the caller must report it, because Akka's remoting has shut down.</summary>
     public bool TrySend(object message, IActorRef? sender, RemoteActorRef recipient)

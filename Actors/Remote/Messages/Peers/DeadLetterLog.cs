@@ -19,7 +19,7 @@ internal sealed class DeadLetterLog(LocalNode local, LaneChoice lanes)
 
         // Subscribers may be called on the thread that publishes.
         if (EndpointThread.IsCurrent)
-            local.Core.Events.RunForDeadLetter(() => Publish(message, sender, recipient, why));
+            local.Services.Events.RunForDeadLetter(() => Publish(message, sender, recipient, why));
         else
             Publish(message, sender, recipient, why);
     }
@@ -54,7 +54,7 @@ internal sealed class DeadLetterLog(LocalNode local, LaneChoice lanes)
 
         // Akka keeps sending some of its own messages to nodes that have ended.
         if (isAboutType || ActorInternals.IsOfApplication(content.GetType()))
-            local.Core.Reports.Discarded.OnUnsent(content.GetType(), why.Reason, why.Cause);
+            local.Services.Reports.Discarded.OnUnsent(content.GetType(), why.Reason, why.Cause);
         if (why.IsKnown)
             return;
         if (_lines.Value.IsDue(recipient.Path.Address, HashCode.Combine(why.Reason, isAboutType ? content.GetType() : null)))

@@ -4,8 +4,8 @@ namespace ActorUdp.Remote.Messages;
 
 /// <summary>What any thread may know about another actor system. Only its sender's turn changes it.</summary>
 /// <param name="address">The address of the actor system.</param>
-/// <param name="claimant">The process whose flow the link uses; null: the link dials the address.</param>
-internal abstract class KnownPeer(Address address, Claimant? claimant)
+/// <param name="process">The process whose flow the link uses; null: the link dials the address.</param>
+internal abstract class KnownPeer(Address address, PeerProcess? process)
 {
     private volatile PeerSnapshot _snapshot = new();
 
@@ -15,7 +15,7 @@ internal abstract class KnownPeer(Address address, Claimant? claimant)
     public PeerAddress Name { get; } = AkkaAddresses.TryToPeer(address, out var name) ? name : new PeerAddress("invalid", 0);
 
     /// <summary>The process whose flow the link uses; null if the link dials the address.</summary>
-    public Claimant? Claimant => claimant;
+    public PeerProcess? Process => process;
 
     public AbsenceTimes AbsenceTimes { get; } = new();
 

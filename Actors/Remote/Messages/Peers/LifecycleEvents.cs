@@ -19,8 +19,8 @@ internal sealed class LifecycleEvents : MinimalActorRef
     private readonly ConditionalWeakTable<RemotingLifecycleEvent, object?> _own = [];
     private readonly Lock _lock = new();
 
-    // For each address, who is connected: the claimants whose flows are in use, and null for the process that was dialed.
-    private readonly Dictionary<Address, HashSet<Claimant?>> _associated = [];
+    // For each address, who is connected: the processes whose flows are in use, and null for the process that was dialed.
+    private readonly Dictionary<Address, HashSet<PeerProcess?>> _associated = [];
     private readonly List<RemotingLifecycleEvent> _postponed = [];
     private int _quarantines;
     private volatile bool _hasEnded;
@@ -73,13 +73,13 @@ internal sealed class LifecycleEvents : MinimalActorRef
         {
             if (_associated.TryGetValue(peer.Address, out var connected))
             {
-                _ = isAssociated ? connected.Add(peer.Claimant) : connected.Remove(peer.Claimant);
+                _ = isAssociated ? connected.Add(peer.Process) : connected.Remove(peer.Process);
                 if (connected.Count == 0)
                     Disassociate(peer.Address);
             }
             else if (isAssociated)
             {
-                _associated[peer.Address] = [peer.Claimant];
+                _associated[peer.Address] = [peer.Process];
                 Publish(new AssociatedEvent(_local.DefaultAddress, peer.Address, inbound: false));
             }
         }

@@ -7,7 +7,7 @@ namespace ActorUdp.Remote.Messages;
 /// The peers whose messages a link carries. Usually, there is one: others have a wrong system name, or that of an earlier process.
 /// Owned by the link's sender, except for <see cref="Peers"/>.
 /// </summary>
-internal abstract class LinkPeers(PeerLink link)
+internal abstract class LinkPeers(OutboundLink link)
 {
     private volatile RemotePeer[] _peers = [];
 
@@ -18,13 +18,13 @@ internal abstract class LinkPeers(PeerLink link)
         protected set => _peers = value;
     }
 
-    protected PeerLink Link => link;
+    protected OutboundLink Link => link;
 
     /// <summary>Whether a peer was added while the link was connected. That peer has missed the checks of a new connection.</summary>
     protected bool HasLatePeer { get; set; }
 
     /// <summary>Only the turn of the link's sender may call this.</summary>
-    public static LinkPeers Of(PeerLink link) => (LinkPeers)link.Owner.Checked(link.Node!);
+    public static LinkPeers Of(OutboundLink link) => (LinkPeers)link.Owner.Checked(link.AkkaLink!);
 
     /// <summary>Takes a new peer, or one whose last link has ended.</summary>
     /// <param name="peer">The peer.</param>
@@ -33,7 +33,7 @@ internal abstract class LinkPeers(PeerLink link)
     public void Adopt(RemotePeer peer, MonotonicNanos since, MonotonicNanos now)
     {
         HasLatePeer |= link.Route.IsConnected;
-        link.Turn.Routing.OnNamed(link.Connection, isFirst: _peers is [], since, now);
+        link.Dialing.OnNamed(link.Connection, isFirst: _peers is [], since, now);
         _peers = [.. _peers, peer];
         peer.MoveTo(link);
 

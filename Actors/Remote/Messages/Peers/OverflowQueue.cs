@@ -8,7 +8,7 @@ namespace ActorUdp.Remote.Messages;
 /// <summary>
 /// The records that wait for a peer: for its path, for room in a send queue, or for their format. System messages, markers and
 /// latches always pass through here, so that only the sender's turn follows them. Owned by that turn, except for
-/// <see cref="TryHold"/>.
+/// <see cref="TryAdd"/>.
 /// </summary>
 internal sealed class OverflowQueue(
     LocalNode local, KnownPeer peer, WaitingMessages limits, AkkaCalls akka, CheckpointNumbers checkpoints)
@@ -18,15 +18,15 @@ internal sealed class OverflowQueue(
     private const int ControlReserve = 16;
 
     // Messages that other threads serialize, the oldest request first.
-    private readonly Queue<(int Lane, Task<Held<OutboundWireRecord>[]> Records)> _prepared = new();
+    private readonly Queue<(int Lane, Task<Waiting<OutboundWireRecord>[]> Records)> _prepared = new();
 
     // Why no other object takes the messages after this one is closed.
     private Rejection? _refusal;
 
-    public WaitingClaims Claims { get; } = new();
+    public WaitingProcesses Processes { get; } = new();
 
     /// <summary>Null if the peer's link dials the address.</summary>
-    public FlowWatches? Watches { get; } = peer.Claimant is null ? null : new(local);
+    public FlowWatches? Watches { get; } = peer.Process is null ? null : new(local);
 
     /// <summary>How many system messages wait.</summary>
     public int SystemMessages { get; private set; }
@@ -41,7 +41,7 @@ internal sealed class OverflowQueue(
     /// <param name="record">The record.</param>
     /// <param name="lane">Its lane.</param>
     /// <param name="refusal">Why it can't wait; null if the peer is only retired.</param>
-    public bool TryHold(in OutboundWireRecord record, int lane, out Rejection? refusal)
+    public bool TryAdd(in OutboundWireRecord record, int lane, out Rejection? refusal)
     {
         // A record that only waits for a turn gets the room of the queue that will take it. That of Akka's remoting has no limit.
         var known = peer.Snapshot;
@@ -60,20 +60,20 @@ internal sealed class OverflowQueue(
     }
 
     /// <summary>Whether the first record of a lane belongs to a system message, and has waited since a time or longer.</summary>
-    public bool HoldsSystemMessageSince(long time) => Firsts.Any(first => first.Message.IsSystem && first.Since <= time);
+    public bool HasSystemMessageSince(long time) => Firsts.Any(first => first.Message.IsSystem && first.Since <= time);
 
     /// <summary>
     /// Lets messages wait before all others of a lane. Another thread creates them, because serializers call the application.
     /// </summary>
-    public void Prepare(int lane, IEnumerable<Held<OutboundWireRecord>> create)
+    public void Prepare(int lane, IEnumerable<Waiting<OutboundWireRecord>> create)
     {
         Pause(lane);
-        var records = new TaskCompletionSource<Held<OutboundWireRecord>[]>();
+        var records = new TaskCompletionSource<Waiting<OutboundWireRecord>[]>();
         _prepared.Enqueue((lane, records.Task));
         local.Messages.Execute(new ActionRunnable(() =>
         {
-            Held<OutboundWireRecord>[] created = [.. create];
-            Array.ForEach(created, held => limits.TryReserve(held.Message, isForced: true));
+            Waiting<OutboundWireRecord>[] created = [.. create];
+            Array.ForEach(created, waiting => limits.TryReserve(waiting.Message, isForced: true));
             records.SetResult(created);
             Wake();
         }));
@@ -86,7 +86,7 @@ internal sealed class OverflowQueue(
         {
             // Without a payload, a message was already reported as lost.
             var records = _prepared.Dequeue()
-                .Records.Result.ToLookup(held => held.Message is { HasMessage: true, Payload: null });
+                .Records.Result.ToLookup(waiting => waiting.Message is { HasMessage: true, Payload: null });
             foreach (var lost in records[true])
                 lost.Message.Checkpoint?.Cancel();
             Resume(next.Lane, [.. records[false]]);
@@ -95,21 +95,21 @@ internal sealed class OverflowQueue(
 
     /// <summary>Takes the records for some processes out, for another peer. Barriers are dropped, because they belong to a link.</summary>
     /// <param name="includes">Selects the processes. Null stands for records that only name the address.</param>
-    public List<Held<OutboundWireRecord>> Take(Func<Claimant?, bool> includes)
+    public List<Waiting<OutboundWireRecord>> Take(Func<PeerProcess?, bool> includes)
     {
-        var records = Remove(held => includes(held.Message.Claimant));
-        Claims.Remove(includes);
-        foreach (var held in records)
+        var records = Remove(waiting => includes(waiting.Message.Process));
+        Processes.Remove(includes);
+        foreach (var waiting in records)
         {
-            OnLeft(held.Message, isSent: held.Message.Kind != WireRecordKind.Barrier);
-            limits.Release(held.Message);
+            OnLeft(waiting.Message, isSent: waiting.Message.Kind != WireRecordKind.Barrier);
+            limits.Release(waiting.Message);
 
             // Latches open in the order of their numbers, so the other peer gives it a new one.
-            if (held.Message is { Kind: not WireRecordKind.Barrier, Checkpoint: { IsQueued: false } checkpoint })
+            if (waiting.Message is { Kind: not WireRecordKind.Barrier, Checkpoint: { IsQueued: false } checkpoint })
                 checkpoint.Number = 0;
         }
-        return [.. records.Where(held => held.Message.Kind != WireRecordKind.Barrier)
-            .Select(held => held with { Lane = held.Message.HomeOf(held.Lane) })];
+        return [.. records.Where(waiting => waiting.Message.Kind != WireRecordKind.Barrier)
+            .Select(waiting => waiting with { Lane = waiting.Message.HomeOf(waiting.Lane) })];
     }
 
     /// <summary>Lets all lanes wait until <see cref="ResumeAll"/>.</summary>
@@ -120,11 +120,11 @@ internal sealed class OverflowQueue(
     }
 
     /// <summary>Ends the pause, and puts records of <see cref="Take"/> before all others.</summary>
-    public void ResumeAll(List<Held<OutboundWireRecord>> first)
+    public void ResumeAll(List<Waiting<OutboundWireRecord>> first)
     {
-        first.ForEach(held => limits.TryReserve(held.Message, isForced: true));
+        first.ForEach(waiting => limits.TryReserve(waiting.Message, isForced: true));
         for (var lane = 0; lane < local.Protocol.LaneCount; lane++)
-            Resume(lane, first.FindAll(held => held.Lane == lane));
+            Resume(lane, first.FindAll(waiting => waiting.Lane == lane));
     }
 
     /// <summary>Makes dead letters of the waiting messages.</summary>
@@ -133,9 +133,9 @@ internal sealed class OverflowQueue(
     /// <returns>The number of messages, without system messages.</returns>
     public int GiveUp(Rejection why, bool includesSystem)
     {
-        var records = Remove(held => includesSystem || !held.Message.IsSystem);
-        records.ForEach(held => OnLeft(held.Message, isSent: false));
-        var count = records.Count(held => held.Message is { HasMessage: true, IsSystem: false });
+        var records = Remove(waiting => includesSystem || !waiting.Message.IsSystem);
+        records.ForEach(waiting => OnLeft(waiting.Message, isSent: false));
+        var count = records.Count(waiting => waiting.Message is { HasMessage: true, IsSystem: false });
         limits.GiveUp(records, why);
         return count;
     }
@@ -151,7 +151,7 @@ internal sealed class OverflowQueue(
             return;
 
         // A part of a checkpoint stays, because the same process may answer again.
-        var records = Remove(held => held is { Lane: not LaneIds.Control, Message: { IsSystem: false, Checkpoint: null } });
+        var records = Remove(waiting => waiting is { Lane: not LaneIds.Control, Message: { IsSystem: false, Checkpoint: null } });
         var why = $"nothing listens at its node's port, and more than {SettingUnits.Format(limit)} of messages have waited";
         limits.GiveUp(records, new(UnsentReason.NoAnswer, why));
     }
@@ -169,13 +169,13 @@ internal sealed class OverflowQueue(
 
     protected override long SizeOf(in OutboundWireRecord message) => message.Size;
 
-    protected override void OnArrived(in Held<OutboundWireRecord> held)
+    protected override void OnArrived(in Waiting<OutboundWireRecord> waiting)
     {
-        var message = held.Message;
+        var message = waiting.Message;
         if (Watches is not null)
             Watches.OnMessage(message.Message);
         else
-            Claims.Add(message.Claimant, held.Lane, held.Since);
+            Processes.Add(message.Process, waiting.Lane, waiting.Since);
 
         // In the order of arrival, because latches open in the order of their numbers.
         if (message is { Kind: not WireRecordKind.Barrier, Checkpoint: { Number: 0 } checkpoint })
@@ -187,21 +187,21 @@ internal sealed class OverflowQueue(
             peer.Snapshot.Link?.Route.CheckSoon();
     }
 
-    protected override bool TryQueue(in Held<OutboundWireRecord> held)
+    protected override bool TryQueue(in Waiting<OutboundWireRecord> waiting)
     {
-        var (record, known) = (held.Message, peer.Snapshot);
-        if (WayOf(record) is not ClaimWay.Address and var way)
-            return way == ClaimWay.Nowhere && Drop(held, Rejection.OtherProcess);
+        var (record, known) = (waiting.Message, peer.Snapshot);
+        if (WayOf(record) is not ProcessWay.Address and var way)
+            return way == ProcessWay.Nowhere && Drop(waiting, Rejection.OtherProcess);
 
         // A process that stands in for the address has no callers with such names.
-        if (peer.Claimant is not null && record.Claimant is null && record.Asker is not null)
-            return Drop(held, Rejection.AskerEnded);
+        if (peer.Process is not null && record.Process is null && record.Asker is not null)
+            return Drop(waiting, Rejection.AskerEnded);
         if (record.Asker is { } asker
-            && known.Reader?.Lifetime.Admits(asker, held.Since) is not true and var isAdmitted)
+            && known.Reader?.Lifetime.Admits(asker, waiting.Since) is not true and var isAdmitted)
         {
-            return isAdmitted == false && Drop(held, Rejection.AskerEnded);
+            return isAdmitted == false && Drop(waiting, Rejection.AskerEnded);
         }
-        if (known.IsPortClosed && held.Lane != LaneIds.Control && QueuedBytes(known.Link!) >= local.Limits.ForClosedPorts)
+        if (known.IsPortClosed && waiting.Lane != LaneIds.Control && QueuedBytes(known.Link!) >= local.Limits.ForClosedPorts)
             return false;
         try
         {
@@ -214,42 +214,42 @@ internal sealed class OverflowQueue(
         }
         catch (Exception e)
         {
-            return Drop(held, Rejection.NotSerializable(e));
+            return Drop(waiting, Rejection.NotSerializable(e));
         }
-        switch (WireRecordWriter.Send(record, held.Lane, known))
+        switch (WireRecordWriter.Send(record, waiting.Lane, known))
         {
             case SendResult.Accepted:
                 // The second part of a barrier may wait in a lane that has had its turn.
                 if (record.Kind == WireRecordKind.Barrier)
                     Wake();
                 HasSentSystemMessage |= record.IsSystemMessage;
-                OnLeft(held.Message, isSent: true);
-                limits.Release(held.Message);
+                OnLeft(waiting.Message, isSent: true);
+                limits.Release(waiting.Message);
                 return true;
             case SendResult.TooLarge:
-                return Drop(held, Rejection.TooLarge);
+                return Drop(waiting, Rejection.TooLarge);
             default:
                 return false;
         }
     }
 
-    protected override void SendPlain(in Held<OutboundWireRecord> held)
+    protected override void SendPlain(in Waiting<OutboundWireRecord> waiting)
     {
-        var record = held.Message;
-        if (WayOf(record) != ClaimWay.Address)
+        var record = waiting.Message;
+        if (WayOf(record) != ProcessWay.Address)
         {
-            Drop(held, Rejection.OtherProcess);
+            Drop(waiting, Rejection.OtherProcess);
             return;
         }
         if (record.Asker is { } asker
-            && !peer.AbsenceTimes.AdmitsPlain(asker, held.Since, local.Patience.Gate))
+            && !peer.AbsenceTimes.AdmitsPlain(asker, waiting.Since, local.Patience.Gate))
         {
-            Drop(held, Rejection.AskerEnded);
+            Drop(waiting, Rejection.AskerEnded);
             return;
         }
         if (record.HasMessage && !akka.TrySend(record.Message, record.Sender, record.Recipient))
         {
-            Drop(held, Rejection.ShuttingDown);
+            Drop(waiting, Rejection.ShuttingDown);
             return;
         }
 
@@ -267,25 +267,25 @@ internal sealed class OverflowQueue(
             return;
         foreach (var lane in Firsts.Where(IsOutdated).Select(first => first.Lane).ToArray())
         {
-            var records = Remove(held => held.Lane == lane);
-            SystemMessages -= records.Count(held => held.Message.IsSystemMessage);
-            records.ForEach(held => limits.Release(held.Message));
-            Prepare(lane, records.Select(held => IsOutdated(held) ? held with { Message = encodeAgain(held.Message) } : held));
+            var records = Remove(waiting => waiting.Lane == lane);
+            SystemMessages -= records.Count(waiting => waiting.Message.IsSystemMessage);
+            records.ForEach(waiting => limits.Release(waiting.Message));
+            Prepare(lane, records.Select(waiting => IsOutdated(waiting) ? waiting with { Message = encodeAgain(waiting.Message) } : waiting));
         }
 
-        bool IsOutdated(Held<OutboundWireRecord> held) => held.Message.Reader is { } reader && reader.Uid != current.Uid;
+        bool IsOutdated(Waiting<OutboundWireRecord> waiting) => waiting.Message.Reader is { } reader && reader.Uid != current.Uid;
     }
 
-    private long QueuedBytes(Endpoints.PeerLink link) => Enumerable.Range(0, local.Protocol.LaneCount).Sum(link.Connection.QueuedBytes);
+    private long QueuedBytes(Endpoints.OutboundLink link) => Enumerable.Range(0, local.Protocol.LaneCount).Sum(link.Connection.QueuedBytes);
 
     // A flow only leads to its own process.
-    private ClaimWay WayOf(in OutboundWireRecord record) => peer.Claimant is null ? Claims.WayOf(record.Claimant) : ClaimWay.Address;
+    private ProcessWay WayOf(in OutboundWireRecord record) => peer.Process is null ? Processes.WayOf(record.Process) : ProcessWay.Address;
 
     /// <summary>A message that can never be sent must not block its lane.</summary>
-    private bool Drop(in Held<OutboundWireRecord> held, Rejection why)
+    private bool Drop(in Waiting<OutboundWireRecord> waiting, Rejection why)
     {
-        OnLeft(held.Message, isSent: false);
-        limits.GiveUp([held], why);
+        OnLeft(waiting.Message, isSent: false);
+        limits.GiveUp([waiting], why);
         return true;
     }
 

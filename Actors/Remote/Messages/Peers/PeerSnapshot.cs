@@ -12,7 +12,7 @@ internal sealed record PeerSnapshot
     public const long Never = long.MinValue / 2;
 
     /// <summary>The link whose sender owns the peer; null before its first turn. It may have been removed just now.</summary>
-    public PeerLink? Link { get; init; }
+    public OutboundLink? Link { get; init; }
 
     public RouteState State { get; init; } = RouteState.Asked;
 
@@ -31,7 +31,7 @@ internal sealed record PeerSnapshot
     public bool IsPortClosed { get; init; }
 
     /// <summary>When the last message began to wait for a connection, in nanoseconds on the transport's clock.</summary>
-    public long HeldAt { get; init; } = Never;
+    public long WaitedAt { get; init; } = Never;
 
     /// <summary>The process that the cluster has removed, unless another one has answered since then.</summary>
     public AkkaUid Removed { get; init; }

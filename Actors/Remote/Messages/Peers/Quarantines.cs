@@ -34,8 +34,8 @@ internal sealed class Quarantines(LocalNode local, RemotePeers peers, AkkaCalls 
         {
             local.Log.Error("{Node} is quarantined: {Reason}.", peer.Address, reason);
 
-            // The address and the UID of a claimant may be those of another process.
-            if (peer.Claimant is { Alias: var alias })
+            // The address and the UID of a process may be those of another process.
+            if (peer.Process is { Alias: var alias })
                 Block(alias, uid);
             else
                 Begin(peer.Address, uid.Value);
@@ -76,7 +76,7 @@ internal sealed class Quarantines(LocalNode local, RemotePeers peers, AkkaCalls 
     private void Block(PeerAddress peer, AkkaUid uid)
     {
         if (_blocked.Add(peer, uid))
-            local.Links.DropRefused(peer);
+            local.Outbound.DropRefused(peer);
     }
 }
 

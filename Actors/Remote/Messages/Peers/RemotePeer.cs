@@ -18,21 +18,17 @@ internal sealed class RemotePeer : KnownPeer
     /// <param name="local">This node.</param>
     /// <param name="address">The address of the actor system.</param>
     /// <param name="introducer">The connection whose messages name it; null if the application does.</param>
-    /// <param name="claimant">The process whose flow the link uses; null: the link dials the address.</param>
+    /// <param name="process">The process whose flow the link uses; null: the link dials the address.</param>
     /// <param name="createQueue">Creates its overflow queue.</param>
     public RemotePeer(
-        LocalNode local, Address address, Introducer? introducer, Claimant? claimant, Func<KnownPeer, OverflowQueue> createQueue)
-        : base(address, claimant)
+        LocalNode local, Address address, Introducer? introducer, PeerProcess? process, Func<KnownPeer, OverflowQueue> createQueue)
+        : base(address, process)
     {
         _local = local;
         _introducer = introducer;
-        Client = claimant is null ? null : new(local, this);
         Handle = new(this);
         OverflowQueue = createQueue(this);
     }
-
-    /// <summary>Null if the link dials the address.</summary>
-    public ClientFlow? Client { get; }
 
     /// <summary>The peer of a flow that gets the messages that only name the address, because dialing it has failed.</summary>
     public RemotePeer? StandIn
@@ -50,11 +46,11 @@ internal sealed class RemotePeer : KnownPeer
 
     public ReportedFacts Reported => Owner.Checked(_reported);
 
-    /// <summary>Held while a message is passed to Akka's own remoting, so that the question about the node follows it.</summary>
+    /// <summary>Taken while a message is passed to Akka's own remoting, so that the question about the node follows it.</summary>
     public Lock PlainLock { get; } = new();
 
     /// <summary>
-    /// Held while a record begins to wait, and while waiting ones move to another peer. So none overtakes those that move.
+    /// Taken while a record begins to wait, and while waiting ones move to another peer. So none overtakes those that move.
     /// </summary>
     public Lock RedirectLock { get; } = new();
 
@@ -62,10 +58,10 @@ internal sealed class RemotePeer : KnownPeer
     public bool IsRetired => OverflowQueue.IsClosed;
 
     /// <summary>Whether messages wait outside the send queues.</summary>
-    public bool IsHolding => OverflowQueue.IsHolding;
+    public bool HasWaiting => OverflowQueue.HasWaiting;
 
     /// <summary>Whether this object must not be forgotten, because its limits still count messages.</summary>
-    public bool IsUsed => !Forwarded.IsEmpty || IsHolding || OverflowQueue.HasDeadLetters;
+    public bool IsUsed => !Forwarded.IsEmpty || HasWaiting || OverflowQueue.HasDeadLetters;
 
     /// <summary>Describes <see cref="PeerSnapshot.Throttle"/>; null if there is none.</summary>
     public string? ThrottleProblem => Snapshot.Throttle is { } throttle ? ReasonText.OfThrottle(Address.ToString(), throttle) : null;
@@ -81,7 +77,7 @@ internal sealed class RemotePeer : KnownPeer
             var known = Snapshot;
             if (known.IsConnected)
                 return known.IsSilent;
-            return known is { IsPlain: false, Link.Waits.Unavailable: not null } && Now - known.HeldAt < Recently;
+            return known is { IsPlain: false, Link.Waits.Unavailable: not null } && Now - known.WaitedAt < Recently;
         }
     }
 
@@ -93,7 +89,7 @@ internal sealed class RemotePeer : KnownPeer
     {
         get
         {
-            var isRequested = Claimant is null && Snapshot.Link?.IsRequested == true;
+            var isRequested = Process is null && Snapshot.Link?.IsRequested == true;
             if (_introducer is null || isRequested)
                 return null;
             return Dialers.FirstOrDefault()?.Introducer ?? _introducer;
@@ -102,7 +98,7 @@ internal sealed class RemotePeer : KnownPeer
 
     private long Now => _local.Clock.Now.Value;
 
-    private InboundLink[] Dialers => _local.Links.DialersAt(Name);
+    private InboundLink[] Dialers => _local.Inbound.DialersAt(Name);
 
     /// <summary>Gives this object to the sender of the link to its node. The node is dialed if there is no link.</summary>
     public void Dial()
@@ -110,8 +106,8 @@ internal sealed class RemotePeer : KnownPeer
         var since = _local.Clock.Now;
 
         // The address of a flow is validated, so it needs no limits.
-        var introducer = Claimant is null ? Introducer : null;
-        _local.Links.Dial(Claimant?.Alias ?? Name, introducer, keeps: false, (link, now) => LinkPeers.Of(link).Adopt(this, since, now));
+        var introducer = Process is null ? Introducer : null;
+        _local.Outbound.Dial(Process?.Alias ?? Name, introducer, keeps: false, (link, now) => LinkPeers.Of(link).Adopt(this, since, now));
         Interlocked.MemoryBarrier();
         if (_isRequested)
             Request();
@@ -122,11 +118,11 @@ internal sealed class RemotePeer : KnownPeer
     {
         _isRequested = true;
         Interlocked.MemoryBarrier();
-        _local.Links.Find(Name)?.Request(keeps: false);
+        _local.Outbound.Find(Name)?.Request(keeps: false);
     }
 
     /// <summary>The sender of a link owns this object from now on. Called in its turn.</summary>
-    public void MoveTo(PeerLink link)
+    public void MoveTo(OutboundLink link)
     {
         Owner = link.Owner;
         OverflowQueue.Owner = link.Owner;
@@ -148,10 +144,10 @@ internal sealed class RemotePeer : KnownPeer
     /// node that has just sent some itself, and that will therefore respond soon.
     /// </summary>
     /// <param name="includes">Decides which links matter, once the path to the node is known.</param>
-    public bool IsSending(Func<PeerLink, bool> includes)
+    public bool IsSending(Func<OutboundLink, bool> includes)
     {
         var known = Snapshot;
-        var waits = !Forwarded.IsEmpty || IsHolding;
+        var waits = !Forwarded.IsEmpty || HasWaiting;
         if (!known.IsConnected)
             return waits && (known.IsPlain || Array.Exists(Dialers, dialer => dialer.LastTurn >= Now - Recently));
         if (known is not { Responds: true, Link: { Connection.State: OutboundState.Established } link })
@@ -163,7 +159,7 @@ internal sealed class RemotePeer : KnownPeer
 /// <summary>Counts the messages that shard regions have forwarded to a peer, until they are serialized.</summary>
 internal sealed class ForwardedMessages
 {
-    /// <summary>Held for each change.</summary>
+    /// <summary>Taken for each change.</summary>
     public Lock Lock { get; } = new();
 
     /// <summary>Any thread may read it.</summary>

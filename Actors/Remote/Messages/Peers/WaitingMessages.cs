@@ -52,14 +52,14 @@ internal sealed class WaitingMessages(LocalNode local, KnownPeer peer, WaitingMe
     /// Publishes dead letters for waiting records, on another thread and in this order. Each message keeps its share of the
     /// limits until then, because subscribers may be slow.
     /// </summary>
-    public void GiveUp(List<Held<OutboundWireRecord>> records, Rejection why)
+    public void GiveUp(List<Waiting<OutboundWireRecord>> records, Rejection why)
     {
-        records.RemoveAll(held => held.Message is not { HasMessage: true, Payload: not null });
+        records.RemoveAll(waiting => waiting.Message is not { HasMessage: true, Payload: not null });
         if (records.Count == 0)
             return;
         records.ForEach(_ => local.Counters.Count(why.Reason));
         Interlocked.Increment(ref _unpublished);
-        local.Core.Events.RunAlways(() =>
+        local.Services.Events.RunAlways(() =>
         {
             for (var i = 0; i < records.Count; i++)
             {

@@ -9,8 +9,7 @@ namespace ActorUdp.Remote.Messages;
 /// affects only itself. Owned by a lane.
 /// </summary>
 internal sealed class Delivery(
-    InboundPeer peer, MessageReceiver receiver, RemoteRefs refs, DirectProtobuf protobuf, RemotePeers peers, ITraces? traces,
-    ITestLinks? testLinks)
+    InboundPeer peer, MessageReceiver receiver, RemoteRefs refs, DirectProtobuf protobuf, ITraces? traces, ITestLinks? testLinks)
 {
     // Only Terminated waits for markers, which contains one path. Flow control doesn't count messages that wait.
     private const int MaximumSetAside = 4 << 10;
@@ -22,7 +21,8 @@ internal sealed class Delivery(
     private readonly bool _checksMessages =
         refs.Local.Provider.RemoteSettings is { UntrustedMode: true } or { LogReceive: true } || testLinks is not null;
 
-    public void Deliver(
+    /// <summary>Delivers a message whose payload has an array of its own, or that concerns a checkpoint.</summary>
+    public void FromArray(
         WireRecordKind kind, ulong checkpoint, InboundPart recipient, InboundPart? sender, InboundPart type, byte[] payload,
         MessageTrace? trace)
     {
@@ -33,7 +33,7 @@ internal sealed class Delivery(
             if (kind == WireRecordKind.MessageAfterMarker && payload.Length <= MaximumSetAside)
                 SetAside(checkpoint, recipient.Actor(refs, _temporary), recipient, message, from);
             else
-                Deliver(recipient, type, message, from, payload.Length, trace);
+                Dispatch(recipient, type, message, from, payload.Length, trace);
         }
         catch (Exception e)
         {
@@ -47,14 +47,14 @@ internal sealed class Delivery(
     }
 
     /// <summary>Delivers an ordinary message from the lane's buffer.</summary>
-    public void Deliver(InboundPart recipient, InboundPart? sender, InboundPart type, ReadOnlySpan<byte> payload)
+    public void FromBuffer(InboundPart recipient, InboundPart? sender, InboundPart type, ReadOnlySpan<byte> payload)
     {
         try
         {
             if (!type.TryRead(payload, out var message))
                 message = type.IsBytes ? payload.ToArray() : Deserialize(type, payload.ToArray());
             var from = sender?.Actor(refs, _temporary) ?? _local.System.DeadLetters;
-            Deliver(recipient, type, message, from, payload.Length, trace: null);
+            Dispatch(recipient, type, message, from, payload.Length, trace: null);
         }
         catch (Exception e)
         {
@@ -63,7 +63,7 @@ internal sealed class Delivery(
     }
 
     /// <summary>Delivers an ordinary message that is deserialized, or reports why it isn't.</summary>
-    public void Deliver(PendingMessage message)
+    public void FromReadAhead(PendingMessage message)
     {
         try
         {
@@ -73,7 +73,7 @@ internal sealed class Delivery(
                 return;
             }
             var from = message.Sender?.Actor(refs, _temporary) ?? _local.System.DeadLetters;
-            Deliver(message.Recipient, message.Type, message.Message!, from, message.Payload.Length, message.Trace);
+            Dispatch(message.Recipient, message.Type, message.Message!, from, message.Payload.Length, message.Trace);
         }
         catch (Exception e)
         {
@@ -97,7 +97,7 @@ internal sealed class Delivery(
         {
             try
             {
-                Deliver(recipient, named, message, sender);
+                Admit(recipient, named, message, sender);
             }
             catch (Exception e)
             {
@@ -105,7 +105,8 @@ internal sealed class Delivery(
             }
         });
 
-    private void Deliver(InboundPart recipient, InboundPart type, object message, IActorRef sender, int size, MessageTrace? trace)
+    /// <summary>Finds the recipient. An ordinary message goes straight to its mailbox.</summary>
+    private void Dispatch(InboundPart recipient, InboundPart type, object message, IActorRef sender, int size, MessageTrace? trace)
     {
         if (!_checksMessages
             && (type.IsBytes || message is not (ActorSelectionMessage or ISystemMessage))
@@ -121,28 +122,30 @@ internal sealed class Delivery(
         if (trace is not null)
         {
             using var scope = new TraceScope(trace);
-            Deliver(actor, recipient, message, sender);
+            Admit(actor, recipient, message, sender);
         }
         else
         {
-            Deliver(actor, recipient, message, sender);
+            Admit(actor, recipient, message, sender);
         }
     }
 
-    private void Deliver(IInternalActorRef recipient, InboundPart named, object message, IActorRef sender)
+    /// <summary>Lets a multi-node test delay or drop the message.</summary>
+    private void Admit(IInternalActorRef recipient, InboundPart named, object message, IActorRef sender)
     {
         if (testLinks?.Find(peer.Link.Peer, recipient) is { } link)
-            DeliverThrough(link, recipient, named, message, sender);
+            PassThrough(link, recipient, named, message, sender);
         else
-            DeliverNow(recipient, named, message, sender);
+            Tell(recipient, named, message, sender);
     }
 
     // A method of its own, so that other messages allocate no closure.
-    private void DeliverThrough(ITestLink link, IInternalActorRef recipient, InboundPart named, object message, IActorRef sender) =>
+    private void PassThrough(ITestLink link, IInternalActorRef recipient, InboundPart named, object message, IActorRef sender) =>
         link.Receive(
-            message, Protocol.AkkaUid.In(peer.Link.Connection.Peer.Uid), () => DeliverNow(recipient, named, message, sender));
+            message, Protocol.AkkaUid.In(peer.Link.Connection.Peer.Uid), () => Tell(recipient, named, message, sender));
 
-    private void DeliverNow(IInternalActorRef recipient, InboundPart named, object message, IActorRef sender)
+    /// <summary>Tells the recipient, by the rules of Akka.Remote.</summary>
+    private void Tell(IInternalActorRef recipient, InboundPart named, object message, IActorRef sender)
     {
         if (_settings.LogReceive && _local.MessageLog is { IsDebugEnabled: true } log)
             log.Debug("received {Content} for {Recipient} from {Sender}", MessageText.Of(message), recipient, sender);
@@ -172,7 +175,7 @@ internal sealed class Delivery(
         }
         else if (message is ISystemMessage system)
         {
-            if (system is DeathWatchNotification ended && peers.FlowOf(peer.Claimant) is { } flow)
+            if (system is DeathWatchNotification ended && FlowTable.FlowOf(peer.Process) is { } flow)
                 ForgetWatch(flow, ended.Actor, recipient);
             recipient.SendSystemMessage(system);
         }
@@ -206,7 +209,7 @@ internal sealed class Delivery(
             type);
 
     private void Drop(MessageDropReason reason, string detail, string subject = "", string? type = null) =>
-        _local.Core.Reports.OnDropped(new MessageDropped(peer.Link.Peer, reason, detail), subject, type);
+        _local.Services.Reports.OnDropped(new MessageDropped(peer.Link.Peer, reason, detail), subject, type);
 }
 
 /// <summary>What is known about the type of a message that can't be deserialized.</summary>

@@ -109,7 +109,7 @@ internal sealed class InboundLane : IRunnable
         (PendingMessage? Message, int Lane, ulong Checkpoint) awaited;
         try
         {
-            stop = _peer.MustWait(_isControl) ? Stop.EarlierConnection : DeliverSome();
+            stop = _peer.MustWait(_isControl) ? Stop.EarlierConnection : ProcessSome();
             awaited = (_ahead.Awaited, _awaitedLane, _checkpoint);
         }
         finally
@@ -145,12 +145,12 @@ internal sealed class InboundLane : IRunnable
         _peer.OnBarrier(this);
     }
 
-    private Stop DeliverSome()
+    private Stop ProcessSome()
     {
         var started = Environment.TickCount64;
         do
         {
-            var stop = !_current.IsEmpty || Queue.TryTake(out _current) ? DeliverBatch()
+            var stop = !_current.IsEmpty || Queue.TryTake(out _current) ? ProcessBatch()
                 : _ahead.IsEmpty || _ahead.TryDeliver() ? Stop.None
                 : Stop.Deserializer;
             if (stop != Stop.None)
@@ -165,7 +165,7 @@ internal sealed class InboundLane : IRunnable
         return Stop.None;
     }
 
-    private Stop DeliverBatch()
+    private Stop ProcessBatch()
     {
         var batch = _current;
         if (batch.Delivered is { } delivered)
@@ -180,52 +180,58 @@ internal sealed class InboundLane : IRunnable
             delivered(_isControl);
             return Stop.None;
         }
-        var size = batch.Size;
-        if (batch.Payload is not null)
-        {
-            if (Deliver(batch.Buffer.AsSpan(0, batch.Used), batch.Payload) is not Stop.None and var stop)
-                return stop;
-        }
-        else
-        {
-            while (_position < batch.Used)
-            {
-                VarInt.TryRead(batch.Buffer.AsSpan(_position), out var length, out var header);
-                if (Deliver(batch.Buffer.AsSpan(_position + header, (int)length), null) is not Stop.None and var stop)
-                    return stop;
-                _position += header + (int)length;
-            }
-            ArrayPool<byte>.Shared.Return(batch.Buffer!);
-        }
-        (_current, _position) = (default, 0);
-        _ahead.ReleaseAfterDelivery(size);
+        var stop = batch.Payload is null ? ProcessRecords(batch) : Process(batch.Buffer.AsSpan(0, batch.Used), batch.Payload);
+        if (stop != Stop.None)
+            return stop;
+        _current = default;
+        _position = 0;
+        _ahead.ReleaseAfterDelivery(batch.Size);
         return Stop.None;
     }
 
+    /// <summary>Processes the small records in a buffer, beginning with the one at which the lane has stopped.</summary>
+    private Stop ProcessRecords(in LaneQueue.Batch batch)
+    {
+        while (_position < batch.Used)
+        {
+            VarInt.TryRead(batch.Buffer.AsSpan(_position), out var length, out var header);
+            var stop = Process(batch.Buffer.AsSpan(_position + header, (int)length), payload: null);
+            if (stop != Stop.None)
+                return stop;
+            _position += header + (int)length;
+        }
+        ArrayPool<byte>.Shared.Return(batch.Buffer!);
+        return Stop.None;
+    }
+
+    /// <summary>Passes one record through the stages that <see cref="MessageReceiver"/> lists.</summary>
+    /// <param name="bytes">The record.</param>
+    /// <param name="payload">Its payload, if that is large and has an array of its own.</param>
     /// <returns>What the record must wait for. Then it is read again later.</returns>
-    private Stop Deliver(ReadOnlySpan<byte> bytes, byte[]? payload)
+    private Stop Process(ReadOnlySpan<byte> bytes, byte[]? payload)
     {
         while (!_ahead.HasRoom)
         {
             if (!_ahead.TryDeliver())
                 return Stop.Deserializer;
         }
-        return payload is null && _headers.ReadKnown(bytes, out var parts) is > 0 and var header
-            ? Deliver(parts, bytes[header..])
-            : Deliver(InboundWireRecord.Read(bytes), payload, bytes.Length);
-    }
 
-    /// <summary>Delivers an ordinary message from the lane's buffer.</summary>
-    private Stop Deliver(in MessageParts parts, ReadOnlySpan<byte> payload)
-    {
-        if (!_isControl && _ahead.MustAdd(parts.Type))
-            _ahead.Add(new(parts.Recipient, parts.Sender, parts.Type, Payloads.Copy(payload)) { Copied = payload.Length });
-        else
-            _delivery.Deliver(parts.Recipient, parts.Sender, parts.Type, payload);
+        // Almost all records are ordinary messages whose header only has known numbers.
+        if (payload is null && _headers.ReadKnown(bytes, out var parts) is > 0 and var header)
+        {
+            PassOnFromBuffer(parts, bytes[header..]);
+            return Stop.None;
+        }
+        var record = InboundWireRecord.Read(bytes);
+        if (KeepOrder(record) is { } stop)
+            return stop;
+        PassOn(record, payload, bytes.Length);
         return Stop.None;
     }
 
-    private Stop Deliver(in InboundWireRecord record, byte[]? payload, int length)
+    /// <summary>Handles the records that keep the order between lanes.</summary>
+    /// <returns>Null if the record must be passed on now, as a message.</returns>
+    private Stop? KeepOrder(in InboundWireRecord record)
     {
         // Later messages may contain references to an actor that one with a latch creates.
         if (record.Kind != WireRecordKind.Message && !_ahead.TryDeliverAll())
@@ -241,25 +247,44 @@ internal sealed class InboundLane : IRunnable
                 return Stop.None;
             case WireRecordKind.Barrier when record.IsValid && !_isControl && _peer.IsOrdinary(record.Lane):
                 // A lane has reached the barrier at which it waits. So lanes can't wait for each other, whatever a peer sends.
-                Reach(_checkpoint = record.Checkpoint);
+                _checkpoint = record.Checkpoint;
+                Reach(record.Checkpoint);
                 _awaitedLane = HasReached(record.Lane, record.Checkpoint) ? -1 : record.Lane;
                 return _awaitedLane < 0 ? Stop.None : Stop.Barrier;
+            default:
+                return null;
         }
+    }
+
+    /// <summary>Passes on an ordinary message. It is only copied if other threads help to deserialize it.</summary>
+    private void PassOnFromBuffer(in MessageParts parts, ReadOnlySpan<byte> payload)
+    {
+        if (!_isControl && _ahead.MustAdd(parts.Type))
+            _ahead.Add(new(parts.Recipient, parts.Sender, parts.Type, Payloads.Copy(payload)) { Copied = payload.Length });
+        else
+            _delivery.FromBuffer(parts.Recipient, parts.Sender, parts.Type, payload);
+    }
+
+    /// <summary>Passes on any other message: one that is large, compressed or traced, has new numbers, or concerns a checkpoint.</summary>
+    private void PassOn(in InboundWireRecord record, byte[]? payload, int length)
+    {
         if (_headers.PartsOf(record) is not var (recipient, sender, type)
             || (record.Length > 0 && !_peer.TryDecompress(payload ?? record.Payload, record.Length, out payload)))
         {
             _delivery.DropInvalid(length);
-            return Stop.None;
+            return;
         }
         if (payload is null && record is { Kind: WireRecordKind.Message, Trace: [] })
-            return Deliver(new MessageParts(recipient, sender, type), record.Payload);
+        {
+            PassOnFromBuffer(new MessageParts(recipient, sender, type), record.Payload);
+            return;
+        }
         var copied = (payload is null ? record.Payload.Length : (int)record.Length) + (2 * record.Trace.Length);
         payload ??= record.Payload.ToArray();
         var trace = HasTraces ? TraceFormat.Read(record.Trace) : null;
         if (record.Kind == WireRecordKind.Message && !_isControl && _ahead.MustAdd(type))
             _ahead.Add(new PendingMessage(recipient, sender, type, payload) { Copied = copied, Trace = trace });
         else
-            _delivery.Deliver(record.Kind, record.Checkpoint, recipient, sender, type, payload, trace);
-        return Stop.None;
+            _delivery.FromArray(record.Kind, record.Checkpoint, recipient, sender, type, payload, trace);
     }
 }

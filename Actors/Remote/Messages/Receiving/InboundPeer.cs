@@ -10,7 +10,7 @@ namespace ActorUdp.Remote.Messages;
 /// The receiving side of a connection: its lanes, and the checkpoints between them. The transport's thread adds records, and the
 /// lanes deliver them on other threads.
 /// </summary>
-internal sealed class InboundPeer : Origin
+internal sealed class InboundPeer : Origin, IAkkaReceiver
 {
     private readonly MessageReceiver _receiver;
     private readonly LocalNode _local;
@@ -18,7 +18,9 @@ internal sealed class InboundPeer : Origin
     private readonly Lock _lock = new();
     private ulong _openLatch;
     private readonly PriorityQueue<Action, ulong> _afterMarker = new();
-    private readonly Action _publish;
+
+    // Whether records were added that the lanes can't take yet.
+    private bool _hasUnpublished;
 
     // How many lanes of the dialer's earlier connection haven't delivered their messages, and whether the control lane is one of them.
     private int _earlierLanes;
@@ -27,17 +29,16 @@ internal sealed class InboundPeer : Origin
     /// <param name="receiver">Creates the lanes.</param>
     /// <param name="local">This node.</param>
     /// <param name="link">The connection.</param>
-    /// <param name="claimant">The dialer's process; null if messages never use its flow.</param>
+    /// <param name="process">The dialer's process; null if messages never use its flow.</param>
     /// <param name="previous">
     /// The last connection of the same incarnation; null if there is none. What has arrived on it is delivered first, even if it hasn't ended.
     /// </param>
-    public InboundPeer(MessageReceiver receiver, LocalNode local, InboundLink link, Claimant? claimant, InboundPeer? previous)
-        : base(link, claimant)
+    public InboundPeer(MessageReceiver receiver, LocalNode local, InboundLink link, PeerProcess? process, InboundPeer? previous)
+        : base(link, process)
     {
         _receiver = receiver;
         _local = local;
         _lanes = new InboundLane?[LaneIds.FirstOrdinary + link.Connection.Peer.OrdinaryLanes];
-        _publish = Publish;
         link.Connection.IsPaused = id => _lanes[id] is { Queue.IsFull: true };
         link.Connection.HeadLength = InboundWireRecord.HeaderLength;
         if (previous is not null)
@@ -60,7 +61,13 @@ internal sealed class InboundPeer : Origin
         var lane = LaneOf(message.Lane).Queue;
         lane.Add(message);
         AddFollowing(lane);
-        Link.AfterReceiving ??= _publish;
+        _hasUnpublished = true;
+    }
+
+    public void OnBatchEnd()
+    {
+        if (_hasUnpublished)
+            Publish();
     }
 
     /// <summary>Decompresses a payload. Accepts any bytes, but none if this node doesn't allow compression.</summary>
@@ -79,8 +86,10 @@ internal sealed class InboundPeer : Origin
     }
 
     /// <summary>The connection has ended. What has arrived is still delivered, without waiting for anything that can't arrive any more.</summary>
-    public void End()
+    public void OnEnded()
     {
+        if (HasEnded)
+            return;
         Publish();
         Action[] deliver;
         lock (_lock)
@@ -167,9 +176,13 @@ internal sealed class InboundPeer : Origin
     private void AddFollowing(LaneQueue lane)
     {
         var following = Link.Connection.Following;
-        (var messages, var length) = (0, 0);
+        var messages = 0;
+        var length = 0;
         while (following.TryNext(out var message) && message is [>= IRemoting.FirstByte, ..])
-            (messages, length) = (messages + 1, following.Position);
+        {
+            messages++;
+            length = following.Position;
+        }
         if (messages > 0)
         {
             lane.Add(following.Until(length), messages);
@@ -230,6 +243,7 @@ internal sealed class InboundPeer : Origin
 
     private void Publish()
     {
+        _hasUnpublished = false;
         var messages = 0;
         foreach (var lane in _lanes)
             messages += lane?.Publish() ?? 0;

@@ -5,12 +5,11 @@ namespace ActorUdp.Remote.Messages;
 
 /// <summary>Builds the stages of receiving for each connection, and passes its messages to them. Thread-safe.</summary>
 internal sealed class MessageReceiver(
-    RemoteRefs refs, RemotePeers peers, MessageEncoder encoder, ITraces? traces, ITestLinks? testLinks)
+    RemoteRefs refs, FlowTable flows, MessageEncoder encoder, ITraces? traces, ITestLinks? testLinks)
 {
     // The last connection of each dialer, until it has ended and all its messages are delivered. A dialer that gives up a
     // connection begins another one without closing it.
     private readonly ConcurrentDictionary<(ulong Series, PeerAddress Peer, ulong Uid), InboundPeer> _latest = new();
-    private readonly Claimants _claimants = new(refs.Local);
     private readonly KeptSenders _keptSenders = new();
 
     /// <summary>Null if they are off, and until the transport has started.</summary>
@@ -22,12 +21,10 @@ internal sealed class MessageReceiver(
         // That message can arrive after those of the connection's successor.
         var latest = _latest.GetValueOrDefault(DialerOf(link));
         var isLatest = latest is null || latest.Link.AcceptedAt <= link.AcceptedAt;
-        var peer = new InboundPeer(this, refs.Local, link, _claimants.Of(link), isLatest ? latest : null);
-        link.RemotingState = peer;
+        var peer = new InboundPeer(this, refs.Local, link, flows.ProcessOf(link), isLatest ? latest : null);
+        flows.OnOpened(peer);
         if (isLatest)
             _latest[DialerOf(link)] = peer;
-        if (refs.Local.Links.Find(link.Peer)?.Connection.RemoteUid == link.Connection.Peer.Uid)
-            peer.Claimant?.OnDialed();
         return peer;
     }
 
@@ -37,13 +34,14 @@ internal sealed class MessageReceiver(
         // 1. Queue. The transport's thread adds the record, and the lane's thread does the rest.
         var queue = new LaneQueue(peer.Link);
 
-        // 2. Keep the order. The lane itself waits for an earlier connection, and at latches and barriers.
+        // 2. Keep the order. The lane itself waits for an earlier connection, and at latches and barriers (InboundLane.Process).
         // 3. Read the header: recipient, sender and type.
         var headers = new HeaderReader(_keptSenders);
 
         // 4. Deserialize. If that is slow, other threads help with the next messages (ReadAhead).
-        // 5. Find the actors, and tell the recipient.
-        var delivery = new Delivery(peer, this, refs, encoder.Protobuf, peers, traces, testLinks);
+        // 5. Find the actors (Delivery.Dispatch).
+        // 6. Apply Akka's rules for untrusted mode, selections and system messages, and tell the recipient (Delivery.Tell).
+        var delivery = new Delivery(peer, this, refs, encoder.Protobuf, traces, testLinks);
         return new InboundLane(peer, isControl, refs.Local, queue, headers, delivery) { HasTraces = traces is not null };
     }
 

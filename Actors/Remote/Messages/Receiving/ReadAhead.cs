@@ -88,7 +88,7 @@ internal sealed class ReadAhead(Origin origin, InboundLane lane, Delivery delive
         _expected -= next.Expected;
         if (!next.Type.IsBytes)
             next.Type.Cost.Add(next.Elapsed);
-        delivery.Deliver(next);
+        delivery.FromReadAhead(next);
         if (next.Buffers > 0)
             lane.Queue.Release(next.Buffers);
         return true;

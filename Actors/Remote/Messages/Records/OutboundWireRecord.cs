@@ -48,7 +48,7 @@ internal readonly struct OutboundWireRecord
     public bool IsSystemMessage => IsSystem && HasMessage;
 
     /// <summary>The process that the record is for; null if its recipient only names an address.</summary>
-    public Claimant? Claimant => Checkpoint?.Recipient?.Claimant ?? Recipient?.Claimant;
+    public PeerProcess? Process => Checkpoint?.Recipient?.Process ?? Recipient?.Process;
 
     /// <inheritdoc cref="UdpActorRef.AskerOf"/>
     public Asker? Asker => Recipient?.AskerOf(Message);

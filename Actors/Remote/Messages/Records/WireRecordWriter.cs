@@ -69,7 +69,7 @@ internal static class WireRecordWriter
         return result == SendResult.StaleEpoch ? null : result;
     }
 
-    private static SendResult SendBarrier(Checkpoint barrier, int lane, PeerLink link, ConnectionTerms terms)
+    private static SendResult SendBarrier(Checkpoint barrier, int lane, OutboundLink link, ConnectionTerms terms)
     {
         // The receiver delivers the messages of an earlier connection first anyway.
         var (isFirst, isQueued) = (lane == barrier.Lane, barrier.IsQueued);
@@ -99,7 +99,7 @@ internal static class WireRecordWriter
     }
 
     [SkipLocalsInit]
-    private static SendResult SendLong(in OutboundWireRecord record, int lane, PeerLink link, ConnectionTerms terms)
+    private static SendResult SendLong(in OutboundWireRecord record, int lane, OutboundLink link, ConnectionTerms terms)
     {
         // The message that opens the latch was given up, or sent on an earlier connection.
         if (record.Kind == WireRecordKind.Latch && !record.Checkpoint!.IsValidOn(terms.Epoch))

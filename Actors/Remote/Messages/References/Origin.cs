@@ -1,12 +1,16 @@
 using ActorUdp.Endpoints;
+using ActorUdp.Protocol;
 
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>The connection on which messages arrive, and the process that has opened it. Thread-safe.</summary>
 /// <param name="link">The connection.</param>
-/// <param name="claimant">The process; null if messages never use its flow.</param>
-internal abstract class Origin(InboundLink link, Claimant? claimant)
+/// <param name="process">The process; null if messages never use its flow.</param>
+internal abstract class Origin(InboundLink link, PeerProcess? process)
 {
+    // How many heartbeat intervals a connection that works may be silent. An idle one sends after two.
+    private const int IdleIntervals = 3;
+
     private volatile bool _hasEnded;
 
     /// <summary>
@@ -18,7 +22,7 @@ internal abstract class Origin(InboundLink link, Claimant? claimant)
 
     public InboundLink Link => link;
 
-    public Claimant? Claimant => claimant;
+    public PeerProcess? Process => process;
 
     /// <summary>Whether no more messages arrive.</summary>
     public bool HasEnded
@@ -26,6 +30,10 @@ internal abstract class Origin(InboundLink link, Claimant? claimant)
         get => _hasEnded;
         protected set => _hasEnded = value;
     }
+
+    /// <summary>A connection that works has been heard after this time.</summary>
+    public static long Recently(LocalNode local, long now) =>
+        now - (IdleIntervals * MonotonicNanos.ToNanos(local.Settings.HeartbeatInterval));
 
     /// <summary>The dialer's process, if it has an address. Null: the dialer only forwards questions from there.</summary>
     public Asker? AskerAt(Address address) =>

@@ -21,8 +21,8 @@ internal sealed class TemporaryParent(RemoteRefs refs, ActorPath path, EnvelopeP
     /// <summary>The process of a caller whose question arrives now.</summary>
     public Asker Asker => asker ?? new(0, refs.Local.Clock.Now.Value);
 
-    /// <summary>The process that has sent the path, if it claims the address in it.</summary>
-    public Claimant? Claimant { get; } = Claimant.Sending(path.Address);
+    /// <summary>The process that has sent the path, if the address in it is its own.</summary>
+    public PeerProcess? Process { get; } = PeerProcess.Sending(path.Address);
 
     public Address LocalAddress { get; } = refs.Local.DefaultAddress;
 

@@ -16,7 +16,8 @@ internal class UdpActorRef : RemoteActorRef
     private readonly string? _caller;
     private object? _cachedPeer;
 
-    // The first message computes them, because most senders of received messages never get one. An empty region is none.
+    // The lane of this actor, and the shard region that it belongs to: empty for none, null if not known yet. Both are computed
+    // for the first message to the actor, because most references that arrive never get one.
     private int _lane = UnknownLane;
     private string? _region;
 
@@ -56,14 +57,14 @@ internal class UdpActorRef : RemoteActorRef
         _caller = name;
         Encoded = new EnvelopePart(parent.Encoded, name, PartKind.Caller);
         Asker = Callers.IsUnique(name) ? null : parent.Asker;
-        Claimant = parent.Claimant;
+        Process = parent.Process;
     }
 
     /// <summary>The process of a caller whose name a later process may use, too; null for all other actors.</summary>
     public Asker? Asker { get; private set; }
 
     /// <summary>The process that has sent this reference to its own actor; null if the reference only names an address.</summary>
-    public Claimant? Claimant { get; private set; }
+    public PeerProcess? Process { get; private set; }
 
     /// <summary>The lane for messages to this actor, unless a large one moves them to a side lane.</summary>
     public int Lane => _lane == UnknownLane ? Locate().Lane : _lane;
@@ -129,18 +130,20 @@ internal class UdpActorRef : RemoteActorRef
 
     /// <summary>A new reference for a path in the message that this thread delivers. It is <see cref="Bound"/> already.</summary>
     public static UdpActorRef Received(RemoteRefs refs, ActorPath path) =>
-        new(refs, refs.Local.DefaultAddress, path) { Claimant = Claimant.Sending(path.Address) };
+        new(refs, refs.Local.DefaultAddress, path) { Process = PeerProcess.Sending(path.Address) };
 
-    /// <summary>This reference with its <see cref="Claimant"/>, if this thread delivers a message of that process.</summary>
+    /// <summary>This reference with its <see cref="Process"/>, if this thread delivers a message of that process.</summary>
     public UdpActorRef Bound()
     {
-        if (Origin.Current?.Claimant is not { } claimant || claimant == Claimant || !claimant.Claims(Path.Address))
+        if (Origin.Current?.Process is not { } process || process == Process || !process.Owns(Path.Address))
             return this;
-        if (_bound is { } known && known.Claimant == claimant)
+        if (_bound is { } known && known.Process == process)
             return known;
         var copy = (UdpActorRef)MemberwiseClone();
-        (copy.Claimant, copy._bound) = (claimant, null);
-        return _bound = copy;
+        copy.Process = process;
+        copy._bound = null;
+        _bound = copy;
+        return copy;
     }
 
     /// <summary>The lane for a message. One to a selection stays in order with messages to the selected actor.</summary>
@@ -167,7 +170,7 @@ internal class UdpActorRef : RemoteActorRef
     }
 
     public override IActorRef GetChild(IReadOnlyList<string> name) =>
-        name is [] or ["..", ..] ? base.GetChild(name) : new UdpActorRef(_refs, LocalAddressToUse, Path / name) { Claimant = Claimant };
+        name is [] or ["..", ..] ? base.GetChild(name) : new UdpActorRef(_refs, LocalAddressToUse, Path / name) { Process = Process };
 
     public override void SendSystemMessage(ISystemMessage message)
     {

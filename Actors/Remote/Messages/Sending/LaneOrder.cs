@@ -51,27 +51,27 @@ internal sealed class LaneOrder(LocalNode local, PeerQueues next)
     private Rejection? SendAfterMarkers(RemotePeer peer, in OutboundWireRecord record, int lane)
     {
         var checkpoint = new Checkpoint { Recipient = record.Recipient };
-        HoldOnLanes(peer, new() { Kind = WireRecordKind.Marker, Checkpoint = checkpoint, IsSystem = true }, except: LaneIds.Bulk);
-        return next.Hold(peer, record with { Kind = WireRecordKind.MessageAfterMarker, Checkpoint = checkpoint }, lane);
+        AddToLanes(peer, new() { Kind = WireRecordKind.Marker, Checkpoint = checkpoint, IsSystem = true }, except: LaneIds.Bulk);
+        return next.AddWaiting(peer, record with { Kind = WireRecordKind.MessageAfterMarker, Checkpoint = checkpoint }, lane);
     }
 
     /// <summary>Later messages may refer to an actor that a message to the daemon creates, so they wait at a latch.</summary>
     private Rejection? SendBeforeLatches(RemotePeer peer, in OutboundWireRecord record, int lane)
     {
         var checkpoint = new Checkpoint { Recipient = record.Recipient };
-        var refusal = next.Hold(peer, record with { Kind = WireRecordKind.MessageForLatch, Checkpoint = checkpoint }, lane);
+        var refusal = next.AddWaiting(peer, record with { Kind = WireRecordKind.MessageForLatch, Checkpoint = checkpoint }, lane);
         if (refusal is null)
-            HoldOnLanes(peer, new() { Kind = WireRecordKind.Latch, Checkpoint = checkpoint }, except: lane);
+            AddToLanes(peer, new() { Kind = WireRecordKind.Latch, Checkpoint = checkpoint }, except: lane);
         return refusal;
     }
 
     // The bulk lane never has Akka's messages.
-    private void HoldOnLanes(RemotePeer peer, in OutboundWireRecord part, int except)
+    private void AddToLanes(RemotePeer peer, in OutboundWireRecord part, int except)
     {
         for (var lane = 0; lane < local.Protocol.LaneCount; lane++)
         {
             if (lane != LaneIds.Bulk && lane != except)
-                next.Hold(peer, part, lane);
+                next.AddWaiting(peer, part, lane);
         }
     }
 }

@@ -33,8 +33,12 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
         TimeSpan.FromTicks(
             Math.Min(local.Patience.Answer / TimeSpan.NanosecondsPerTick, local.Settings.GiveUpTimeout.Ticks));
 
-    public OutboundWireRecord Encode(object message, IActorRef? sender, UdpActorRef recipient, KnownPeer peer) =>
-        Encode(message, sender, recipient, peer, direct: null, out _);
+    /// <summary>Encodes a waiting message again, for another process or connection.</summary>
+    /// <returns>A record without a payload if the message has become a dead letter.</returns>
+    public OutboundWireRecord EncodeAgain(object message, IActorRef? sender, UdpActorRef recipient, KnownPeer peer) =>
+        Encode(message, sender, recipient, peer, direct: null, out var record, out _) == EncodeResult.AsRecord
+            ? record
+            : new() { Kind = WireRecordKind.Message };
 
     /// <summary>Encodes a message on the caller's thread.</summary>
     /// <param name="message">The message.</param>
@@ -42,14 +46,13 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
     /// <param name="recipient">Its recipient.</param>
     /// <param name="peer">The node, whose process determines the format.</param>
     /// <param name="direct">The lane that is offered JSON before it is copied into an array; null: none.</param>
+    /// <param name="record">The record, if the result is <see cref="EncodeResult.AsRecord"/>.</param>
     /// <param name="size">The bytes of the payload.</param>
-    /// <returns>
-    /// A record without a payload if that lane has taken the message. Also, after a dead letter, if the serializer fails or the
-    /// message is too large.
-    /// </returns>
-    public OutboundWireRecord Encode(
-        object message, IActorRef? sender, UdpActorRef recipient, KnownPeer peer, DirectLane? direct, out int size)
+    public EncodeResult Encode(
+        object message, IActorRef? sender, UdpActorRef recipient, KnownPeer peer, DirectLane? direct, out OutboundWireRecord record,
+        out int size)
     {
+        record = default;
         size = 0;
         try
         {
@@ -61,7 +64,7 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
                     using var text = Serialization.WithTransport(local.System, (json, message), static state => state.json.Write(state.message));
                     size = text.Bytes.Length;
                     if (TrySend(text.Bytes, TypePart.Of(json.Identifier, ""), sender, recipient, lane))
-                        return new() { Kind = WireRecordKind.Message };
+                        return EncodeResult.IntoLane;
                     serialized = new(json.Identifier, "", text.ToArray());
                 }
                 else
@@ -70,31 +73,33 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
                 }
             }
             size = serialized.Payload.Length;
-            if (size <= MaximumMessage || serialized.Choice is not null)
+            if (size > MaximumMessage && serialized.Choice is null)
             {
-                return new OutboundWireRecord
-                {
-                    Kind = WireRecordKind.Message,
-                    Message = message,
-                    Sender = sender,
-                    Recipient = recipient,
-                    SenderPath = SenderPathOf(TracedSender.Remove(sender), recipient),
-                    Type = TypePart.Of(serialized.Serializer, serialized.Manifest),
-                    Payload = serialized.Payload,
-                    Reader = serialized.Reader,
-                    Choice = serialized.Choice,
-                    IsSystem = message is ISystemMessage,
-                };
+                var problem = $"{size} bytes exceed actor-udp.maximum-message-size = {MaximumMessage}. Raise it on both nodes";
+                deadLetters.Reject(message, sender, recipient, new(UnsentReason.MessageTooLarge, problem));
+                return EncodeResult.TooLarge;
             }
-            var problem = $"{serialized.Payload.Length} bytes exceed actor-udp.maximum-message-size = {MaximumMessage}. Raise it on both nodes";
-            deadLetters.Reject(message, sender, recipient, new(UnsentReason.MessageTooLarge, problem));
+            record = new OutboundWireRecord
+            {
+                Kind = WireRecordKind.Message,
+                Message = message,
+                Sender = sender,
+                Recipient = recipient,
+                SenderPath = SenderPathOf(TracedSender.Remove(sender), recipient),
+                Type = TypePart.Of(serialized.Serializer, serialized.Manifest),
+                Payload = serialized.Payload,
+                Reader = serialized.Reader,
+                Choice = serialized.Choice,
+                IsSystem = message is ISystemMessage,
+            };
+            return EncodeResult.AsRecord;
         }
         catch (Exception e)
         {
             // Whatever a serializer throws concerns only this message, not the actor that sends it.
             deadLetters.Reject(message, sender, recipient, Rejection.NotSerializable(e));
+            return EncodeResult.Failed;
         }
-        return new() { Kind = WireRecordKind.Message };
     }
 
     /// <summary>Serializes a message with the serializer that Akka has for it.</summary>
@@ -189,4 +194,20 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
         var container = _parents.GetOrAdd(parent, static (_, text) => EnvelopePart.ContainerOf(text), path);
         return EnvelopePart.OfPath(path, container, PartKind.Actor);
     }
+}
+
+/// <summary>What has become of a message that was encoded.</summary>
+internal enum EncodeResult
+{
+    /// <summary>It is in a record, which the caller must queue.</summary>
+    AsRecord,
+
+    /// <summary>It is in the send queue already.</summary>
+    IntoLane,
+
+    /// <summary>It has become a dead letter, because it exceeds <c>maximum-message-size</c>.</summary>
+    TooLarge,
+
+    /// <summary>It has become a dead letter, because its serializer has thrown an exception.</summary>
+    Failed,
 }

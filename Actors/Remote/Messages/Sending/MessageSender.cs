@@ -89,11 +89,11 @@ internal sealed class MessageSender
     private void EncodeAndQueue(RemotePeer peer, in Outgoing outgoing, int lane, DirectLane? direct, bool isAside)
     {
         var (message, sender, recipient, sequence) = outgoing;
-        var record = _encoder.Encode(message, sender, recipient, peer, direct, out var size);
+        var result = _encoder.Encode(message, sender, recipient, peer, direct, out var record, out var size);
         Statistics?.OnSerialized(outgoing, size);
-        if (record.Payload is null)
+        if (result != EncodeResult.AsRecord)
             return;
-        if (record.Payload.Length >= PayloadCompressor.MinimumLength)
+        if (record.Payload!.Length >= PayloadCompressor.MinimumLength)
             record = _encoder.Compress(peer, record, lane);
 
         // 5. Keep the order between lanes, if the message concerns several.

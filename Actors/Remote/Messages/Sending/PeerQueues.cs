@@ -1,7 +1,7 @@
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>The last stage of sending. Puts a message into the queue that its way requires. Thread-safe.</summary>
-internal sealed class PeerQueues(LocalNode local, RemotePeers peers, WayChooser ways, AkkaCalls akka, DeadLetterLog deadLetters)
+internal sealed class PeerQueues(LocalNode local, FlowChoice flows, AkkaCalls akka, DeadLetterLog deadLetters)
 {
     /// <summary>Queues a record on the connection if it can, and lets it wait otherwise.</summary>
     /// <returns>Why it isn't sent; null if it is.</returns>
@@ -9,41 +9,22 @@ internal sealed class PeerQueues(LocalNode local, RemotePeers peers, WayChooser 
     {
         // The sender's turn counts system messages, and chooses formats.
         if (record.IsSystem || record.Choice is not null)
-            return Hold(peer, record, lane);
+            return AddWaiting(peer, record, lane);
 
         // The snapshot first: the turn lets unread messages wait before it publishes the connection that they are for.
         var known = peer.Snapshot;
         if (!WayChooser.MayUseConnection(peer, known, record.Recipient, lane))
-            return Hold(peer, record, lane);
+            return AddWaiting(peer, record, lane);
         return WireRecordWriter.Send(record, lane, known) switch
         {
             SendResult.Accepted => null,
             SendResult.TooLarge => Rejection.TooLarge,
-            _ => Hold(peer, record, lane),
+            _ => AddWaiting(peer, record, lane),
         };
     }
 
-    /// <summary>Lets a record wait in the overflow queue, for the sender's turn.</summary>
-    /// <returns>Why it is refused; null if it isn't.</returns>
-    public Rejection? Hold(RemotePeer peer, in OutboundWireRecord record, int lane)
-    {
-        // A barrier belongs to one link.
-        var mayMove = record.Kind != WireRecordKind.Barrier;
-        RemotePeer? flow;
-        lock (peer.RedirectLock)
-        {
-            flow = mayMove ? ways.FlowInsteadOf(peer, record) : null;
-            if (flow is null)
-            {
-                var isHeld = peer.OverflowQueue.TryHold(record, lane, out var refusal);
-                if (isHeld || refusal is not null || !mayMove)
-                    return refusal;
-            }
-        }
-
-        // The peer was bypassed or forgotten while this message was being sent. The next one has nothing on its side lanes.
-        return Hold(flow ?? peers.Of(peer.Address, peer.Introducer), record, record.HomeOf(lane));
-    }
+    /// <inheritdoc cref="FlowChoice.AddWaiting"/>
+    public Rejection? AddWaiting(RemotePeer peer, in OutboundWireRecord record, int lane) => flows.AddWaiting(peer, record, lane);
 
     /// <summary>Passes a message to Akka's own remoting. Returns false if it must wait instead.</summary>
     public bool TryPassToAkka(RemotePeer peer, in Outgoing outgoing, int lane)

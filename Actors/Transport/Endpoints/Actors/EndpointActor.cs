@@ -3,11 +3,16 @@ using ActorUdp.Protocol;
 
 namespace ActorUdp.Endpoints;
 
-/// <summary>
-/// Base class of senders and receivers. They work when they are woken. After a failure, the restarted actor backs off and
-/// continues with the same link, because the link outlives the actor.
-/// </summary>
-internal abstract class EndpointActor(EndpointLink link, EndpointKind kind) : UntypedActor
+/// <summary>What sender and receiver actors share: they work in turns when they are woken, and they survive exceptions.</summary>
+/// <remarks>
+/// When a turn throws, the <see cref="EndpointSupervisor"/> always restarts the actor. The new instance gets the same link and
+/// budget, and decides in <see cref="PostRestart"/> whether it continues.
+/// </remarks>
+/// <param name="link">The state of the actor.</param>
+/// <param name="peer">The other node.</param>
+/// <param name="kind">What the actor is, for reports.</param>
+/// <param name="restarts">Counts the failures of all instances.</param>
+internal abstract class EndpointActor(EndpointLink link, PeerAddress peer, EndpointKind kind, RestartBudget restarts) : UntypedActor
 {
     // Duration of a turn in nanoseconds. Longer turns delay received datagrams and urgent messages; shorter ones cost more
     // wake-ups.
@@ -15,12 +20,12 @@ internal abstract class EndpointActor(EndpointLink link, EndpointKind kind) : Un
 
     // When the back-off after a restart is over.
     private MonotonicNanos? _resumesAt;
-    private bool _restarting;
+    private bool _isRestarting;
     private CloseLink? _closing;
 
-    protected TransportCore Core => link.Core;
+    protected NodeServices Services { get; } = link.Services;
 
-    protected ILoggingAdapter Log { get; } = link.Core.Events.Wrap(TransportLog.Of(Context));
+    protected ILoggingAdapter Log { get; } = link.Services.Events.Wrap(TransportLog.Of(Context));
 
     /// <summary>Whether <see cref="End"/> was called.</summary>
     protected bool HasEnded { get; private set; }
@@ -40,15 +45,18 @@ internal abstract class EndpointActor(EndpointLink link, EndpointKind kind) : Un
                 End();
                 break;
             default:
-                Core.Events.Publish(new UnhandledMessage(message, Sender, Self));
+                Services.Events.Publish(new UnhandledMessage(message, Sender, Self));
                 return;
         }
-        if ((_resumesAt is null || _resumesAt <= Core.Clock.Now) && EndpointThread.MayWork(link))
+        var isBackingOff = _resumesAt is not null && Services.Clock.Now < _resumesAt;
+        if (!isBackingOff && EndpointThread.MayWork(link))
         {
             _resumesAt = null;
             Work();
-            link.LastTurn = Core.Clock.Now.Value;
+            link.OnTurnEnded();
         }
+
+        // Akka tells watchers and subscribers about the stop, which the transport's thread must not do.
         if (HasEnded && !EndpointThread.TryLeave(link))
             Context.Stop(Self);
     }
@@ -58,95 +66,106 @@ internal abstract class EndpointActor(EndpointLink link, EndpointKind kind) : Un
         // A restart drops the message that failed. A request to close must not be lost.
         if ((message as CloseLink ?? _closing) is { } close)
             Self.Tell(close);
-
-        // The link stays in the table for the restarted actor.
-        _restarting = true;
+        _isRestarting = true;
         base.PreRestart(reason, message);
     }
 
     protected sealed override void PostRestart(Exception reason)
     {
         using var owned = link.Owner.Enter();
-        Core.Publish(new EndpointRestarted(link.Peer, kind, reason));
-        var isUsable = reason is not ProtocolInvariantException || ReplaceBrokenState();
-        if (!isUsable || link.Restarts.Next(Core.Clock.Now) is not { } delay)
+
+        // 1. Tell the application.
+        Services.Publish(new EndpointRestarted(peer, kind, reason));
+
+        // 2. Keep the connection, unless the exception says that its state is inconsistent.
+        if (reason is ProtocolInvariantException && !TryReplaceConnection())
         {
-            var within = SettingUnits.Format(Core.Settings.RestartWithin);
-            var cause = isUsable
-                ? $"more than {Core.Settings.RestartMaximum} failures within {within} (see {SettingKeys.Section}.restart)"
-                : "its state is inconsistent; please report this bug";
-            Log.Error(
-                "The {Endpoint} for {Node} failed and stops: {Reason}. The connection closes; the next message opens a "
-                    + "new one. Last failure: {Cause}",
-                kind, link.Peer, cause, reason.Message);
-            OnGivenUp();
-            Context.Stop(Self);
+            GiveUp("its state is inconsistent; please report this bug", reason);
             return;
         }
+
+        // 3. Stop after too many failures.
+        var now = Services.Clock.Now;
+        if (restarts.Next(now) is not { } delay)
+        {
+            var within = SettingUnits.Format(Services.Settings.RestartWithin);
+            GiveUp($"more than {Services.Settings.RestartMaximum} failures within {within} (see {SettingKeys.Section}.restart)", reason);
+            return;
+        }
+
+        // 4. Otherwise continue after a back-off. Messages and datagrams wait in the link until then.
         Log.Warning(
-            "The {Endpoint} for {Node} failed and restarts in {Milliseconds} ms: {Cause}", kind, link.Peer,
-                (long)delay.TotalMilliseconds, reason.Message);
-        _resumesAt = Core.Clock.Now.Plus(MonotonicNanos.ToNanos(delay));
+            "The {Endpoint} for {Node} failed and restarts in {Milliseconds} ms: {Cause}",
+            kind, peer, (long)delay.TotalMilliseconds, reason.Message);
+        _resumesAt = now.Plus(MonotonicNanos.ToNanos(delay));
         link.Deadline.Move(_resumesAt);
     }
 
+    /// <summary>Akka also calls it before a restart, in which the link stays in its table.</summary>
     protected override void PostStop()
     {
-        if (!_restarting)
-        {
-            link.Detach();
-            OnEnded();
-        }
+        if (_isRestarting)
+            return;
+        link.Detach();
+        OnEnded();
     }
 
     /// <summary>Whether the turn has used up its time, so that other actors should run.</summary>
     /// <param name="done">The number of datagrams processed in this turn. The clock is read for every fourth one.</param>
     /// <param name="since">When the turn began.</param>
-    protected bool IsLong(int done, MonotonicNanos since) => done % 4 == 3 && Core.Clock.Now.Value - since.Value >= MaximumTurn;
+    protected bool IsLong(int done, MonotonicNanos since) => done % 4 == 3 && Services.Clock.Now.Value - since.Value >= MaximumTurn;
 
-    /// <summary>Does all pending work of the connection. Not called while backing off.</summary>
+    /// <summary>One turn: all pending work of the connection. Not called during a back-off.</summary>
     protected abstract void Work();
 
-    /// <summary>
-    /// Stops the actor after this turn. Akka tells watchers and subscribers, so <see cref="Work"/> may be called once more
-    /// before, on another thread.
-    /// </summary>
+    /// <summary>Stops the actor after this turn. <see cref="Work"/> may be called once more before, on another thread.</summary>
     protected void End() => HasEnded = true;
 
     /// <summary>Starts to close the connection. <see cref="Work"/> is called next.</summary>
     protected virtual void Close(CloseLink close) => _closing = close;
 
     /// <summary>The state of the connection is inconsistent. Only this connection is lost.</summary>
-    /// <returns>True if new state replaced it and the actor can continue.</returns>
-    protected virtual bool ReplaceBrokenState() => false;
+    /// <returns>True if a new one has replaced it, so that the actor can continue.</returns>
+    protected virtual bool TryReplaceConnection() => false;
 
     /// <summary>The connection is abandoned after too many failures. Reports its unacknowledged messages.</summary>
     protected virtual void OnGivenUp()
     {
     }
 
-    /// <summary>The actor stopped and isn't restarted. Removes the link from the table.</summary>
+    /// <summary>The actor has stopped and isn't restarted. Removes the link from its table.</summary>
     protected abstract void OnEnded();
+
+    private void GiveUp(string why, Exception last)
+    {
+        Log.Error(
+            "The {Endpoint} for {Node} failed and stops: {Reason}. The connection closes; the next message opens a "
+                + "new one. Last failure: {Cause}",
+            kind, peer, why, last.Message);
+        OnGivenUp();
+        Context.Stop(Self);
+    }
 }
 
-/// <summary>Back-off after the socket's send buffer was full. Owned by an endpoint actor.</summary>
-internal sealed class SendRetry
+/// <summary>The back-off after failures of an actor, and the limit of its restarts (<c>actor-udp.restart</c>). Not thread-safe.</summary>
+internal sealed class RestartBudget(UdpSettings settings)
 {
-    // In nanoseconds. A 1 Gbit/s link needs half a millisecond for a full train, so a fifth of it has left after the first wait.
-    private const long First = 100_000;
+    private readonly Queue<MonotonicNanos> _failures = new();
 
-    // Peers that read nothing from their TCP connections cause this wait, and each may have many.
-    private const long Longest = 20_000_000;
-
-    private long _wait = First;
-
-    public MonotonicNanos Next(MonotonicNanos now)
+    /// <summary>Records a failure.</summary>
+    /// <returns>
+    /// The back-off, which doubles with each failure; null if there were more than <c>restart.maximum</c> failures within
+    /// <c>restart.within</c>.
+    /// </returns>
+    public TimeSpan? Next(MonotonicNanos now)
     {
-        var at = new MonotonicNanos(now.Value + _wait);
-        _wait = Math.Min(2 * _wait, Longest);
-        return at;
+        var window = (long)settings.RestartWithin.TotalNanoseconds;
+        while (_failures.TryPeek(out var first) && now.Value - first.Value > window)
+            _failures.Dequeue();
+        _failures.Enqueue(now);
+        if (_failures.Count > settings.RestartMaximum)
+            return null;
+        var backoff = settings.RestartMinimumBackoff.TotalMilliseconds * Math.Pow(2, Math.Min(_failures.Count - 1, 30));
+        return TimeSpan.FromMilliseconds(Math.Min(backoff, settings.RestartMaximumBackoff.TotalMilliseconds));
     }
-
-    /// <summary>The socket accepted datagrams again.</summary>
-    public void Reset() => _wait = First;
 }

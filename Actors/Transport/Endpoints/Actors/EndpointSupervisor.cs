@@ -2,12 +2,25 @@ using ActorUdp.Configuration;
 
 namespace ActorUdp.Endpoints;
 
-/// <summary>
-/// Parent of all endpoint actors. Starts them and restarts each one that fails. Shuts them down in order: senders flush and close
-/// first, then receivers, and the listener last.
-/// </summary>
-internal sealed class EndpointSupervisor(TransportCore core) : UntypedActor, IWithTimers
+/// <summary>The parent of the listener, and of all sender and receiver actors.</summary>
+/// <remarks>
+/// <para><b>What wakes it:</b> a new link that needs its actor, a child that has stopped, or the shutdown of the node.</para>
+/// <para>
+/// <b>What it owns:</b> only its children. It restarts each one that throws, and no other. The child itself decides whether it has
+/// failed too often (<see cref="EndpointActor"/>).
+/// </para>
+/// <para>
+/// <b>What a restart keeps:</b> no connection. All children stop, and their unacknowledged messages are reported. The listener binds
+/// the same port again, and the next message to a peer dials it again.
+/// </para>
+/// </remarks>
+internal sealed class EndpointSupervisor(
+    NodeServices services, EndpointThreads threads, OutboundLinks outbound, InboundLinks inbound, Props listener, EndpointProps endpoints)
+    : UntypedActor, IWithTimers
 {
+    // What senders get for closing their connections, in addition to the time for the flush.
+    private static readonly TimeSpan _closeTime = TimeSpan.FromMilliseconds(250);
+
     private readonly HashSet<IActorRef> _senders = [];
     private readonly HashSet<IActorRef> _receivers = [];
     private IActorRef _listener = ActorRefs.Nobody;
@@ -18,40 +31,10 @@ internal sealed class EndpointSupervisor(TransportCore core) : UntypedActor, IWi
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(TransportCore core) => OrdinaryDispatcher.For(AkkaProps.Create(() => new EndpointSupervisor(core)));
+    protected override SupervisorStrategy SupervisorStrategy() =>
+        new OneForOneStrategy(maxNrOfRetries: -1, Timeout.InfiniteTimeSpan, _ => Directive.Restart);
 
-    // Always restart. Each endpoint limits its own restarts (RestartBudget).
-    protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(-1, System.Threading.Timeout.InfiniteTimeSpan, _ => Directive.Restart);
-
-    protected override void PreStart()
-    {
-        _listener = Context.Watch(Context.ActorOf(Listener.Props(core), "listener"));
-        core.ListenerActor = _listener;
-    }
-
-    protected override void PreRestart(Exception reason, object message)
-    {
-        core.Events.Wrap(TransportLog.Of(Context)).Error(
-            reason,
-            "The supervisor of {Section} failed and restarts. All connections close; unacknowledged messages are reported as "
-            + "MessagesUndelivered. The next message to a peer reconnects.",
-            SettingKeys.Section);
-        _isRestarting = true;
-        if (message is StartSender { Link: { Actor: null } link })
-            core.Peers.Remove(link);
-        base.PreRestart(reason, message);
-    }
-
-    // Links without a supervisor would never be served. Remove them and report their unacknowledged messages.
-    protected override void PostStop()
-    {
-        // During a restart, the senders still run, and remove their own links. New links wait for the next instance.
-        core.IsShuttingDown |= !_isRestarting;
-        foreach (var link in _isRestarting ? [] : core.Peers.ToArray())
-            core.Peers.Remove(link);
-        foreach (var link in core.Inbound)
-            core.Peers.Remove(link);
-    }
+    protected override void PreStart() => _listener = Context.Watch(Context.ActorOf(listener, "listener"));
 
     protected override void OnReceive(object message)
     {
@@ -59,13 +42,13 @@ internal sealed class EndpointSupervisor(TransportCore core) : UntypedActor, IWi
         {
             case StartSender { Link: var link }:
                 if (!link.IsRemoved && link.Actor is null)
-                    Start(link, PeerSender.Props(link), "sender-" + NameOf(link.Peer), _senders);
+                    Start(link, endpoints.SenderOf(link), "sender-" + NameOf(link.Peer), _senders);
                 break;
             case StartReceiver { Link: var link }:
-                if (core.Connections.FindInbound(link.Connection.Peer) == link)
-                    Start(link, PeerReceiver.Props(link), $"receiver-{link.Connection.LocalConnectionId:x16}", _receivers);
+                if (inbound.Contains(link))
+                    Start(link, endpoints.ReceiverOf(link), $"receiver-{link.Connection.LocalConnectionId:x16}", _receivers);
                 else
-                    core.Peers.Remove(link);
+                    Remove(link);
                 break;
             case ShutDown shutDown:
                 _shutdownRequester = Sender;
@@ -80,17 +63,52 @@ internal sealed class EndpointSupervisor(TransportCore core) : UntypedActor, IWi
                 OnTerminated(terminated.ActorRef);
                 break;
             default:
-                if (core.Remoting?.OnSupervisorMessage(message, Sender) != true)
+                // Other nodes send it datagrams through Akka's own remoting.
+                if (services.Remoting?.OnSupervisorMessage(message, Sender) != true)
                     Unhandled(message);
                 break;
         }
+    }
+
+    protected override void PreRestart(Exception reason, object message)
+    {
+        services.Events.Wrap(TransportLog.Of(Context)).Error(
+            reason,
+            "The supervisor of {Section} failed and restarts. All connections close; unacknowledged messages are reported as "
+            + "MessagesUndelivered. The next message to a peer reconnects.",
+            SettingKeys.Section);
+        _isRestarting = true;
+        if (message is StartSender { Link: { Actor: null } link })
+            outbound.Remove(link);
+        base.PreRestart(reason, message);
+    }
+
+    /// <summary>Removes the links that would never get an actor, and reports their unacknowledged messages.</summary>
+    protected override void PostStop()
+    {
+        // During a restart, the senders still run, and remove their own links. New links wait for the next instance.
+        if (!_isRestarting)
+        {
+            services.BeginShutdown();
+            foreach (var link in outbound.ToArray())
+                outbound.Remove(link);
+        }
+        foreach (var link in inbound)
+            Remove(link);
+    }
+
+    private void Remove(InboundLink link)
+    {
+        inbound.Remove(link);
+        outbound.OnFlowEnded(link);
+        link.Inbox.Close();
     }
 
     private void Start(EndpointLink link, Props props, string name, HashSet<IActorRef> set)
     {
         // The previous actor of the same peer may still be stopping.
         var free = Context.Child(name).Equals(ActorRefs.Nobody) ? name : $"{name}-{++_names}";
-        var dispatcher = core.Threads?.DispatcherOf(link.Thread) ?? UdpTransport.Dispatcher;
+        var dispatcher = threads.DispatcherOf(link.Thread);
         IActorRef actor = ActorRefs.Nobody;
         Inline(link, context => actor = context.ActorOf(props.WithDispatcher(dispatcher), free));
         Inline(link, context => context.Watch(actor));
@@ -109,16 +127,24 @@ internal sealed class EndpointSupervisor(TransportCore core) : UntypedActor, IWi
             change(Context);
     }
 
-    /// <summary>Closes the senders; if there are none, the receivers; and if there are none either, the listener.</summary>
+    /// <summary>Begins the next step of the shutdown. Each step ends when its actors have stopped.</summary>
     private void CloseNext()
     {
         Timers.CancelAll();
-        var (actors, timeout) = _senders.Count > 0 ? (_senders, _flush + TimeSpan.FromMilliseconds(250)) : (_receivers, _flush);
-        if (actors.Count == 0)
-        {
+
+        // 1. Senders flush and close their connections.
+        // 2. Receivers close theirs.
+        // 3. The listener closes the socket, which the others have needed until then.
+        if (_senders.Count > 0)
+            Close(_senders, _flush + _closeTime);
+        else if (_receivers.Count > 0)
+            Close(_receivers, _flush);
+        else
             Context.Stop(_listener);
-            return;
-        }
+    }
+
+    private void Close(HashSet<IActorRef> actors, TimeSpan timeout)
+    {
         Timers.StartSingleTimer(nameof(PhaseTimeout), new PhaseTimeout(actors), timeout);
         foreach (var actor in actors)
             actor.Tell(new CloseLink(CloseReason.Shutdown));
@@ -133,8 +159,9 @@ internal sealed class EndpointSupervisor(TransportCore core) : UntypedActor, IWi
         if (actor.Equals(_listener))
         {
             // Behind the last events.
-            (var requester, var self) = (_shutdownRequester, Self);
-            core.Events.RunAlways(() => requester.Tell(Done.Instance, self));
+            var requester = _shutdownRequester;
+            var self = Self;
+            services.Events.RunAlways(() => requester.Tell(Done.Instance, self));
             Context.Stop(self);
         }
         else if (_senders.Count == 0 && (wasSender || _receivers.Count == 0))
@@ -149,50 +176,6 @@ internal sealed class EndpointSupervisor(TransportCore core) : UntypedActor, IWi
 
     /// <summary>The timeout of a shutdown phase. Its remaining actors are stopped.</summary>
     private sealed record PhaseTimeout(HashSet<IActorRef> Actors) : INoSerializationVerificationNeeded;
-}
-
-/// <summary>Adds the transport to the actor system's coordinated shutdown: it flushes and closes all connections.</summary>
-internal static class ShutdownTask
-{
-    // Time in the phase for closing connections and the listener after the flush.
-    private static readonly TimeSpan _margin = TimeSpan.FromMilliseconds(500);
-
-    public static void Register(ExtendedActorSystem system, TransportCore core, IActorRef supervisor)
-    {
-        var shutdown = CoordinatedShutdown.Get(system);
-        shutdown.AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "actor-udp-flush", async () =>
-        {
-            core.IsShuttingDown = true;
-            var phase = shutdown.Timeout(CoordinatedShutdown.PhaseBeforeActorSystemTerminate) - _margin;
-            var flush = core.Settings.ShutdownFlushTimeout < phase ? core.Settings.ShutdownFlushTimeout : phase;
-            await supervisor.Ask<Done>(new ShutDown(flush), phase + _margin).ConfigureAwait(false);
-            return Done.Instance;
-        });
-
-        // Releases sockets and threads even if the system ends without coordinated shutdown.
-        system.RegisterOnTermination(core.Dispose);
-    }
-}
-
-/// <summary>To an endpoint actor: there are received datagrams, messages to send, or a timeout.</summary>
-internal sealed class Wake : INoSerializationVerificationNeeded, IDeadLetterSuppression
-{
-    public static readonly Wake Instance = new();
-}
-
-/// <summary>To the supervisor: start the sender actor of a new link.</summary>
-internal sealed record StartSender(PeerLink Link) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
-
-/// <summary>To the supervisor: start the receiver actor of an accepted connection.</summary>
-internal sealed record StartReceiver(InboundLink Link) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
-
-/// <summary>To an endpoint actor: close the connection and stop. Senders flush first.</summary>
-internal sealed record CloseLink(CloseReason Reason) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
-
-/// <summary>To an endpoint actor: stop without closing the connection.</summary>
-internal sealed class EndLink : INoSerializationVerificationNeeded, IDeadLetterSuppression
-{
-    public static readonly EndLink Instance = new();
 }
 
 /// <summary>To the supervisor: shut down all endpoints in order. It replies with <see cref="Done"/>.</summary>

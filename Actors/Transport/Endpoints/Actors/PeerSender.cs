@@ -1,116 +1,99 @@
-using System.Buffers;
 using ActorUdp.Diagnostics;
 using ActorUdp.Protocol;
-using ActorUdp.Protocol.Wire;
-using ActorUdp.Sockets;
 
 namespace ActorUdp.Endpoints;
 
-/// <summary>
-/// Sends to one peer: processes its acknowledgements, transmits datagrams and publishes events. All connection state is in the
-/// link, so a restart loses no messages.
-/// </summary>
+/// <summary>The actor that sends to one peer.</summary>
+/// <remarks>
+/// <para>
+/// <b>What wakes it:</b> a message in an empty send queue, an acknowledgement, a timeout, or a request of another thread. Its
+/// mailbox only gets these wake-ups. Messages wait in the send queues of its <see cref="OutboundLink"/>.
+/// </para>
+/// <para><b>What it owns:</b> all that this node knows about the peer. Other threads post requests to the link.</para>
+/// <para>
+/// <b>What a restart keeps:</b> the link, with the connection and all messages. Only the socket and datagrams that haven't left are
+/// lost, and loss recovery repeats those. <see cref="EndpointActor"/> says when the actor gives up instead. Its unacknowledged
+/// messages are then reported, and the next message dials again.
+/// </para>
+/// </remarks>
 internal sealed class PeerSender : EndpointActor, ISender
 {
     // Limit per turn on an application's thread (EndpointThread.WakeInline), which must not be delayed for long.
     private const int MaximumInlineDatagrams = 4;
 
-    private readonly PeerLink _link;
+    private readonly OutboundLink _link;
+    private readonly OutboundLinks _outbound;
+    private readonly InboundLinks _inbound;
+    private readonly MeteredNode _metered;
     private readonly PeerSocket _socket;
-    private readonly PeerEventTranslator _events;
     private readonly DatagramTrain _train;
     private readonly SendRetry _retry = new();
     private long _rttRecordedAt;
 
-    public PeerSender(PeerLink link)
-        : base(link, EndpointKind.Sender)
+    public PeerSender(OutboundLink link, RestartBudget restarts, OutboundLinks outbound, InboundLinks inbound, MeteredNode metered)
+        : base(link, link.Peer, EndpointKind.Sender, restarts)
     {
+        using var owned = link.Owner.Enter();
         _link = link;
-        _socket = new PeerSocket(link);
-        _train = new DatagramTrain(_socket, link.Core.Protocol.LargestDatagram);
-        _events = new PeerEventTranslator(link);
+        _outbound = outbound;
+        _inbound = inbound;
+        _metered = metered;
+        _socket = link.Socket;
+        _train = new DatagramTrain(_socket, Services.Protocol.LargestDatagram);
     }
-
-    public static Props Props(PeerLink link) => OrdinaryDispatcher.For(AkkaProps.Create(() => new PeerSender(link)));
 
     bool IPeerUse.IsRequested => _link.IsRequested;
 
     bool IPeerUse.IsKept => _link.IsKept;
 
-    bool IPeerUse.IsExpected => _link.Node?.IsExpected == true;
-
-    bool IPeerUse.CarriesAnswers => _link.CarriesAnswers;
-
-    // A missing route may be an outage of this machine's own interface.
-    bool IPeerUse.IsOnlyWay => _link.CarriesAnswers
-        ? _link.Waits.Unavailable?.Reason != UnavailableReason.Refused
-        : _link is { IsRequested: true, Node.IsUsed: true, Peer.IsUnadvertised: false, Waits.Unavailable.IsRefusal: false }
-            && Core.Peers.DialersAt(_link.Peer) is [];
+    bool IPeerUse.IsExpected => _link.AkkaLink?.IsExpected == true;
 
     bool IPeerUse.IsAwaited => _link.Waits.IsAwaited;
 
+    bool IPeerUse.CarriesAnswers => _link.CarriesAnswers;
+
+    bool IPeerUse.IsOnlyWay
+    {
+        get
+        {
+            // A missing route may be an outage of this machine's own interface.
+            var unavailable = _link.Waits.Unavailable;
+            if (_link.CarriesAnswers)
+                return unavailable?.Reason != UnavailableReason.Refused;
+            if (unavailable is not { IsRefusal: false })
+                return false;
+            var isUsedByAkka = _link is { IsRequested: true, AkkaLink.IsUsed: true, Peer.IsUnadvertised: false };
+            return isUsedByAkka && _inbound.DialersAt(_link.Peer) is [];
+        }
+    }
+
     private Refusal? Problem => _link.SecondPath.Problem ?? _socket.Problem;
 
-    void ISender.OnEvent(in ConnectionEvent happened) => _events.Publish(happened, Problem);
-
-    void ISender.Collect(MonotonicNanos now) => _link.Node?.Collect(now);
-
-    bool ISender.Transmit(RouteWork work, MonotonicNanos now)
-    {
-        var connection = _link.Connection;
-        var more = _link.Node?.OnTurn(work, now) == true;
-        _link.BeforeTransmit?.Invoke();
-        if (_link.Waits.NeedsAcknowledgement)
-            connection.Hurry();
-        connection.IsMuted = !_socket.IsReady(connection, now);
-        _link.SecondPath.AwaitsUdpSocket = _socket.IsOpening;
-        // A Retry also shows that the address has received a Hello.
-        if (connection.IsPathValidated || connection.State == OutboundState.Proving)
-            _link.DialLimits.OnAnswered();
-        return (!connection.IsMuted && Transmit(connection, now)) || more;
-    }
-
-    void ISender.OnRefused()
-    {
-        // The connection reports only the first refusal, but the reason may change.
-        if (_link.Waits.Unavailable is { IsRefusal: true })
-            _events.SetRefused(Problem);
-    }
-
-    bool ISender.Receive(MonotonicNanos now)
-    {
-        var connection = _link.Connection;
-        var taken = 0;
-        bool isLong;
-        while (!(isLong = IsLong(taken, now)) && _link.Inbox.TryNext(out var datagram, out var path))
-        {
-            taken++;
-            var verdict = connection.OnDatagram(new(datagram, now, isFromPeer: _socket.IsFromPeer(path)));
-            Core.Counters.Count(verdict);
-            if (verdict != Verdict.Ok)
-                continue;
-            _socket.OnAnswered(path);
-            _link.AnsweredAt = now;
-        }
-        if (taken > 0 && TransportMetrics.RecordsRtt && now.Value - _rttRecordedAt >= MonotonicNanos.PerSecond
-            && connection.Stats.Rtt is { Ticks: > 0 } rtt)
-        {
-            _rttRecordedAt = now.Value;
-            TransportMetrics.RecordRtt(Core.Metered, rtt);
-        }
-        return isLong;
-    }
-
+    /// <summary>
+    /// One turn. <see cref="PeerTurn"/> has the order of steps 1 to 6, so that the simulator runs the same ones. It calls the
+    /// methods below.
+    /// </summary>
     protected override void Work()
     {
         if (HasEnded)
             return;
-        var now = Core.Clock.Now;
+        var now = Services.Clock.Now;
         var connection = _link.Connection;
+
+        // 1. Take acknowledgements (Receive).
+        // 2. Do what other threads have requested (Collect), and what is due.
+        // 3. Publish the events of the connection (OnEvent).
+        // 4. Choose the path: UDP or TCP. The class PeerDialing decides that.
+        // 5. Send datagrams (Transmit).
+        // 6. End the connection if nobody wants the peer any more.
         var more = _link.Turn.Run(this, connection, now);
-        Core.Peers.Route(_link);
-        _events.NoteRejection();
+
+        // 7. Let other threads see the result.
+        _link.RegisterIds();
+        _link.Events.NoteRejection();
         _link.Waits.Check();
+
+        // 8. Stop, or plan the next turn.
         if (connection.State == OutboundState.Closed)
         {
             End();
@@ -118,20 +101,67 @@ internal sealed class PeerSender : EndpointActor, ISender
         }
         if (more)
             _link.Wake();
+        _link.Deadline.Move(NextTurn(connection, now));
+    }
 
-        // While datagrams wait for the socket's send buffer, nothing else can be sent.
-        var isHeldBack = _train.IsHeldBack && !connection.IsMuted;
-        var own = Math.Min(_socket.RetryAt, _link.Node?.NextTimeout ?? Deadline.Never);
-        _link.Deadline.Move(isHeldBack ? _retry.Next(now) : _link.Turn.NextTimeout(connection, own));
+    bool ISender.Receive(MonotonicNanos now)
+    {
+        var connection = _link.Connection;
+        var taken = 0;
+        while (!IsLong(taken, now))
+        {
+            if (!_link.Inbox.TryNext(out var datagram, out var path))
+            {
+                RecordRtt(taken, now);
+                return false;
+            }
+            taken++;
+            var verdict = connection.OnDatagram(new(datagram, now, isFromPeer: _socket.IsFromPeer(path)));
+            Services.Counters.Count(verdict);
+            if (verdict != Verdict.Ok)
+                continue;
+            _socket.OnAnswered(path);
+            _link.Dialing.OnAnswered(now);
+        }
+        RecordRtt(taken, now);
+        return true;
+    }
+
+    void ISender.Collect(MonotonicNanos now) => _link.AkkaLink?.Collect(now);
+
+    void ISender.OnRefused()
+    {
+        // The connection reports only the first refusal, but the reason may change.
+        if (_link.Waits.Unavailable is { IsRefusal: true })
+            _link.Events.SetRefused(Problem);
+    }
+
+    void ISender.OnEvent(in ConnectionEvent happened) => _link.Events.Publish(happened, Problem);
+
+    bool ISender.Transmit(RouteWork work, MonotonicNanos now)
+    {
+        // Messages that wait outside the send queues move there first.
+        var connection = _link.Connection;
+        var more = _link.AkkaLink?.OnTurn(work, now) == true;
+        _link.RaiseTransmitting();
+        if (_link.Waits.NeedsAcknowledgement)
+            connection.Hurry();
+        connection.IsMuted = !_socket.Prepare(connection, now);
+
+        // A Retry also shows that the address has received a Hello.
+        if (connection.IsPathValidated || connection.State == OutboundState.Proving)
+            _link.DialLimits.OnAnswered();
+        if (!connection.IsMuted)
+            more |= SendDatagrams(connection, now);
+        return more;
     }
 
     protected override void Close(CloseLink close) => _link.Turn.Close(close.Reason);
 
-    protected override bool ReplaceBrokenState()
+    protected override bool TryReplaceConnection()
     {
         OnGivenUp();
         _link.ReplaceConnection();
-        Core.Peers.Route(_link);
         return true;
     }
 
@@ -154,37 +184,57 @@ internal sealed class PeerSender : EndpointActor, ISender
     protected override void PostStop()
     {
         _train.Dispose();
-        _socket.Dispose();
+        using (_link.Owner.Enter())
+            _socket.Close();
         base.PostStop();
     }
 
-    protected override void OnEnded() => Core.Peers.Remove(_link);
+    protected override void OnEnded() => _outbound.Remove(_link);
+
+    private MonotonicNanos? NextTurn(OutboundConnection connection, MonotonicNanos now)
+    {
+        // While datagrams wait for the socket's send buffer, nothing else can be sent.
+        if (_train.IsHeldBack && !connection.IsMuted)
+            return _retry.Next(now);
+        var own = Math.Min(_socket.RetryAt, _link.AkkaLink?.NextTimeout ?? Deadline.Never);
+        return _link.Turn.NextTimeout(connection, own);
+    }
 
     /// <summary>Returns true if there is more to send than one turn may.</summary>
-    private bool Transmit(OutboundConnection connection, MonotonicNanos now)
+    private bool SendDatagrams(OutboundConnection connection, MonotonicNanos now)
     {
-        if (_train.IsHeldBack && !HandleOutcome(_train.Send()))
+        if (_train.IsHeldBack && !MayContinue(_train.Send()))
             return false;
         var more = true;
         var isInline = EndpointThread.IsInline;
-        for (var i = 0; more && !(isInline ? i >= MaximumInlineDatagrams : IsLong(i, now)); i++)
+        for (var sent = 0; more; sent++)
         {
-            var length = connection.PollTransmit(_train.NextDatagram, _train.Parts, now);
-            if (length > 0)
+            var isTurnOver = isInline ? sent >= MaximumInlineDatagrams : IsLong(sent, now);
+            if (isTurnOver)
             {
-                Core.Peers.Route(_link);
-                if (!_link.DialLimits.TryReserve(length))
-                    return false;
+                more = MayContinue(_train.Send());
+                break;
             }
-            more = HandleOutcome(length > 0 ? _train.Add(length) : _train.Send()) && length > 0;
+            var length = connection.PollTransmit(_train.NextDatagram, _train.Parts, now);
+            if (length == 0)
+            {
+                MayContinue(_train.Send());
+                more = false;
+                break;
+            }
+
+            // A Hello has a new connection ID, and its answer may arrive before this turn ends.
+            _link.RegisterIds();
+            if (!_link.DialLimits.TryReserve(length))
+                return false;
+            more = MayContinue(_train.Add(length));
         }
-        more = more && HandleOutcome(_train.Send());
         _train.EndTurn();
         return more;
     }
 
     /// <summary>Returns false if nothing more can be sent in this turn.</summary>
-    private bool HandleOutcome(SendOutcome outcome)
+    private bool MayContinue(SendOutcome outcome)
     {
         if (outcome == SendOutcome.Unreachable)
             _link.OnRefused();
@@ -193,142 +243,15 @@ internal sealed class PeerSender : EndpointActor, ISender
         _retry.Reset();
         return true;
     }
-}
 
-/// <summary>
-/// Collects datagrams of equal size, of which the last may be shorter, and sends them with one system call. If the socket's send
-/// buffer is full, the rest is kept for the next attempt. Rents memory only while it holds datagrams. Owned by a sender actor.
-/// </summary>
-/// <param name="socket">The socket for the peer.</param>
-/// <param name="maximumDatagram">The size of the largest datagram in bytes.</param>
-internal sealed class DatagramTrain(PeerSocket socket, int maximumDatagram) : IDisposable
-{
-    private readonly DatagramParts _parts = new();
-    private byte[]? _buffer;
-    private int _sent;
-    private int _used;
-    private int _segment;
-    private int _count;
-
-    // Length of a datagram that doesn't fit into this train. It is stored behind the train and starts the next one.
-    private int _nextLength;
-
-    /// <summary>Whether datagrams wait because the socket's send buffer was full. They are sent before any others.</summary>
-    public bool IsHeldBack { get; private set; }
-
-    /// <summary>
-    /// Buffer for the next datagram, valid until <see cref="Add"/>. Don't use it while <see cref="IsHeldBack"/> is true.
-    /// </summary>
-    public Span<byte> NextDatagram =>
-        (_buffer ??= ArrayPool<byte>.Shared.Rent(IDatagramSocket.MaximumTrain + maximumDatagram)).AsSpan(_used, maximumDatagram);
-
-    /// <summary>
-    /// Channel data that the next datagram refers to instead of containing it. Valid as long as <see cref="NextDatagram"/>.
-    /// </summary>
-    public DatagramParts Parts
+    /// <summary>Records the round trip once a second, while answers arrive.</summary>
+    private void RecordRtt(int answers, MonotonicNanos now)
     {
-        get
-        {
-            _parts.BeginAt(_used);
-            return _parts;
-        }
+        if (answers == 0 || !TransportMetrics.RecordsRtt)
+            return;
+        if (now.Value - _rttRecordedAt < MonotonicNanos.PerSecond || _link.Connection.Stats.Rtt is not { Ticks: > 0 } rtt)
+            return;
+        _rttRecordedAt = now.Value;
+        TransportMetrics.RecordRtt(_metered, rtt);
     }
-
-    /// <summary>Adds the datagram in <see cref="NextDatagram"/> and sends the train if it is full.</summary>
-    public SendOutcome Add(int length)
-    {
-        if (_count > 0 && (length > _segment || _used + length > IDatagramSocket.MaximumTrain))
-        {
-            _nextLength = length;
-            _parts.CopyTo(_buffer, _used);
-            return Send(includesNext: false);
-        }
-        _segment = _count == 0 ? length : _segment;
-        _used += length;
-        _count++;
-        var isFull = length < _segment || _count == IDatagramSocket.MaximumTrainSegments
-            || _used + _segment > IDatagramSocket.MaximumTrain;
-        return isFull ? Send(includesNext: true) : SendOutcome.Sent;
-    }
-
-    /// <summary>
-    /// Sends all datagrams. The train is empty afterwards unless the outcome is <see cref="SendOutcome.HeldBack"/>.
-    /// </summary>
-    public SendOutcome Send() => Send(includesNext: true);
-
-    /// <summary>
-    /// Ends a turn and returns the buffer if it is empty. Call it when no datagram refers to channel data any more, because that
-    /// data is valid only until the connection's next input.
-    /// </summary>
-    public void EndTurn()
-    {
-        if (_parts.Count > 0)
-            throw new InvalidOperationException("An unsent datagram still refers to channel data at the end of the turn.");
-        if (_count == 0 && _buffer is not null)
-        {
-            ArrayPool<byte>.Shared.Return(_buffer);
-            _buffer = null;
-        }
-    }
-
-    public void Dispose()
-    {
-        (_sent, _used, _count, _nextLength, IsHeldBack) = (0, 0, 0, 0, false);
-        _parts.Clear();
-        EndTurn();
-    }
-
-    private SendOutcome Send(bool includesNext)
-    {
-        var outcome = SendOutcome.Sent;
-        while (_count > 0 && outcome != SendOutcome.HeldBack)
-        {
-            outcome = socket.Send(_buffer.AsSpan(_sent.._used), _parts, _segment, out var sent);
-            _sent += sent;
-            if (outcome == SendOutcome.TooLarge && _sent + _segment < _used)
-            {
-                // Skip the datagram that is too large. The last one may be shorter and still fit.
-                _sent += _segment;
-                continue;
-            }
-            IsHeldBack = outcome == SendOutcome.HeldBack;
-            if (IsHeldBack)
-            {
-                _parts.CopyTo(_buffer);
-            }
-            else
-            {
-                _parts.Clear();
-                StartNextTrain();
-            }
-            if (!includesNext || outcome != SendOutcome.Sent)
-                break;
-        }
-        return outcome;
-    }
-
-    private void StartNextTrain()
-    {
-        _buffer.AsSpan(_used, _nextLength).CopyTo(_buffer);
-        (_sent, _used, _segment, _count, _nextLength) = (0, _nextLength, _nextLength, _nextLength > 0 ? 1 : 0, 0);
-    }
-}
-
-/// <summary>The result of sending datagrams.</summary>
-internal enum SendOutcome
-{
-    /// <summary>The socket accepted all datagrams.</summary>
-    Sent,
-
-    /// <summary>The socket's send buffer is full. Send the rest again soon.</summary>
-    HeldBack,
-
-    /// <summary>The datagram exceeds the MTU of the interface. It wasn't sent.</summary>
-    TooLarge,
-
-    /// <summary>Not sent. Loss detection repairs it.</summary>
-    Lost,
-
-    /// <summary>The system reported that the peer or its network is unreachable.</summary>
-    Unreachable,
 }

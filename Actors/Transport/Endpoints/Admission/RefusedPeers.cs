@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
-using ActorUdp.Configuration;
 using ActorUdp.Protocol;
-using ActorUdp.Sockets;
 
 namespace ActorUdp.Endpoints;
 
@@ -24,54 +22,21 @@ internal sealed record RefusedDialer(IPAddress? Host, ulong Uid, PeerAddress? Cl
 /// The last refusal of each peer that this node dials. It counts until the next attempt must have a result. It outlives the
 /// peer's link, which ends whenever waiting messages are given up. Thread-safe.
 /// </summary>
-internal sealed class RefusedPeers(TransportCore core)
+internal sealed class RefusedPeers(NodeServices services)
 {
     private const int Maximum = 1_000;
 
     private readonly ConcurrentDictionary<PeerAddress, RefusedConnection> _last = new();
 
-    /// <summary>Is told about each refused dialer, on any thread.</summary>
-    public Action<RefusedDialer>? Observer { get; set; }
+    /// <summary>
+    /// Returns true to refuse connections with a process, given its address and UID, for example because it is quarantined.
+    /// Called by many threads for each dial and answer.
+    /// </summary>
+    public Func<PeerAddress, ulong, bool> IsBlocked { get; set; } = static (_, _) => false;
 
-    private long Now => core.Clock.Now.Value;
+    private long Now => services.Clock.Now.Value;
 
     public RefusedConnection? Find(PeerAddress peer) => _last.TryGetValue(peer, out var last) && Now < last.Until ? last : null;
-
-    public void OnRejected(PeerAddress peer, RejectReason reason, string text) => Add(peer, text, reason, isInbound: false);
-
-    public void OnTlsFailed(PeerAddress peer, string cause) =>
-        Add(peer, $"{ReasonText.Of(UnavailableReason.TlsFailed, peer.ToString())}: {cause}", reject: null, isInbound: false);
-
-    /// <summary>Over TCP, a node that refuses a certificate only closes the connection, after the handshake.</summary>
-    /// <remarks>Akka's next attempt may only fail at its <c>connection-timeout</c>.</remarks>
-    public void OnClosedAfterTls(PeerAddress peer) => Add(
-        peer,
-        $"{peer.HostAndPort} completes the TLS handshake over TCP, but Akka.Remote can't connect to it. "
-            + "Its log says whether it refuses this node's certificate",
-        reject: null,
-        isInbound: false,
-        longer: core.Remoting!.Patience.Answer + core.Remoting.Patience.Gate);
-
-    /// <summary>A peer may accept this node's connection, but fail to open its own. Then its answers never arrive.</summary>
-    public void OnDialerRefused(RefusedDialer refused)
-    {
-        refused = refused with { Text = SettingKind.Quote(refused.Text) };
-        Observer?.Invoke(refused);
-
-        // The UID is only a claim. It counts if that process is connected, but has no connection in the other direction.
-        foreach (var link in core.Peers.Where(link => refused.Uid != 0 && link.Connection.RemoteUid == refused.Uid))
-        {
-            if (link.Connection.State == OutboundState.Established
-                && !Array.Exists(core.Peers.DialersAt(link.Peer), dialer => dialer.Connection.Peer.Uid == refused.Uid))
-            {
-                Add(link.Peer, $"this node refuses the connections that {link.Peer} opens: {refused.Text}", reject: null, isInbound: true);
-            }
-        }
-    }
-
-    /// <summary>Like the other overload, for a dialer of this transport.</summary>
-    public void OnDialerRefused(ArrivalPath path, HelloInfo dialer, string text) => OnDialerRefused(
-        new(path.Host, dialer.Uid, dialer.WantsTls ? null : InboundLink.NameOf(dialer, dialer.ConnectionId), text));
 
     public void OnConnected(PeerAddress peer, bool isInbound)
     {
@@ -79,20 +44,25 @@ internal sealed class RefusedPeers(TransportCore core)
             _last.TryRemove(new(peer, last));
     }
 
-    private void Add(PeerAddress peer, string text, RejectReason? reject, bool isInbound, long longer = 0)
+    /// <summary>Notes a refusal.</summary>
+    /// <param name="peer">The peer.</param>
+    /// <param name="isRequested">Whether the application has requested it. Others must not take the place of such peers.</param>
+    /// <param name="text">The cause.</param>
+    /// <param name="reject">The reason in the peer's Reject, if it has sent one.</param>
+    /// <param name="isInbound">Whether the peer has dialed.</param>
+    /// <param name="longer">By how many nanoseconds the next attempt may take longer than usual.</param>
+    public void Add(PeerAddress peer, bool isRequested, string text, RejectReason? reject = null, bool isInbound = false, long longer = 0)
     {
         var now = Now;
         if (!_last.ContainsKey(peer))
         {
             foreach (var stale in _last.Where(entry => entry.Value.Until <= now))
                 _last.TryRemove(stale);
-
-            // Peers that only received messages name must not take the place of the application's.
-            if (_last.Count >= (core.Peers.Find(peer)?.IsRequested == true ? Maximum : Maximum / 2))
+            if (_last.Count >= (isRequested ? Maximum : Maximum / 2))
                 return;
         }
-        var pause = longer + Math.Max(PeerRoute.TlsPause, MonotonicNanos.ToNanos(core.Protocol.ReconnectBackoffMaximum));
-        var attempt = MonotonicNanos.ToNanos(core.Protocol.HandshakeTimeout);
-        _last[peer] = new(text.TrimEnd('.'), reject, isInbound, now + pause + Math.Max(attempt, PeerRoute.SecondPathPatience));
+        var pause = longer + Math.Max(PeerRoute.TlsPause, MonotonicNanos.ToNanos(services.Protocol.ReconnectBackoffMaximum));
+        var attempt = Math.Max(MonotonicNanos.ToNanos(services.Protocol.HandshakeTimeout), PeerRoute.SecondPathPatience);
+        _last[peer] = new(text.TrimEnd('.'), reject, isInbound, now + pause + attempt);
     }
 }

@@ -32,7 +32,7 @@ internal sealed class DeliveryExecutor : ExecutorService
             return;
         }
         MessageDispatcher[] others = isControl ? [own] : [];
-        if (((ExtendedActorSystem)system).Provider is IRemotingProvider)
+        if (((ExtendedActorSystem)system).Provider is IUdpProvider)
         {
             var name = system.Settings.Config.GetString("akka.remote.use-dispatcher");
             var remote = system.Dispatchers.Lookup(string.IsNullOrEmpty(name) ? Dispatchers.DefaultDispatcherId : name);
@@ -137,7 +137,7 @@ internal sealed class DeliveryExecutorConfigurator(Config config, IDispatcherPre
     : ExecutorServiceConfigurator(config, prerequisites)
 {
     public static string Name { get; } =
-        $"{typeof(DeliveryExecutorConfigurator).FullName}, {typeof(UdpTransport).Assembly.GetName().Name}";
+        $"{typeof(DeliveryExecutorConfigurator).FullName}, {typeof(DeliveryExecutor).Assembly.GetName().Name}";
 
     public override ExecutorService Produce(string id) => DeliveryExecutor.ForControl(Prerequisites.Settings.System);
 }

@@ -13,7 +13,7 @@ internal sealed class EndpointExecutorConfigurator(Config config, IDispatcherPre
     private const string DefaultExecutor = "akka.actor.default-dispatcher.executor";
 
     /// <summary>The name of this class in a configuration.</summary>
-    public static string Name { get; } = $"{typeof(EndpointExecutorConfigurator).FullName}, {typeof(UdpTransport).Assembly.GetName().Name}";
+    public static string Name { get; } = $"{typeof(EndpointExecutorConfigurator).FullName}, {typeof(EndpointThreads).Assembly.GetName().Name}";
 
     /// <summary>
     /// The dispatcher's configuration, to be added to the actor system's. In a simulated network there is no thread, and the
@@ -30,7 +30,7 @@ internal sealed class EndpointExecutorConfigurator(Config config, IDispatcherPre
 
     /// <summary>The dispatcher's configuration with an executor, and that for ActorUdp's other actors.</summary>
     public static Config Reference(string executor) => ConfigurationFactory.ParseString($$"""
-        {{DispatcherOf(UdpTransport.Dispatcher, executor, thread: 0)}}
+        {{DispatcherOf(EndpointThreads.Dispatcher, executor, thread: 0)}}
         {{DeliveryExecutor.Dispatcher}} {
           type = Dispatcher
           executor = "{{DeliveryExecutorConfigurator.Name}}"

@@ -217,7 +217,7 @@ internal sealed class EndpointThread : IDisposable
     /// already scheduled or running, the dispatcher doesn't call <see cref="Execute"/>. The actor then sends the message in its
     /// next turn.
     /// </remarks>
-    public void WakeInline(PeerLink link)
+    public void WakeInline(EndpointLink link)
     {
         if (_clock.Now.Value - link.LastTurn >= MinimumPause)
             Inline(link, static link => link.Wake());

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using ActorUdp.Configuration;
 using ActorUdp.Timing;
 
 namespace ActorUdp.Endpoints;
@@ -7,37 +6,56 @@ namespace ActorUdp.Endpoints;
 /// <summary>The threads of a transport (<c>actor-udp.threads</c>), and which of them runs each link. Thread-safe.</summary>
 /// <remarks>
 /// The first thread reads the listener's socket, which gets the data of all peers. So if there are others, they run the
-/// receivers. Senders and receivers are spread separately, because most traffic may have one direction.
+/// receivers. Senders and receivers are spread separately, because most traffic may have one direction. A simulated network has no
+/// threads: the default dispatcher runs its actors.
 /// </remarks>
 internal sealed class EndpointThreads : IDisposable
 {
+    /// <summary>The dispatcher of the first thread.</summary>
+    public const string Dispatcher = "actor-udp-dispatcher";
+
     private static readonly ConditionalWeakTable<ActorSystem, EndpointThreads> _ofSystem = [];
 
     private readonly EndpointThread[] _all;
     private readonly int[] _senders;
     private readonly int[] _receivers;
 
-    public EndpointThreads(ActorSystem system, TransportClock clock, UdpSettings settings, bool prefersBatches)
+    public EndpointThreads(NodeServices services)
     {
-        _all = [.. Enumerable.Range(0, settings.Threads)
-            .Select(index => new EndpointThread(clock, settings.IdleStrategy, NameOf("actor-udp", index), prefersBatches))];
-        (_senders, _receivers) = (new int[_all.Length], new int[_all.Length]);
-        _ofSystem.AddOrUpdate(system, this);
+        var count = services.Environment.Network.IsSimulated ? 0 : services.Settings.Threads;
+        _all = [.. Enumerable.Range(0, count).Select(index => NewThread(services, index))];
+        _senders = new int[count];
+        _receivers = new int[count];
+        Timer = First?.Timer ?? new DeadlineTimer(services.Clock, "actor-udp-timer");
+        HandlerLock = count > 1 ? new() : null;
+        if (count > 0)
+            _ofSystem.AddOrUpdate(services.System, this);
     }
 
     public IReadOnlyList<EndpointThread> All => _all;
+
+    /// <summary>It has the listener's socket, and all work without a link.</summary>
+    public EndpointThread? First => _all.FirstOrDefault();
+
+    /// <summary>For deadlines that belong to no certain thread.</summary>
+    public DeadlineTimer Timer { get; }
+
+    /// <summary>Lets only one of several threads run a handler at a time. Null if there is one thread.</summary>
+    public Lock? HandlerLock { get; }
 
     /// <summary>The threads of an actor system's transport; null if it isn't started or the network is simulated.</summary>
     public static EndpointThreads? Of(ActorSystem system) => _ofSystem.TryGetValue(system, out var threads) ? threads : null;
 
     /// <summary>The dispatcher whose actors run on a thread.</summary>
-    public string DispatcherOf(EndpointThread? thread) => NameOf(UdpTransport.Dispatcher, Array.IndexOf(_all, thread));
+    public string DispatcherOf(EndpointThread? thread) => NameOf(Dispatcher, Array.IndexOf(_all, thread));
 
     /// <summary>Chooses the thread with the fewest links of a kind. The link keeps it until <see cref="Release"/>.</summary>
     /// <param name="kind">The kind.</param>
     /// <param name="wanted">The thread, if the link has no choice.</param>
-    public EndpointThread Take(EndpointKind kind, EndpointThread? wanted = null)
+    public EndpointThread? Take(EndpointKind kind, EndpointThread? wanted = null)
     {
+        if (_all is [])
+            return null;
         lock (_all)
         {
             var counts = CountsOf(kind);
@@ -50,13 +68,22 @@ internal sealed class EndpointThreads : IDisposable
         }
     }
 
-    public void Release(EndpointKind kind, EndpointThread thread)
+    public void Release(EndpointKind kind, EndpointThread? thread)
     {
+        if (thread is null)
+            return;
         lock (_all)
             CountsOf(kind)[Array.IndexOf(_all, thread)]--;
     }
 
-    public void Dispose() => Array.ForEach(_all, thread => thread.Dispose());
+    public void Dispose()
+    {
+        Array.ForEach(_all, thread => thread.Dispose());
+        Timer.Dispose();
+    }
+
+    private static EndpointThread NewThread(NodeServices services, int index) =>
+        new(services.Clock, services.Settings.IdleStrategy, NameOf("actor-udp", index), prefersBatches: services.Remoting is not null);
 
     private static string NameOf(string first, int index) => index > 0 ? $"{first}-{index + 1}" : first;
 

@@ -17,7 +17,7 @@ internal sealed class ThreadWatch : IDeadlineTarget
     // Looks are counted instead of time, because a pause of the whole process also delays the watching thread.
     private const int StalledLooks = (int)(StallWatch.Shortest / StallWatch.Interval);
 
-    private readonly TransportCore _core;
+    private readonly NodeServices _services;
     private readonly EndpointThread _thread;
     private readonly DeadlineTimer.Deadline _deadline;
     private readonly long _interval;
@@ -26,26 +26,28 @@ internal sealed class ThreadWatch : IDeadlineTarget
     private long? _round;
     private int _looks;
 
-    private ThreadWatch(TransportCore core, EndpointThread thread, EndpointThread watcher)
+    private ThreadWatch(NodeServices services, EndpointThread thread, EndpointThread watcher)
     {
-        (_core, _thread, _deadline) = (core, thread, new(watcher.Timer, this));
+        _services = services;
+        _thread = thread;
+        _deadline = new(watcher.Timer, this);
         _interval = watcher == thread ? LoadInterval : StallWatch.Interval;
-        _load = (core.Clock.Now.Value, thread.BusyTime);
+        _load = (services.Clock.Now.Value, thread.BusyTime);
         _deadline.Set(new(_load.At + _interval));
     }
 
     /// <summary>Lets the first thread watch the others, and the last one watch the first.</summary>
-    public static void Start(TransportCore core, IReadOnlyList<EndpointThread> threads)
+    public static void Start(NodeServices services, IReadOnlyList<EndpointThread> threads)
     {
         foreach (var thread in threads)
-            _ = new ThreadWatch(core, thread, thread == threads[0] ? threads[^1] : threads[0]);
+            _ = new ThreadWatch(services, thread, thread == threads[0] ? threads[^1] : threads[0]);
     }
 
     void IDeadlineTarget.OnDeadline()
     {
-        if (_core.IsShuttingDown)
+        if (_services.IsShuttingDown)
             return;
-        var now = _core.Clock.Now.Value;
+        var now = _services.Clock.Now.Value;
         CheckProgress();
         if (now - _load.At >= LoadInterval)
             CheckLoad(now);
@@ -54,11 +56,12 @@ internal sealed class ThreadWatch : IDeadlineTarget
 
     private void CheckProgress()
     {
-        (var before, _round) = (_round, _thread.RoundAt);
+        var before = _round;
+        _round = _thread.RoundAt;
         _looks = _round is not null && _round == before ? _looks + 1 : 0;
         if (_looks == StalledLooks)
         {
-            _core.Log.Warning(
+            _services.Log.Warning(
                 "The transport's thread {Thread} has stalled for at least {Seconds} s, while another one runs. Its peers get no "
                     + "answers meanwhile. Look for a handler that blocks, or for too little processor time.",
                 _thread.Name, StallWatch.Shortest / MonotonicNanos.PerSecond);
@@ -67,15 +70,16 @@ internal sealed class ThreadWatch : IDeadlineTarget
 
     private void CheckLoad(long now)
     {
-        (var before, _load) = (_load, (now, _thread.BusyTime));
+        var before = _load;
+        _load = (now, _thread.BusyTime);
         var percent = Math.Min(100, 100 * (_load.Busy - before.Busy) / (now - before.At));
         if (percent < FullLoad || now - _loggedAt < RepeatInterval)
             return;
         _loggedAt = now;
-        _core.Log.Info(
+        _services.Log.Info(
             "The transport's thread {Thread} had work for {Percent} % of the last {Seconds} s. If no handler is slow, the "
                 + "machine has idle cores, and the node has several busy peers, raise {Setting} (now {Threads}).",
             _thread.Name, percent, (now - before.At) / MonotonicNanos.PerSecond, $"{SettingKeys.Section}.threads",
-            _core.Settings.Threads);
+            _services.Settings.Threads);
     }
 }

@@ -1,0 +1,26 @@
+using ActorUdp.Protocol;
+
+namespace ActorUdp.Endpoints;
+
+/// <summary>Takes Akka's messages from one connection. Only its receiver actor calls it.</summary>
+internal interface IAkkaReceiver
+{
+    /// <summary>A message has arrived. Its bytes are valid only during the call.</summary>
+    void OnMessage(in InboundMessage message);
+
+    /// <summary>The turn has processed all received datagrams, so their messages can be passed on together.</summary>
+    void OnBatchEnd();
+
+    /// <summary>The connection has ended, or the peer has closed it. May be called again.</summary>
+    void OnEnded();
+}
+
+/// <summary>The receiving side of Akka's remoting. Thread-safe.</summary>
+internal interface IAkkaReceivers
+{
+    /// <summary>The first of Akka's messages has arrived on a connection.</summary>
+    IAkkaReceiver Open(InboundLink link);
+
+    /// <summary>A dialer says that it shuts down. Nothing proves its name.</summary>
+    void OnFarewell(PeerAddress peer);
+}

@@ -1,0 +1,152 @@
+using System.Net;
+using ActorUdp.Protocol;
+using ActorUdp.Security;
+using ActorUdp.Sockets;
+
+namespace ActorUdp.Endpoints;
+
+/// <summary>
+/// A connection that a peer has dialed. It is in <see cref="InboundLinks"/>, and outlives a restart of its receiver actor.
+/// Thread-safe, unless a member belongs to that actor.
+/// </summary>
+internal sealed class InboundLink : EndpointLink, IInboundLink
+{
+    private readonly InboundLinks _links;
+    private ArrivalPath? _welcomeRequest;
+    private InboundEvent? _nextEvent;
+
+    public InboundLink(
+        NodeServices services, EndpointThreads threads, EndpointThread? thread, InboundLinks links, InboundConnection connection)
+        : base(services, threads, thread)
+    {
+        _links = links;
+        Connection = connection;
+        connection.Owner = Owner;
+        Peer = NameOf(connection);
+        Path = (ArrivalPath)connection.ValidatedPath!;
+        AcceptedAt = services.Clock.Now.Value;
+        Host = HostCounts.HostOf(Path.Source);
+        Machine = MachineOf(Path) ?? Host;
+        Introducer = new Introducer(Host, Peer, links.Introductions, services.Settings);
+        IsWebSocket = Path.Socket is StreamSocket { IsWebSocket: true };
+
+        // An encrypted Welcome is a part of the handshake.
+        _welcomeRequest = connection.Peer.IsEncrypted ? null : Path;
+    }
+
+    /// <summary>Owned by the receiver actor.</summary>
+    public InboundConnection Connection { get; }
+
+    /// <summary>The peer's address, or a name made from the connection ID if the peer advertises none.</summary>
+    public PeerAddress Peer { get; }
+
+    /// <inheritdoc cref="OwnIdentity.AliasOf"/>
+    public PeerAddress? Alias
+    {
+        get;
+        init => field = IsWebSocket || Peer.IsUnadvertised ? null : value;
+    }
+
+    /// <summary>The thumbprint of the peer's certificate; empty if it has sent none; null without TLS.</summary>
+    public string? Certificate { get; init; }
+
+    /// <summary>The validated path to the peer, which acknowledgements take.</summary>
+    public ArrivalPath Path { get; private set; }
+
+    /// <summary>Whether it arrives on a flow that the peer has opened. One that began on a flow of this node may have moved.</summary>
+    public bool HasOwnFlow => Alias is not null && (!Connection.Peer.IsOverFlow || Path.Socket is ListenerSocket);
+
+    /// <summary>Whether datagrams still arrive. A peer that crashes or dials again leaves a silent connection.</summary>
+    public bool IsActive =>
+        Services.Clock.Now.Value - Math.Max(LastTurn, AcceptedAt) < 2 * MonotonicNanos.ToNanos(Services.Settings.UnreachableTimeout);
+
+    /// <summary>Those of the handshake whose keys are in use; null without TLS.</summary>
+    public PeerCredentials? Credentials => (Connection.Peer.Protection as PacketSeal)?.Credentials as PeerCredentials;
+
+    /// <summary>
+    /// Whether the connection began on a WebSocket. Such a peer is no node of Akka's remoting, and only reaches the recipients
+    /// that the application has registered.
+    /// </summary>
+    public bool IsWebSocket { get; }
+
+    /// <summary>When the connection was accepted, in nanoseconds on the transport's clock.</summary>
+    public long AcceptedAt { get; }
+
+    /// <summary>The dialer's host, as in <see cref="HostCounts"/>.</summary>
+    public ulong Host { get; }
+
+    /// <summary>
+    /// Like <see cref="Host"/>, but the same over UDP and over Akka's TCP if the dialer's address is an IP address. Answers over
+    /// TCP go to that address.
+    /// </summary>
+    public ulong Machine { get; }
+
+    /// <summary>Limits what this node sends to peers that messages of this connection name.</summary>
+    public Introducer Introducer { get; }
+
+    /// <summary>
+    /// The address that identifies a dialer: the advertised one, or a name made from the connection ID. The UID is unsuitable,
+    /// because other hosts can learn it and claim it to get the replies.
+    /// </summary>
+    public static PeerAddress NameOf(HelloInfo hello, ulong connectionId) =>
+        PeerAddress.TryParseReceived(hello.AdvertisedAddress, out var advertised) && advertised.CanBeDialed
+            ? advertised
+            : PeerAddress.Unadvertised(connectionId);
+
+    /// <summary>The same for an accepted connection. A client of a gateway can't claim the address of a node.</summary>
+    public static PeerAddress NameOf(InboundConnection connection) => connection.ValidatedPath switch
+    {
+        ArrivalPath { Gateway: { } gateway } => gateway,
+        ArrivalPath { Socket: StreamSocket { IsWebSocket: true } } => PeerAddress.Unadvertised(connection.LocalConnectionId),
+        _ => NameOf(connection.Peer, connection.LocalConnectionId),
+    };
+
+    /// <summary>
+    /// Requests another Welcome, because the dialer repeated its Hello: the first Welcome was lost, or the dialer's address
+    /// changed.
+    /// </summary>
+    /// <param name="path">The source of the Hello and destination of the Welcome.</param>
+    public void RequestWelcome(object path)
+    {
+        if (Connection.Peer.IsEncrypted)
+            return;
+        Volatile.Write(ref _welcomeRequest, (ArrivalPath)path);
+        Wake();
+    }
+
+    /// <summary>Returns the destination of the requested Welcome and clears the request; null if there is none.</summary>
+    public ArrivalPath? TakeWelcomeRequest() => Interlocked.Exchange(ref _welcomeRequest, null);
+
+    /// <summary>Lets other threads see what the connection has learned from its datagrams. Called by the receiver actor.</summary>
+    /// <returns>Whether the path has changed.</returns>
+    public bool Publish()
+    {
+        Introducer.OnReceived(Connection.BytesReceived);
+        if (ReferenceEquals(Path, Connection.ValidatedPath))
+            return false;
+        Path = (ArrivalPath)Connection.ValidatedPath!;
+        return true;
+    }
+
+    /// <summary>The next event of the connection, which stays until <see cref="TakeEvent"/>. Called by the receiver actor.</summary>
+    public InboundEvent? PeekEvent()
+    {
+        if (_nextEvent is null && Connection.PollEvent(out var next))
+            _nextEvent = next;
+        return _nextEvent;
+    }
+
+    public void TakeEvent() => _nextEvent = null;
+
+    /// <inheritdoc/>
+    public void Evict()
+    {
+        _links.Remove(this);
+        Actor?.Tell(EndLink.Instance, ActorRefs.NoSender);
+    }
+
+    private static ulong? MachineOf(ArrivalPath path) =>
+        path.Source is ActorAddress node && IPAddress.TryParse(node.Actor.Path.Address.Host, out var ip)
+            ? HostCounts.HostOf(new IPEndPoint(ip, 0).Serialize())
+            : null;
+}

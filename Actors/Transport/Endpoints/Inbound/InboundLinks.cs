@@ -1,0 +1,82 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using ActorUdp.Protocol;
+using ActorUdp.Sockets;
+
+namespace ActorUdp.Endpoints;
+
+/// <summary>The connections that peers have dialed, by the addresses that they claim. Thread-safe.</summary>
+internal sealed class InboundLinks(
+    NodeServices services, EndpointThreads threads, OwnIdentity identity, ConnectionTable<EndpointLink, InboundLink> connections)
+    : IEnumerable<InboundLink>
+{
+    // The newest first. Changed under its own lock.
+    private readonly ConcurrentDictionary<PeerAddress, InboundLink[]> _dialers = new();
+
+    public Introductions Introductions { get; } = new();
+
+    /// <summary>The connections whose dialers advertise an address, or have it as their alias. The newest first.</summary>
+    public InboundLink[] DialersAt(PeerAddress peer) => _dialers.GetValueOrDefault(peer, []);
+
+    /// <summary>The connection whose flow leads to a peer without an address. A process may have left earlier ones behind.</summary>
+    public InboundLink? FlowOf(PeerAddress unadvertised) => DialersAt(unadvertised) switch
+    {
+        [var only] => only,
+        var all => all.MaxBy(dialer => dialer.Connection.HeardAt.Value),
+    };
+
+    /// <summary>The path of <see cref="FlowOf"/>.</summary>
+    public ArrivalPath? PathTo(PeerAddress unadvertised) => FlowOf(unadvertised)?.Path;
+
+    /// <summary>The address that users see for a peer. For an alias, it is the one that the process claims.</summary>
+    public PeerAddress NameOf(PeerAddress peer) => peer.IsUnadvertised && DialersAt(peer) is [var dialer, ..] ? dialer.Peer : peer;
+
+    public bool Contains(InboundLink link) => connections.FindInbound(link.Connection.Peer) == link;
+
+    /// <summary>Creates the link for an accepted connection. Its datagrams are routed to it from now on.</summary>
+    /// <param name="connection">The connection.</param>
+    /// <param name="certificate">The value of <see cref="InboundLink.Certificate"/>.</param>
+    public InboundLink Add(InboundConnection connection, string? certificate)
+    {
+        // A dialer's next connection continues where the last one has ended, so their turns must not overlap.
+        var previous = DialersAt(InboundLink.NameOf(connection)).FirstOrDefault();
+        var thread = threads.Take(EndpointKind.Receiver, previous?.Thread);
+        var link = new InboundLink(services, threads, thread, this, connection)
+        {
+            Alias = identity.AliasOf(connection.Peer),
+            Certificate = certificate,
+        };
+        lock (_dialers)
+        {
+            foreach (var name in NamesOf(link))
+                _dialers[name] = [link, .. DialersAt(name)];
+        }
+        connections.Add(link);
+        return link;
+    }
+
+    /// <summary>Removes a connection, so that its dialer gets Resets. The caller stops its actor. May be called again.</summary>
+    public void Remove(InboundLink link)
+    {
+        if (!connections.Remove(link))
+            return;
+        threads.Release(EndpointKind.Receiver, link.Thread);
+        lock (_dialers)
+        {
+            foreach (var name in NamesOf(link))
+            {
+                var others = Array.FindAll(DialersAt(name), other => other != link);
+                if (others is [])
+                    _dialers.TryRemove(name, out _);
+                else
+                    _dialers[name] = others;
+            }
+        }
+    }
+
+    public IEnumerator<InboundLink> GetEnumerator() => connections.Inbound.GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    private static PeerAddress[] NamesOf(InboundLink link) => link.Alias is { } alias ? [link.Peer, alias] : [link.Peer];
+}

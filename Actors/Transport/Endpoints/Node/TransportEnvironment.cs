@@ -1,0 +1,32 @@
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using ActorUdp.Configuration;
+using ActorUdp.Sockets;
+
+namespace ActorUdp.Endpoints;
+
+/// <summary>
+/// Clock, network, platform and random numbers of a transport. The default is the machine's; tests attach another one before the
+/// transport starts. Immutable and thread-safe.
+/// </summary>
+internal sealed record TransportEnvironment
+{
+    private static readonly ConditionalWeakTable<ActorSystem, TransportEnvironment> _attached = [];
+
+    public static TransportEnvironment System { get; } = new();
+
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    public IDatagramNetwork Network { get; init; } = SystemNetwork.Instance;
+
+    public Platform Platform { get; init; } = Platform.OfProcess;
+
+    /// <summary>Source of unpredictable IDs. Thread-safe.</summary>
+    public RandomNumberGenerator Random { get; init; } = RandomNumberGenerator.Create();
+
+    /// <summary>Only for <see cref="UdpTransport.UseEnvironment"/>.</summary>
+    public static void Attach(ActorSystem system, TransportEnvironment environment) => _attached.AddOrUpdate(system, environment);
+
+    public static TransportEnvironment Of(ActorSystem system) =>
+        _attached.TryGetValue(system, out var attached) ? attached : System;
+}

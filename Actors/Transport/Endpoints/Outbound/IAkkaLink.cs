@@ -1,0 +1,38 @@
+using ActorUdp.Protocol;
+
+namespace ActorUdp.Endpoints;
+
+/// <summary>Akka's part of a link: the messages that wait outside its send queues. The sender actor calls it.</summary>
+internal interface IAkkaLink
+{
+    /// <summary>Whether messages wait, or their dead letters.</summary>
+    bool IsExpected { get; }
+
+    /// <summary>Whether Akka's messages use the link. Any thread.</summary>
+    bool IsUsed { get; }
+
+    /// <summary>
+    /// Whether the peer is heard on a flow that it has opened. Its closed port then doesn't show that it has ended. Any thread.
+    /// </summary>
+    bool IsHeardOnFlow { get; }
+
+    /// <summary>When it needs a turn although nothing has happened, or <see cref="Deadline.Never"/>.</summary>
+    long NextTimeout { get; }
+
+    /// <inheritdoc cref="ISender.Collect"/>
+    void Collect(MonotonicNanos now);
+
+    /// <summary>The route has decided, and datagrams are sent next. Waiting messages can be queued now.</summary>
+    /// <returns>Whether more of them can be queued at once.</returns>
+    bool OnTurn(RouteWork work, MonotonicNanos now);
+
+    void OnEvent(in ConnectionEvent happened);
+
+    /// <summary>Sends messages again that no process has received, and takes them out of the list. See <see cref="OutboundConnection.TakesBack"/>.</summary>
+    void SendAgain(List<(int Lane, byte[] Message)> unread);
+
+    /// <summary>The link is removed.</summary>
+    /// <param name="refusal">Why the peer isn't dialed, now or with another link; null if it may be.</param>
+    /// <param name="now">The current time.</param>
+    void OnRemoved(string? refusal, MonotonicNanos now);
+}
