@@ -1,6 +1,5 @@
 using ActorUdp.Dashboard;
 using ActorUdp.Diagnostics;
-using ActorUdp.Endpoints;
 using ActorUdp.Specs.TestKit.Support;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;

@@ -1,5 +1,3 @@
-using ActorUdp.Security;
-
 namespace ActorUdp.Configuration;
 
 /// <summary>The severity of a problem.</summary>

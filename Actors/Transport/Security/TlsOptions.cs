@@ -1,7 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using ActorUdp.Configuration;
-using Akka.Actor.Setup;
 
 namespace ActorUdp.Security;
 

@@ -3,7 +3,6 @@ using System.Text;
 using ActorUdp.Cli.Certificates;
 using ActorUdp.Cli.Console;
 using ActorUdp.Configuration;
-using ActorUdp.Security;
 
 namespace ActorUdp.Cli.Node;
 

@@ -1,5 +1,4 @@
 using ActorUdp.Diagnostics;
-using ActorUdp.Endpoints;
 using ActorUdp.TestKit;
 
 namespace ActorUdp.Judge.Runs;

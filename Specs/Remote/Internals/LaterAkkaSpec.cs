@@ -3,7 +3,6 @@ using System.Reflection;
 using System.Runtime.Loader;
 using System.Text;
 using ActorUdp.Diagnostics;
-using ActorUdp.Endpoints;
 using ActorUdp.Remote;
 using ActorUdp.Remote.Internals;
 

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.NetworkInformation;
-using ActorUdp.Endpoints;
 using ActorUdp.Sockets;
 using ActorUdp.Specs.Transport.Sockets;
 using ActorUdp.TestKit;

@@ -1,4 +1,3 @@
-using ActorUdp.Endpoints;
 using ActorUdp.TestKit;
 
 namespace ActorUdp.Specs.Transport.Security;

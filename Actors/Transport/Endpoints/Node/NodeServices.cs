@@ -1,5 +1,4 @@
 using ActorUdp.Configuration;
-using ActorUdp.Protocol.Wire;
 using ActorUdp.Security;
 using ActorUdp.Timing;
 

@@ -1,5 +1,4 @@
 using ActorUdp.Configuration;
-using ActorUdp.Protocol;
 
 namespace ActorUdp.Endpoints;
 
