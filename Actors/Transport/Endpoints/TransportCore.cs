@@ -110,10 +110,10 @@ internal sealed class TransportCore : IDisposable
         _handshakes.Start();
         Metered = NewMeteredNode();
         TransportMetrics.Add(Metered);
-        var listener = OrdinaryDispatcher.For(Props.Create(() =>
+        var listener = OrdinaryDispatcher.For(LocalProps.Of(() =>
             new Listener(Services, Listener, Ports, Identity, Sockets, Streams, _handshakes, Inbound, Outbound, RefusedDialers)));
         var endpoints = new EndpointProps(Services, Threads, Outbound, Inbound, Recipients, Metered, _remoting);
-        var supervisor = Props.Create(() => new EndpointSupervisor(Services, Threads, Outbound, Inbound, listener, endpoints));
+        var supervisor = LocalProps.Of(() => new EndpointSupervisor(Services, Threads, Outbound, Inbound, listener, endpoints));
         Supervisor = Services.System.SystemActorOf(OrdinaryDispatcher.For(supervisor), "actor-udp");
         Outbound.Start(Supervisor);
         ThreadWatch.Start(Services, Threads.All);

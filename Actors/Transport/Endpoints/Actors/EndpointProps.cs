@@ -4,7 +4,7 @@ using ActorUdp.Messaging;
 namespace ActorUdp.Endpoints;
 
 /// <summary>
-/// Describes new sender and receiver actors. Akka passes the same arguments to each instance, so they are what a restart keeps.
+/// Describes new sender and receiver actors. Each instance gets the same arguments, so they are what a restart keeps.
 /// </summary>
 internal sealed class EndpointProps(
     NodeServices services, EndpointThreads threads, OutboundLinks outbound, InboundLinks inbound, RecipientRegistry recipients,
@@ -13,13 +13,13 @@ internal sealed class EndpointProps(
     public Props SenderOf(OutboundLink link)
     {
         var restarts = new RestartBudget(services.Settings);
-        return OrdinaryDispatcher.For(Props.Create(() => new PeerSender(link, restarts, outbound, inbound, metered)));
+        return OrdinaryDispatcher.For(LocalProps.Of(() => new PeerSender(link, restarts, outbound, inbound, metered)));
     }
 
     public Props ReceiverOf(InboundLink link)
     {
         var restarts = new RestartBudget(services.Settings);
         var messages = new InboundMessages(link, new MessageDecoder(link, recipients, outbound, threads.HandlerLock), remoting);
-        return OrdinaryDispatcher.For(Props.Create(() => new PeerReceiver(link, restarts, messages, inbound, outbound)));
+        return OrdinaryDispatcher.For(LocalProps.Of(() => new PeerReceiver(link, restarts, messages, inbound, outbound)));
     }
 }
