@@ -1,5 +1,6 @@
 using System.Text;
 using ActorUdp.Messaging;
+using ActorUdp.Streams;
 
 namespace ActorUdp.Consensus;
 
@@ -30,6 +31,9 @@ public sealed record ConsensusOptions
 
     /// <summary>Whether all addresses are accepted, without code of the application.</summary>
     internal bool AcceptsAll => ReferenceEquals(AcceptsAddress, _acceptsAll);
+
+    /// <summary>The space on the disks. Specs replace it.</summary>
+    internal DiskRoom Room { get; init; } = DiskRoom.OfProcess;
 
     /// <summary>The name under which nodes send snapshots to each other.</summary>
     internal string SnapshotRecipient => Name + ".snapshots";

@@ -45,10 +45,10 @@ public sealed class ConsensusTransport : IAsyncDisposable
         }
         Replicas = new ReplicaRegistry(_core, _options);
         _snapshots = new SnapshotSends(Udp, Replicas, _options);
-        var store = new SnapshotStore(_options, handler, () => _core.Services.Clock.Now);
+        var store = new SnapshotStore(_options, handler, _core.Services.Environment.Time, _options.Room);
         _receiver = Udp.ReceiveStreams(store, _options.SnapshotRecipient);
         store.Cancel = offer => _receiver.Cancel(offer, "a newer snapshot replaces it");
-        _watcher = _core.Services.System.SystemActorOf(PeerWatcher.Props(Replicas, handler, store, () => _core.Services.Clock.Now), $"actor-udp-replicas-{Interlocked.Increment(ref _created)}");
+        _watcher = _core.Services.System.SystemActorOf(PeerWatcher.Props(Replicas, handler, () => _core.Services.Clock.Now), $"actor-udp-replicas-{Interlocked.Increment(ref _created)}");
         _core.Recipients.Register(_options.Name, new Recipient(OnBatch) { MayPostpone = true });
     }
 
@@ -124,11 +124,14 @@ public sealed class ConsensusTransport : IAsyncDisposable
     /// replaces it. If a process ends meanwhile, a later call with the unchanged files continues where this one ended.
     /// </summary>
     /// <param name="snapshot">The snapshot.</param>
-    /// <param name="files">The files, 1 to 255 with different names. They must not change until the task completes.</param>
+    /// <param name="files">
+    /// The files, up to 250,000. They must not change until the task completes. The receiver gets them in one folder. If two have the
+    /// same name, all keep their subfolders.
+    /// </param>
     /// <param name="progress">Receives the number of bytes that the receiver has stored. Must not block.</param>
     /// <param name="cancellationToken">Cancels the snapshot at both nodes.</param>
     /// <returns>The only status of this snapshot. Failures don't cause exceptions.</returns>
-    /// <exception cref="ArgumentException">There are no files, or too many, or too much data.</exception>
+    /// <exception cref="ArgumentException">There are no files, or too much data.</exception>
     public Task<SnapshotResult> SendSnapshotAsync(
         Snapshot snapshot, IReadOnlyList<FileInfo> files, IProgress<long>? progress = null, CancellationToken cancellationToken = default)
     {
@@ -136,6 +139,21 @@ public sealed class ConsensusTransport : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(files);
         ArgumentOutOfRangeException.ThrowIfZero(files.Count, nameof(files));
         return _snapshots.SendFilesAsync(snapshot, files, progress, cancellationToken);
+    }
+
+    /// <summary>Sends everything in a folder as a snapshot, with its subfolders. Otherwise like the overload for files.</summary>
+    /// <param name="snapshot">The snapshot.</param>
+    /// <param name="folder">The folder. Links are followed. Nothing in it may change until the task completes.</param>
+    /// <param name="progress">Receives the number of bytes that the receiver has stored. Must not block.</param>
+    /// <param name="cancellationToken">Cancels the snapshot at both nodes.</param>
+    /// <returns>The only status of this snapshot. Failures don't cause exceptions.</returns>
+    /// <exception cref="ArgumentException">There is too much data.</exception>
+    public Task<SnapshotResult> SendSnapshotAsync(
+        Snapshot snapshot, DirectoryInfo folder, IProgress<long>? progress = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(snapshot);
+        ArgumentNullException.ThrowIfNull(folder);
+        return _snapshots.SendFolderAsync(snapshot, folder.FullName, progress, cancellationToken);
     }
 
     /// <summary>

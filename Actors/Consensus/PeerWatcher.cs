@@ -1,11 +1,9 @@
+using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 
 namespace ActorUdp.Consensus;
 
-/// <summary>
-/// Reports unreachable replicas to the engine, and removes learned replicas and incomplete snapshots that have been unused for
-/// long.
-/// </summary>
+/// <summary>Reports unreachable replicas to the engine, and removes learned replicas that have been silent for long.</summary>
 internal sealed class PeerWatcher : ReceiveActor, IWithTimers
 {
     private static readonly TimeSpan _forgetAfter = TimeSpan.FromMinutes(10);
@@ -13,19 +11,16 @@ internal sealed class PeerWatcher : ReceiveActor, IWithTimers
 
     private readonly ReplicaRegistry _replicas;
     private readonly IConsensusHandler _handler;
-    private readonly SnapshotStore _snapshots;
     private readonly Func<MonotonicNanos> _now;
     private readonly ILoggingAdapter _log = TransportLog.Of(Context);
 
     /// <param name="replicas">The replicas.</param>
     /// <param name="handler">The engine.</param>
-    /// <param name="snapshots">The received snapshots.</param>
     /// <param name="now">The transport's clock.</param>
-    public PeerWatcher(ReplicaRegistry replicas, IConsensusHandler handler, SnapshotStore snapshots, Func<MonotonicNanos> now)
+    public PeerWatcher(ReplicaRegistry replicas, IConsensusHandler handler, Func<MonotonicNanos> now)
     {
         _replicas = replicas;
         _handler = handler;
-        _snapshots = snapshots;
         _now = now;
         Receive<PeerConnected>(e => OnAvailable(e.Peer));
         Receive<PeerReachable>(e => OnAvailable(e.Peer));
@@ -34,17 +29,13 @@ internal sealed class PeerWatcher : ReceiveActor, IWithTimers
         Receive<PeerClosed>(e => OnUnavailable(e.Peer, UnavailableReason.Closed));
         Receive<TlsFailed>(e => OnUnavailable(e.Peer, UnavailableReason.TlsFailed), e => !e.IsInbound);
         Receive<MessagesUndelivered>(OnUndelivered);
-        Receive<Forget>(_ =>
-        {
-            _replicas.ForgetSilent(_now().Value - MonotonicNanos.ToNanos(_forgetAfter));
-            _snapshots.RemoveAbandoned();
-        });
+        Receive<Forget>(_ => _replicas.ForgetSilent(_now().Value - MonotonicNanos.ToNanos(_forgetAfter)));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(ReplicaRegistry replicas, IConsensusHandler handler, SnapshotStore snapshots, Func<MonotonicNanos> now) =>
-        AkkaProps.Create(() => new PeerWatcher(replicas, handler, snapshots, now));
+    public static Props Props(ReplicaRegistry replicas, IConsensusHandler handler, Func<MonotonicNanos> now) =>
+        LocalProps.Of(() => new PeerWatcher(replicas, handler, now));
 
     protected override void PreStart()
     {

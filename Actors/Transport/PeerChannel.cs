@@ -163,7 +163,8 @@ public sealed class PeerChannel
         return Append(link, payload, owned, compressed);
     }
 
-    private SendResult Append(OutboundLink link, ReadOnlySpan<byte> payload, ReadOnlyMemory<byte> owned, in CompressedPayload compressed)
+    private SendResult Append(
+        OutboundLink link, ReadOnlySpan<byte> payload, ReadOnlyMemory<byte> owned, in CompressedPayload compressed, bool mayReopen = true)
     {
         SendResult result;
         do
@@ -172,7 +173,8 @@ public sealed class PeerChannel
         }
         while (result == SendResult.StaleEpoch);
 
-        return result;
+        var isRefusedAnswer = result == SendResult.NotConnected && _introducer is not null && mayReopen;
+        return isRefusedAnswer && link.TryReopenForAnswer() ? Append(link, payload, owned, compressed, mayReopen: false) : result;
     }
 
     /// <returns><see cref="SendResult.StaleEpoch"/> if the connection with the used number ended in the meantime.</returns>

@@ -26,7 +26,6 @@ public sealed class UdpTransport : IExtension
 
     private readonly TaskCompletionSource<PeerAddress> _bound = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly IActorRef _recipientWatcher;
-    private readonly StreamHost _streamHost;
     private readonly StreamSender _streams;
     private readonly Dictionary<string, StreamReceiver> _streamReceivers = [];
 
@@ -66,9 +65,8 @@ public sealed class UdpTransport : IExtension
                 Settings.Compression);
         }
         _recipientWatcher = system.SystemActorOf(RecipientWatcher.Props(_core.Recipients), "actor-udp-recipients");
-        _streamHost = new StreamHost(_core.Services.Clock, Settings, _core.Services.Events, () => _core.Services.IsShuttingDown);
         _streams = new StreamSender(
-            _streamHost, _core.Recipients, _core.Services.Environment.Random,
+            _core.Services, _core.Recipients, _core.Services.Environment.Random,
             (peer, recipient, replyTo) => new PeerChannel(_core.Services, _core.Outbound, peer, ChannelKind.Bulk, recipient, replyTo));
         RefuseStreams();
         remoting?.Attach(_core);
@@ -282,7 +280,7 @@ public sealed class UdpTransport : IExtension
         lock (_streamReceivers)
         {
             var replaced = _streamReceivers.TryGetValue(name, out var earlier) ? earlier.DisposeAsync().AsTask() : Task.CompletedTask;
-            var receiver = new StreamReceiver(_streamHost, store, name, replaced);
+            var receiver = new StreamReceiver(_core.Services, store, name, replaced);
             Register(name, receiver.OnMessage);
             if (_streamReceivers.Count == 0)
             {
@@ -370,7 +368,7 @@ public sealed class UdpTransport : IExtension
     /// </summary>
     private void RefuseStreams()
     {
-        var receiver = new StreamReceiver(_streamHost, new RefusingStore(), StreamReceiver.DefaultName, Task.CompletedTask);
+        var receiver = new StreamReceiver(_core.Services, new RefusingStore(), StreamReceiver.DefaultName, Task.CompletedTask);
         var refusesAt = _core.Services.Clock.Now.Plus(MonotonicNanos.ToNanos(_timeToReceive));
         _core.Recipients.Register(StreamReceiver.DefaultName, new((in ReceivedPayload message) =>
         {

@@ -7,8 +7,16 @@ internal sealed class Engine : IConsensusHandler, IAsyncDisposable
 {
     private readonly ConcurrentQueue<Received> _messages = new();
     private readonly ConcurrentQueue<UnreachablePeer> _unreachable = new();
+    private readonly Action<ReceivedSnapshot>? _installing;
 
-    public Engine(ActorSystem system, ConsensusOptions? options = null) => Transport = new ConsensusTransport(system, this, options);
+    /// <param name="system">The actor system.</param>
+    /// <param name="options">The options.</param>
+    /// <param name="installing">Called first for each received snapshot. It may block or throw.</param>
+    public Engine(ActorSystem system, ConsensusOptions? options = null, Action<ReceivedSnapshot>? installing = null)
+    {
+        _installing = installing;
+        Transport = new ConsensusTransport(system, this, options);
+    }
 
     public ConsensusTransport Transport { get; }
 
@@ -59,7 +67,8 @@ internal sealed class Engine : IConsensusHandler, IAsyncDisposable
     {
         if (IsBroken)
             throw new InvalidDataException();
-        Snapshots.Enqueue((snapshot.Snapshot, [.. snapshot.Files.Select(path => (Path.GetFileName(path), File.ReadAllBytes(path)))]));
+        _installing?.Invoke(snapshot);
+        Snapshots.Enqueue((snapshot.Snapshot, [.. snapshot.Files.Select(path => (Path.GetRelativePath(snapshot.Folder, path).Replace('\\', '/'), File.ReadAllBytes(path)))]));
         await Processing.WaitAsync(cancellationToken);
     }
 

@@ -320,18 +320,22 @@ public sealed class FailureSpec : IAsyncDisposable
         Engine a = _engines.Start("a"), b = _engines.Start("b", options: new() { SnapshotFolder = folder.Path });
         a.Transport.Replicas.Add(1, 2, b.Address);
         var hangs = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var sending = a.Transport.SendSnapshotAsync(new Snapshot(1, 1, 2, 1, 1), Endless());
+
+        // As for files, the ID lets a later send continue the content.
+        var metadata = SnapshotFormat.Write(new Snapshot(1, 1, 2, 1, 1), [new SnapshotFile("snapshot", Length: null)]);
+        var options = new StreamOptions { Recipient = "consensus.snapshots", Metadata = metadata, ContentId = Guid.NewGuid() };
+        var sending = a.Transport.Udp.SendStreamAsync(b.Address, "snapshot", Endless(), options);
         await _engines.Network.Until(hangs.Task, TimeSpan.FromHours(1));
-        await _engines.Network.Until(Eventually.Holds(() => folder.Names.Any(), () => "the snapshot has not begun"), TimeSpan.FromHours(1));
+        await _engines.Network.Until(Eventually.Holds(() => folder.Names.Any(name => Streams.IdleParts.SizeOf(folder[name]) > 0), () => "the snapshot has not begun"), TimeSpan.FromHours(1));
         var interrupted = Next<StreamInterrupted>(b);
         await _engines.Network.Crash("a");
         await _engines.Network.Until(interrupted, TimeSpan.FromMinutes(2));
-        Assert.Equal(SnapshotStatus.Unreachable, (await sending).Status);
+        Assert.Equal(StreamStatus.Unreachable, (await sending).Status);
 
         await _engines.Pass(14 * 60);
         Assert.Single(folder.Names);
         await _engines.Pass(2 * 60);
-        Assert.Empty(folder.Names);
+        await Eventually.Holds(() => !folder.Names.Any(), () => "the part stays");
 
         async IAsyncEnumerable<ReadOnlyMemory<byte>> Endless()
         {

@@ -293,14 +293,14 @@ public sealed class SnapshotSpec : IDisposable
     }
 
     [Fact]
-    public void Snapshots_with_too_many_files_or_too_much_data_are_refused()
+    public async Task Snapshots_with_too_many_files_or_too_much_data_are_refused()
     {
         (var a, _) = Pair();
         var file = NoiseFile("main", 1);
 
-        Assert.ThrowsAny<ArgumentException>(() => a.Transport.SendSnapshotAsync(New(1), []).GetAwaiter().GetResult());
-        Assert.Throws<ArgumentException>(() => a.Transport.SendSnapshotAsync(New(1), [.. Enumerable.Repeat(file, 256)]).GetAwaiter().GetResult());
-        Assert.Throws<ArgumentException>(() => a.Transport.SendSnapshotAsync(New(1) with { Data = new byte[2_049] }, [file]).GetAwaiter().GetResult());
+        await Assert.ThrowsAnyAsync<ArgumentException>(() => a.Transport.SendSnapshotAsync(New(1), []));
+        Assert.Equal(SnapshotStatus.TooLarge, (await a.Transport.SendSnapshotAsync(New(1), [.. Enumerable.Repeat(file, 250_001)])).Status);
+        await Assert.ThrowsAsync<ArgumentException>(() => a.Transport.SendSnapshotAsync(New(1) with { Data = new byte[2_049] }, [file]));
     }
 
     private static Snapshot New(ulong index, ulong term = 1) => new(1, 1, 2, term, index);

@@ -11,6 +11,11 @@ public sealed class SkippingTime : TimeProvider
     private readonly ConcurrentDictionary<Alarm, bool> _alarms = [];
     private long _skipped;
 
+    /// <summary>Whether the date skips, too.</summary>
+    public bool SkipsDate { get; init; }
+
+    public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + GetElapsedTime(0, SkipsDate ? Interlocked.Read(ref _skipped) : 0);
+
     public override long GetTimestamp() => base.GetTimestamp() + Interlocked.Read(ref _skipped);
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)

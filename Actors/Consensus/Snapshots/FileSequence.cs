@@ -1,32 +1,50 @@
+using Microsoft.Win32.SafeHandles;
+
 namespace ActorUdp.Consensus;
 
-/// <summary>Reads files one after another.</summary>
+/// <summary>A file as it was when its snapshot began.</summary>
+internal readonly record struct SourceFile(string Path, long Length, DateTime Changed)
+{
+    /// <exception cref="IOException">The file doesn't exist.</exception>
+    public static SourceFile At(string path)
+    {
+        // The FileInfo of a symbolic link has the link's own length and time.
+        var file = new FileInfo(path);
+        if (file.Exists && file.Attributes.HasFlag(FileAttributes.ReparsePoint))
+            file = (FileInfo?)file.ResolveLinkTarget(returnFinalTarget: true) ?? file;
+        return new SourceFile(path, file.Length, file.LastWriteTimeUtc);
+    }
+}
+
+/// <summary>Reads some bytes, and then files one after another. Fails if a file has changed.</summary>
 internal sealed class FileSequence : Stream
 {
-    private readonly FileStream[] _files;
-    private int _current;
+    private readonly ReadOnlyMemory<byte> _head;
+    private readonly IReadOnlyList<SourceFile> _files;
+    private readonly SafeFileHandle?[] _handles;
+    private readonly bool _keepsOpen;
+    private long _position;
 
-    /// <param name="paths">The paths of the files.</param>
+    // The file that the position is in or before, and where that file begins.
+    private int _current;
+    private long _start;
+
+    /// <param name="head">The bytes before the files.</param>
+    /// <param name="files">The files.</param>
+    /// <param name="keepsOpen">Whether all files are opened now, so that they may be deleted. Otherwise, one is open at a time.</param>
     /// <exception cref="IOException">A file can't be read.</exception>
     /// <exception cref="UnauthorizedAccessException">A file can't be read.</exception>
-    public FileSequence(IEnumerable<string> paths)
+    public FileSequence(ReadOnlyMemory<byte> head, IReadOnlyList<SourceFile> files, bool keepsOpen)
     {
-        var files = new List<FileStream>();
-        try
-        {
-            foreach (var path in paths)
-                files.Add(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0, FileOptions.SequentialScan));
-        }
-        catch
-        {
-            files.ForEach(file => file.Dispose());
-            throw;
-        }
-        _files = [.. files];
-        Length = _files.Sum(file => file.Length);
+        _head = head;
+        _files = files;
+        _handles = new SafeFileHandle?[files.Count];
+        _keepsOpen = keepsOpen;
+        _start = head.Length;
+        Length = head.Length + files.Sum(file => file.Length);
+        if (keepsOpen)
+            OpenAll();
     }
-
-    public IReadOnlyList<FileStream> Files => _files;
 
     public override bool CanRead => true;
 
@@ -38,21 +56,15 @@ internal sealed class FileSequence : Stream
 
     public override long Position
     {
-        get => _files.Take(_current).Sum(file => file.Length) + (_current < _files.Length ? _files[_current].Position : 0);
+        get => _position;
         set => Seek(value, SeekOrigin.Begin);
     }
 
     public override int Read(Span<byte> buffer)
     {
-        while (_current < _files.Length)
-        {
-            var read = _files[_current].Read(buffer);
-            if (read > 0 || buffer.IsEmpty)
-                return read;
-            if (++_current < _files.Length)
-                _files[_current].Position = 0;
-        }
-        return 0;
+        var read = _position < _head.Length ? ReadHead(buffer) : ReadFile(buffer);
+        _position += read;
+        return read;
     }
 
     public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
@@ -65,18 +77,16 @@ internal sealed class FileSequence : Stream
 
     public override long Seek(long offset, SeekOrigin origin)
     {
-        var target = origin switch
+        _position = origin switch
         {
             SeekOrigin.Begin => offset,
-            SeekOrigin.Current => Position + offset,
+            SeekOrigin.Current => _position + offset,
             _ => Length + offset,
         };
-        var rest = target;
-        for (_current = 0; _current < _files.Length - 1 && rest >= _files[_current].Length; _current++)
-            rest -= _files[_current].Length;
-        if (_files.Length > 0)
-            _files[_current].Position = rest;
-        return target;
+        LeaveFile();
+        _current = 0;
+        _start = _head.Length;
+        return _position;
     }
 
     public override void Flush()
@@ -89,7 +99,65 @@ internal sealed class FileSequence : Stream
 
     protected override void Dispose(bool disposing)
     {
-        Array.ForEach(_files, file => file.Dispose());
+        Array.ForEach(_handles, handle => handle?.Dispose());
         base.Dispose(disposing);
+    }
+
+    private SafeFileHandle Open(int file) => _handles[file] ??=
+        File.OpenHandle(_files[file].Path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, FileOptions.SequentialScan);
+
+    private void OpenAll()
+    {
+        try
+        {
+            // Pipes and devices have no length either, and opening them may block.
+            for (var i = 0; i < _files.Count; i++)
+            {
+                if (_files[i].Length > 0)
+                    Open(i);
+            }
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
+    }
+
+    private int ReadHead(Span<byte> buffer)
+    {
+        var length = Math.Min(buffer.Length, _head.Length - (int)_position);
+        _head.Span.Slice((int)_position, length).CopyTo(buffer);
+        return length;
+    }
+
+    private int ReadFile(Span<byte> buffer)
+    {
+        while (_current < _files.Count && _position >= _start + _files[_current].Length)
+        {
+            LeaveFile();
+            _start += _files[_current].Length;
+            _current++;
+        }
+        if (_current == _files.Count || buffer.IsEmpty)
+            return 0;
+        var file = _files[_current];
+        var handle = Open(_current);
+        var rest = _start + file.Length - _position;
+        var read = RandomAccess.Read(handle, buffer[..(int)Math.Min(buffer.Length, rest)], _position - _start);
+        if (read == 0 || (read == rest && HasChanged(file, handle)))
+            throw new IOException($"{file.Path} changed while it was sent");
+        return read;
+    }
+
+    private static bool HasChanged(SourceFile file, SafeFileHandle handle) =>
+        RandomAccess.GetLength(handle) != file.Length || File.GetLastWriteTimeUtc(handle) != file.Changed;
+
+    private void LeaveFile()
+    {
+        if (_keepsOpen || _current == _files.Count)
+            return;
+        _handles[_current]?.Dispose();
+        _handles[_current] = null;
     }
 }

@@ -19,9 +19,16 @@ public sealed record Snapshot(ulong Shard, ulong From, ulong To, ulong Term, ulo
 /// <param name="Snapshot">The snapshot.</param>
 /// <param name="Peer">The node that sent it.</param>
 /// <param name="Files">
-/// The full paths of its files, in the order of the sender. All are in one folder, which is removed when the engine has processed the snapshot.
+/// The full paths of its files, in the order of the sender. All are in <see cref="Folder"/> or its subfolders.
 /// </param>
-public sealed record ReceivedSnapshot(Snapshot Snapshot, PeerAddress Peer, IReadOnlyList<string> Files);
+public sealed record ReceivedSnapshot(Snapshot Snapshot, PeerAddress Peer, IReadOnlyList<string> Files)
+{
+    /// <summary>
+    /// The full path of the folder that contains the snapshot and nothing else. The engine may move it. It is removed when the engine
+    /// has processed the snapshot.
+    /// </summary>
+    public string Folder { get; init; } = "";
+}
 
 /// <summary>How the sending of a snapshot ended.</summary>
 /// <param name="Status">The status.</param>
@@ -54,4 +61,10 @@ public enum SnapshotStatus : byte
 
     /// <summary>The caller has cancelled the snapshot, or the transport was closed.</summary>
     Cancelled,
+
+    /// <summary>The snapshot has too many files, or their paths are too long. Nothing was sent.</summary>
+    TooLarge,
+
+    /// <summary>The receiver has a release that can't take so many files, or subfolders.</summary>
+    ReceiverTooOld,
 }

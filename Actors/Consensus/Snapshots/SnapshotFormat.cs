@@ -5,34 +5,43 @@ namespace ActorUdp.Consensus;
 
 /// <summary>
 /// The metadata of a snapshot's stream (docs/internals/wire.md). The content of the stream is that of the files, one after
-/// another.
+/// another. The metadata names a few plain files itself, which all releases understand. Otherwise, a <see cref="FileList"/> precedes
+/// the files.
 /// </summary>
 internal static class SnapshotFormat
 {
     public const int MaximumData = 2_048;
 
+    /// <summary>How many files the metadata can name.</summary>
+    public const int FewFiles = byte.MaxValue;
+
+    /// <summary>What receivers answer to other metadata. For releases up to 0.7.0, that includes all with a list.</summary>
+    public const string Invalid = "the metadata of the snapshot is not valid";
+
     private const int MaximumLength = 4_096;
+    private const int HeaderLength = (5 * sizeof(ulong)) + sizeof(byte);
+
+    /// <exception cref="ArgumentException">The snapshot has too much data.</exception>
+    public static void Check(Snapshot snapshot)
+    {
+        if (snapshot.Data.Length > MaximumData)
+            throw new ArgumentException($"The snapshot has {snapshot.Data.Length} bytes of data; allowed are {MaximumData}.");
+    }
+
+    /// <summary>Whether the metadata can name the files itself.</summary>
+    public static bool CanName(Snapshot snapshot, IReadOnlyList<SnapshotFile> files) =>
+        files.Count is > 0 and <= FewFiles
+        && files.All(file => !file.Name.Contains('/') && Encoding.UTF8.GetByteCount(file.Name) <= byte.MaxValue)
+        && HaveDifferentNames(files)
+        && Write(snapshot, files).Length <= MaximumLength;
 
     /// <param name="snapshot">The snapshot.</param>
-    /// <param name="files">Names and lengths of its files. A single file may have an unknown length.</param>
-    /// <exception cref="ArgumentException">The metadata is too long.</exception>
+    /// <param name="files">Those of which <see cref="CanName"/> holds. A single file may have an unknown length.</param>
     public static byte[] Write(Snapshot snapshot, IReadOnlyList<SnapshotFile> files)
     {
-        var length = (5 * sizeof(ulong)) + 1 + snapshot.Data.Length + files.Sum(file => 1 + Encoding.UTF8.GetByteCount(file.Name) + VarInt.MaximumLength);
-        if (files.Count > byte.MaxValue || length > MaximumLength || snapshot.Data.Length > MaximumData)
-        {
-            throw new ArgumentException(
-                $"The snapshot has {files.Count} files and {snapshot.Data.Length} bytes of data, which take {length} bytes with the names of the files; "
-                + $"allowed are 255 files, {MaximumData} bytes of data, and {MaximumLength} bytes in total.");
-        }
-        var target = new byte[length];
+        var target = new byte[HeaderLength + snapshot.Data.Length + (files.Count * (1 + byte.MaxValue + VarInt.MaximumLength))];
         var writer = new SpanWriter(target);
-        writer.WriteUInt64(snapshot.Shard);
-        writer.WriteUInt64(snapshot.From);
-        writer.WriteUInt64(snapshot.To);
-        writer.WriteUInt64(snapshot.Term);
-        writer.WriteUInt64(snapshot.Index);
-        writer.WriteByte((byte)files.Count);
+        WriteHeader(ref writer, snapshot, files.Count);
         foreach (var file in files)
         {
             writer.WriteShortBytes(Encoding.UTF8.GetBytes(file.Name));
@@ -42,27 +51,63 @@ internal static class SnapshotFormat
         return target[..writer.Position];
     }
 
+    /// <summary>For content that begins with a list of the given length.</summary>
+    public static byte[] WriteForList(Snapshot snapshot, int listLength)
+    {
+        var target = new byte[HeaderLength + VarInt.MaximumLength + snapshot.Data.Length];
+        var writer = new SpanWriter(target);
+        WriteHeader(ref writer, snapshot, files: 0);
+        writer.WriteVarInt((ulong)listLength);
+        writer.WriteBytes(snapshot.Data.Span);
+        return target[..writer.Position];
+    }
+
     /// <summary>Reads metadata. Any bytes are allowed.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> metadata, out Snapshot snapshot, out SnapshotFile[] files)
+    /// <returns>Null if it isn't valid.</returns>
+    public static SnapshotMetadata? TryRead(ReadOnlySpan<byte> metadata)
     {
         var reader = new SpanReader(metadata);
-        snapshot = new Snapshot(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadUInt64());
-        files = new SnapshotFile[reader.ReadByte()];
+        var snapshot = new Snapshot(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadUInt64());
+        var files = new SnapshotFile[reader.ReadByte()];
         for (var i = 0; i < files.Length; i++)
         {
             var name = Encoding.UTF8.GetString(reader.ReadShortBytes());
             var length = (long)reader.ReadVarInt() - 1;
             files[i] = new SnapshotFile(name, length < 0 ? null : length);
         }
-        snapshot = snapshot with { Data = reader.Rest.ToArray() };
-        return !reader.Failed
-            && files.Length > 0
-            && files.DistinctBy(file => file.Name, StringComparer.OrdinalIgnoreCase).Count() == files.Length
+        var hasList = files.Length == 0;
+        var listLength = hasList ? reader.ReadVarInt() : 0;
+        var isValid = !reader.Failed
+            && listLength <= FileList.MaximumLength
+            && HaveDifferentNames(files)
             && (files.Length == 1 || files.All(file => file.Length is not null));
+        return isValid ? new SnapshotMetadata(snapshot with { Data = reader.Rest.ToArray() }, hasList ? null : files, (int)listLength) : null;
+    }
+
+    private static bool HaveDifferentNames(IReadOnlyList<SnapshotFile> files) =>
+        files.DistinctBy(file => file.Name, StringComparer.OrdinalIgnoreCase).Count() == files.Count;
+
+    private static void WriteHeader(ref SpanWriter writer, Snapshot snapshot, int files)
+    {
+        writer.WriteUInt64(snapshot.Shard);
+        writer.WriteUInt64(snapshot.From);
+        writer.WriteUInt64(snapshot.To);
+        writer.WriteUInt64(snapshot.Term);
+        writer.WriteUInt64(snapshot.Index);
+        writer.WriteByte((byte)files);
     }
 }
 
+/// <summary>What the metadata of a snapshot's stream says.</summary>
+/// <param name="Snapshot">The snapshot.</param>
+/// <param name="Files">Its files; null if the content begins with their list.</param>
+/// <param name="ListLength">The length of that list in bytes.</param>
+internal sealed record SnapshotMetadata(Snapshot Snapshot, SnapshotFile[]? Files, int ListLength);
+
 /// <summary>A file of a snapshot.</summary>
-/// <param name="Name">Its name.</param>
+/// <param name="Name">Its path in the snapshot, with slashes. That of an empty folder ends with one.</param>
 /// <param name="Length">Its length in bytes; null if the sender doesn't know it.</param>
-internal readonly record struct SnapshotFile(string Name, long? Length);
+internal readonly record struct SnapshotFile(string Name, long? Length)
+{
+    public bool IsFolder => Name.EndsWith('/');
+}

@@ -1,5 +1,5 @@
-using System.Security.Cryptography;
-using System.Text;
+using ActorUdp.Diagnostics;
+using ActorUdp.Streams;
 
 namespace ActorUdp.Consensus;
 
@@ -7,50 +7,65 @@ namespace ActorUdp.Consensus;
 internal sealed class SnapshotSends(UdpTransport udp, ReplicaRegistry replicas, ConsensusOptions options) : IDisposable
 {
     private static readonly TimeSpan _busyDelay = TimeSpan.FromSeconds(1);
+    private static readonly SnapshotResult _cancelled = new(SnapshotStatus.Cancelled, "the snapshot was cancelled");
 
     private readonly Lock _lock = new();
     private readonly Dictionary<ReplicaId, Job> _jobs = [];
     private readonly CancellationTokenSource _closed = new();
 
-    public async Task<SnapshotResult> SendFilesAsync(
+    // A few files are open when the call returns. Looking at many would keep the caller for long.
+    public Task<SnapshotResult> SendFilesAsync(
         Snapshot snapshot, IReadOnlyList<FileInfo> files, IProgress<long>? progress, CancellationToken cancellationToken)
     {
+        string[] paths = [.. files.Select(file => file.FullName)];
+        return paths.Length <= SnapshotFormat.FewFiles ? Send() : StreamThreads.Run(Send);
+
+        Task<SnapshotResult> Send() =>
+            SendSourceAsync(snapshot, () => SnapshotSource.OfFiles(paths, cancellationToken), progress, cancellationToken);
+    }
+
+    public Task<SnapshotResult> SendFolderAsync(Snapshot snapshot, string folder, IProgress<long>? progress, CancellationToken cancellationToken) =>
+        StreamThreads.Run(() => SendSourceAsync(snapshot, () => SnapshotSource.OfFolder(folder, cancellationToken), progress, cancellationToken));
+
+    public Task<SnapshotResult> SendBlocksAsync(
+        Snapshot snapshot, IAsyncEnumerable<ReadOnlyMemory<byte>> content, IProgress<long>? progress, CancellationToken cancellationToken)
+    {
+        SnapshotFormat.Check(snapshot);
+        var stream = Options(SnapshotFormat.Write(snapshot, [new SnapshotFile("snapshot", Length: null)]), progress);
+        return SendAsync(snapshot, (peer, name, token) => udp.SendStreamAsync(peer, name, content, stream, token), cancellationToken);
+    }
+
+    public void Dispose() => _closed.Cancel();
+
+    private StreamOptions Options(byte[] metadata, IProgress<long>? progress) =>
+        new() { Recipient = options.SnapshotRecipient, Metadata = metadata, Progress = progress };
+
+    private async Task<SnapshotResult> SendSourceAsync(
+        Snapshot snapshot, Func<SnapshotSource> find, IProgress<long>? progress, CancellationToken cancellationToken)
+    {
+        SnapshotFormat.Check(snapshot);
         try
         {
-            var content = new FileSequence(files.Select(file => file.FullName));
-            await using (content.ConfigureAwait(false))
-            {
-                // The FileInfo of a symbolic link has the link's own length and time.
-                var stream = Options(snapshot, [.. content.Files.Select(file => new SnapshotFile(Path.GetFileName(file.Name), file.Length))], progress);
-
-                // After a restart, the sender gets the same ID from the same files, and continues where it ended.
-                var identity = string.Join('\n', content.Files.Select(file => $"{file.Name}\n{file.Length}\n{File.GetLastWriteTimeUtc(file.SafeFileHandle).Ticks}"));
-                stream = stream with { ContentId = new Guid(SHA256.HashData([.. stream.Metadata.Span, .. Encoding.UTF8.GetBytes(identity)]).AsSpan(0, 16)) };
-                return await SendAsync(
-                    snapshot, (peer, name, token) => udp.SendStreamAsync(peer, name, content, stream, token), cancellationToken).ConfigureAwait(false);
-            }
+            var source = find();
+            if (FileList.FindExcess(source.Entries) is { } excess)
+                return new SnapshotResult(SnapshotStatus.TooLarge, excess);
+            var hasList = !SnapshotFormat.CanName(snapshot, source.Entries);
+            var list = hasList ? FileList.Write(source.Entries) : [];
+            var metadata = hasList ? SnapshotFormat.WriteForList(snapshot, list.Length) : SnapshotFormat.Write(snapshot, source.Entries);
+            var stream = Options(metadata, progress) with { ContentId = source.IdWith(metadata, list) };
+            using var content = source.Open(list);
+            return await SendAsync(
+                snapshot, (peer, name, token) => udp.SendStreamAsync(peer, name, content, stream, token), cancellationToken).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            return _cancelled;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return new SnapshotResult(SnapshotStatus.ContentFailed, e.Message);
         }
     }
-
-    public Task<SnapshotResult> SendBlocksAsync(
-        Snapshot snapshot, IAsyncEnumerable<ReadOnlyMemory<byte>> content, IProgress<long>? progress, CancellationToken cancellationToken)
-    {
-        var stream = Options(snapshot, [new SnapshotFile("snapshot", Length: null)], progress);
-        return SendAsync(snapshot, (peer, name, token) => udp.SendStreamAsync(peer, name, content, stream, token), cancellationToken);
-    }
-
-    public void Dispose() => _closed.Cancel();
-
-    private StreamOptions Options(Snapshot snapshot, IReadOnlyList<SnapshotFile> files, IProgress<long>? progress) => new()
-    {
-        Recipient = options.SnapshotRecipient,
-        Metadata = SnapshotFormat.Write(snapshot, files),
-        Progress = progress,
-    };
 
     private async Task<SnapshotResult> SendAsync(
         Snapshot snapshot, Func<PeerAddress, string, CancellationToken, Task<StreamResult>> send, CancellationToken cancellationToken)
@@ -64,20 +79,22 @@ internal sealed class SnapshotSends(UdpTransport udp, ReplicaRegistry replicas, 
             return refusal;
         try
         {
-            StreamResult sent;
-            while ((sent = await send(peer, $"snapshot {snapshot.Index} of shard {snapshot.Shard}", cancellation.Token).ConfigureAwait(false)).Refusal
-                == StreamRefusal.TooManyStreams)
+            var name = $"snapshot {snapshot.Index} of shard {snapshot.Shard}";
+            var wait = new TransferWait(udp.Core.Services, $"The {name} for {peer}");
+            while (true)
             {
+                var sent = await send(peer, name, cancellation.Token).ConfigureAwait(false);
+                if (sent.Refusal != StreamRefusal.TooManyStreams)
+                    return ResultOf(sent);
+
                 // The receiver still counts snapshots that were replaced, or whose sender has restarted.
-                await Task.Delay(_busyDelay, udp.Core.Services.Environment.Time, cancellation.Token).ConfigureAwait(false);
+                var later = Task.Delay(_busyDelay, udp.Core.Services.Environment.Time, cancellation.Token);
+                await wait.ForAsync(StreamWaitReason.Slot, later).ConfigureAwait(false);
             }
-            return ResultOf(sent);
         }
         catch (OperationCanceledException)
         {
-            return job.IsSuperseded
-                ? new SnapshotResult(SnapshotStatus.Superseded, "a newer snapshot is being sent to the replica")
-                : new SnapshotResult(SnapshotStatus.Cancelled, "the snapshot was cancelled");
+            return job.IsSuperseded ? new SnapshotResult(SnapshotStatus.Superseded, "a newer snapshot is being sent to the replica") : _cancelled;
         }
         finally
         {
@@ -93,6 +110,10 @@ internal sealed class SnapshotSends(UdpTransport udp, ReplicaRegistry replicas, 
 
         // Receivers only cancel a snapshot for a newer one.
         _ when stream.Refusal == StreamRefusal.Cancelled => new SnapshotResult(SnapshotStatus.Superseded, stream.Text),
+        _ when stream is { Refusal: StreamRefusal.ProtocolViolation, Text: SnapshotFormat.Invalid } => new SnapshotResult(
+            SnapshotStatus.ReceiverTooOld,
+            $"the receiver has ActorUdp 0.7.0 or earlier, which takes at most {SnapshotFormat.FewFiles} files without subfolders, "
+                + "with about 4,000 bytes for their names and the data; update it"),
         _ => new SnapshotResult(SnapshotStatus.Refused, stream.Text),
     };
 

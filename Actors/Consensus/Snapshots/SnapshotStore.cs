@@ -1,112 +1,133 @@
-using ActorUdp.Protocol;
+using ActorUdp.Diagnostics;
 using ActorUdp.Streams;
 
 namespace ActorUdp.Consensus;
 
 /// <summary>Receives snapshots: at most one for each replica of this node, the newest. Thread-safe.</summary>
-/// <param name="options">The options.</param>
-/// <param name="handler">The engine.</param>
-/// <param name="now">The transport's clock.</param>
-internal sealed class SnapshotStore(ConsensusOptions options, IConsensusHandler handler, Func<MonotonicNanos> now) : StreamStore
+internal sealed class SnapshotStore : StreamStore
 {
-    private static readonly long _keepIncomplete = MonotonicNanos.ToNanos(TimeSpan.FromMinutes(15));
+    private static readonly TimeSpan _keepIncomplete = TimeSpan.FromMinutes(15);
 
+    private readonly IConsensusHandler _handler;
+    private readonly string _folder;
     private readonly Lock _lock = new();
-    private readonly Dictionary<ReplicaId, SnapshotTarget> _active = [];
+    private readonly Dictionary<ReplicaId, Turn> _turns = [];
 
-    // Incomplete snapshots that are no longer being sent: the full path of the folder, and the time of the interruption.
-    private readonly Dictionary<string, long> _abandoned = Directory.Exists(options.SnapshotFolder)
-        ? Directory.EnumerateDirectories(Path.GetFullPath(options.SnapshotFolder)).Where(path => FileName.IsPartial(Path.GetFileName(path))).ToDictionary(path => path, _ => now().Value)
-        : [];
+    /// <param name="options">The options.</param>
+    /// <param name="handler">The engine.</param>
+    /// <param name="time">The transport's time.</param>
+    /// <param name="room">The space on the disks.</param>
+    public SnapshotStore(ConsensusOptions options, IConsensusHandler handler, TimeProvider time, DiskRoom room)
+    {
+        _handler = handler;
+        _folder = options.SnapshotFolder.Length == 0 ? "" : Path.GetFullPath(options.SnapshotFolder);
+        Parts = _folder.Length == 0 ? null : new IdleParts(new PartRules(_folder, AreFolders: true, _keepIncomplete), time, room);
+        Parts?.RemoveUseless();
+    }
 
     /// <summary>Cancels the stream of an older snapshot.</summary>
     public Action<StreamOffer> Cancel { get; set; } = _ => { };
 
-    public override async ValueTask<StreamTarget> OpenAsync(StreamOffer offer, CancellationToken cancellationToken)
+    internal override IdleParts? Parts { get; }
+
+    public override ValueTask<StreamTarget> OpenAsync(StreamOffer offer, CancellationToken cancellationToken) =>
+        OpenAsync(offer, TransferWait.Unwatched, cancellationToken);
+
+    internal override async ValueTask<StreamTarget> OpenAsync(StreamOffer offer, TransferWait wait, CancellationToken cancellationToken)
     {
-        if (options.SnapshotFolder.Length == 0)
-        {
-            throw new StreamRefusedException(
-                StreamRefusal.NotAccepted, $"this node receives no snapshots: {nameof(ConsensusOptions)}.{nameof(ConsensusOptions.SnapshotFolder)} is not set");
-        }
-        if (!SnapshotFormat.TryRead(offer.Metadata.Span, out var snapshot, out var files))
-            throw new StreamRefusedException(StreamRefusal.ProtocolViolation, "the metadata of the snapshot is not valid");
-        if (files.Select(file => FileName.Fault(file.Name, OperatingSystem.IsWindows())).FirstOrDefault(fault => fault is not null) is { } fault)
-            throw new StreamRefusedException(StreamRefusal.BadName, fault);
-        var replica = new ReplicaId(snapshot.Shard, snapshot.To);
-        var folder = Path.Combine(Path.GetFullPath(options.SnapshotFolder), FileName.Partial(NameOf(replica), offer.ContentId));
+        var parts = Parts ?? throw new StreamRefusedException(
+            StreamRefusal.NotAccepted, $"this node receives no snapshots: {nameof(ConsensusOptions)}.{nameof(ConsensusOptions.SnapshotFolder)} is not set");
+        var metadata = Read(offer);
+        var replica = new ReplicaId(metadata.Snapshot.Shard, metadata.Snapshot.To);
+        var name = $"{replica.Shard}-{replica.Replica}";
+        var path = parts.PathOf(name, offer.ContentId);
+        var turn = new Turn(metadata.Snapshot, offer);
         while (true)
         {
-            var isAccepted = handler.AcceptsSnapshot(snapshot);
-            Task earlier;
-            lock (_lock)
+            if (!IsAccepted(metadata.Snapshot))
             {
-                if (!isAccepted)
-                {
-                    Remove(path => path == folder);
-                    throw new StreamRefusedException(StreamRefusal.NotAccepted, $"replica {snapshot.To} of shard {snapshot.Shard} doesn't need the snapshot");
-                }
-                if (!_active.TryGetValue(replica, out var active))
-                    return _active[replica] = Open(snapshot, offer, folder, files);
-                if (active.Snapshot.IsNewerThan(snapshot))
-                    throw new StreamRefusedException(StreamRefusal.Cancelled, $"the newer snapshot {active.Snapshot.Index} is being received");
-                Cancel(active.Offer);
-                earlier = active.Closed;
+                parts.Remove(path);
+                throw new StreamRefusedException(StreamRefusal.NotAccepted, $"replica {replica.Replica} of shard {replica.Shard} doesn't need the snapshot");
             }
+            var earlier = Take(replica, turn);
+            if (earlier == turn)
+                break;
+            if (earlier.Snapshot.IsNewerThan(metadata.Snapshot))
+                throw new StreamRefusedException(StreamRefusal.Cancelled, $"the newer snapshot {earlier.Snapshot.Index} is being received");
 
             // The engine may still be processing the older snapshot. Two at the same time could end in the wrong order.
-            await earlier.WaitAsync(cancellationToken).ConfigureAwait(true);
+            Cancel(earlier.Offer);
+            await wait.ForAsync(StreamWaitReason.Earlier, earlier.Ended.Task.WaitAsync(cancellationToken)).ConfigureAwait(true);
+        }
+        Part? part = null;
+        try
+        {
+            // Earlier attempts may have left parts of other snapshots for this replica.
+            parts.RemoveAllOf(name, except: path);
+            Directory.CreateDirectory(_folder);
+            part = await Part.OpenAsync(parts, name, offer, wait, cancellationToken).ConfigureAwait(true);
+            var target = new SnapshotTarget(metadata, offer, part, _handler, () => End(replica, turn));
+            target.Begin();
+            return target;
+        }
+        catch
+        {
+            End(replica, turn);
+            part?.Discard();
+            part?.Dispose();
+            throw;
         }
     }
 
-    /// <summary>Removes incomplete snapshots that nobody has continued for long.</summary>
-    public void RemoveAbandoned()
+    private static SnapshotMetadata Read(StreamOffer offer)
+    {
+        var metadata = SnapshotFormat.TryRead(offer.Metadata.Span)
+            ?? throw new StreamRefusedException(StreamRefusal.ProtocolViolation, SnapshotFormat.Invalid);
+        if (metadata.Files is null && !(offer.Length >= metadata.ListLength))
+            throw FileList.Invalid();
+        foreach (var file in metadata.Files ?? [])
+        {
+            if (FileName.Fault(file.Name, OperatingSystem.IsWindows()) is { } fault)
+                throw FileList.BadName(file.Name, fault);
+        }
+        return metadata;
+    }
+
+    private bool IsAccepted(Snapshot snapshot)
+    {
+        try
+        {
+            return _handler.AcceptsSnapshot(snapshot);
+        }
+        catch (Exception e) when (e is not StreamRefusedException)
+        {
+            throw new EngineFailedException(nameof(_handler.AcceptsSnapshot), e);
+        }
+    }
+
+    /// <returns>The turn that the replica has now.</returns>
+    private Turn Take(ReplicaId replica, Turn turn)
+    {
+        lock (_lock)
+            return _turns.TryAdd(replica, turn) ? turn : _turns[replica];
+    }
+
+    private void End(ReplicaId replica, Turn turn)
     {
         lock (_lock)
         {
-            var limit = now().Value - _keepIncomplete;
-            Remove(path => _abandoned[path] < limit);
+            if (turn.Ended.TrySetResult())
+                _turns.Remove(replica);
         }
     }
 
-    private static string NameOf(ReplicaId replica) => $"{replica.Shard}-{replica.Replica}";
-
-    private SnapshotTarget Open(Snapshot snapshot, StreamOffer offer, string folder, SnapshotFile[] files)
+    /// <summary>The time in which one snapshot is received for a replica.</summary>
+    private sealed class Turn(Snapshot snapshot, StreamOffer offer)
     {
-        // An earlier attempt may have left a part of this snapshot, or of other ones.
-        var name = NameOf(new ReplicaId(snapshot.Shard, snapshot.To));
-        Remove(path => path != folder && Path.GetFileName(path).StartsWith($".{name}.", StringComparison.Ordinal));
-        Directory.CreateDirectory(options.SnapshotFolder);
-        var stored = Directory.Exists(folder) ? new DirectoryInfo(folder).EnumerateFiles().Sum(file => file.Length) : 0;
-        StorageFault.EnsureSpace(options.SnapshotFolder, (offer.Length ?? 0) - stored);
-        var target = new SnapshotTarget(
-            snapshot,
-            offer,
-            folder,
-            files,
-            (paths, token) => handler.OnSnapshotAsync(new ReceivedSnapshot(snapshot, offer.Peer, paths), token),
-            OnClosed);
-        _abandoned.Remove(folder);
-        return target;
-    }
+        public Snapshot Snapshot => snapshot;
 
-    private void Remove(Func<string, bool> isRemoved)
-    {
-        foreach (var path in _abandoned.Keys.Where(isRemoved).ToList())
-        {
-            _abandoned.Remove(path);
-            if (Directory.Exists(path))
-                Directory.Delete(path, recursive: true);
-        }
-    }
+        public StreamOffer Offer => offer;
 
-    private void OnClosed(SnapshotTarget target)
-    {
-        lock (_lock)
-        {
-            _active.Remove(new ReplicaId(target.Snapshot.Shard, target.Snapshot.To));
-            if (Directory.Exists(target.Folder))
-                _abandoned[target.Folder] = now().Value;
-        }
+        public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

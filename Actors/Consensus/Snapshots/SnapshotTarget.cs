@@ -2,124 +2,131 @@ using ActorUdp.Streams;
 
 namespace ActorUdp.Consensus;
 
-/// <summary>A snapshot that is being received. Its files are in a hidden folder until the engine has processed them.</summary>
-internal sealed class SnapshotTarget : StreamTarget
+/// <summary>
+/// A snapshot that is being received. Its files are in a hidden folder until the engine has processed them. If it has a list, that
+/// folder contains the file <c>list</c> and the folder <c>files</c>.
+/// </summary>
+/// <param name="metadata">The snapshot.</param>
+/// <param name="offer">Its stream.</param>
+/// <param name="part">The hidden folder. It may have files of an earlier attempt. This object disposes it.</param>
+/// <param name="handler">The engine.</param>
+/// <param name="onClosed">Called when nothing uses the files any more.</param>
+internal sealed class SnapshotTarget(SnapshotMetadata metadata, StreamOffer offer, Part part, IConsensusHandler handler, Action onClosed)
+    : StreamTarget
 {
-    private readonly SnapshotFile[] _files;
-    private readonly Guid _id;
-    private readonly Func<IReadOnlyList<string>, CancellationToken, ValueTask> _process;
-    private readonly Action<SnapshotTarget> _onClosed;
-    private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private IncompleteFile? _file;
-    private int _complete;
+    // Null until the list is complete.
+    private ReceivedFiles? _files = metadata.Files is { } named ? new(part.Path, named, offer.ContentId) : null;
+    private FileWriter? _list;
+    private List<SourceFile> _stored = [];
 
-    /// <param name="snapshot">The snapshot.</param>
-    /// <param name="offer">Its stream.</param>
-    /// <param name="folder">The folder for its files. It may have files of an earlier attempt.</param>
-    /// <param name="files">The files.</param>
-    /// <param name="process">Gives the files to the engine.</param>
-    /// <param name="onClosed">Called when the snapshot is no longer being received.</param>
-    public SnapshotTarget(
-        Snapshot snapshot,
-        StreamOffer offer,
-        string folder,
-        SnapshotFile[] files,
-        Func<IReadOnlyList<string>, CancellationToken, ValueTask> process,
-        Action<SnapshotTarget> onClosed)
+    private string ListPath => Path.Combine(part.Path, "list");
+
+    /// <summary>Creates the folder, or finds what an earlier attempt has stored in it.</summary>
+    public void Begin()
     {
-        Snapshot = snapshot;
-        Offer = offer;
-        Folder = Directory.CreateDirectory(folder).FullName;
-        _files = files;
-        _id = offer.ContentId;
-        _process = process;
-        _onClosed = onClosed;
-        while (_complete < files.Length && File.Exists(PathOf(_complete)))
-            _complete++;
-
-        // The engine may have moved a file before the process ended. That file and all later ones are received again.
-        foreach (var file in files.Skip(_complete))
-            File.Delete(Path.Combine(Folder, file.Name));
+        try
+        {
+            if (Directory.Exists(part.Path))
+                Resume();
+        }
+        catch (StreamRefusedException)
+        {
+            // The stored list is damaged.
+            _stored = [];
+            IdleParts.Delete(part.Path);
+        }
+        Directory.CreateDirectory(part.Path);
     }
 
-    public Snapshot Snapshot { get; }
-
-    public StreamOffer Offer { get; }
-
-    public string Folder { get; }
-
-    /// <summary>Completes when nothing uses the files any more.</summary>
-    public Task Closed => _closed.Task;
-
-    public override Stream? OpenStored()
-    {
-        List<string> stored = [.. Enumerable.Range(0, _complete).Select(PathOf)];
-        var partial = _complete < _files.Length ? Path.Combine(Folder, FileName.Partial(_files[_complete].Name, _id)) : "";
-        if (File.Exists(partial))
-            stored.Add(partial);
-        return stored.Count == 0 ? null : new FileSequence(stored);
-    }
+    public override Stream? OpenStored() => _stored.Count == 0 ? null : new FileSequence(head: default, _stored, keepsOpen: false);
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
-        while (!bytes.IsEmpty)
-        {
-            if (_complete == _files.Length)
-                throw new StreamRefusedException(StreamRefusal.ProtocolViolation, "the content is longer than the files");
-            _file ??= new IncompleteFile(Folder, _files[_complete].Name, _id, RandomAccess.FlushToDisk);
-            var length = (int)Math.Min(bytes.Length, (_files[_complete].Length ?? long.MaxValue) - _file.Length);
-            await _file.WriteAsync(bytes[..length], cancellationToken).ConfigureAwait(false);
-            bytes = bytes[length..];
-            if (_file.Length == _files[_complete].Length)
-                await CompleteFileAsync(cancellationToken).ConfigureAwait(false);
-        }
+        await part.MakeRoomAsync(bytes.Length, cancellationToken).ConfigureAwait(true);
+        var ofList = _files is null ? WriteList(bytes.Span) : 0;
+        _files?.Write(bytes.Span[ofList..]);
+        part.OnStored(bytes.Length);
     }
 
     public override async ValueTask CompleteAsync(ReadOnlyMemory<byte> sha256, CancellationToken cancellationToken)
     {
-        // Only empty files and one of unknown length are left.
-        while (_complete < _files.Length)
+        // The list of an empty folder has no bytes.
+        if (_files is null)
+            WriteList([]);
+        var files = _files ?? throw FileList.Invalid();
+        files.Complete(cancellationToken);
+        DiskSync.FlushFolder(part.Path);
+        DiskSync.FlushFolder(Path.GetDirectoryName(part.Path)!);
+        try
         {
-            _file ??= new IncompleteFile(Folder, _files[_complete].Name, _id, RandomAccess.FlushToDisk);
-            if (_file.Length < _files[_complete].Length)
-                throw new StreamRefusedException(StreamRefusal.ProtocolViolation, "the content is shorter than the files");
-            await CompleteFileAsync(cancellationToken).ConfigureAwait(false);
+            var received = new ReceivedSnapshot(metadata.Snapshot, offer.Peer, files.Paths) { Folder = files.Folder };
+            await handler.OnSnapshotAsync(received, cancellationToken).ConfigureAwait(true);
         }
-        DiskSync.FlushFolder(Path.GetDirectoryName(Folder)!);
-        await _process([.. Enumerable.Range(0, _files.Length).Select(PathOf)], cancellationToken).ConfigureAwait(false);
-        await DiscardAsync().ConfigureAwait(false);
-    }
-
-    public override async ValueTask DiscardAsync()
-    {
-        await CloseFileAsync().ConfigureAwait(false);
-        if (Directory.Exists(Folder))
-            Directory.Delete(Folder, recursive: true);
-    }
-
-    public override async ValueTask DisposeAsync()
-    {
-        await CloseFileAsync().ConfigureAwait(false);
-        _onClosed(this);
-        _closed.TrySetResult();
-        await base.DisposeAsync().ConfigureAwait(false);
-    }
-
-    private string PathOf(int file) => Path.Combine(Folder, _files[file].Name);
-
-    private async ValueTask CompleteFileAsync(CancellationToken cancellationToken)
-    {
-        await _file!.CompleteAsync(default, cancellationToken).ConfigureAwait(false);
-        await CloseFileAsync().ConfigureAwait(false);
-        _complete++;
-    }
-
-    private async ValueTask CloseFileAsync()
-    {
-        if (_file is not null)
+        catch (Exception e) when (e is not StreamRefusedException && !(e is OperationCanceledException && cancellationToken.IsCancellationRequested))
         {
-            await _file.DisposeAsync().ConfigureAwait(false);
-            _file = null;
+            throw new EngineFailedException(nameof(handler.OnSnapshotAsync), e);
         }
+        part.Discard();
+    }
+
+    public override ValueTask DiscardAsync()
+    {
+        CloseFiles();
+        part.Discard();
+        part.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    public override ValueTask DisposeAsync()
+    {
+        try
+        {
+            CloseFiles();
+            part.Dispose();
+        }
+        finally
+        {
+            onClosed();
+        }
+        return base.DisposeAsync();
+    }
+
+    private void Resume()
+    {
+        if (_files is null)
+        {
+            var list = File.Exists(ListPath) ? SourceFile.At(ListPath) : throw FileList.Invalid();
+            _stored.Add(list);
+            if (list.Length < metadata.ListLength && !Directory.Exists(Path.Combine(part.Path, "files")))
+                return;
+            _files = list.Length == metadata.ListLength ? ReadList() : throw FileList.Invalid();
+        }
+        _stored.AddRange(_files.Resume());
+    }
+
+    /// <returns>How many of the bytes belong to the list.</returns>
+    private int WriteList(ReadOnlySpan<byte> bytes)
+    {
+        _list ??= new FileWriter(ListPath, FileMode.OpenOrCreate);
+        var length = (int)Math.Min(bytes.Length, metadata.ListLength - _list.Length);
+        _list.Write(bytes[..length]);
+        if (_list.Length == metadata.ListLength)
+        {
+            _list.Dispose();
+            _files = ReadList();
+        }
+        return length;
+    }
+
+    private ReceivedFiles ReadList()
+    {
+        var files = FileList.Read(File.ReadAllBytes(ListPath), offer.Length!.Value - metadata.ListLength);
+        return new ReceivedFiles(Path.Combine(part.Path, "files"), files, hiddenId: null);
+    }
+
+    private void CloseFiles()
+    {
+        _list?.Dispose();
+        _files?.Dispose();
     }
 }

@@ -17,7 +17,7 @@ internal sealed class MeteredNode
     /// <summary>Runs the application's listeners for measurements.</summary>
     public required EventQueue Events { get; init; }
 
-    public required ILoggingAdapter Log { get; init; }
+    public required CallbackLog Callbacks { get; init; }
 
     /// <summary>The connections that the node has dialed, and what carries each: "udp", "tcp" or "unix".</summary>
     public required Func<IEnumerable<(OutboundStats Stats, string Transport)>> Peers { get; init; }

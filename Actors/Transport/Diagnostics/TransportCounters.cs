@@ -70,6 +70,8 @@ public sealed class TransportCounters
     /// <summary>Stateless resets sent for unknown connections.</summary>
     public long ResetsSent => Volatile.Read(ref _resetsSent);
 
+    internal WaitingStreams WaitingStreams { get; } = new();
+
     /// <summary>Received datagrams with a verdict. <see cref="Verdict.Ok"/> counts the valid ones.</summary>
     public long Of(Verdict verdict) => Volatile.Read(ref _verdicts[(int)verdict]);
 

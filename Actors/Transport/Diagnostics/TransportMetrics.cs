@@ -80,6 +80,8 @@ internal static class TransportMetrics
             node.UnserializedMessages());
         Gauge("actorudp.message.held", "{message}", "Messages for entities and singletons whose node doesn't respond.", node =>
             node.HeldMessages());
+        Gauge("actorudp.stream.waiting", "{stream}", "Streams and snapshots that wait for their turn.", "actorudp.stream.wait", node =>
+            By<StreamWaitReason>(node.Counters.WaitingStreams.Of));
         Gauge("actorudp.peer.connected", "{peer}", "Peers that this node can send to.", "network.transport", Connected);
         Gauge("actorudp.peer.disconnected", "{peer}", "Peers that don't answer.", node =>
             node.Peers().Count(peer => !IsConnected(peer.Stats)));
@@ -172,8 +174,7 @@ internal static class TransportMetrics
         }
         catch (Exception e)
         {
-            // The application's listener has failed.
-            node.Log.Debug("A value of {Metric} was not recorded: {Cause}", instrument.Name, e.Message);
+            node.Callbacks.OnFailed($"A listener for the metric {instrument.Name}", e);
         }
     });
 

@@ -46,7 +46,8 @@ internal sealed class TransportCore : IDisposable
         // Datagrams.
         Sockets = new RoutedSockets(services, Buffers, Connections, _handshakes, ConnectionFactory);
         Streams = new StreamAcceptor(services, Sockets);
-        WebSockets = new WebSocketDialer(services.Environment.Network, services.Environment.Time, Buffers.Pool, settings.IdleTimeout);
+        WebSockets = new WebSocketDialer(
+            services.Environment.Network, services.Environment.Time, Buffers.Pool, settings.IdleTimeout, services.Callbacks);
 
         // The connections that this node dials.
         var numbers = new NumberBudget(() => Outbound!.SelectMany(link => link.Numbered.Tables));
@@ -153,7 +154,7 @@ internal sealed class TransportCore : IDisposable
         Counters = Services.Counters,
         SendTotals = _linkConnections.Totals,
         Events = Services.Events,
-        Log = Services.Log,
+        Callbacks = Services.Callbacks,
         Peers = () => Outbound.Where(link => !link.IsResting).Select(link => (link.Connection.Stats, CarrierOf(link))),
         BusyThreads = () => Threads.All.Select(thread => (thread.Name, thread.BusyTime)),
         InboundConnections = () => Connections.InboundCount,

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
 
 namespace ActorUdp;
@@ -24,6 +25,7 @@ internal sealed class EventQueue : LoggingBus, IThreadPoolWorkItem
 
     // Held while actions run, because Flush has a thread of its own.
     private readonly Lock _publishing = new();
+    private CallbackLog? _callbacks;
     private int _count;
     private int _isRunning;
 
@@ -95,10 +97,24 @@ internal sealed class EventQueue : LoggingBus, IThreadPoolWorkItem
             {
                 next.Action();
             }
-            catch (Exception)
+            catch (Exception e)
             {
-                // Akka reports what actors throw. This was a logger, or a subscriber that isn't an actor.
+                ReportFailure(e);
             }
+        }
+    }
+
+    // Akka reports what actors throw. This was a logger, or a subscriber that isn't an actor.
+    private void ReportFailure(Exception thrown)
+    {
+        try
+        {
+            _callbacks ??= new(TransportLog.Of(_system), TimeProvider.System);
+            _callbacks.OnFailed("A subscriber of the transport's events or log lines", thrown);
+        }
+        catch (Exception)
+        {
+            // The log itself is what fails.
         }
     }
 

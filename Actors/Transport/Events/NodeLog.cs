@@ -26,14 +26,16 @@ internal sealed class NodeLog(TransportClock clock, TransportCounters counters, 
     /// <param name="dropped">The event.</param>
     /// <param name="subject">The type or the recipient, whichever is the reason.</param>
     /// <param name="type">The name of the message's type; null if it isn't known.</param>
-    public void OnDropped(MessageDropped dropped, string subject = "", string? type = null)
+    /// <param name="cause">What the application has thrown, or null.</param>
+    public void OnDropped(MessageDropped dropped, string subject = "", string? type = null, Exception? cause = null)
     {
         counters.Count(dropped.Reason);
         Discarded.OnDropped(type, dropped.Reason);
         events.PublishFrequent(dropped);
-        if (_drops.IsDue(dropped.Peer, HashCode.Combine(dropped.Reason, subject)))
+        if (_drops.IsDue(dropped.Peer, HashCode.Combine(dropped.Reason, subject, cause?.GetType())))
         {
             log.Warning(
+                cause,
                 "A message from {Node} is dropped: {Reason} {Detail}. Others like it are logged once a minute, and "
                     + "counted in {Metric}.",
                 dropped.Peer, dropped.Reason, SettingKind.Quote(dropped.Detail), TransportMetrics.Dropped);

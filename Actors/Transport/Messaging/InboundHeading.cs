@@ -24,6 +24,9 @@ internal sealed class InboundHeading(byte[] bytes, ChannelKind replyKind, Recipi
 
     public MessageDecoder Decoder => decoder;
 
+    /// <summary>Whether the recipient belongs to Akka's remoting, and not to the application.</summary>
+    public bool IsOfRemoting { get; } = NamesRemoting(bytes);
+
     /// <summary>The recipient's name, for events.</summary>
     public string Name
     {
@@ -42,7 +45,7 @@ internal sealed class InboundHeading(byte[] bytes, ChannelKind replyKind, Recipi
             if (_recipient is not null && _recipient.TryGetTarget(out var known) && !known.IsRevoked)
                 return known;
             Envelope.Split(bytes, out var name, out _);
-            var found = Link.IsWebSocket && name.StartsWith(OfRemoting) ? null : recipients.Find(name);
+            var found = Link.IsWebSocket && IsOfRemoting ? null : recipients.Find(name);
             _recipient = found?.Handle;
             return found;
         }
@@ -66,4 +69,10 @@ internal sealed class InboundHeading(byte[] bytes, ChannelKind replyKind, Recipi
 
     /// <summary>Whether the heading is this one.</summary>
     public bool Matches(ReadOnlySpan<byte> heading, ChannelKind kind) => replyKind == kind && heading.SequenceEqual(bytes);
+
+    private static bool NamesRemoting(byte[] heading)
+    {
+        Envelope.Split(heading, out var name, out _);
+        return name.StartsWith(OfRemoting);
+    }
 }

@@ -31,6 +31,7 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
     private long _delivered;
     private int _deliveredToActors;
     private bool _hasMessages;
+    private bool _hasOpenedWayBack;
     private long _decompressed;
 
     // A message that is to be delivered again, on another thread. Until then, no other is polled, so that it remains valid.
@@ -51,6 +52,7 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
     public void BeginTurn()
     {
         _decompressed = 0;
+        _hasOpenedWayBack = false;
         if (IsPostponed)
         {
             IsPostponed = false;
@@ -178,6 +180,8 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
         var entrance = needsApplication ? recipient.Entrance : null;
         if (needsApplication && entrance is null && TryPostpone())
             return;
+        if (!_hasOpenedWayBack && !heading.IsOfRemoting)
+            OpenWayBack();
         _hasMessages |= channel != ChannelKind.Bulk && !recipient.IsOfStreams;
         if (recipient.Handler is not null)
         {
@@ -205,6 +209,14 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
                 _deliveredToActors++;
             }
         }
+    }
+
+    /// <summary>A message that has arrived can be answered, also if the peer was unreachable until now.</summary>
+    private void OpenWayBack()
+    {
+        _hasOpenedWayBack = true;
+        link.OnHeard();
+        outbound.Find(link.Peer)?.OnPeerHeard(link);
     }
 
     private static void TellLater(OrderedCalls entrance, IActorRef actor, PeerMessage message) =>
@@ -236,7 +248,7 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
             catch (Exception e)
             {
                 // A failure in the application's handler, or in its listener for traces, affects only the message that it took last.
-                Drop(MessageDropReason.HandlerFailed, $"{heading.Name}: {e.GetType().Name}: {e.Message}", heading.Name);
+                Drop(MessageDropReason.HandlerFailed, $"{heading.Name}: {e.GetType().Name}: {e.Message}", heading.Name, e);
             }
 
             // The handler may have left an activity open. The next message doesn't belong to it.
@@ -269,6 +281,6 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
         }
     }
 
-    private void Drop(MessageDropReason reason, string detail, string subject = "") =>
-        link.Services.Reports.OnDropped(new MessageDropped(link.Peer, reason, detail), subject);
+    private void Drop(MessageDropReason reason, string detail, string subject = "", Exception? cause = null) =>
+        link.Services.Reports.OnDropped(new MessageDropped(link.Peer, reason, detail), subject, cause: cause);
 }

@@ -35,7 +35,7 @@ internal sealed class KeySource
     public KeySource(UdpSettings settings, TlsOptions options, Func<Loaded<NodeCertificate>> certificate, TimeProvider time)
     {
         (_settings, _options, _certificate, _time) = (settings, options, certificate, time);
-        _rules = new(settings, options, () => _authorities, time);
+        _rules = new(settings, options, () => _authorities, time, new(NoLogger.Instance, time));
         _chain = new(_rules, () => _authorities, NoLogger.Instance);
     }
 
@@ -113,7 +113,9 @@ internal sealed class KeySource
         catch (Exception e)
         {
             var cause = Directory.Exists(_settings.TlsSecretFile) ? "it is a folder. Name a file in it" : e.Message.TrimEnd('.');
-            throw new ConfigurationException(SecretText.Mask($"{SecretOrigin}: {cause}"));
+
+            // The exception for a file contains its path, which may be the secret itself by mistake.
+            throw new ConfigurationException(SecretText.Mask($"{SecretOrigin}: {cause}"), _options.Secret is null ? null : e);
         }
         if (_secrets?.Text != text)
         {

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using ActorUdp.Configuration;
+using ActorUdp.Diagnostics;
 
 namespace ActorUdp.Security;
 
@@ -12,7 +13,9 @@ namespace ActorUdp.Security;
 /// <param name="options">The rules that are set in code.</param>
 /// <param name="authorities">Returns the trusted authorities.</param>
 /// <param name="time">The time at which certificates must be valid.</param>
-internal sealed class PeerRules(UdpSettings settings, TlsOptions options, Func<TrustedAuthorities> authorities, TimeProvider time)
+/// <param name="callbacks">Logs what a validator throws.</param>
+internal sealed class PeerRules(
+    UdpSettings settings, TlsOptions options, Func<TrustedAuthorities> authorities, TimeProvider time, CallbackLog callbacks)
 {
     private const string CommonName = "2.5.4.3";
 
@@ -115,7 +118,7 @@ internal sealed class PeerRules(UdpSettings settings, TlsOptions options, Func<T
             .Where(part => !part.HasMultipleElements && part.GetSingleElementType().Value == CommonName)
             .Select(part => part.GetSingleElementValue() ?? "");
 
-    private static (SecureExchangeProblem, string, string)? CheckInCode(
+    private (SecureExchangeProblem, string, string)? CheckInCode(
         TlsValidator validator, X509Certificate2 certificate, X509Chain chain, string peer, SslPolicyErrors errors, string name)
     {
         var reason = $"{name} refuses it.";
@@ -126,6 +129,7 @@ internal sealed class PeerRules(UdpSettings settings, TlsOptions options, Func<T
         }
         catch (Exception e)
         {
+            callbacks.OnFailed(name, e);
             reason = $"{name} has failed: {e.GetType().Name}: {e.Message}";
         }
         return (SecureExchangeProblem.Refused, reason, "the certificate is refused");

@@ -77,7 +77,9 @@ internal sealed class Reloaded<T>
         }
         catch (Exception e)
         {
-            Warn($"{e.Message}. TLS still uses {_current}", KeyProblem.Unusable);
+            // This library's own checks throw ConfigurationException, with the application's exception inside if there is one.
+            var cause = e is ConfigurationException ? e.InnerException : e;
+            Warn($"{e.Message}. TLS still uses {_current}", KeyProblem.Unusable, cause);
         }
         finally
         {
@@ -85,10 +87,10 @@ internal sealed class Reloaded<T>
         }
     }
 
-    private void Warn(string? warning, KeyProblem? problem)
+    private void Warn(string? warning, KeyProblem? problem, Exception? cause = null)
     {
         if (warning is not null && warning != Warning)
-            _log.Warning("{Problem}", warning);
+            _log.Warning(cause, "{Problem}", warning);
         Warning = warning;
         _problem = problem is { } kind ? new(kind, warning!) : null;
     }

@@ -32,7 +32,7 @@ internal sealed class TlsContext : IDisposable
         (_settings, _log, _time) = (settings, log, time);
         Shared = options.Shared;
         _authorities = new(() => new(() => new(TrustedAuthorities.Load(settings, options)), log));
-        Rules = new PeerRules(settings, options, () => Authorities, time);
+        Rules = new PeerRules(settings, options, () => Authorities, time, new(log, time));
         var (load, chain) = (Shared?.Load ?? source.Load, new OwnChain(Rules, () => Authorities, log));
         _certificate = new(() => new(Shared is { HasCertificate: false } ? load : () => chain.Complete(load()), log));
         if (node.HasMode)

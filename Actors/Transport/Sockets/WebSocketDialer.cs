@@ -1,11 +1,13 @@
 using System.Net;
 using System.Net.WebSockets;
 using System.Text.RegularExpressions;
+using ActorUdp.Diagnostics;
 
 namespace ActorUdp.Sockets;
 
 /// <summary>Opens WebSockets to the gateways of peers.</summary>
-internal sealed partial class WebSocketDialer(IDatagramNetwork network, TimeProvider time, ReceivePool pool, TimeSpan idleTimeout)
+internal sealed partial class WebSocketDialer(
+    IDatagramNetwork network, TimeProvider time, ReceivePool pool, TimeSpan idleTimeout, CallbackLog callbacks)
 {
     /// <summary>The subprotocol. A server that accepts it is a gateway, not another program.</summary>
     public const string Subprotocol = "actor-udp";
@@ -40,8 +42,7 @@ internal sealed partial class WebSocketDialer(IDatagramNetwork network, TimeProv
 
             // With this header, ASP.NET Core and others answer 401 instead of leading to a page for logging in.
             socket.Options.SetRequestHeader("X-Requested-With", "XMLHttpRequest");
-            if (Configure is { } configure)
-                await configure(gateway, socket.Options, timeout.Token).AsTask().WaitAsync(timeout.Token).ConfigureAwait(false);
+            await ConfigureAsync(gateway, socket.Options, timeout.Token).WaitAsync(timeout.Token).ConfigureAwait(false);
             await socket.ConnectAsync(gateway.WebSocketUri!, timeout.Token).ConfigureAwait(false);
             if (socket.SubProtocol != Subprotocol)
                 throw new WebSocketException("another program accepts WebSockets there");
@@ -71,6 +72,20 @@ internal sealed partial class WebSocketDialer(IDatagramNetwork network, TimeProv
     {
         foreach (Cookie cookie in cookies)
             cookie.Expired = true;
+    }
+
+    private async Task ConfigureAsync(PeerAddress gateway, ClientWebSocketOptions options, CancellationToken timeout)
+    {
+        try
+        {
+            if (Configure is { } configure)
+                await configure(gateway, options, timeout).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is not OperationCanceledException || !timeout.IsCancellationRequested)
+        {
+            callbacks.OnFailed("UdpTransport.ConfigureWebSocket", e);
+            throw;
+        }
     }
 
     private static string ProblemOf(PeerAddress gateway, HttpStatusCode status)

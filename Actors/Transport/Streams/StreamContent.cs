@@ -14,6 +14,9 @@ internal abstract class StreamContent : IAsyncDisposable
     /// <summary>Identifies the content; null if nothing does.</summary>
     public virtual Guid? Id => null;
 
+    /// <summary>Completes when code of the application that outlasts <see cref="DisposeAsync"/> has ended, with its exception.</summary>
+    public Task Stopped { get; protected set; } = Task.CompletedTask;
+
     /// <summary>Fills the target with the next bytes. Returns fewer only at the end of the content.</summary>
     public abstract ValueTask<int> ReadAsync(Memory<byte> target, CancellationToken cancellationToken);
 
@@ -144,7 +147,7 @@ internal sealed class SequenceContent(IAsyncEnumerable<ReadOnlyMemory<byte>> blo
     {
         if (_step is { IsCompleted: false } step)
         {
-            _ = DisposeAfterAsync(step);
+            Stopped = DisposeAfterAsync(step);
             return ValueTask.CompletedTask;
         }
         return _enumerator?.DisposeAsync() ?? ValueTask.CompletedTask;
@@ -161,5 +164,7 @@ internal sealed class SequenceContent(IAsyncEnumerable<ReadOnlyMemory<byte>> blo
     {
         await step.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _enumerator!.DisposeAsync().ConfigureAwait(false);
+        if (step.IsFaulted)
+            await step.ConfigureAwait(false);
     }
 }

@@ -1,12 +1,15 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Security.Cryptography;
+using ActorUdp.Configuration;
+using ActorUdp.Diagnostics;
+using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 
 namespace ActorUdp.Streams;
 
 /// <summary>Receives one stream. The transport's thread queues chunks, and a task stores them.</summary>
-internal sealed class StreamReceive(StreamHost node, ulong host, StreamOffer offer, IncomingStream stream, PeerChannel sender)
+internal sealed class StreamReceive(NodeServices node, ulong host, StreamOffer offer, IncomingStream stream, PeerChannel sender)
 {
     private readonly Lock _lock = new();
 
@@ -28,6 +31,11 @@ internal sealed class StreamReceive(StreamHost node, ulong host, StreamOffer off
 
     /// <summary>When the sender was heard last.</summary>
     public MonotonicNanos Heard => new(Volatile.Read(ref _heard));
+
+    private string Description => $"stream {SettingKind.Quote(offer.Name)} from {offer.Peer}";
+
+    // No later send can continue content without an ID.
+    private bool HasSenderGivenUp => node.Clock.Now - Heard > offer.Lifetime;
 
     private StreamFrame? End
     {
@@ -84,7 +92,7 @@ internal sealed class StreamReceive(StreamHost node, ulong host, StreamOffer off
     public void Refuse(StreamRefusal reason, string text) => Update(s => s.Refuse(reason, text));
 
     /// <summary>Stops storing. If the stream wasn't refused, what is stored is kept.</summary>
-    public void Suspend() => _ = _stopped.CancelAsync();
+    public void Suspend() => _ = TryAsync(() => new(_stopped.CancelAsync()));
 
     /// <summary>Stores the content.</summary>
     /// <param name="store">The store.</param>
@@ -92,11 +100,12 @@ internal sealed class StreamReceive(StreamHost node, ulong host, StreamOffer off
     /// <returns>The final answer, or null if the stream was suspended.</returns>
     public async Task<byte[]?> RunAsync(StreamStore store, Task earlier)
     {
+        var wait = new TransferWait(node, $"The {Description}");
         StreamTarget? target = null;
         try
         {
-            await earlier.ConfigureAwait(true);
-            target = await store.OpenAsync(offer, _stopped.Token).ConfigureAwait(true);
+            await wait.ForAsync(StreamWaitReason.Earlier, earlier).ConfigureAwait(true);
+            target = await store.OpenAsync(offer, wait, _stopped.Token).ConfigureAwait(true);
             while (!await StoreAsync(target).ConfigureAwait(true))
             {
                 // What an earlier attempt stored was damaged, or belongs to other content. Begin again.
@@ -104,7 +113,7 @@ internal sealed class StreamReceive(StreamHost node, ulong host, StreamOffer off
                 await target.DisposeAsync().ConfigureAwait(true);
                 target = null;
                 Update(s => s.OnDiscarded());
-                target = await store.OpenAsync(offer, _stopped.Token).ConfigureAwait(true);
+                target = await store.OpenAsync(offer, wait, _stopped.Token).ConfigureAwait(true);
             }
         }
         catch (OperationCanceledException) when (_stopped.IsCancellationRequested)
@@ -112,14 +121,19 @@ internal sealed class StreamReceive(StreamHost node, ulong host, StreamOffer off
         }
         catch (Exception e)
         {
-            (var reason, var text) = StorageFault.Of(e);
+            Log(e);
+            (var reason, var text) = StorageFault.Of(e, isOwnFolder: store.Parts is not null);
             Refuse(reason, text);
         }
 
         // A newer attempt continues with what is stored.
-        if (End is StreamFrame.Refuse { Reason: not StreamRefusal.Superseded })
-            await Try(target, t => t.DiscardAsync()).ConfigureAwait(true);
-        await Try(target, t => t.DisposeAsync()).ConfigureAwait(true);
+        var isUseless = End is null ? HasSenderGivenUp : End is StreamFrame.Refuse { Reason: not StreamRefusal.Superseded };
+        if (target is not null)
+        {
+            if (isUseless)
+                await TryAsync(target.DiscardAsync).ConfigureAwait(true);
+            await TryAsync(target.DisposeAsync).ConfigureAwait(true);
+        }
         lock (_lock)
         {
             _received.Writer.Complete();
@@ -131,22 +145,31 @@ internal sealed class StreamReceive(StreamHost node, ulong host, StreamOffer off
         {
             StreamFrame.Completed => new StreamReceived(offer.Peer, offer.Name, stream.Stored, node.Clock.Now - _started),
             StreamFrame.Refuse refuse => new StreamInterrupted(offer.Peer, offer.Name, refuse.Reason, refuse.Text),
-            _ => new StreamInterrupted(offer.Peer, offer.Name, null, $"nothing was received for a long time; {stream.Stored} bytes are kept"),
+            _ => new StreamInterrupted(
+                offer.Peer, offer.Name, null, $"nothing was received for a long time; {(isUseless ? 0 : stream.Stored)} bytes are kept"),
         });
         return End?.Encode();
     }
 
-    // What can't be removed or closed must not hide the first failure. The application's store can throw anything.
-    private static async Task Try(StreamTarget? target, Func<StreamTarget, ValueTask> action)
+    // What can't be removed or closed must not hide the result. The application's store can throw anything.
+    private async Task TryAsync(Func<ValueTask> action)
     {
         try
         {
-            if (target is not null)
-                await action(target).ConfigureAwait(true);
+            await action().ConfigureAwait(true);
         }
-        catch (Exception)
+        catch (Exception e)
         {
+            Log(e);
         }
+    }
+
+    private void Log(Exception thrown)
+    {
+        if (thrown is EngineFailedException engine)
+            node.Callbacks.OnFailed($"IConsensusHandler.{engine.Callback}", engine.InnerException!, Description);
+        else if (thrown is not StreamRefusedException)
+            node.Callbacks.OnFailed("The store", thrown, Description);
     }
 
     /// <returns>False if an earlier attempt stored something else.</returns>

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 using ActorUdp.Sockets;
 using ActorUdp.Streams;
@@ -24,17 +25,19 @@ public sealed class StreamReceiver : IAsyncDisposable
     private const uint SmallWindow = 512 << 10;
 
     private static readonly TimeSpan _checkInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan _tidyInterval = TimeSpan.FromMinutes(1);
 
     // A sender that gives up at the last moment must not find its stream ended.
     private static readonly TimeSpan _silenceMargin = TimeSpan.FromSeconds(5);
 
-    private readonly StreamHost _node;
+    private readonly NodeServices _node;
     private readonly StreamStore _store;
     private readonly Lock _lock = new();
     private readonly Dictionary<Guid, StreamReceive> _active = [];
     private readonly Dictionary<Guid, byte[]> _ended = [];
     private readonly Queue<Guid> _endedOrder = [];
     private readonly ITimer _silenceCheck;
+    private readonly ITimer? _tidy;
     private readonly Task _replaced;
     private bool _isDisposed;
 
@@ -42,7 +45,7 @@ public sealed class StreamReceiver : IAsyncDisposable
     /// <param name="store">The store.</param>
     /// <param name="name">The name.</param>
     /// <param name="replaced">The end of an earlier receiver, which may use the same store.</param>
-    internal StreamReceiver(StreamHost node, StreamStore store, string name, Task replaced)
+    internal StreamReceiver(NodeServices node, StreamStore store, string name, Task replaced)
     {
         _node = node;
         _store = store;
@@ -50,6 +53,8 @@ public sealed class StreamReceiver : IAsyncDisposable
         Name = name;
         _silenceCheck = node.Clock.Provider.CreateTimer(_ =>
             EndSilent(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        if (store.Parts is { } parts)
+            _tidy = node.Clock.Provider.CreateTimer(_ => Tidy(parts), null, _tidyInterval, _tidyInterval);
     }
 
     /// <summary>The name that other nodes send to.</summary>
@@ -91,6 +96,7 @@ public sealed class StreamReceiver : IAsyncDisposable
             _isDisposed = true;
             streams = [.. _active.Values];
         }
+        _tidy?.Dispose();
         await _silenceCheck.DisposeAsync().ConfigureAwait(false);
         Array.ForEach(streams, stream => stream.Suspend());
         await Task.WhenAll(streams.Select(stream => stream.Ended)).ConfigureAwait(false);
@@ -115,6 +121,13 @@ public sealed class StreamReceiver : IAsyncDisposable
     // The same content can be sent under several names at once.
     private static Guid ContentId(ulong host, StreamFrame.Offer offer) =>
         new(SHA256.HashData(Encoding.UTF8.GetBytes($"{HostCounts.LongNumberOf(host)}\n{offer.Content}\n{offer.Name}")).AsSpan(0, 16));
+
+    // The disk may block.
+    private static void Tidy(IdleParts parts)
+    {
+        if (parts.HasExpired)
+            StreamThreads.Start(parts.RemoveExpired);
+    }
 
     private StreamReceive[] ActiveWith(Guid content)
     {
@@ -171,7 +184,10 @@ public sealed class StreamReceiver : IAsyncDisposable
             stream = new StreamReceive(
                 _node,
                 host,
-                new StreamOffer(content, peer, offer.Name, offer.Length < 0 ? null : offer.Length, offer.Metadata),
+                new StreamOffer(content, peer, offer.Name, offer.Length < 0 ? null : offer.Length, offer.Metadata)
+                {
+                    Lifetime = TransientId.LifetimeOf(offer.Content),
+                },
                 new IncomingStream(offer, isLarge ? LargeWindow : SmallWindow),
                 sender);
             _active.Add(offer.Id, stream);

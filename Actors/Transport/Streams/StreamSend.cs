@@ -1,4 +1,6 @@
 using System.Threading.Channels;
+using ActorUdp.Configuration;
+using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 
 namespace ActorUdp.Streams;
@@ -14,8 +16,9 @@ internal sealed class StreamSend : IAsyncDisposable
     private readonly Channel<StreamFrame?> _inbox = Channel.CreateBounded<StreamFrame?>(
         new BoundedChannelOptions(MaximumWaitingFrames) { SingleReader = true, FullMode = BoundedChannelFullMode.DropWrite });
 
-    private readonly StreamHost _node;
+    private readonly NodeServices _node;
     private readonly PeerChannel _channel;
+    private readonly string _name;
     private readonly StreamContent _content;
     private readonly StreamOptions _options;
     private readonly OutgoingStream _stream;
@@ -27,24 +30,20 @@ internal sealed class StreamSend : IAsyncDisposable
     private Task? _reading;
     private long _sent;
 
-    public StreamSend(StreamHost node, PeerChannel channel, Guid id, string name, StreamContent content, StreamOptions options,
+    public StreamSend(NodeServices node, PeerChannel channel, Guid id, string name, StreamContent content, StreamOptions options,
         StreamRateLimit hostLimit)
     {
         _node = node;
         _channel = channel;
+        _name = name;
         _content = content;
         _options = options;
         _started = node.Clock.Now;
         _limits = options.RateLimit is null ? [hostLimit] : [hostLimit, options.RateLimit];
-        _stream = new OutgoingStream(
-            id,
-            options.ContentId ?? content.Id ?? Guid.NewGuid(),
-            name,
-            content.Length,
-            options.Metadata,
-            options.GiveUpTimeout ?? node.Settings.GiveUpTimeout,
-            _started);
-        _window = new StreamWindow(id, content, ChunkLength(_limits));
+        var giveUp = options.GiveUpTimeout ?? node.Settings.GiveUpTimeout;
+        var contentId = options.ContentId ?? content.Id ?? TransientId.Create(Guid.NewGuid(), giveUp);
+        _stream = new OutgoingStream(id, contentId, name, content.Length, options.Metadata, giveUp, _started);
+        _window = new StreamWindow(id, content, ChunkLength(_limits), OnContentFailed);
         _ticks = node.Clock.Provider.CreateTimer(_ => _inbox.Writer.TryWrite(null), null, _tick, _tick);
     }
 
@@ -77,14 +76,22 @@ internal sealed class StreamSend : IAsyncDisposable
         {
             _stream.Fail(StreamStatus.ContentFailed, e.Message);
         }
-        catch (Exception e)
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            Cancel(e is OperationCanceledException ? "the sender cancelled the stream" : "the sending application failed");
+            Cancel("the sender cancelled the stream");
             throw;
         }
+        catch (Exception e)
+        {
+            Log("The receiver of the progress", e);
+            Cancel("the sending application failed");
+            throw;
+        }
+
+        // The text for the caller may contain paths, or a message of the application.
         var outcome = _stream.Outcome;
         if (outcome.Status is StreamStatus.ContentFailed)
-            Cancel(outcome.Text);
+            Cancel("the sender could not read the content, or it has changed");
         return new StreamResult(
             outcome.Status, outcome.Refusal, outcome.Text, _stream.Stored, _sent, _window.Hash, (int)_stream.Attempts,
                 _node.Clock.Now - _started);
@@ -93,16 +100,37 @@ internal sealed class StreamSend : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _ticks.DisposeAsync().ConfigureAwait(true);
-        await _ended.CancelAsync().ConfigureAwait(true);
+        await TryAsync(() => new(_ended.CancelAsync())).ConfigureAwait(true);
         await (_reading ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _ended.Dispose();
         _window.Dispose();
-        await _content.DisposeAsync().ConfigureAwait(true);
+        await TryAsync(_content.DisposeAsync).ConfigureAwait(true);
+
+        // The application's code may still run, if it ignores the token.
+        _ = TryAsync(() => new(_content.Stopped));
     }
 
     // Chunks of 50 ms keep the rate even.
     private static int ChunkLength(StreamRateLimit[] limits) =>
         (int)Math.Clamp(limits.Min(limit => limit.BytesPerSecond) / 20, StreamRateLimit.Minimum, OutgoingStream.MinimumWindow);
+
+    // What can't be closed must not hide the result.
+    private async Task TryAsync(Func<ValueTask> action)
+    {
+        try
+        {
+            await action().ConfigureAwait(true);
+        }
+        catch (Exception e)
+        {
+            OnContentFailed(e);
+        }
+    }
+
+    private void OnContentFailed(Exception thrown) => Log("Reading the content", thrown);
+
+    private void Log(string callback, Exception thrown) =>
+        _node.Callbacks.OnFailed(callback, thrown, $"stream {SettingKind.Quote(_name)} to {_channel.Peer}");
 
     private void ReadInbox()
     {
@@ -169,7 +197,7 @@ internal sealed class StreamSend : IAsyncDisposable
     private async ValueTask<bool> SendAsync(ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
     {
         var result = await _channel.SendOwnedAsync(message, cancellationToken).ConfigureAwait(true);
-        if (_node.IsShuttingDown())
+        if (_node.IsShuttingDown)
             _stream.Fail(StreamStatus.Unreachable, "this node is shutting down");
         else if (result != SendResult.Accepted)
             _stream.OnLost(_node.Clock.Now);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
+using ActorUdp.Endpoints;
 using ActorUdp.Messaging;
 using ActorUdp.Protocol;
 
@@ -17,7 +18,7 @@ internal sealed class StreamSender
     private readonly ConcurrentDictionary<Guid, StreamSend> _active = new();
     private readonly ConcurrentDictionary<string, StreamRateLimit> _hostLimits = new(StringComparer.OrdinalIgnoreCase);
 
-    private readonly StreamHost _node;
+    private readonly NodeServices _node;
     private readonly RandomNumberGenerator _random;
     private readonly Func<PeerAddress, string, string, PeerChannel> _open;
 
@@ -26,7 +27,7 @@ internal sealed class StreamSender
     /// <param name="random">Makes the IDs of streams.</param>
     /// <param name="open">Opens a bulk channel to a recipient at a peer, with a name for replies.</param>
     public StreamSender(
-        StreamHost node, RecipientRegistry recipients, RandomNumberGenerator random, Func<PeerAddress, string, string,
+        NodeServices node, RecipientRegistry recipients, RandomNumberGenerator random, Func<PeerAddress, string, string,
             PeerChannel> open)
     {
         (_node, _random, _open) = (node, random, open);

@@ -1,3 +1,4 @@
+using ActorUdp.Streams;
 
 namespace ActorUdp;
 
@@ -7,6 +8,9 @@ namespace ActorUdp;
 /// </summary>
 public abstract class StreamStore
 {
+    /// <summary>The incomplete content that no transfer uses; null for a store of the application.</summary>
+    internal virtual IdleParts? Parts => null;
+
     /// <summary>
     /// Opens the place for a stream. If an earlier attempt has stored a part of the same content, returns that.
     /// </summary>
@@ -14,6 +18,10 @@ public abstract class StreamStore
     /// <param name="cancellationToken">The stream has ended.</param>
     /// <exception cref="StreamRefusedException">The stream is refused.</exception>
     public abstract ValueTask<StreamTarget> OpenAsync(StreamOffer offer, CancellationToken cancellationToken);
+
+    /// <summary>For stores that let transfers take turns.</summary>
+    internal virtual ValueTask<StreamTarget> OpenAsync(StreamOffer offer, TransferWait wait, CancellationToken cancellationToken) =>
+        OpenAsync(offer, cancellationToken);
 }
 
 /// <summary>
@@ -56,7 +64,11 @@ public abstract class StreamTarget : IAsyncDisposable
 /// <param name="Name">The name. The sender may choose any text.</param>
 /// <param name="Length">The number of bytes; null if the sender doesn't know it yet.</param>
 /// <param name="Metadata">Bytes of the sending application.</param>
-public sealed record StreamOffer(Guid ContentId, PeerAddress Peer, string Name, long? Length, ReadOnlyMemory<byte> Metadata);
+public sealed record StreamOffer(Guid ContentId, PeerAddress Peer, string Name, long? Length, ReadOnlyMemory<byte> Metadata)
+{
+    /// <inheritdoc cref="TransientId.LifetimeOf"/>
+    internal TimeSpan? Lifetime { get; init; }
+}
 
 /// <summary>A <see cref="StreamStore"/> throws this exception to refuse a stream.</summary>
 /// <param name="reason">The reason.</param>

@@ -5,14 +5,12 @@ namespace ActorUdp.Streams;
 /// <summary>
 /// Threads that read, hash and store the content of streams. This keeps processors busy for seconds, and stores may block, so it
 /// must not occupy the thread pool, which also processes messages. Code that awaits with the context continues on these threads.
+/// No stream waits for a thread, so one that blocks delays no other. The limits for streams also limit their number.
 /// While other messages arrive, these threads often yield the processor.
 /// </summary>
 internal sealed class StreamThreads : SynchronizationContext
 {
     private static readonly TimeSpan _idleTime = TimeSpan.FromSeconds(5);
-
-    // Stores may block.
-    private static readonly int _maximum = Math.Max(16, Environment.ProcessorCount);
 
     /// <summary>
     /// How many bytes are hashed or written until <see cref="Yield"/> is called again. This takes less than 0.1 ms.
@@ -43,6 +41,9 @@ internal sealed class StreamThreads : SynchronizationContext
         _instance.Post(_ => start.SetResult(work()), null);
         return start.Task.Unwrap();
     }
+
+    /// <summary>Runs work that may block on these threads. An exception would end the process.</summary>
+    public static void Start(Action work) => _instance.Post(_ => work(), null);
 
     /// <summary>Messages that don't belong to streams have arrived.</summary>
     public static void OnMessages()
@@ -79,7 +80,7 @@ internal sealed class StreamThreads : SynchronizationContext
             {
                 Monitor.Pulse(_work);
             }
-            else if (_threads < _maximum)
+            else
             {
                 _threads++;
                 new Thread(Work) { IsBackground = true, Name = "actor-udp-stream" }.UnsafeStart();

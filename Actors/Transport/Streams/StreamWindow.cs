@@ -7,7 +7,11 @@ namespace ActorUdp.Streams;
 /// Reads the content of a stream in chunks, computes its hash, and keeps the chunks until the receiver has stored them. So most
 /// losses need no second reading. Used by one caller at a time.
 /// </summary>
-internal sealed class StreamWindow(Guid id, StreamContent content, int chunkLength) : IDisposable
+/// <param name="id">The stream's ID.</param>
+/// <param name="content">The content.</param>
+/// <param name="chunkLength">The bytes of content in a chunk.</param>
+/// <param name="onFailed">Gets what the content throws.</param>
+internal sealed class StreamWindow(Guid id, StreamContent content, int chunkLength, Action<Exception> onFailed) : IDisposable
 {
     private readonly IncrementalHash _incremental = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly Queue<Chunk> _kept = [];
@@ -79,16 +83,34 @@ internal sealed class StreamWindow(Guid id, StreamContent content, int chunkLeng
         {
             return await content.ReadAsync(target, cancellationToken).ConfigureAwait(true);
         }
-        catch (Exception e) when (e is not OperationCanceledException)
+        catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
-            // The application's stream or sequence can throw anything.
-            throw new StreamContentException(e.Message, e);
+            throw Failure(e);
         }
+    }
+
+    private bool TryRewind(long position)
+    {
+        try
+        {
+            return content.TryRewind(position);
+        }
+        catch (Exception e)
+        {
+            throw Failure(e);
+        }
+    }
+
+    // The application's stream or sequence can throw anything.
+    private StreamContentException Failure(Exception thrown)
+    {
+        onFailed(thrown);
+        return new StreamContentException(thrown.Message, thrown);
     }
 
     private void Rewind(long position)
     {
-        if (!content.TryRewind(position))
+        if (!TryRewind(position))
         {
             throw new StreamContentException(
                 "the receiver has lost bytes that it had stored, and this content can't be read twice; use a file or a seekable stream");

@@ -12,9 +12,9 @@ internal static class SendCommand
     public static Command Create()
     {
         var address = Verb.Address();
-        var files = new Argument<string[]>("FILE") { Description = "The files to send.", Arity = ArgumentArity.ZeroOrMore };
+        var files = new Argument<string[]>("FILE") { Description = "The files to send, also pipes and devices. - is stdin.", Arity = ArgumentArity.ZeroOrMore };
         var lines = new Option<bool>("--lines") { Description = "Sends the lines of stdin instead of files, each as a message." };
-        var name = new Option<string?>("--as") { Description = "The name of the file at the node. Allowed with one file. Default: its own name.", HelpName = "NAME" };
+        var name = new Option<string?>("--as") { Description = "The name of the file at the node. Allowed with one file. Default: its own name, or stdin.", HelpName = "NAME" };
         var timeout = Verb.Duration("--timeout", "Fails if the node hasn't confirmed everything after this time. Default: no limit while the node answers.");
         var listen = Verb.ClientAddress();
         var nodeName = Verb.Name();
@@ -32,6 +32,8 @@ internal static class SendCommand
             var count = result.GetValue(files)?.Length ?? 0;
             if (result.GetValue(lines) == (count > 0))
                 result.AddError("name files to send, or use --lines");
+            if (result.GetValue(files)?.Count(file => file == SentFile.StandardInput) > 1)
+                result.AddError("stdin can only be sent once");
             if (result.GetValue(name) is not null && count != 1)
                 result.AddError("--as can only be used with one file");
         });
@@ -60,21 +62,13 @@ internal static class SendCommand
         if (request.Timeout is { } timeout)
             limit.CancelAfter(timeout);
         // Missing files are reported before the node is contacted.
-        Array.ForEach(request.Files, CheckFile);
+        Array.ForEach(request.Files, SentFile.Check);
         await using var host = await HostSystem.StartAsync(options).ConfigureAwait(false);
         await Connect(host, request, limit.Token, interrupt).ConfigureAwait(false);
         var done = request.Lines
             ? await SendLines(host, request, limit.Token, interrupt).ConfigureAwait(false)
             : await SendFiles(host, request, limit.Token, interrupt).ConfigureAwait(false);
         return done ? ExitCode.Success : interrupt.Token.IsCancellationRequested ? ExitCode.Interrupted : ExitCode.Failure;
-    }
-
-    private static void CheckFile(string path)
-    {
-        if (Directory.Exists(path))
-            throw new CommandException($"{path} is a folder; only files can be sent");
-        if (!File.Exists(path))
-            throw new CommandException($"{path}: there is no such file");
     }
 
     private static async Task Connect(HostSystem host, Request request, CancellationToken limit, Interrupt interrupt)
@@ -94,7 +88,7 @@ internal static class SendCommand
         var outcomes = new List<FileOutcome>();
         foreach (var path in request.Files)
         {
-            var outcome = await SendFile(host, request, new FileInfo(path), limit).ConfigureAwait(false);
+            var outcome = await SendFile(host, request, new SentFile(path), limit).ConfigureAwait(false);
             if (outcome.Status == FileOutcome.Interrupted && !interrupt.Token.IsCancellationRequested)
                 outcome = outcome with { Status = FileOutcome.GivenUp, Text = TimedOut(request) };
             outcomes.Add(outcome);
@@ -120,29 +114,26 @@ internal static class SendCommand
         return done;
     }
 
-    private static async Task<FileOutcome> SendFile(HostSystem host, Request request, FileInfo file, CancellationToken limit)
+    private static async Task<FileOutcome> SendFile(HostSystem host, Request request, SentFile file, CancellationToken limit)
     {
         var name = request.Name ?? file.Name;
         try
         {
-            // The stream isn't cancelled, because the node would remove what it has stored. It ends with this process, and can
-            // continue later.
             var result = await ProgressBar.RunAsync(
-                !request.Json,
+                !request.Json && !file.IsTyped,
                 Human.Clean(name),
-                file.Length,
-                progress => host.Transport.SendStreamAsync(
-                    request.Peer, name, file, new StreamOptions { Progress = new Stored(progress) }, CancellationToken.None).WaitAsync(limit))
+                file.FindLength(),
+                progress => file.SendAsync(host.Transport, request.Peer, name, new StreamOptions { Progress = new Stored(progress) }, limit))
                 .ConfigureAwait(false);
-            return FileOutcome.Of(name, file.Length, result);
+            return FileOutcome.Of(name, file.Size, result);
         }
         catch (OperationCanceledException)
         {
-            return new FileOutcome(name, file.Length, FileOutcome.Interrupted, null, "interrupted");
+            return new FileOutcome(name, file.Size, FileOutcome.Interrupted, null, "interrupted");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            return new FileOutcome(name, file.Length, FileOutcome.SourceFailed, null, e.Message);
+            return new FileOutcome(name, file.Size, FileOutcome.SourceFailed, null, e.Message);
         }
     }
 

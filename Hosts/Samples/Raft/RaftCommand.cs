@@ -23,6 +23,7 @@ internal static class RaftCommand
             "--seconds", $"How long writes are measured, in seconds. Default: {DefaultSeconds}.", "N", 1, 3600);
         var snapshot = Verb.Number(
             "--snapshot", $"The size of the snapshot in MiB. Default: {DefaultSnapshot}.", "MIB", 1, MaximumSnapshot);
+        var kills = Verb.Number("--kills", "How often the replica that rejoins is killed during its snapshot. Default: 0.", "N", 0, 100);
         var versus = new Option<string?>("--vs") { Description = "Also uses the engine's own transport, and compares both.", HelpName = "grpc" };
         versus.AcceptOnlyFromAmong("grpc");
         var command = new Command(
@@ -30,11 +31,15 @@ internal static class RaftCommand
             "Runs a key-value store with 8 shards on 3 processes, kills the one that leads most, lets another one rejoin through a snapshot, and checks that clients "
             + "saw a linearizable history. Exit code 1 if a confirmed write is lost, the history isn't linearizable, or the snapshot causes an election.")
         {
-            seconds, snapshot, versus,
+            seconds, snapshot, kills, versus,
         };
         command.SetAction(parsed => Verb.RunAsync(json: false, async interrupt =>
         {
-            var options = new RunOptions(IsGrpc: false, TimeSpan.FromSeconds(parsed.GetValue(seconds) ?? DefaultSeconds), (long)(parsed.GetValue(snapshot) ?? DefaultSnapshot) * MiB);
+            var options = new RunOptions(
+                IsGrpc: false,
+                TimeSpan.FromSeconds(parsed.GetValue(seconds) ?? DefaultSeconds),
+                (long)(parsed.GetValue(snapshot) ?? DefaultSnapshot) * MiB,
+                parsed.GetValue(kills) ?? 0);
             var reports = new List<RunReport>();
             foreach (var isGrpc in parsed.GetValue(versus) is null ? [false] : new[] { false, true })
                 reports.Add(await RunAsync(options with { IsGrpc = isGrpc }, interrupt.Token).ConfigureAwait(false));
@@ -50,11 +55,14 @@ internal static class RaftCommand
         var index = new Option<int>("--index");
         var folder = new Option<string>("--folder") { Required = true };
         var grpc = new Option<bool>("--grpc");
-        var command = new Command("raft-node") { addresses, index, folder, grpc };
+        var stop = new Option<int?>("--stop-at-part");
+        var command = new Command("raft-node") { addresses, index, folder, grpc, stop };
         command.Hidden = true;
         command.SetAction(parsed => Verb.RunAsync(json: false, async _ =>
         {
-            await StoreNode.RunAsync(parsed.GetValue(addresses)!, parsed.GetValue(index), parsed.GetValue(folder)!, parsed.GetValue(grpc)).ConfigureAwait(false);
+            await StoreNode.RunAsync(
+                parsed.GetValue(addresses)!, parsed.GetValue(index), parsed.GetValue(folder)!, parsed.GetValue(grpc), parsed.GetValue(stop))
+                .ConfigureAwait(false);
             return ExitCode.Success;
         }));
         return command;

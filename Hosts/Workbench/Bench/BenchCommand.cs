@@ -234,6 +234,7 @@ internal static class BenchCommand
     {
         const int MaximumMebibytes = 1 << 20;
         var size = Verb.Number("--size", "The size of the file in MiB. Default: 1024.", "MIB", 1, MaximumMebibytes);
+        var files = Verb.Number("--files", "The number of files of 100 KB in the snapshot. Default: 10 for each MiB of --size, at most 10,000.", "N", 1, 250_000);
         var rate = Verb.Number("--rate", "The maximum rate of streams in MB/s. Default: no limit.", "MB", 1, MaximumMebibytes);
         var replicas = new Option<bool>("--replicas")
         {
@@ -241,14 +242,16 @@ internal static class BenchCommand
         };
         var defaults = new BenchOptions { Kind = BenchKind.Latency, Interval = TimeSpan.FromMilliseconds(1), Time = TimeSpan.FromSeconds(5) };
         return new BenchVerb(
-            "stream", "Compares a stream with a TCP connection. Both copy a file between two processes, calculate its SHA-256, and flush it to the disk.",
-            defaults, "--runs", "--set", "--tls") { size, rate, replicas }.Reports((session, progress) => StreamBench.RunAsync(
+            "stream", "Compares a stream with a TCP connection. Both copy a large file and many small ones between two processes, calculate their SHA-256, and flush them to the disk.",
+            defaults, "--runs", "--set", "--tls") { size, files, rate, replicas }.Reports((session, progress) => StreamBench.RunAsync(
                 session.Options with
                 {
                     Kind = session.Parsed.GetValue(replicas) ? BenchKind.Replicas : defaults.Kind,
                     Size = defaults.Size,
                 },
-                session.Parsed.GetValue(size) ?? 1024, (session.Parsed.GetValue(rate) ?? 0) * 1_000_000L,
+                session.Parsed.GetValue(size) ?? 1024,
+                session.Parsed.GetValue(files) ?? Math.Min(10_000, 10 * (session.Parsed.GetValue(size) ?? 1024)),
+                (session.Parsed.GetValue(rate) ?? 0) * 1_000_000L,
                 progress, session.Cancelled));
     }
 }

@@ -269,7 +269,7 @@ public sealed class StreamFaultSpec : IAsyncLifetime
         stream.OnOpened(0);
         var core = _receiver.Udp.Core;
         var receive = new StreamReceive(
-            new StreamHost(core.Services.Clock, core.Services.Settings, core.Services.Events, () => false),
+            core.Services,
             host: 0,
             new StreamOffer(offer.Content, _sender.Address, offer.Name, null, default),
             stream,

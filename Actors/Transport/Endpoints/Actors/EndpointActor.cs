@@ -28,7 +28,7 @@ internal abstract class EndpointActor(EndpointLink link, PeerAddress peer, Endpo
     protected ILoggingAdapter Log { get; } = link.Services.Events.Wrap(TransportLog.Of(Context));
 
     /// <summary>Whether <see cref="End"/> was called.</summary>
-    protected bool HasEnded { get; private set; }
+    protected bool IsStopping { get; private set; }
 
     protected sealed override void OnReceive(object message)
     {
@@ -57,7 +57,7 @@ internal abstract class EndpointActor(EndpointLink link, PeerAddress peer, Endpo
         }
 
         // Akka tells watchers and subscribers about the stop, which the transport's thread must not do.
-        if (HasEnded && !EndpointThread.TryLeave(link))
+        if (IsStopping && !EndpointThread.TryLeave(link))
             Context.Stop(Self);
     }
 
@@ -119,7 +119,7 @@ internal abstract class EndpointActor(EndpointLink link, PeerAddress peer, Endpo
     protected abstract void Work();
 
     /// <summary>Stops the actor after this turn. <see cref="Work"/> may be called once more before, on another thread.</summary>
-    protected void End() => HasEnded = true;
+    protected void End() => IsStopping = true;
 
     /// <summary>Starts to close the connection. <see cref="Work"/> is called next.</summary>
     protected virtual void Close(CloseLink close) => _closing = close;
@@ -128,8 +128,8 @@ internal abstract class EndpointActor(EndpointLink link, PeerAddress peer, Endpo
     /// <returns>True if a new one has replaced it, so that the actor can continue.</returns>
     protected virtual bool TryReplaceConnection() => false;
 
-    /// <summary>The connection is abandoned after too many failures. Reports its unacknowledged messages.</summary>
-    protected virtual void OnGivenUp()
+    /// <summary>Ends a connection that can't be used any more, and reports its unacknowledged messages.</summary>
+    protected virtual void AbandonConnection()
     {
     }
 
@@ -142,7 +142,7 @@ internal abstract class EndpointActor(EndpointLink link, PeerAddress peer, Endpo
             "The {Endpoint} for {Node} failed and stops: {Reason}. The connection closes; the next message opens a "
                 + "new one. Last failure: {Cause}",
             kind, peer, why, last.Message);
-        OnGivenUp();
+        AbandonConnection();
         Context.Stop(Self);
     }
 }

@@ -204,7 +204,7 @@ internal sealed class Listener(
 
     private void Schedule(Chore chore, TimeSpan delay)
     {
-        // Akka's scheduler would tick every 10 ms from its first use on, which costs an idle node several percent of a services.
+        // Akka's scheduler would tick every 10 ms from its first use on, which costs an idle node several percent of a core.
         var self = Self;
         if (!_timers.ContainsKey(chore))
         {

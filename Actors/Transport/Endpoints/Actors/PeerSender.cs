@@ -12,8 +12,8 @@ namespace ActorUdp.Endpoints;
 /// <para><b>What it owns:</b> all that this node knows about the peer. Other threads post requests to the link.</para>
 /// <para>
 /// <b>What a restart keeps:</b> the link, with the connection and all messages. Only the socket and datagrams that haven't left are
-/// lost, and loss recovery repeats those. <see cref="EndpointActor"/> says when the actor gives up instead. Its unacknowledged
-/// messages are then reported, and the next message dials again.
+/// lost, and loss recovery repeats those. A connection whose state is inconsistent is replaced, and <see cref="EndpointActor"/> says
+/// when the actor gives up. In both cases, the unacknowledged messages are reported, and the next message dials again.
 /// </para>
 /// </remarks>
 internal sealed class PeerSender : EndpointActor, ISender
@@ -75,7 +75,7 @@ internal sealed class PeerSender : EndpointActor, ISender
     /// </summary>
     protected override void Work()
     {
-        if (HasEnded)
+        if (IsStopping)
             return;
         var now = Services.Clock.Now;
         var connection = _link.Connection;
@@ -160,12 +160,12 @@ internal sealed class PeerSender : EndpointActor, ISender
 
     protected override bool TryReplaceConnection()
     {
-        OnGivenUp();
+        AbandonConnection();
         _link.ReplaceConnection();
         return true;
     }
 
-    protected override void OnGivenUp()
+    protected override void AbandonConnection()
     {
         try
         {

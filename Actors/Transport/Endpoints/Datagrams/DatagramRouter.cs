@@ -13,9 +13,10 @@ namespace ActorUdp.Endpoints;
 /// calls. The listener actor starts the one for the node's port.
 /// </summary>
 /// <remarks>
-/// A datagram of a connection goes to the queue of its link. After each batch, the router wakes the links that got some, and their
-/// actors take them in a turn: <see cref="PeerReceiver"/> takes messages, and <see cref="PeerSender"/> acknowledgements. A
-/// connection gets its link when the listener actor has accepted its dialer.
+/// A datagram of a connection goes to the queue of its link. That queue is limited, and what exceeds it is dropped and counted.
+/// After each batch, the router wakes the links that got some: each tells its actor one <see cref="Wake"/>, unless one is on its way.
+/// The actor then takes the datagrams in its method <c>Work</c>: <see cref="PeerReceiver"/> takes messages, and <see cref="PeerSender"/>
+/// acknowledgements. A connection gets its link and its actor when the listener actor has accepted its dialer.
 /// </remarks>
 /// <param name="services">Those of this node.</param>
 /// <param name="connections">Has the links by the connection IDs in datagrams.</param>

@@ -14,6 +14,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     private readonly InboundLinks _links;
     private ArrivalPath? _welcomeRequest;
     private InboundEvent? _nextEvent;
+    private long _heardAt = long.MinValue / 2;
 
     public InboundLink(
         NodeServices services, EndpointThreads threads, EndpointThread? thread, InboundLinks links, InboundConnection connection)
@@ -84,6 +85,10 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     /// <summary>Limits what this node sends to peers that messages of this connection name.</summary>
     public Introducer Introducer { get; }
 
+    /// <summary>Whether a message for the application has arrived within <c>unreachable-timeout</c>.</summary>
+    public bool WasHeardRecently =>
+        Services.Clock.Now.Value - Volatile.Read(ref _heardAt) < MonotonicNanos.ToNanos(Services.Protocol.UnreachableTimeout);
+
     /// <summary>
     /// The address that identifies a dialer: the advertised one, or a name made from the connection ID. The UID is unsuitable,
     /// because other hosts can learn it and claim it to get the replies.
@@ -116,6 +121,9 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
 
     /// <summary>Returns the destination of the requested Welcome and clears the request; null if there is none.</summary>
     public ArrivalPath? TakeWelcomeRequest() => Interlocked.Exchange(ref _welcomeRequest, null);
+
+    /// <summary>A message for the application has arrived. Called by the receiver actor.</summary>
+    public void OnHeard() => Volatile.Write(ref _heardAt, Services.Clock.Now.Value);
 
     /// <summary>Lets other threads see what the connection has learned from its datagrams. Called by the receiver actor.</summary>
     /// <returns>Whether the path has changed.</returns>

@@ -1,4 +1,5 @@
 using ActorUdp.Configuration;
+using ActorUdp.Diagnostics;
 using ActorUdp.Security;
 using ActorUdp.Timing;
 
@@ -25,6 +26,7 @@ internal sealed class NodeServices
         Protocol = MachineLimits.Apply(remoting is null ? settings : WithHeaders(settings)).Validate();
         Environment = TransportEnvironment.Of(system);
         Clock = new TransportClock(Environment.Time);
+        Callbacks = new CallbackLog(Log, Environment.Time);
         Tls = remoting is null ? TlsContext.Create(settings, TlsOptionsOf(system), Log, Environment.Time) : remoting.Tls;
         Reports = new NodeLog(Clock, Counters, Events, Log) { NamesEachDialer = Tls is { Node.HasMode: true } };
         Uid = remoting?.UidFrom(NewId()) ?? NewId();
@@ -49,6 +51,8 @@ internal sealed class NodeServices
     public ILoggingAdapter Log { get; }
 
     public NodeLog Reports { get; }
+
+    public CallbackLog Callbacks { get; }
 
     public TransportCounters Counters { get; } = new();
 

@@ -225,6 +225,29 @@ internal sealed class OutboundLink : EndpointLink
         Wake();
     }
 
+    /// <summary>
+    /// The peer has sent a message, so it is alive. If it was unreachable, it is dialed at once, and answers are accepted.
+    /// </summary>
+    /// <returns>Whether messages were refused until now, and no longer are.</returns>
+    public bool OnPeerHeard(InboundLink dialer)
+    {
+        if (Connection.Refusal != SendResult.NotConnected)
+            return false;
+
+        // Its messages don't change what the peer has said itself.
+        if (Events.HasShutDown || Waits.Unavailable?.Reason is UnavailableReason.Rejected or UnavailableReason.TlsFailed)
+            return false;
+        OnPeerDialed(dialer);
+        return true;
+    }
+
+    /// <summary>
+    /// Like <see cref="OnPeerHeard"/>, for an answer that was refused. The silence in this direction may have been noticed after the
+    /// request had arrived.
+    /// </summary>
+    public bool TryReopenForAnswer() =>
+        Array.Find(_inbound.DialersAt(Peer), dialer => dialer.WasHeardRecently) is { } dialer && OnPeerHeard(dialer);
+
     /// <summary>Called by the sender actor.</summary>
     public void RaiseTransmitting() => Transmitting?.Invoke();
 

@@ -37,7 +37,8 @@ internal static class StoreNode
     /// <param name="index">The index of this replica.</param>
     /// <param name="folder">The folder for the data.</param>
     /// <param name="isGrpc">Whether the replicas use the engine's own transport. Clients always use ActorUdp.</param>
-    public static async Task RunAsync(string[] addresses, int index, string folder, bool isGrpc)
+    /// <param name="stopAtPart">The part of a snapshot at which the process waits to be killed, unless the last one comes earlier.</param>
+    public static async Task RunAsync(string[] addresses, int index, string folder, bool isGrpc, int? stopAtPart)
     {
         var address = PeerAddress.Parse(addresses[index]);
 
@@ -47,7 +48,7 @@ internal static class StoreNode
             .AddSimpleConsole(line => line.SingleLine = true)
             .Services.Configure<ConsoleLoggerOptions>(console => console.LogToStandardErrorThreshold = LogLevel.Trace));
         var calls = new PeerCalls();
-        var raftTransport = new UdpRaft(calls, addresses, index);
+        var raftTransport = new UdpRaft(calls, addresses, index) { BeforeSnapshotPart = part => StopAtAsync(part, stopAtPart) };
         var configuration = new KahunaConfiguration { InterNodeGrpcScheme = GrpcServer.Scheme };
         var security = new RaftTransportSecurityOptions { RequireTls = false };
         await using var node = new EmbeddedKahunaNode(
@@ -84,6 +85,14 @@ internal static class StoreNode
             _ = ObeyAsync((JsonObject)JsonNode.Parse(line)!, node, snapshots);
         // A regular shutdown of the store would take long. Its data is as safe as after a crash.
         Environment.Exit(started.IsFaulted ? 1 : 0);
+    }
+
+    private static Task StopAtAsync(GrpcInstallSnapshotRequest part, int? stopAt)
+    {
+        if (stopAt is null || part.Data.IsEmpty || (part.ChunkIndex < stopAt && !part.IsLast))
+            return Task.CompletedTask;
+        Tell(new JsonObject { ["event"] = "InSnapshot" });
+        return Task.Delay(Timeout.Infinite);
     }
 
     private static async Task ObeyAsync(JsonObject command, EmbeddedKahunaNode node, InstalledSnapshots snapshots)

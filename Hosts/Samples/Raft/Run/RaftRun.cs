@@ -92,6 +92,11 @@ internal sealed class RaftRun(RunOptions options, CancellationToken cancelled)
         await cluster.DoAsync(leader, "fill", _patience, ("shard", LargeShard), ("bytes", options.SnapshotBytes)).ConfigureAwait(false);
         shards = await cluster.SettleAsync().ConfigureAwait(false);
         await cluster.DoAsync(shards[LargeShard - 1].Leader, "shorten", _patience, ("shard", LargeShard)).ConfigureAwait(false);
+        for (var kill = 1; kill <= options.Kills && !options.IsGrpc; kill++)
+        {
+            Note($"starts node {follower + 1}, and kills it during its snapshot");
+            await cluster.KillInSnapshotAsync(follower, part: kill, _patience).ConfigureAwait(false);
+        }
         Note($"starts node {follower + 1}, which needs a snapshot");
         var started = Stopwatch.GetTimestamp();
         await cluster.StartAsync(follower).ConfigureAwait(false);

@@ -34,16 +34,18 @@ internal sealed class StoreCluster : IDisposable
     {
         await Task.WhenAll(replicas.Select(async replica =>
         {
-            string[] arguments =
-            [
-                "raft-node", "--index", replica.ToString(System.Globalization.CultureInfo.InvariantCulture),
-                "--folder", Path.Combine(_folder, $"node-{replica + 1}"), "--grpc", _isGrpc ? "true" : "false", "--address", .. Addresses,
-            ];
-            var process = NodeProcess.Start($"node {replica + 1}", NodeProcess.ProgramOf<StoreCluster>(arguments));
-            _processes[replica] = process;
+            var process = Launch(replica);
             await process.WaitAsync(0, e => e.Is("Listening"), _patience, "listens", _cancelled).ConfigureAwait(false);
             await process.WaitAsync(0, e => e.Is("Started"), _patience, "has started", _cancelled).ConfigureAwait(false);
         })).ConfigureAwait(false);
+    }
+
+    /// <summary>Starts a replica that needs a snapshot, and kills it when a part of the snapshot arrives.</summary>
+    public async Task KillInSnapshotAsync(int replica, int part, TimeSpan limit)
+    {
+        var process = Launch(replica, "--stop-at-part", $"{part}");
+        await process.WaitAsync(0, e => e.Is("InSnapshot"), limit, "receives a snapshot", _cancelled).ConfigureAwait(false);
+        Kill(replica);
     }
 
     /// <summary>Kills the process of a replica with SIGKILL.</summary>
@@ -104,6 +106,16 @@ internal sealed class StoreCluster : IDisposable
             foreach (var socket in sockets)
                 socket.Dispose();
         }
+    }
+
+    private NodeProcess Launch(int replica, params string[] options)
+    {
+        string[] arguments =
+        [
+            "raft-node", "--index", $"{replica}", "--folder", Path.Combine(_folder, $"node-{replica + 1}"),
+            "--grpc", _isGrpc ? "true" : "false", .. options, "--address", .. Addresses,
+        ];
+        return _processes[replica] = NodeProcess.Start($"node {replica + 1}", NodeProcess.ProgramOf<StoreCluster>(arguments));
     }
 
     private async Task<ProcessEvent> AskAsync(int replica, string command, string answer, TimeSpan limit, params (string Key, JsonNode Value)[] arguments)

@@ -26,6 +26,9 @@ internal sealed class UdpRaft(PeerCalls calls, string[] nodes, int self) : IComm
 
     private ConsensusTransport? _messages;
 
+    /// <summary>Awaited before the engine gets a part of a snapshot.</summary>
+    public required Func<GrpcInstallSnapshotRequest, Task> BeforeSnapshotPart { get; init; }
+
     /// <summary>Starts the transport and receives requests and messages for a node.</summary>
     /// <remarks>
     /// The engine's own service handles the messages, because some of its handlers aren't public. It reads all messages from one stream, as
@@ -39,7 +42,13 @@ internal sealed class UdpRaft(PeerCalls calls, string[] nodes, int self) : IComm
         Answer<GrpcPingRequest, GrpcPingResponse>(service.Ping, GrpcPingRequest.Parser);
         Answer<GrpcPingReqRequest, GrpcPingReqResponse>(service.PingReq, GrpcPingReqRequest.Parser);
         Answer<GrpcGetReadIndexRequest, GrpcGetReadIndexResponse>(service.GetReadIndex, GrpcGetReadIndexRequest.Parser);
-        Answer<GrpcInstallSnapshotRequest, GrpcInstallSnapshotResponse>(service.InstallSnapshot, GrpcInstallSnapshotRequest.Parser);
+        Answer<GrpcInstallSnapshotRequest, GrpcInstallSnapshotResponse>(
+            async (part, call) =>
+            {
+                await BeforeSnapshotPart(part).ConfigureAwait(false);
+                return await service.InstallSnapshot(part, call).ConfigureAwait(false);
+            },
+            GrpcInstallSnapshotRequest.Parser);
 
         // Requests start first. The engine repeats messages that arrive too early, but waits 15 s for the answer to a part of a snapshot.
         calls.Open(system);

@@ -49,7 +49,7 @@ internal sealed class TcpSender : PingingEnd
     public void Copy(string path)
     {
         using var connection = _connect();
-        TcpCopy.Send(connection, path);
+        TcpCopy.Send(connection, Directory.Exists(path) ? Directory.GetFiles(path) : [path]);
     }
 
     public override async ValueTask DisposeAsync()

@@ -17,7 +17,10 @@ internal sealed class UdpReceiver : CheckingEnd
         if (options.Kind == BenchKind.Replicas)
             _ = new ConsensusEnd(host.System, NewInbox());
         if (options.Folder is { } folder)
+        {
             host.Transport.ReceiveStreams(new StreamFolder(folder));
+            _ = new SnapshotEnd(host.System, folder);
+        }
         if (options.OnlyShard is not null)
             host.Register(CountingActor.Recipient, Checking(NewInbox()));
         else if (options.Tells)

@@ -24,6 +24,7 @@ internal sealed class UdpSender : PingingEnd
     private readonly SemaphoreSlim? _window;
     private readonly ConsensusEnd? _replicas;
     private readonly RaftLoad? _load;
+    private SnapshotEnd? _snapshots;
 
     private UdpSender(HostSystem host, PeerAddress peer, BenchOptions options)
         : base(options)
@@ -99,12 +100,18 @@ internal sealed class UdpSender : PingingEnd
             throw new CommandException($"only {connected} of {count} peers are connected");
     }
 
-    /// <summary>Sends a file as a stream.</summary>
-    /// <param name="path">The file.</param>
+    /// <summary>Sends a file as a stream, or a folder as a snapshot.</summary>
+    /// <param name="path">The file or folder.</param>
     /// <param name="rate">The limit in bytes per second; 0 for none.</param>
     /// <param name="cancellationToken">Cancels it.</param>
     public async Task CopyAsync(string path, long rate, CancellationToken cancellationToken)
     {
+        if (Directory.Exists(path))
+        {
+            _snapshots ??= new SnapshotEnd(_host.System, folder: "");
+            await _snapshots.SendAsync(_peer, path, cancellationToken);
+            return;
+        }
         var options = new StreamOptions { RateLimit = rate == 0 ? null : new StreamRateLimit(rate) };
         var result = await _host.Transport.SendStreamAsync(_peer, "copy", new FileInfo(path), options, cancellationToken);
         if (result.Status != StreamStatus.Stored)

@@ -9,6 +9,12 @@ internal static partial class FileName
     /// <summary>NAME_MAX of the common file systems, in bytes of UTF-8.</summary>
     public const int MaximumBytes = 255;
 
+    // The length of ".ID.part".
+    private const int TailLength = 38;
+
+    // In bytes of UTF-8.
+    private const int LongestCharacter = 4;
+
     private static readonly string[] _windowsDevices =
         ["CON", "PRN", "AUX", "NUL", .. Numbered("COM"), .. Numbered("LPT")];
 
@@ -38,7 +44,7 @@ internal static partial class FileName
     public static string Partial(string name, Guid id)
     {
         var tail = $".{id:N}.part";
-        var room = MaximumBytes - 1 - tail.Length;
+        var room = MaximumBytes - 1 - TailLength;
         var head = new StringBuilder(".");
         foreach (var rune in name.EnumerateRunes())
         {
@@ -52,6 +58,10 @@ internal static partial class FileName
 
     /// <summary>Whether <paramref name="name"/> is one that <see cref="Partial"/> makes.</summary>
     public static bool IsPartial(string name) => PartialPattern().IsMatch(name);
+
+    /// <summary>The name that <see cref="Partial"/> was called with; null if it may have been truncated.</summary>
+    public static string? NameOf(string partial) =>
+        Encoding.UTF8.GetByteCount(partial) <= MaximumBytes - LongestCharacter ? partial[1..^TailLength] : null;
 
     [GeneratedRegex(@"^\..+\.[0-9a-f]{32}\.part\z", RegexOptions.CultureInvariant | RegexOptions.Singleline)]
     private static partial Regex PartialPattern();

@@ -8,6 +8,10 @@ internal static partial class DiskSync
 {
     private const int ReadOnly = 0;
 
+    // EPERM and ENOSYS.
+    private const int NotPermitted = 1;
+    private const int NotImplemented = 38;
+
     // SYNC_FILE_RANGE_WRITE.
     private const uint BeginWriting = 2;
 
@@ -22,6 +26,25 @@ internal static partial class DiskSync
             _ = fsync(descriptor);
             _ = close(descriptor);
         }
+    }
+
+    /// <summary>Makes all files and names on the disk of a folder durable, with one wait. Only Linux can do this.</summary>
+    /// <returns>False if it can't be done.</returns>
+    /// <exception cref="IOException">Something couldn't be written.</exception>
+    public static bool TryFlushDisk(string folder)
+    {
+        if (!OperatingSystem.IsLinux())
+            return false;
+        var descriptor = open(folder, ReadOnly);
+        if (descriptor < 0)
+            return false;
+        var error = syncfs(descriptor) == 0 ? 0 : Marshal.GetLastPInvokeError();
+        _ = close(descriptor);
+
+        // A container's profile may forbid the call.
+        return error is 0 or NotPermitted or NotImplemented
+            ? error == 0
+            : throw new IOException(Marshal.GetPInvokeErrorMessage(error), error);
     }
 
     /// <summary>
@@ -39,6 +62,9 @@ internal static partial class DiskSync
 
     [LibraryImport("libc")]
     private static partial int fsync(int descriptor);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int syncfs(int descriptor);
 
     [LibraryImport("libc")]
     private static partial int close(int descriptor);

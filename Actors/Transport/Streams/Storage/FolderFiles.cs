@@ -1,0 +1,78 @@
+using Microsoft.Win32.SafeHandles;
+
+namespace ActorUdp.Streams;
+
+/// <summary>A file that already has the name of a stream. It is accepted if its content is the same.</summary>
+internal sealed class ExistingFile(string path) : StreamTarget
+{
+    public static StreamRefusedException Refusal() =>
+        new(StreamRefusal.NameExists, "the receiver already has another file with this name; files are never replaced");
+
+    public override Stream OpenStored() => File.OpenRead(path);
+
+    public override ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) => throw Refusal();
+
+    public override ValueTask CompleteAsync(ReadOnlyMemory<byte> sha256, CancellationToken cancellationToken)
+    {
+        // Whoever stored it may have ended before it was durable.
+        using (var file = File.OpenHandle(path))
+            RandomAccess.FlushToDisk(file);
+        DiskSync.FlushFolder(Path.GetDirectoryName(path)!);
+        return ValueTask.CompletedTask;
+    }
+
+    public override ValueTask DiscardAsync() => throw Refusal();
+}
+
+/// <summary>A hidden file that receives content, and gets its name when it is complete.</summary>
+/// <param name="part">The hidden file. This object disposes it.</param>
+/// <param name="finalPath">The path of the complete file.</param>
+/// <param name="flushToDisk">Makes the written content durable.</param>
+/// <param name="onStored">Called when the file has its name.</param>
+internal sealed class IncompleteFile(Part part, string finalPath, Action<SafeFileHandle> flushToDisk, Action onStored) : StreamTarget
+{
+    private readonly FileWriter _file = new(part.Path, FileMode.OpenOrCreate);
+    private bool _isStored;
+
+    public override Stream? OpenStored() => _file.Length == 0
+        ? null
+        : new FileStream(new SafeFileHandle(_file.Handle.DangerousGetHandle(), ownsHandle: false), FileAccess.Read, bufferSize: 0);
+
+    public override async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    {
+        await part.MakeRoomAsync(bytes.Length, cancellationToken).ConfigureAwait(true);
+        _file.Write(bytes.Span);
+        part.OnStored(bytes.Length);
+    }
+
+    public override ValueTask CompleteAsync(ReadOnlyMemory<byte> sha256, CancellationToken cancellationToken)
+    {
+        flushToDisk(_file.Handle);
+
+        // Windows can't move or delete open files.
+        _file.Dispose();
+        if (!FileRename.TryRename(part.Path, finalPath))
+            throw ExistingFile.Refusal();
+        DiskSync.FlushFolder(Path.GetDirectoryName(finalPath)!);
+        part.Discard();
+        _isStored = true;
+        return ValueTask.CompletedTask;
+    }
+
+    public override ValueTask DiscardAsync()
+    {
+        _file.Dispose();
+        part.Discard();
+        part.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    public override ValueTask DisposeAsync()
+    {
+        _file.Dispose();
+        part.Dispose();
+        if (_isStored)
+            onStored();
+        return base.DisposeAsync();
+    }
+}

@@ -1,0 +1,110 @@
+using ActorUdp.Diagnostics;
+
+namespace ActorUdp.Streams;
+
+/// <summary>
+/// The incomplete content of a running transfer: a hidden file or folder, and space on the disk for the rest. Nobody else removes it.
+/// Used by one caller at a time.
+/// </summary>
+internal sealed class Part : IDisposable
+{
+    // Other programs free space without telling.
+    private static readonly TimeSpan _measureInterval = TimeSpan.FromSeconds(1);
+
+    private readonly IdleParts _idle;
+    private readonly string _name;
+    private readonly TransferWait _wait;
+    private readonly TimeSpan? _lifetime;
+    private bool _hasContent = true;
+    private bool _isDisposed;
+
+    private Part(IdleParts idle, string name, StreamOffer offer, TransferWait wait)
+    {
+        _idle = idle;
+        _name = name;
+        _wait = wait;
+        _lifetime = offer.Lifetime;
+        Path = idle.PathOf(name, offer.ContentId);
+    }
+
+    public string Path { get; }
+
+    /// <summary>Takes the part for some content, and waits until the disk has space for the rest of it.</summary>
+    /// <exception cref="StreamRefusedException">The content doesn't fit. What was stored of it is removed.</exception>
+    public static async Task<Part> OpenAsync(
+        IdleParts idle, string name, StreamOffer offer, TransferWait wait, CancellationToken cancellationToken)
+    {
+        var part = new Part(idle, name, offer, wait);
+        for (var released = idle.Room.NextRelease; !idle.Room.TryTake(part.Path); released = idle.Room.NextRelease)
+            await wait.ForAsync(StreamWaitReason.Earlier, released.WaitAsync(cancellationToken)).ConfigureAwait(true);
+        try
+        {
+            idle.Forget(part.Path);
+            var stored = IdleParts.SizeOf(part.Path);
+            part._hasContent = stored > 0;
+            idle.Room.OnStored(part.Path, stored);
+            await part.MakeRoomAsync((offer.Length ?? 0) - stored, cancellationToken).ConfigureAwait(true);
+            return part;
+        }
+        catch (StreamRefusedException) when (part._hasContent)
+        {
+            // Others may wait for the space of this part. Without it, this transfer can wait for them.
+            part.Discard();
+            part.Dispose();
+            return await OpenAsync(idle, name, offer, wait, cancellationToken).ConfigureAwait(true);
+        }
+        catch
+        {
+            part.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Waits until the disk has space for the next bytes. Idle parts give way, and running transfers take turns.</summary>
+    /// <exception cref="StreamRefusedException">The bytes don't fit, whatever the others do.</exception>
+    public async ValueTask MakeRoomAsync(long bytes, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var released = _idle.Room.NextRelease;
+            var answer = _idle.Room.TryPromise(Path, bytes);
+            if (answer.Missing == 0)
+                return;
+            if (_idle.TryGiveWay(answer.Missing, out var idleBytes) || released.IsCompleted)
+                continue;
+            if (!answer.MayFitLater || answer.Missing > idleBytes + answer.Spare)
+                throw new StreamRefusedException(StreamRefusal.DiskFull, StorageFault.NoSpaceText);
+            var later = Task.Delay(_measureInterval, _idle.Time, cancellationToken);
+            await _wait.ForAsync(StreamWaitReason.Disk, Task.WhenAny(released, later)).ConfigureAwait(true);
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+    }
+
+    public void OnStored(long bytes)
+    {
+        _hasContent = true;
+        _idle.Room.OnStored(Path, bytes);
+    }
+
+    /// <summary>What is stored is useless. <see cref="Dispose"/> removes it.</summary>
+    public void Discard() => _hasContent = false;
+
+    /// <summary>Keeps the part if it can be continued, and removes it otherwise. Its files must be closed.</summary>
+    public void Dispose()
+    {
+        if (_isDisposed)
+            return;
+        _isDisposed = true;
+        try
+        {
+            if (_hasContent && !_idle.IsStored(_name))
+                _idle.Add(Path, _name, _lifetime);
+            else
+                IdleParts.Delete(Path);
+        }
+        finally
+        {
+            _idle.Room.Release(Path);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using ActorUdp.Streams;
+using Microsoft.Win32.SafeHandles;
+
+namespace ActorUdp;
+
+/// <summary>
+/// Stores streams as files of a folder. A file appears under its name when it is complete, verified and durable. Files are never
+/// replaced. Incomplete ones are hidden, and kept so that their senders can continue after a restart. Thread-safe.
+/// </summary>
+public sealed class StreamFolder : StreamStore
+{
+    private static readonly TimeSpan _keepIncomplete = TimeSpan.FromDays(7);
+
+    /// <summary>
+    /// Opens the folder, and creates it if necessary. Removes incomplete files, now and later, if they can't be continued or are
+    /// older than seven days.
+    /// </summary>
+    /// <param name="path">The folder.</param>
+    /// <exception cref="IOException">The folder can't be created.</exception>
+    /// <exception cref="UnauthorizedAccessException">The folder can't be created or read.</exception>
+    public StreamFolder(string path)
+        : this(path, TimeProvider.System)
+    {
+    }
+
+    internal StreamFolder(string path, TimeProvider time, DiskRoom? room = null)
+    {
+        Path = Directory.CreateDirectory(path).FullName;
+        Parts = new IdleParts(new PartRules(Path, AreFolders: false, _keepIncomplete), time, room ?? DiskRoom.OfProcess);
+        Parts.RemoveUseless();
+    }
+
+    /// <summary>The full path of the folder.</summary>
+    public string Path { get; }
+
+    /// <summary>Makes the written content of a file durable. Specs replace it.</summary>
+    internal Action<SafeFileHandle> Flush { get; init; } = RandomAccess.FlushToDisk;
+
+    internal override IdleParts Parts { get; }
+
+    /// <inheritdoc/>
+    public override ValueTask<StreamTarget> OpenAsync(StreamOffer offer, CancellationToken cancellationToken) =>
+        OpenAsync(offer, TransferWait.Unwatched, cancellationToken);
+
+    internal override async ValueTask<StreamTarget> OpenAsync(StreamOffer offer, TransferWait wait, CancellationToken cancellationToken)
+    {
+        if (FileName.Fault(offer.Name, OperatingSystem.IsWindows()) is { } fault)
+            throw new StreamRefusedException(StreamRefusal.BadName, fault);
+        Parts.RemoveUseless();
+        var path = System.IO.Path.Combine(Path, offer.Name);
+        if (Parts.IsStored(offer.Name))
+        {
+            Parts.RemoveAllOf(offer.Name);
+
+            // With the same length, it is probably the same content: this node ended before it could confirm it. The hash decides.
+            return File.Exists(path) && new FileInfo(path).Length == offer.Length ? new ExistingFile(path) : throw ExistingFile.Refusal();
+        }
+        var part = await Part.OpenAsync(Parts, offer.Name, offer, wait, cancellationToken).ConfigureAwait(true);
+        try
+        {
+            return new IncompleteFile(part, path, Flush, () => Parts.RemoveAllOf(offer.Name));
+        }
+        catch
+        {
+            part.Dispose();
+            throw;
+        }
+    }
+}

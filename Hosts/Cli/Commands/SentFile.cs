@@ -1,0 +1,82 @@
+namespace ActorUdp.Cli.Commands;
+
+/// <summary>An argument of <c>actorudp send</c>: a file, a link, a pipe, a device, or stdin.</summary>
+internal sealed class SentFile(string path)
+{
+    public const string StandardInput = "-";
+
+    private const int BlockLength = 64 << 10;
+
+    private long? _length;
+    private long _read;
+
+    public string Name => path == StandardInput ? "stdin" : Path.GetFileName(path);
+
+    /// <summary>Whether a user types the content.</summary>
+    public bool IsTyped => path == StandardInput && !System.Console.IsInputRedirected;
+
+    /// <summary>The length of the content. If it isn't known, the number of bytes that were read.</summary>
+    public long Size => _length ?? Volatile.Read(ref _read);
+
+    /// <exception cref="CommandException">Nothing can be sent from the path.</exception>
+    public static void Check(string path)
+    {
+        if (path == StandardInput)
+            return;
+        if (Directory.Exists(path))
+            throw new CommandException($"{path} is a folder; only files can be sent");
+        if (!File.Exists(path))
+            throw new CommandException($"{path}: there is no such file");
+    }
+
+    /// <summary>Returns null for content whose length only shows at its end. Never waits for the writer of a pipe.</summary>
+    /// <exception cref="IOException">The file can't be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">The file can't be read.</exception>
+    public long? FindLength()
+    {
+        // Pipes, devices and the files of /proc have the length 0. A link has its own length, and may lead to any of them.
+        if (path == StandardInput)
+            return null;
+        var target = File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true) as FileInfo ?? new FileInfo(path);
+        _length = target is { Exists: true, Length: > 0 } ? target.Length : null;
+        return _length;
+    }
+
+    /// <summary>Sends the content, after <see cref="FindLength"/>.</summary>
+    public async Task<StreamResult> SendAsync(
+        UdpTransport udp, PeerAddress peer, string name, StreamOptions options, CancellationToken limit)
+    {
+        if (_length is null)
+        {
+            // Opening a pipe waits for its writer.
+            var input = await Task.Run(Open).WaitAsync(limit).ConfigureAwait(false);
+            if (!IsEmptyFile(input))
+                return await udp.SendStreamAsync(peer, name, ReadAsync(input), options, limit).ConfigureAwait(false);
+            await input.DisposeAsync().ConfigureAwait(false);
+        }
+
+        // The stream isn't cancelled, because the node would remove what it has stored. It ends with this process, and can
+        // continue later.
+        var sending = udp.SendStreamAsync(peer, name, new FileInfo(path), options, CancellationToken.None);
+        return await sending.WaitAsync(limit).ConfigureAwait(false);
+    }
+
+    private static bool IsEmptyFile(Stream input) =>
+        input is FileStream { CanSeek: true } file && RandomAccess.Read(file.SafeFileHandle, new byte[1], 0) == 0;
+
+    // A read may wait for long. Meanwhile, the stream must talk to the node.
+    private async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(Stream input)
+    {
+        using var closed = input;
+        var block = new byte[BlockLength];
+        while (await Task.Run(() => input.Read(block)).ConfigureAwait(false) is > 0 and var length)
+        {
+            Interlocked.Add(ref _read, length);
+            yield return block.AsMemory(0, length);
+        }
+    }
+
+    private Stream Open() => path == StandardInput
+        ? System.Console.OpenStandardInput()
+        : new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, bufferSize: 0);
+}
