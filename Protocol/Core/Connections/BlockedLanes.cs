@@ -44,6 +44,8 @@ internal sealed class BlockedLanes(SendLanes lanes, LossDetector loss)
     /// <summary>Writes BLOCKED frames as long as they fit.</summary>
     public void Write(ref DatagramWriter writer, long now)
     {
+        if (!lanes.HasBlocked)
+            return;
         for (var i = 0; i < lanes.Count; i++)
         {
             var lane = lanes[i];

@@ -388,7 +388,7 @@ internal sealed class InboundConnection
             case FrameType.Stream:
                 HasReceivedMessages = true;
                 _lanes[frame.Lane].Write((long)frame.Offset, frame.Data);
-                _lanes.OnArrival();
+                _lanes.OnArrival(frame.Lane);
                 break;
             case FrameType.Datagram:
                 HasReceivedMessages = true;

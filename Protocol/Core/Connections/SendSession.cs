@@ -73,6 +73,7 @@ internal sealed class SendSession
     private int _ackThreshold = AckThreshold.Minimum;
     private long _pathProbe;
     private long _lastSent;
+    private long _burstAt = Deadline.Never;
     private long _pacedUntil = Deadline.Never;
     private bool _isPingRequested;
     private long _askedSince = Deadline.Never;
@@ -286,8 +287,9 @@ internal sealed class SendSession
             _loss.Trim(now);
         }
         Terms.Protection.Renew(now);
-        _lanes.FindNewData();
+        _lanes.FindNewData(continuesBurst: now == _burstAt);
         var mode = ChooseMode(now);
+        _burstAt = mode == Mode.Data ? now : Deadline.Never;
         if (mode == Mode.Nothing)
             return WritePathProbe(target, now);
         ExpectResponse(now);

@@ -46,6 +46,9 @@ internal sealed class LaneSender(int lane, ByteLog log)
     /// <summary>Whether there is data that flow control allows to send.</summary>
     public bool HasSendable => (!_lost.IsEmpty && _lost.First.Start < SendLimit) || HasNewData(out _);
 
+    /// <summary>Whether data is known that must be sent, also if flow control doesn't allow it yet.</summary>
+    public bool HasUnsent => _readable > _next || !_lost.IsEmpty;
+
     /// <summary>Whether everything that was sent is acknowledged.</summary>
     public bool IsCaughtUp => _acknowledgedPrefix == _next;
 

@@ -17,6 +17,9 @@ internal sealed class SendLanes : IRecoverySink
     private readonly PriorityScheduler _scheduler;
     private readonly int _ordinaryLanes;
 
+    // Contains each ordinary lane that has found data to send, or has lost some.
+    private LaneSet _busy;
+
     public SendLanes(ProtocolSettings settings)
     {
         _ordinaryLanes = settings.OrdinaryLanes;
@@ -47,12 +50,26 @@ internal sealed class SendLanes : IRecoverySink
     {
         get
         {
-            foreach (var stream in _streams)
+            foreach (var lane in _busy)
             {
-                if (stream.HasSendable)
+                if (Ordinary(lane).HasSendable)
                     return true;
             }
-            return _unreliable.HasSendable;
+            return _control.HasSendable || _bulk.HasSendable || _unreliable.HasSendable;
+        }
+    }
+
+    /// <summary>Whether flow control stops any lane.</summary>
+    public bool HasBlocked
+    {
+        get
+        {
+            foreach (var lane in _busy)
+            {
+                if (Ordinary(lane).IsBlocked)
+                    return true;
+            }
+            return _control.IsBlocked || _bulk.IsBlocked;
         }
     }
 
@@ -96,10 +113,28 @@ internal sealed class SendLanes : IRecoverySink
     }
 
     /// <summary>Finds new data in the logs, up to the size of a datagram for each.</summary>
-    public void FindNewData()
+    /// <param name="continuesBurst">
+    /// Whether a datagram was sent at this very moment. Idle ordinary lanes then wait until the others have nothing to send.
+    /// </param>
+    public void FindNewData(bool continuesBurst)
     {
-        foreach (var stream in _streams)
+        _control.FindNewData();
+        _bulk.FindNewData();
+        if (continuesBurst)
+        {
+            foreach (var lane in _busy)
+                Ordinary(lane).FindNewData();
+            if (HasSendable)
+                return;
+        }
+        _busy = default;
+        for (var lane = 0; lane < _ordinaryLanes; lane++)
+        {
+            var stream = Ordinary(lane);
             stream.FindNewData();
+            if (stream.HasUnsent)
+                _busy.Add(lane);
+        }
     }
 
     /// <summary>Publishes which lanes flow control blocks. Their producers need not wake the owner.</summary>
@@ -207,10 +242,9 @@ internal sealed class SendLanes : IRecoverySink
         while ((sent = _unreliable.TryWrite(ref writer, DatagramSize)) > 0)
             total += sent;
         var lastLane = -1;
-        for (var i = 0; i < _ordinaryLanes; i++)
+        foreach (var ordinary in _busy.From(_scheduler.FirstLane))
         {
-            var ordinary = (_scheduler.FirstLane + i) % _ordinaryLanes;
-            sent = WriteAll(_streams[LaneIds.FirstOrdinary + ordinary], ref writer, ref packet);
+            sent = WriteAll(Ordinary(ordinary), ref writer, ref packet);
             if (sent == 0)
                 continue;
             total += sent;
@@ -224,9 +258,16 @@ internal sealed class SendLanes : IRecoverySink
 
     public void OnRangeAcknowledged(in SentRange range) => _streams[range.Lane].OnAcknowledged(range);
 
-    public void OnRangeLost(in SentRange range) => _streams[range.Lane].OnLost(range);
+    public void OnRangeLost(in SentRange range)
+    {
+        _streams[range.Lane].OnLost(range);
+        if (range.Lane >= LaneIds.FirstOrdinary)
+            _busy.Add(range.Lane - LaneIds.FirstOrdinary);
+    }
 
     public void OnCloseAcknowledged() => IsCloseAcknowledged = true;
+
+    private LaneSender Ordinary(int lane) => _streams[LaneIds.FirstOrdinary + lane];
 
     private (long Messages, long Bytes) Sum(Func<LaneSender, (long Messages, long Bytes)> drop)
     {
@@ -277,7 +318,7 @@ internal sealed class PriorityScheduler(int ordinaryLanes, double bulkShare, int
     public void OnDatagram(int bytes, int bulkBytes, bool isBulkWaiting, int lastLane)
     {
         if (lastLane >= 0)
-            FirstLane = (lastLane + 1) % ordinaryLanes;
+            FirstLane = lastLane + 1 == ordinaryLanes ? 0 : lastLane + 1;
         _bulkDeficit = isBulkWaiting ? Math.Clamp(_bulkDeficit + bytes * bulkShare - bulkBytes, 0, 4 * DatagramSize) : 0;
     }
 }

@@ -26,6 +26,9 @@ internal sealed class ReceiveLanes
     private int _turn;
     private bool _isTrimmed = true;
 
+    // Contains each ordinary lane that may have a message, or memory to release.
+    private LaneSet _busy;
+
     public ReceiveLanes(ProtocolSettings settings, int ordinaryLanes)
     {
         _ordinaryLanes = ordinaryLanes;
@@ -96,7 +99,12 @@ internal sealed class ReceiveLanes
     }
 
     /// <summary>Stream data arrived.</summary>
-    public void OnArrival() => _isTrimmed = false;
+    public void OnArrival(int lane)
+    {
+        _isTrimmed = false;
+        if (lane >= LaneIds.FirstOrdinary)
+            _busy.Add(lane - LaneIds.FirstOrdinary);
+    }
 
     /// <summary>Returns the next message: control, unreliable, ordinary lanes in turn, bulk.</summary>
     public bool TryPoll(out InboundMessage message, out Verdict violation)
@@ -123,16 +131,18 @@ internal sealed class ReceiveLanes
             message = new InboundMessage(ChannelKinds.UnreliableLane, ChannelKind.Unreliable, payload);
             return true;
         }
-        for (var i = 0; i <= _ordinaryLanes; i++)
+        if (_turn >= MessagesPerTurn)
+            BeginTurn(NextOf(_current));
+        foreach (var lane in _busy.From(_current))
         {
-            if (_turn < MessagesPerTurn && TryCut(LaneIds.FirstOrdinary + _current, out message, ref violation))
-            {
-                _turn++;
-                return true;
-            }
-            _current = _current + 1 == _ordinaryLanes ? 0 : _current + 1;
-            _turn = 0;
+            if (!TryCut(LaneIds.FirstOrdinary + lane, out message, ref violation))
+                continue;
+            if (lane != _current)
+                BeginTurn(lane);
+            _turn++;
+            return true;
         }
+        BeginTurn(NextOf(_current));
         if (TryCut(LaneIds.Bulk, out message, ref violation))
             return true;
         if (!_isTrimmed)
@@ -161,6 +171,14 @@ internal sealed class ReceiveLanes
         ? window
         : Math.Max((int)((long)window * ownLanes / _streams.Length) & -ChunkBuffer.ChunkSize, ChunkBuffer.ChunkSize);
 
+    private int NextOf(int lane) => lane + 1 == _ordinaryLanes ? 0 : lane + 1;
+
+    private void BeginTurn(int lane)
+    {
+        _current = lane;
+        _turn = 0;
+    }
+
     private bool TryCut(int lane, out InboundMessage message, ref Verdict violation)
     {
         var stream = _streams[lane];
@@ -182,8 +200,15 @@ internal sealed class ReceiveLanes
     private void Trim()
     {
         _isTrimmed = true;
-        foreach (var stream in _streams)
+        _streams[LaneIds.Control].Trim();
+        _streams[LaneIds.Bulk].Trim();
+        foreach (var lane in _busy)
+        {
+            var stream = _streams[LaneIds.FirstOrdinary + lane];
             stream.Trim();
+            if (stream.Buffered == 0 && !stream.IsAssembling)
+                _busy.Remove(lane);
+        }
     }
 }
 
