@@ -18,6 +18,9 @@ internal sealed class DatagramInbox(int bound)
     // Only used by the consumer.
     private InboxHalf _draining = new();
 
+    /// <summary>Whether the next datagram has arrived in one long train with the last one. Only for the consumer.</summary>
+    public bool IsInTrain => _draining.IsInTrain;
+
     /// <summary>
     /// Adds a datagram. Returns false if the queue is full. The datagram is then lost and its data retransmitted.
     /// </summary>
@@ -83,6 +86,9 @@ internal sealed class InboxHalf
 
     // The number of buffers in _held that were already released.
     private int _released;
+
+    public bool IsInTrain =>
+        _next > 0 && _next < _entries.Count && _entries[_next].Held != Copied && _entries[_next].Held == _entries[_next - 1].Held;
 
     private int Size => (_held.Count * ReceiveBuffer.Size) + _copied + (_entries.Count * EntrySize);
 

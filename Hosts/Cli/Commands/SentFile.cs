@@ -1,3 +1,5 @@
+using ActorUdp.Cli.Console;
+
 namespace ActorUdp.Cli.Commands;
 
 /// <summary>An argument of <c>actorudp send</c>: a file, a link, a pipe, a device, or stdin.</summary>

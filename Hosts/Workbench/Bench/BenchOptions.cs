@@ -178,7 +178,7 @@ internal sealed record BenchOptions
     /// <summary>Creates a byte array that isn't the last message of a run.</summary>
     public byte[] CreateMessage() => [Bench.Subjects.ArrivalTally.More, .. MessageContent.Create(Content, Size).AsSpan(1)];
 
-    public MessageFormat GetFormat() => Format is null ? MessageFormat.Bytes(Size) : MessageFormat.Of(Format);
+    public MessageFormat GetFormat() => Format is null or MessageFormat.BytesName ? MessageFormat.Bytes(Size) : MessageFormat.Of(Format);
 
     /// <summary>Returns the options of a node with ActorUdp.</summary>
     public HostOptions GetHostOptions(bool isSender) => new()

@@ -94,12 +94,18 @@ internal sealed class PeerReceiver(
     /// <summary>Returns true if datagrams may be left when the turn's time is over.</summary>
     private bool Receive(InboundConnection connection, MonotonicNanos now)
     {
-        for (var taken = 0; !IsLong(taken, now) && !messages.IsExhausted; taken++)
+        var trains = 0;
+        while (!messages.IsExhausted)
         {
             if (!_link.Inbox.TryNext(out var datagram, out var path))
                 return false;
             Services.Counters.Count(connection.OnDatagram(new(datagram, now, path)));
             messages.PassOn();
+            if (_link.Inbox.IsInTrain)
+                continue;
+            trains++;
+            if (IsLong(trains, now))
+                break;
         }
         return true;
     }

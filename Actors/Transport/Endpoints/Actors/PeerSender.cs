@@ -206,10 +206,11 @@ internal sealed class PeerSender : EndpointActor, ISender
         if (_train.IsHeldBack && !MayContinue(_train.Send()))
             return false;
         var more = true;
+        var trains = 0;
         var isInline = EndpointThread.IsInline;
         for (var sent = 0; more; sent++)
         {
-            var isTurnOver = isInline ? sent >= MaximumInlineDatagrams : IsLong(sent, now);
+            var isTurnOver = isInline ? sent >= MaximumInlineDatagrams : _train.IsEmpty && IsLong(trains, now);
             if (isTurnOver)
             {
                 more = MayContinue(_train.Send());
@@ -228,6 +229,8 @@ internal sealed class PeerSender : EndpointActor, ISender
             if (!_link.DialLimits.TryReserve(length))
                 return false;
             more = MayContinue(_train.Add(length));
+            if (_train.IsEmpty)
+                trains++;
         }
         _train.EndTurn();
         return more;

@@ -25,6 +25,9 @@ internal sealed class DatagramTrain(PeerSocket socket, int maximumDatagram) : ID
     /// <summary>Whether datagrams wait because the socket's send buffer was full. They are sent before any others.</summary>
     public bool IsHeldBack { get; private set; }
 
+    /// <summary>Whether no datagram waits for more to join it.</summary>
+    public bool IsEmpty => _count == 0;
+
     /// <summary>
     /// Buffer for the next datagram, valid until <see cref="Add"/>. Don't use it while <see cref="IsHeldBack"/> is true.
     /// </summary>

@@ -17,7 +17,6 @@ internal sealed class EverydayBench(BenchOptions options, IReadOnlyList<int> rat
 
     public static readonly int[] UsualRates = [20, 200, 3_000];
 
-    private const string Ethernet = "actor-udp.maximum-datagram-size = 1472 B\n";
     private const int MaximumWarmUps = 30;
 
     // Timers of the cluster still cause a few compilations in each second.
@@ -47,7 +46,7 @@ internal sealed class EverydayBench(BenchOptions options, IReadOnlyList<int> rat
     private IEnumerable<(string Name, BenchOptions Options)> Transports(string secretFile)
     {
         var common = RecordPart.WithEntities[0].Options(options) with { Size = MessageFormat.RecordSize, Release = null };
-        var own = common with { Main = Subject.AkkaUdp, Format = MessageFormat.Default.Name, Settings = Ethernet + options.Settings };
+        var own = common with { Main = Subject.AkkaUdp, Format = MessageFormat.Default.Name, Settings = Remote.RemoteBench.Ethernet + options.Settings };
         yield return (RecordReport.NameOf(Subject.AkkaUdp), own);
         if (options.Release is { } release)
         {

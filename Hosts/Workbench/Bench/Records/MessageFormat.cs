@@ -14,6 +14,8 @@ internal sealed record MessageFormat(string Name, Func<long, object> Create, str
     /// </summary>
     public const int RecordSize = 553;
 
+    public const string BytesName = "bytes";
+
     /// <summary>Akka's default serializer, without any configuration.</summary>
     public static readonly MessageFormat Default = new("default", Order.Create);
 
@@ -39,7 +41,7 @@ internal sealed record MessageFormat(string Name, Func<long, object> Create, str
     ];
 
     /// <summary>Byte arrays.</summary>
-    public static MessageFormat Bytes(int size) => new("bytes", number =>
+    public static MessageFormat Bytes(int size) => new(BytesName, number =>
     {
         var bytes = new byte[size];
         bytes[0] = OrderNumber.IsLast(number) ? ArrivalTally.Last : ArrivalTally.More;

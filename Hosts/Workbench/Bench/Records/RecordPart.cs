@@ -58,6 +58,11 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
         new("busy-actors", $"one way to {10 * Actors:#,0} actors under their own parents, messages/s",
             o => OneWay.Options(o) with { Recipients = 10 * Actors, HaveOwnParents = true }),
         .. WithProtobuf,
+        Bytes("1kb", "1 KB", 1_000),
+        Bytes("10kb", "10 KB", 10_000),
+        Bytes("50kb", "50 KB", 50_000),
+        Bytes("1mb", "1 MB", 1_000_000),
+        Bytes("small-buffer", "50 KB with a receive buffer of 208 KiB", 50_000, "actor-udp.socket-receive-buffer = 208 KiB\n"),
     ];
 
     /// <summary>The title without its unit.</summary>
@@ -65,6 +70,10 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
 
     /// <summary>The format of the messages if it isn't the record.</summary>
     public MessageFormat? Format { get; private init; }
+
+    private static RecordPart Bytes(string name, string title, int size, string settings = "") => new(
+        name, $"one way, arrays of {title}, messages/s", o => OneWay.Options(o) with { Size = size, Settings = settings + o.Settings })
+    { Format = MessageFormat.Bytes(size) };
 
     private static RecordPart Sharded(string name, string title, int entities, int callers, bool wantsLists = false) => new(
         name, $"Sharding: {title}, requests/s",

@@ -7,6 +7,9 @@ namespace ActorUdp.Workbench.Bench.Remote;
 /// </summary>
 internal static class RemoteBench
 {
+    /// <summary>The setting that gives loopback the datagrams of a real network.</summary>
+    public const string Ethernet = "actor-udp.maximum-datagram-size = 1472 B\n";
+
     private const int RateParts = 4, LatencyParts = 2;
 
     /// <summary>What <c>bench remote</c> measures without options.</summary>

@@ -42,9 +42,9 @@ internal static class RemoteVerb
             "remote", "Compares messages between Akka actors over ActorUdp and over DotNetty. First a record with several serializers, also with "
                 + "Orleans: one way, through a shard region, and there and back. Then small Protobuf messages, also with Proto.Actor. "
                 + "Then the record's latency at fixed rates, in Akka's default format. "
-                + "Then byte arrays over UDP and TCP, also beside messages of 10 MB. "
+                + "Then byte arrays over UDP and TCP, also beside messages of 10 MB. Datagrams have Ethernet's size. "
                 + $"Latencies and --peers have {RemoteBench.LongRuns.Runs} runs of {RemoteBench.LongRuns.Time.TotalSeconds}s by default.",
-            RemoteBench.Defaults, "--runs", "--seconds", "--warm-up", "--set", "--tls")
+            RemoteBench.Defaults with { Settings = RemoteBench.Ethernet }, "--runs", "--seconds", "--warm-up", "--set", "--tls")
         {
             formats, parts, traces, rates, plot, web, peers, peerRate, pool, release,
         }.Runs(async session =>
