@@ -8,6 +8,7 @@ using Akka.Configuration;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
@@ -18,6 +19,9 @@ namespace ActorUdp.TestKit;
 /// <summary>A .NET host with Akka.Hosting, as the program of a simulated process.</summary>
 internal abstract class HostedApplication(SimulatedNetwork network, HostedNode node) : IApplication
 {
+    // The name in ActorUdp.Hosting, which this package doesn't reference.
+    private const string OwnHealthCheck = "actor-udp";
+
     private IHost? _host;
     private IHostApplicationLifetime? _lifetime;
     private object?[] _anchored = [];
@@ -84,6 +88,8 @@ internal abstract class HostedApplication(SimulatedNetwork network, HostedNode n
         services.RemoveAll<TimeProvider>().AddSingleton(network.Clock);
         services.RemoveAll<IHostLifetime>().AddSingleton<IHostLifetime, NoSignals>();
         services.AddSingleton<ILoggerProvider>(new ErrorLoggerProvider(node));
+        if (network.StartsAkkaAlone(node.Name))
+            services.PostConfigure<HealthCheckServiceOptions>(RemoveOwnCheck);
     }
 
     // The host itself would measure its timeout in real time.
@@ -93,6 +99,13 @@ internal abstract class HostedApplication(SimulatedNetwork network, HostedNode n
         using var timeout = new CancellationTokenSource(options.ShutdownTimeout, network.Clock);
         using var cancellation = cancellationToken.Register(timeout.Cancel);
         await _host!.StopAsync(timeout.Token).ConfigureAwait(false);
+    }
+
+    // Without ActorUdp, the program wouldn't have this check. It would keep the node from getting requests.
+    private static void RemoveOwnCheck(HealthCheckServiceOptions options)
+    {
+        foreach (var check in options.Registrations.Where(check => check.Name == OwnHealthCheck).ToArray())
+            options.Registrations.Remove(check);
     }
 
     // Akka.Hosting sets the exit code when a cluster removes its node. That process is the test's.

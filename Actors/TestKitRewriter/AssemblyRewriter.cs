@@ -86,6 +86,7 @@ internal sealed class AssemblyRewriter(ModuleDefinition module, Replacements rep
         Redirect(method.Body);
         var editor = new MethodEditor(method, replacements);
         SocketGuards.Add(editor);
+        RelativePaths.Add(editor);
         BuilderCalls.Add(editor);
         ReadJournals.Add(editor);
         editor.Wrap(IsAsyncInput, call => [editor.CallOf("Escapes", "BeginInput"), call, editor.CallOf("Escapes", "EndInput")]);

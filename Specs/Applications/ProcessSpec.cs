@@ -214,7 +214,8 @@ public sealed class ProcessSpec : NetworkSpec
 
     private sealed class SocketUser : ReceiveActor
     {
-        protected override void PreStart() => Akka.IO.Tcp.Manager(Context.System);
+        protected override void PreStart() =>
+            Akka.IO.Tcp.Manager(Context.System).Tell(new Akka.IO.Tcp.Connect(new System.Net.DnsEndPoint("db.invalid", 1)));
     }
 
     private sealed class Broken(TimeProvider clock) : BackgroundService

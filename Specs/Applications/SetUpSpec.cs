@@ -135,7 +135,7 @@ public sealed class SetUpSpec : NetworkSpec
 
         AssertRefuses("needs virtual time", () => real.CreateHost("a", services => services.AddAkka("app", _ => { })));
         AssertRefuses("AddAkka", () => Network.CreateHost("a", services => services.AddOptions()));
-        AssertRefuses("real socket", () => Akka.IO.Tcp.Manager(Start("a", _ => { }).System));
+        AssertRefuses("real socket", () => Akka.IO.Udp.Manager(Start("a", _ => { }).System));
         AssertRefuses("before you create the first node", Network.CreateDatabase);
         AssertRefuses("needs CreateDatabase", () => Network.CauseRandomFaults(kinds: FaultKinds.Database).Status);
     }

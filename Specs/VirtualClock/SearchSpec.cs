@@ -144,7 +144,7 @@ public sealed class SearchSpec : NetworkSpec
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static Task<byte[]> ReadFile() => File.ReadAllBytesAsync(typeof(SearchSpec).Assembly.Location);
+    private static Task ReadFile() => File.OpenRead(typeof(SearchSpec).Assembly.Location).CopyToAsync(Stream.Null);
 
     private static async Task AwaitRealWork() => await Task.Yield();
 

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using System.Runtime.CompilerServices;
+using Akka.IO;
 
 namespace ActorUdp.Remote.Internals;
 
@@ -15,6 +17,7 @@ internal static class TestKitInternals
     private const string Callers = "_children", Answer = "_result", AskTimer = "timeoutCancellation", AskTimeout = "timeout";
     private const string References = "_actorRefResolveThreadLocalCache", OfThreads = "_current";
     private const string QuerySystem = "_system";
+    private const string TcpManager = "<Manager>k__BackingField";
 
     /// <summary>What the nodes of <c>CreateHost</c> need in addition to <see cref="Feature"/>.</summary>
     public static AkkaFeature Hosts => new(
@@ -23,6 +26,7 @@ internal static class TestKitInternals
         AkkaEntry.Field(typeof(FutureActorRef<object>), Answer, typeof(TaskCompletionSource<object>)),
         AkkaEntry.That($"the variables {AskTimer} and {AskTimeout} of Ask", () => typeof(Futures).GetNestedTypes(AkkaEntry.Any)
             .Any(closure => closure.GetField(AskTimer) is not null && closure.GetField(AskTimeout) is not null)),
+        AkkaEntry.Field(typeof(TcpExt), TcpManager, typeof(IActorRef)),
         AkkaEntry.Type(Shard, AkkaEntry.Sharding),
         AkkaEntry.Type(SingletonManager, AkkaEntry.Tools));
 
@@ -63,6 +67,14 @@ internal static class TestKitInternals
         // A test may still deserialize a reference.
         FieldOf(cache.GetType(), OfThreads)!.SetValue(cache, Read(Activator.CreateInstance(cache.GetType(), provider), OfThreads));
         used.Dispose();
+    }
+
+    /// <summary>Akka.IO's extension for TCP, with another manager. Its constructor would start the real one.</summary>
+    public static TcpExt TcpWith(IActorRef manager)
+    {
+        var tcp = (TcpExt)RuntimeHelpers.GetUninitializedObject(typeof(TcpExt));
+        FieldOf(typeof(TcpExt), TcpManager)!.SetValue(tcp, manager);
+        return tcp;
     }
 
     /// <summary>The class of a provider.</summary>

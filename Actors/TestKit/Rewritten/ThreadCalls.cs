@@ -33,6 +33,24 @@ internal static class ThreadCalls
         Escapes.Report(Starts);
         thread.Start(argument);
     }
+
+    /// <summary>The thread of a program keeps the program's context, and with it the firewall.</summary>
+    public static void UnsafeStart(Thread thread)
+    {
+        if (ContextCalls.IsOfProgram)
+            Start(thread);
+        else
+            thread.UnsafeStart();
+    }
+
+    /// <inheritdoc cref="UnsafeStart(Thread)"/>
+    public static void UnsafeStart(Thread thread, object? argument)
+    {
+        if (ContextCalls.IsOfProgram)
+            Start(thread, argument);
+        else
+            thread.UnsafeStart(argument);
+    }
 }
 
 /// <summary>Work that keeps its execution context belongs to the node. Other work may be that of a real actor system.</summary>

@@ -52,8 +52,11 @@ internal sealed class MainThreads(Turns turns, NodeProcess process, TimeSpan pat
             return;
         lock (_steps)
             _steps.Remove(step);
+
+        // A client may repeat a refused connection until its timeout, which doesn't pass meanwhile.
+        var warnings = string.Concat(process.Warnings.All.Select(warning => $" {warning}"));
         failed(new TimeoutException($"The program's entry point has blocked for {patience} of real time. It may only wait for "
-            + "tasks, as Run and WaitForShutdown do. If it needs longer, raise the network's patience."));
+            + $"tasks, as Run and WaitForShutdown do. If it needs longer, raise the network's patience.{warnings}"));
     });
 
     private void Run(Step step, Action code)
