@@ -162,6 +162,35 @@ public sealed class ProblemsSpec : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_shard_shows_what_its_buffer_has_no_room_for()
+    {
+        var node = await StartMember();
+        var sharding = ClusterSharding.Get(node.System);
+        var starting = sharding.StartAsync("desks", Desk.Props, sharding.Settings, HashCodeMessageExtractor.Create(1, _ => "ada"));
+        await Network.Until(starting, TimeSpan.FromMinutes(1));
+        (await starting).Tell("passivate");
+        await Pass(10);
+
+        for (var count = 0; count < 12; count++)
+            (await starting).Tell(new List<int>());
+        await Pass(1);
+
+        Assert.Equal(["warning: Messages of type List<Int32>: 2 dropped by desks."], Of(node));
+    }
+
+    [Fact]
+    public async Task An_exception_that_a_persistent_actor_handles_and_logs_is_no_failure()
+    {
+        var node = await StartMember();
+        var payments = node.System.ActorOf<Payments>();
+
+        for (var count = 0; count < 3; count++)
+            await Network.Until(payments.Ask("pay"), TimeSpan.FromMinutes(1));
+
+        Assert.Empty(Of(node));
+    }
+
+    [Fact]
     public void The_headline_counts_the_problems_that_it_leaves_out() => Assert.Equal(
         ["1", "2", "3", "6 more such problems."],
         Problem.Shown(Enumerable.Range(1, 9).Select(number => Problem.Bad(default, $"{number}"))).Select(problem => problem.Text));
@@ -264,6 +293,21 @@ public sealed class ProblemsSpec : IAsyncLifetime
         }
     }
 
+    private sealed class Payments : UntypedPersistentActor
+    {
+        public override string PersistenceId => "payments";
+
+        protected override void OnCommand(object message)
+        {
+            Akka.Event.LoggingExtensions.Error(Log, new IOException(Secret), "The card was declined.");
+            Sender.Tell("declined");
+        }
+
+        protected override void OnRecover(object message)
+        {
+        }
+    }
+
     /// <summary>Its first argument is a text, as that of a region is.</summary>
     private sealed class Desk(string text) : UntypedActor
     {
@@ -275,6 +319,8 @@ public sealed class ProblemsSpec : IAsyncLifetime
                 Context.System.Scheduler.ScheduleTellOnce(TimeSpan.FromSeconds(12), Sender, text, Self);
             else if (message is "refuse")
                 Sender.Tell(new Status.Failure(new IOException(text)));
+            else if (message is "passivate")
+                Context.Parent.Tell(new Passivate("ignore"));
             else if (message is "fail")
                 throw new IOException(text);
         }

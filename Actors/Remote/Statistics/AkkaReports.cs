@@ -44,6 +44,11 @@ internal sealed class AkkaReports(LocalNode local, Labels labels) : MinimalActor
                 OnDropped(Labels.TypeOf(content), recipient);
                 break;
 
+            // A shard whose buffer is full sends this to the dead letters.
+            case DeadLetter { Message: Dropped { Message: { } content, Recipient: { } recipient } }:
+                OnDropped(Labels.TypeOf(content), recipient);
+                break;
+
             // The region's buffer is full, for example. Other dead letters are common in a healthy application.
             case DeadLetter { Message: { } content } letter
                 when TracedSender.Remove(letter.Sender) is ActorRefWithCell region && labels.IsRegion(region):
@@ -52,9 +57,12 @@ internal sealed class AkkaReports(LocalNode local, Labels labels) : MinimalActor
         }
     }
 
-    // An actor whose journal fails logs that itself, and stops.
+    // An actor whose journal fails logs that itself, and stops. It may also log exceptions that it has handled.
     private static bool IsFailure(LogEvent line) => line.LogClass is { } writer
-        && (writer.IsAssignableTo(typeof(SupervisorStrategy)) || (line is Error && ActorInternals.IsPersistent(writer)));
+        && (writer.IsAssignableTo(typeof(SupervisorStrategy)) || (line is Error && ActorInternals.IsPersistent(writer) && IsOfJournal(line)));
+
+    private static bool IsOfJournal(LogEvent line) =>
+        line.Message is LogMessage { Format: var format } && format.Contains("for persistenceId [", StringComparison.Ordinal);
 
     private void OnFailure(string source, Exception cause)
     {

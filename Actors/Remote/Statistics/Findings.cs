@@ -9,6 +9,12 @@ internal static class Findings
     private const int LeastAnswers = AnswerTimes.Enough, SlowFactor = 4;
     private const double LeastDelay = 0.002;
 
+    // A series of failures isn't chance if it is less likely than this.
+    private const double Unlikely = 0.001;
+
+    // In seconds. Shorter delays come and go.
+    private const double LeastBacklog = 1;
+
     // In a quiet cluster, some entity always has most of the bytes.
     private const double HotShare = 2 / 3.0, LeastByteRate = 10_000;
 
@@ -18,7 +24,11 @@ internal static class Findings
         var recipients = report.Requests.GroupBy(row => row.Recipient)
             .OrderByDescending(rows => rows.Sum(row => row.Stuck + row.Recent.TimedOut))
             .ThenBy(rows => rows.Key, StringComparer.Ordinal).ToArray();
-        Problem?[] all = [.. recipients.Select(Unanswered), .. recipients.Select(SlowNode), HotEntity(report)];
+        Problem?[] all =
+        [
+            .. recipients.Select(Unanswered), .. recipients.Select(Failing), .. recipients.Select(Backlog), .. recipients.Select(SlowNode),
+            HotEntity(report),
+        ];
         return [.. all.OfType<Problem>()];
     }
 
@@ -44,6 +54,39 @@ internal static class Findings
     private static long GivenUp(RequestFigures row) => AreMostCancelled(row.Now) || AreMostCancelled(row.Recent) ? row.Recent.Cancelled : 0;
 
     private static bool AreMostCancelled(Outcomes ended) => ended.Cancelled >= LeastAnswers && 2 * ended.Cancelled > ended.All;
+
+    // Some types of requests are often refused, or always. That is the application's way to answer them.
+    private static Problem? Failing(IGrouping<string, RequestFigures> rows) => (
+        from alike in rows.GroupBy(row => row.Type).OrderBy(alike => alike.Key, StringComparer.Ordinal)
+        where HaveBegunToFail(Sum(alike, row => row.Total), Sum(alike, row => row.Recent), Sum(alike, row => row.Now))
+        let text = $"Requests of type {alike.Key} to {rows.Key} used to succeed, and now all fail."
+        select Problem.Note(NodeProblemKind.RequestsFail, text) with { Recipient = rows.Key })
+        .FirstOrDefault();
+
+    private static bool HaveBegunToFail(Outcomes total, Outcomes recent, Outcomes now)
+    {
+        var inRow = recent.Answered == 0 ? recent.Failed : now.Answered == 0 ? now.Failed : 0;
+        if (total.Answered == 0 || inRow < LeastAnswers)
+            return false;
+
+        // After a long time, the series itself would make failures look usual.
+        var failedBefore = total.Failed - inRow + 1.0;
+        var share = Math.Min(failedBefore / (failedBefore + total.Answered), recent.Answered == 0 ? 0.5 : 1);
+        return Math.Pow(share, inRow) < Unlikely;
+    }
+
+    private static Outcomes Sum(IEnumerable<RequestFigures> rows, Func<RequestFigures, Outcomes> ended) =>
+        new(rows.Sum(row => ended(row).Answered), rows.Sum(row => ended(row).Failed), 0, 0);
+
+    // Even the fast answers are slower than the usual ones were, and those had risen, too. Work that always takes long looks different.
+    private static Problem? Backlog(IGrouping<string, RequestFigures> rows) => (
+        from row in rows
+        where row.TimesNow is { Count: >= LeastAnswers, P10: >= LeastBacklog }
+        where row.TimesNow.P10 > row.RecentTimes.P50 && row.RecentTimes.P50 > row.RecentTimes.P10 && row.RecentTimes.P50 >= LeastBacklog / 2
+        orderby row.TimesNow.P50 descending
+        let text = $"Answers of {rows.Key} take longer and longer, now {row.TimesNow.P50:0} s."
+        select Problem.Note(NodeProblemKind.BacklogGrows, text) with { Recipient = rows.Key })
+        .FirstOrDefault();
 
     // Only equal requests are compared. Those that stay on this node need no network, so they are no measure for others.
     private static Problem? SlowNode(IGrouping<string, RequestFigures> rows) => (

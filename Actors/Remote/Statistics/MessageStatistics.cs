@@ -25,6 +25,15 @@ internal sealed class MessageStatistics : IStatistics
             ? new(local)
             : null;
 
+    /// <summary>A message waits here for a silent node. If its request times out, that node should have answered.</summary>
+    public static void OnHeld(IActorRef? sender, Address node)
+    {
+        if (RequestOf(sender) is not { } request || request.State is { Node: not null, IsHeld: false })
+            return;
+        request.State.Node = node;
+        request.State.IsHeld = true;
+    }
+
     public void OnSending(object message, IActorRef? sender, UdpActorRef recipient)
     {
         if (RequestOf(sender) is { } request)

@@ -17,8 +17,11 @@ internal struct RequestState
     /// <summary>An actor or a selection.</summary>
     public object Recipient;
 
-    /// <summary>Null until it leaves this node.</summary>
+    /// <summary>Null until it leaves this node, or waits for another one.</summary>
     public Address? Node;
+
+    /// <summary>Whether it only waits for <see cref="Node"/>, and may still go to another one.</summary>
+    public bool IsHeld;
 
     /// <summary>Null until a region forwards it to another node.</summary>
     public string? Shard, Entity;

@@ -50,7 +50,9 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
     public void OnLeaving(IRequest request, object message, IActorRef recipient)
     {
         ref var state = ref request.State;
-        state.Node ??= (recipient as UdpActorRef)?.Path.Address;
+        if (state.Node is null || state.IsHeld)
+            state.Node = (recipient as UdpActorRef)?.Path.Address;
+        state.IsHeld = false;
         if (state.Type is null)
             Begin(request, message, recipient);
         else if (!state.IsLocal)

@@ -15,6 +15,8 @@ internal enum NodeProblemKind
     MessagesDiscarded,
     ActorsFail,
     RequestsUnanswered,
+    RequestsFail,
+    BacklogGrows,
     NodeSlow,
     EntityHot,
 }
@@ -58,7 +60,7 @@ internal sealed record Problem(NodeProblemKind Kind, string Text, bool IsBad, Pr
         NodeProblemKind.NodeMissing => "a-node-isnt-reachable",
         NodeProblemKind.UdpLimited => "the-network-limits-udp",
         NodeProblemKind.MessagesDiscarded => "messages-are-lost",
-        NodeProblemKind.ActorsFail => "actors-keep-failing",
+        NodeProblemKind.ActorsFail or NodeProblemKind.RequestsFail => "actors-keep-failing",
         NodeProblemKind.RequestsUnanswered => "an-ask-gets-no-answer",
         _ => "requests-are-slow",
     };

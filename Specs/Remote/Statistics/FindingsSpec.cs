@@ -59,6 +59,31 @@ public sealed class FindingsSpec
         Assert.Equal(Findings.In(new() { Requests = rows }), Findings.In(new() { Requests = [.. Enumerable.Reverse(rows)] }));
     }
 
+    [Theory]
+    [InlineData(1_000, 20, 100, 20, true)]
+    [InlineData(1_000, 1_000_000, 0, 20, true)]
+    [InlineData(0, 1_000, 0, 20, false)]
+    [InlineData(1_000, 1_000, 10, 6, false)]
+    [InlineData(1_000, 4, 100, 4, false)]
+    public void Requests_that_all_fail_are_a_problem_if_they_used_to_succeed(long answered, long failed, long recent, long failedNow, bool isFound)
+    {
+        var row = Row("a:1", 0) with { Total = new(answered, failed, 0, 0), Recent = new(recent, failedNow, 0, 0), Now = new(0, failedNow, 0, 0) };
+
+        Assert.Equal(isFound ? ["warning: Requests of type Order to orders used to succeed, and now all fail."] : [], Lines(new() { Requests = [row] }));
+    }
+
+    [Theory]
+    [InlineData(9, 18, 26, true)]
+    [InlineData(12, 12, 12, false)]
+    [InlineData(0.005, 0.005, 2, false)]
+    [InlineData(0.1, 0.2, 0.4, false)]
+    public void Slow_answers_are_a_problem_if_they_keep_getting_slower(double first, double usual, double now, bool isFound)
+    {
+        var row = Row("a:1", now) with { RecentTimes = new(1_000, first, usual, now) };
+
+        Assert.Equal(isFound ? ["warning: Answers of orders take longer and longer, now 26 s."] : [], Lines(new() { Requests = [row] }));
+    }
+
     private static IEnumerable<string> Lines(MessageReport report) =>
         Findings.In(report).Select(problem => $"{problem.Level}: {problem.PrivateText ?? problem.Text}");
 
