@@ -1,3 +1,4 @@
+using ActorUdp.Streams;
 using Microsoft.Win32.SafeHandles;
 
 namespace ActorUdp.Consensus;
@@ -8,10 +9,7 @@ internal readonly record struct SourceFile(string Path, long Length, DateTime Ch
     /// <exception cref="IOException">The file doesn't exist.</exception>
     public static SourceFile At(string path)
     {
-        // The FileInfo of a symbolic link has the link's own length and time.
-        var file = new FileInfo(path);
-        if (file.Exists && file.Attributes.HasFlag(FileAttributes.ReparsePoint))
-            file = (FileInfo?)file.ResolveLinkTarget(returnFinalTarget: true) ?? file;
+        var file = LinkedFile.At(path);
         return new SourceFile(path, file.Length, file.LastWriteTimeUtc);
     }
 }

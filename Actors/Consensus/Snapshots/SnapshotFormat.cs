@@ -1,5 +1,6 @@
 using System.Text;
 using ActorUdp.Protocol.Wire;
+using ActorUdp.Streams;
 
 namespace ActorUdp.Consensus;
 
@@ -19,6 +20,9 @@ internal static class SnapshotFormat
     public const string Invalid = "the metadata of the snapshot is not valid";
 
     private const int MaximumLength = 4_096;
+
+    // The sum of 255 such lengths doesn't overflow.
+    private const long MaximumSpace = 1L << 54;
     private const int HeaderLength = (5 * sizeof(ulong)) + sizeof(byte);
 
     /// <exception cref="ArgumentException">The snapshot has too much data.</exception>
@@ -51,13 +55,14 @@ internal static class SnapshotFormat
         return target[..writer.Position];
     }
 
-    /// <summary>For content that begins with a list of the given length.</summary>
-    public static byte[] WriteForList(Snapshot snapshot, int listLength)
+    /// <summary>For content that begins with a list of the files, which has the given length.</summary>
+    public static byte[] WriteForList(Snapshot snapshot, IReadOnlyList<SnapshotFile> files, int listLength)
     {
-        var target = new byte[HeaderLength + VarInt.MaximumLength + snapshot.Data.Length];
+        var target = new byte[HeaderLength + (2 * VarInt.MaximumLength) + snapshot.Data.Length];
         var writer = new SpanWriter(target);
         WriteHeader(ref writer, snapshot, files: 0);
         writer.WriteVarInt((ulong)listLength);
+        writer.WriteVarInt((ulong)(IdleParts.SpaceFor(listLength) + SpaceFor(files)));
         writer.WriteBytes(snapshot.Data.Span);
         return target[..writer.Position];
     }
@@ -77,12 +82,19 @@ internal static class SnapshotFormat
         }
         var hasList = files.Length == 0;
         var listLength = hasList ? reader.ReadVarInt() : 0;
+        var space = hasList ? reader.ReadVarInt() : 0;
         var isValid = !reader.Failed
             && listLength <= FileList.MaximumLength
+            && space <= MaximumSpace
             && HaveDifferentNames(files)
-            && (files.Length == 1 || files.All(file => file.Length is not null));
-        return isValid ? new SnapshotMetadata(snapshot with { Data = reader.Rest.ToArray() }, hasList ? null : files, (int)listLength) : null;
+            && files.All(file => file.Length is { } length ? length <= MaximumSpace : files.Length == 1);
+        if (!isValid)
+            return null;
+        snapshot = snapshot with { Data = reader.Rest.ToArray() };
+        return hasList ? new(snapshot, Files: null, (int)listLength, (long)space) : new(snapshot, files, ListLength: 0, SpaceFor(files));
     }
+
+    private static long SpaceFor(IEnumerable<SnapshotFile> files) => files.Sum(file => IdleParts.SpaceFor(file.Length ?? 0));
 
     private static bool HaveDifferentNames(IReadOnlyList<SnapshotFile> files) =>
         files.DistinctBy(file => file.Name, StringComparer.OrdinalIgnoreCase).Count() == files.Count;
@@ -102,7 +114,8 @@ internal static class SnapshotFormat
 /// <param name="Snapshot">The snapshot.</param>
 /// <param name="Files">Its files; null if the content begins with their list.</param>
 /// <param name="ListLength">The length of that list in bytes.</param>
-internal sealed record SnapshotMetadata(Snapshot Snapshot, SnapshotFile[]? Files, int ListLength);
+/// <param name="Space">The bytes that list and files take on a disk, as far as their lengths are known.</param>
+internal sealed record SnapshotMetadata(Snapshot Snapshot, SnapshotFile[]? Files, int ListLength, long Space);
 
 /// <summary>A file of a snapshot.</summary>
 /// <param name="Name">Its path in the snapshot, with slashes. That of an empty folder ends with one.</param>

@@ -51,7 +51,9 @@ internal sealed class SnapshotSends(UdpTransport udp, ReplicaRegistry replicas, 
                 return new SnapshotResult(SnapshotStatus.TooLarge, excess);
             var hasList = !SnapshotFormat.CanName(snapshot, source.Entries);
             var list = hasList ? FileList.Write(source.Entries) : [];
-            var metadata = hasList ? SnapshotFormat.WriteForList(snapshot, list.Length) : SnapshotFormat.Write(snapshot, source.Entries);
+            var metadata = hasList
+                ? SnapshotFormat.WriteForList(snapshot, source.Entries, list.Length)
+                : SnapshotFormat.Write(snapshot, source.Entries);
             var stream = Options(metadata, progress) with { ContentId = source.IdWith(metadata, list) };
             using var content = source.Open(list);
             return await SendAsync(

@@ -72,7 +72,7 @@ internal sealed class SnapshotSource
 
     private void AddFolder(DirectoryInfo folder, string prefix, CancellationToken cancellationToken)
     {
-        // A path that is too long is an entry, so that the limit names it. That also ends a circle of links.
+        // A path that is too long is an entry, so that the limit names it.
         var children = prefix.Length > FileList.MaximumPath ? [] : folder.GetFileSystemInfos("*", _everything);
         if (children.Length == 0 && prefix.Length > 0)
             _entries.Add(new SnapshotFile(prefix, Length: 0));

@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using ActorUdp.Cli.Console;
+using ActorUdp.Streams;
 
 namespace ActorUdp.Cli.Commands;
 
@@ -8,6 +10,8 @@ internal sealed class SentFile(string path)
     public const string StandardInput = "-";
 
     private const int BlockLength = 64 << 10;
+
+    private static readonly TimeSpan _signalDelay = TimeSpan.FromMilliseconds(250);
 
     private long? _length;
     private long _read;
@@ -32,15 +36,20 @@ internal sealed class SentFile(string path)
     }
 
     /// <summary>Returns null for content whose length only shows at its end. Never waits for the writer of a pipe.</summary>
-    /// <exception cref="IOException">The file can't be read.</exception>
-    /// <exception cref="UnauthorizedAccessException">The file can't be read.</exception>
     public long? FindLength()
     {
-        // Pipes, devices and the files of /proc have the length 0. A link has its own length, and may lead to any of them.
-        if (path == StandardInput)
-            return null;
-        var target = File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true) as FileInfo ?? new FileInfo(path);
-        _length = target is { Exists: true, Length: > 0 } ? target.Length : null;
+        try
+        {
+            // Pipes, devices and the files of /proc have the length 0. Those of /sys have a greater length than content.
+            if (path == StandardInput || LinkedFile.At(path) is not { Length: > 0 and var length })
+                return null;
+            using var file = File.OpenHandle(path, share: FileShare.ReadWrite);
+            _length = RandomAccess.Read(file, new byte[1], length - 1) == 1 ? length : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // A link to a pipe leads to no file. Other faults show when the path is opened.
+        }
         return _length;
     }
 
@@ -53,7 +62,7 @@ internal sealed class SentFile(string path)
             // Opening a pipe waits for its writer.
             var input = await Task.Run(Open).WaitAsync(limit).ConfigureAwait(false);
             if (!IsEmptyFile(input))
-                return await udp.SendStreamAsync(peer, name, ReadAsync(input), options, limit).ConfigureAwait(false);
+                return await udp.SendStreamAsync(peer, name, ReadAsync(input, limit), options, limit).ConfigureAwait(false);
             await input.DisposeAsync().ConfigureAwait(false);
         }
 
@@ -67,7 +76,7 @@ internal sealed class SentFile(string path)
         input is FileStream { CanSeek: true } file && RandomAccess.Read(file.SafeFileHandle, new byte[1], 0) == 0;
 
     // A read may wait for long. Meanwhile, the stream must talk to the node.
-    private async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(Stream input)
+    private async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(Stream input, [EnumeratorCancellation] CancellationToken limit)
     {
         using var closed = input;
         var block = new byte[BlockLength];
@@ -76,6 +85,9 @@ internal sealed class SentFile(string path)
             Interlocked.Add(ref _read, length);
             yield return block.AsMemory(0, length);
         }
+
+        // Ctrl+C also ends the writer of a pipe, often before this process has handled the signal. That end must not complete the file.
+        await Task.Delay(_signalDelay, limit).ConfigureAwait(false);
     }
 
     private Stream Open() => path == StandardInput

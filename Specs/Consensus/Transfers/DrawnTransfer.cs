@@ -1,3 +1,5 @@
+using ActorUdp.Streams;
+
 namespace ActorUdp.Specs.Consensus.Transfers;
 
 internal enum TransferKind
@@ -41,6 +43,8 @@ internal sealed class DrawnTransfer
         _folder = Directory.CreateDirectory(source[Name]).FullName;
         var count = Kind is TransferKind.SnapshotOfFiles or TransferKind.SnapshotOfFolder ? random.GetItems([1, 2, 5, 20], 1)[0] : 1;
         int[] cuts = [0, .. Enumerable.Range(1, count - 1).Select(_ => random.Next(Content.Length + 1)).Order(), Content.Length];
+        var list = Kind == TransferKind.SnapshotOfFolder ? IdleParts.SpaceFor(1) : 0;
+        Space = IsSnapshot ? list + cuts.Zip(cuts[1..]).Sum(cut => IdleParts.SpaceFor(cut.Second - cut.First)) : Content.Length;
         for (var file = 0; file < count; file++)
         {
             var folder = Kind == TransferKind.SnapshotOfFolder ? Path.Combine(_folder, $"{file / 3}") : _folder;
@@ -55,6 +59,9 @@ internal sealed class DrawnTransfer
     public Mischief Mischief { get; set; }
 
     public byte[] Content { get; }
+
+    /// <summary>The space that it takes at the receiver.</summary>
+    public long Space { get; }
 
     public string Name => $"{Number}";
 

@@ -195,12 +195,11 @@ public sealed class RandomTransfersSpec
         // Content of a known length only fails if it doesn't fit beside the complete files.
         private bool MayNotFit(DrawnTransfer transfer)
         {
-            const int ListLength = 200;
             var others = _transfers.Where(other => other != transfer && other.IsSnapshot == transfer.IsSnapshot);
             var taken = others
                 .Where(other => transfer.IsProduced || File.Exists(Path.Combine(_receiver.Inbox, other.Name)))
-                .Sum(other => other.Content.Length + ListLength);
-            return transfer.Content.Length + ListLength + taken > _disk;
+                .Sum(other => other.Space);
+            return transfer.Space + taken > _disk;
         }
 
         private async Task CheckDiskAsync(bool mayBeContinued)

@@ -18,7 +18,7 @@ internal sealed class TransferNode : IAsyncDisposable
     private volatile bool _isCut;
 
     /// <param name="time">The clock.</param>
-    /// <param name="disk">The size of the disk for snapshots. That for streams is another one, and a byte larger.</param>
+    /// <param name="disk">The size of the disk for snapshots. That for streams is another one, without blocks.</param>
     /// <param name="settings">Settings of section <c>actor-udp</c>.</param>
     public TransferNode(TimeProvider time, long disk = 1L << 40, string settings = "")
     {
@@ -93,7 +93,7 @@ internal sealed class TransferNode : IAsyncDisposable
         _folder.Dispose();
     }
 
-    private static DiskSpace SpaceOf(string folder, long size)
+    private DiskSpace SpaceOf(string folder, long size)
     {
         while (true)
         {
@@ -102,7 +102,7 @@ internal sealed class TransferNode : IAsyncDisposable
                 // A file has two names while it is renamed.
                 var files = new DirectoryInfo(folder).GetFiles("*", SearchOption.AllDirectories);
                 var used = files.DistinctBy(file => (file.DirectoryName, FileName.IsPartial(file.Name) ? FileName.NameOf(file.Name) : file.Name, file.Length));
-                return new DiskSpace(size, size - used.Sum(file => file.Length));
+                return new DiskSpace(size, size - used.Sum(file => folder == Inbox ? file.Length : IdleParts.SpaceFor(file.Length)));
             }
             catch (IOException)
             {

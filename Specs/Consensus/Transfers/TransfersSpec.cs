@@ -7,7 +7,7 @@ namespace ActorUdp.Specs.Consensus.Transfers;
 /// <summary>Streams, snapshots and answers beside failing engines, small disks and outages.</summary>
 public sealed class TransfersSpec : IAsyncLifetime
 {
-    private const int Disk = 1_000_000;
+    private const int Disk = 2_000_000;
 
     private static readonly TimeSpan _limit = TimeSpan.FromSeconds(60);
 
@@ -106,6 +106,20 @@ public sealed class TransfersSpec : IAsyncLifetime
         }
     }
 
+    [UnixFact]
+    public async Task A_relative_link_below_a_linked_folder_leads_where_the_system_says()
+    {
+        var meant = NewFile("data/shared/table", 300);
+        NewFile("shared/table", 0);
+        Directory.CreateDirectory(_source["data/checkpoint"]);
+        File.CreateSymbolicLink(_source["data/checkpoint/table"], "../shared/table");
+        Directory.CreateSymbolicLink(_source["current"], "data/checkpoint");
+
+        Assert.Equal(SnapshotStatus.Delivered, (await Send(1, [new FileInfo(_source["current/table"])])).Status);
+
+        Assert.Equal(File.ReadAllBytes(meant.FullName), Assert.Single(Assert.Single(_receiver.Engine.Snapshots).Files).Content);
+    }
+
     [Theory]
     [InlineData(214)]
     [InlineData(255)]
@@ -155,7 +169,7 @@ public sealed class TransfersSpec : IAsyncLifetime
     public async Task A_path_in_the_list_that_leaves_the_folder_is_refused(string path)
     {
         var list = FileList.Write([new SnapshotFile(path, 1)]);
-        var options = new StreamOptions { Recipient = "consensus.snapshots", Metadata = SnapshotFormat.WriteForList(new(1, 1, 2, 1, 1), list.Length) };
+        var options = new StreamOptions { Recipient = "consensus.snapshots", Metadata = SnapshotFormat.WriteForList(new(1, 1, 2, 1, 1), [], list.Length) };
 
         var result = await _sender.Udp.SendStreamAsync(_receiver.Address, "x", new MemoryStream([.. list, 1]), options);
 
@@ -190,12 +204,14 @@ public sealed class TransfersSpec : IAsyncLifetime
         Assert.All(await Task.WhenAll(blocked), result => Assert.Equal(SnapshotStatus.Delivered, result.Status));
     }
 
-    [Fact]
-    public async Task Snapshots_that_dont_fit_together_take_turns_and_their_wait_is_visible()
+    [Theory]
+    [InlineData(1, Disk * 6 / 10)]
+    [InlineData(300, 1)]
+    public async Task Snapshots_that_dont_fit_together_take_turns_and_their_wait_is_visible(int count, int length)
     {
         using var metrics = new CollectedMetrics();
         _receiver.Installing = _ => _gate.Wait();
-        var files = Files(1, Disk * 6 / 10);
+        var files = Files(count, length);
 
         Task<SnapshotResult>[] sent = [Send(1, files), Send(2, files), Send(3, files)];
 

@@ -12,6 +12,8 @@ internal sealed record PartRules(string Folder, bool AreFolders, TimeSpan Keep);
 /// </summary>
 internal sealed class IdleParts(PartRules rules, TimeProvider time, DiskRoom room)
 {
+    private const int BlockSize = 4_096;
+
     private static readonly TimeSpan _scanInterval = TimeSpan.FromHours(1);
 
     private readonly Lock _lock = new();
@@ -28,11 +30,14 @@ internal sealed class IdleParts(PartRules rules, TimeProvider time, DiskRoom roo
     /// <summary>Whether <see cref="RemoveExpired"/> has something to do.</summary>
     public bool HasExpired => Find(IsExpired).Length > 0;
 
+    /// <summary>The space that a file takes on common file systems. For many small files, that is far more than their content.</summary>
+    public static long SpaceFor(long length) => (length + BlockSize - 1) / BlockSize * BlockSize;
+
     /// <summary>The bytes of a part on the disk; 0 if it doesn't exist.</summary>
     public static long SizeOf(string part)
     {
         if (Directory.Exists(part))
-            return new DirectoryInfo(part).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
+            return new DirectoryInfo(part).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => SpaceFor(file.Length));
         return new FileInfo(part) is { Exists: true } file ? file.Length : 0;
     }
 

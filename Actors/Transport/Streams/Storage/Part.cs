@@ -30,9 +30,10 @@ internal sealed class Part : IDisposable
     public string Path { get; }
 
     /// <summary>Takes the part for some content, and waits until the disk has space for the rest of it.</summary>
+    /// <remarks><c>space</c> is what all of the content takes on the disk, as far as that is known.</remarks>
     /// <exception cref="StreamRefusedException">The content doesn't fit. What was stored of it is removed.</exception>
     public static async Task<Part> OpenAsync(
-        IdleParts idle, string name, StreamOffer offer, TransferWait wait, CancellationToken cancellationToken)
+        IdleParts idle, string name, StreamOffer offer, long space, TransferWait wait, CancellationToken cancellationToken)
     {
         var part = new Part(idle, name, offer, wait);
         for (var released = idle.Room.NextRelease; !idle.Room.TryTake(part.Path); released = idle.Room.NextRelease)
@@ -43,7 +44,7 @@ internal sealed class Part : IDisposable
             var stored = IdleParts.SizeOf(part.Path);
             part._hasContent = stored > 0;
             idle.Room.OnStored(part.Path, stored);
-            await part.MakeRoomAsync((offer.Length ?? 0) - stored, cancellationToken).ConfigureAwait(true);
+            await part.MakeRoomAsync(space - stored, cancellationToken).ConfigureAwait(true);
             return part;
         }
         catch (StreamRefusedException) when (part._hasContent)
@@ -51,7 +52,7 @@ internal sealed class Part : IDisposable
             // Others may wait for the space of this part. Without it, this transfer can wait for them.
             part.Discard();
             part.Dispose();
-            return await OpenAsync(idle, name, offer, wait, cancellationToken).ConfigureAwait(true);
+            return await OpenAsync(idle, name, offer, space, wait, cancellationToken).ConfigureAwait(true);
         }
         catch
         {

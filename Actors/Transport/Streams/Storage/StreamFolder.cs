@@ -55,7 +55,7 @@ public sealed class StreamFolder : StreamStore
             // With the same length, it is probably the same content: this node ended before it could confirm it. The hash decides.
             return File.Exists(path) && new FileInfo(path).Length == offer.Length ? new ExistingFile(path) : throw ExistingFile.Refusal();
         }
-        var part = await Part.OpenAsync(Parts, offer.Name, offer, wait, cancellationToken).ConfigureAwait(true);
+        var part = await Part.OpenAsync(Parts, offer.Name, offer, offer.Length ?? 0, wait, cancellationToken).ConfigureAwait(true);
         try
         {
             return new IncompleteFile(part, path, Flush, () => Parts.RemoveAllOf(offer.Name));
