@@ -179,6 +179,34 @@ public sealed class ProblemsSpec : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
+    public async Task A_held_request_counts_for_the_node_that_it_waits_for()
+    {
+        var limit = TimeSpan.FromMinutes(1);
+        var nodes = Array.ConvertAll(["a", "b"], name => Network.CreateNode(name, $"{Member}\nactor-udp.hold-messages = on"));
+        await Network.Until(() => Cluster.Get(nodes[0].System).State.Members.Count(member => member.Status == MemberStatus.Up) == 2, limit);
+        var starting = Task.WhenAll(nodes.Select(node => ClusterSharding.Get(node.System)).Select(sharding => sharding.StartAsync(
+            "desks", Desk.Props, sharding.Settings, HashCodeMessageExtractor.Create(4, number => $"{number}", _ => "refuse"))));
+        var region = (await Network.Until(starting, limit))[0];
+        await Pass(5);
+        await AskAll();
+        await Pass(5);
+
+        Network.Pause("b");
+        await Pass(5);
+        await AskAll();
+        await Pass(6);
+
+        Assert.Contains(Of(nodes[0]), problem => problem.Contains("Requests to desks at b:9000:", StringComparison.Ordinal));
+
+        Task AskAll() => Network.AtOnce(() =>
+        {
+            for (var number = 0; number < 8; number++)
+                _ = region.Ask(number).ContinueWith(refusal => refusal.Exception, TaskScheduler.Default);
+        });
+    }
+
+    [Fact]
     public async Task An_exception_that_a_persistent_actor_handles_and_logs_is_no_failure()
     {
         var node = await StartMember();

@@ -1,6 +1,5 @@
 using ActorUdp.Configuration;
 using ActorUdp.Protocol;
-using ActorUdp.Remote.Statistics;
 using Akka.Dispatch.MessageQueues;
 using HeldMessage = ActorUdp.Protocol.HeldMessage<Akka.Actor.Envelope, Akka.Actor.IActorRef>;
 
@@ -110,7 +109,6 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
             return false;
         if (!_homes.TryHold(shard, home, envelope, Now))
             return false;
-        MessageStatistics.OnHeld(envelope.Sender, home.Path.Address);
         FollowHomes();
         return true;
     }

@@ -69,7 +69,10 @@ internal sealed class AkkaEntrance : RemoteTransport
         if (Provider.RemoteSettings.LogSend && _local.MessageLog.IsDebugEnabled)
             _local.MessageLog.Debug("sending {Content} to {Recipient} from {Sender}", MessageText.Of(message), recipient, sender);
         if (Filter?.TryTake(message, sender, to) == true)
+        {
+            Sender.Statistics?.OnHeld(sender, to);
             return;
+        }
         Sender.Statistics?.OnSending(message, sender, to);
         if (Traces is not null && message is not ISystemMessage)
             sender = Traces.AddTo(sender, message);

@@ -25,12 +25,11 @@ internal sealed class MessageStatistics : IStatistics
             ? new(local)
             : null;
 
-    /// <summary>A message waits here for a silent node. If its request times out, that node should have answered.</summary>
-    public static void OnHeld(IActorRef? sender, Address node)
+    public void OnHeld(IActorRef? sender, UdpActorRef recipient)
     {
         if (RequestOf(sender) is not { } request || request.State is { Node: not null, IsHeld: false })
             return;
-        request.State.Node = node;
+        request.State.Node = recipient.Path.Address;
         request.State.IsHeld = true;
     }
 

@@ -48,6 +48,7 @@ public sealed class OrdinaryProgramSpec : NetworkSpec
     {
         using var folder = new TempFolder();
         File.WriteAllText(folder["app.conf"], "own");
+        File.WriteAllText(folder["appsettings.json"], "{}");
         Network.CreateDatabase();
         var node = Network.CreateProgram<PollsController>("a", program => program.ContentRoot = folder.Path);
         var warnings = Network.Warnings.ToArray();

@@ -8,6 +8,9 @@ internal interface IStatistics
     /// <summary>A message to another node is about to be sent.</summary>
     void OnSending(object message, IActorRef? sender, UdpActorRef recipient);
 
+    /// <summary>A message waits here for a silent node. If its request times out, that node should have answered.</summary>
+    void OnHeld(IActorRef? sender, UdpActorRef recipient);
+
     /// <summary>A region is about to forward a message to an entity.</summary>
     void OnForwarding(Sequence shard, IActorRef? sender);
 
