@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace ActorUdp.TestKit.Rewritten;
 
 /// <summary>The timeout of a client for simulated nodes is virtual.</summary>
@@ -15,6 +17,14 @@ internal static class HttpClientCalls
         simulated.VirtualTimeout = timeout;
         client.Timeout = Timeout.InfiniteTimeSpan;
     }
+}
+
+/// <summary>A handler without a propagator doesn't announce its requests, so the firewall wouldn't see them. Loggers use such handlers.</summary>
+[Replaces(typeof(SocketsHttpHandler))]
+internal static class HttpHandlerCalls
+{
+    public static void SetActivityHeadersPropagator(SocketsHttpHandler handler, DistributedContextPropagator? propagator) =>
+        handler.ActivityHeadersPropagator = propagator ?? (ContextCalls.IsOfProgram ? DistributedContextPropagator.CreateNoOutputPropagator() : null);
 }
 
 /// <summary>An <see cref="HttpClient"/> that measures its timeout on the network's clock.</summary>

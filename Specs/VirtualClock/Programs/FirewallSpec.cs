@@ -29,6 +29,7 @@ public sealed class FirewallSpec : NetworkSpec, IDisposable
         Func<Task>[] ways =
         [
             () => http.GetAsync($"http://{Target}/"),
+            () => new HttpClient(new SocketsHttpHandler { ActivityHeadersPropagator = null }).GetAsync($"http://{Target}/"),
             () => socket.ConnectAsync(Target),
             () => socket.ConnectAsync([Target.Address], Target.Port, CancellationToken.None).AsTask(),
             async () => socket.ConnectAsync(new SocketAsyncEventArgs { RemoteEndPoint = Target }),
