@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using ActorUdp.Remote;
+using ActorUdp.Remote.Internals;
+using ActorUdp.Remote.Statistics;
 using ActorUdp.Specs.TestKit.Support;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
@@ -49,6 +51,10 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
         await _network.Advance(_noticed);
         await caller.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(requests));
+
+        // Akka removes their callers on the thread pool, for which virtual time doesn't wait.
+        var callers = StatisticsInternals.CallersOf(_network["b"].System)!;
+        await Eventually.Holds(() => !callers.Values.Any(open => open is IRequest { Answer.IsCanceled: true }), () => "a caller stays");
         await _network.Advance(TimeSpan.FromSeconds(60));
 
         Assert.Equal(Enumerable.Range(1, count), HandledBy(_entity));
