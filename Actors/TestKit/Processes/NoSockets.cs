@@ -40,7 +40,7 @@ internal static class NoSockets
     /// <summary>It is no actor, so that a program without listeners keeps the order of its turns.</summary>
     private sealed class Manager(ExtendedActorSystem system) : MinimalActorRef
     {
-        public override ActorPath Path { get; } = system.Provider.RootPath / "system" / "IO-TCP";
+        public override ActorPath Path { get; } = system.Provider.RootPath / "actor-udp-tcp";
 
         public override IActorRefProvider Provider => system.Provider;
 
