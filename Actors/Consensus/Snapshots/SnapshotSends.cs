@@ -86,6 +86,10 @@ internal sealed class SnapshotSends(UdpTransport udp, ReplicaRegistry replicas, 
             while (true)
             {
                 var sent = await send(peer, name, cancellation.Token).ConfigureAwait(false);
+
+                // A producer with the caller's token may end before the linked one is cancelled.
+                if (sent.Status == StreamStatus.ContentFailed)
+                    cancellationToken.ThrowIfCancellationRequested();
                 if (sent.Refusal != StreamRefusal.TooManyStreams)
                     return ResultOf(sent);
 

@@ -9,6 +9,7 @@ namespace ActorUdp.Streams;
 internal sealed class StreamSend : IAsyncDisposable
 {
     private const int MaximumWaitingFrames = 64;
+    private const string Cancelled = "the sender cancelled the stream";
 
     private static readonly TimeSpan _tick = TimeSpan.FromMilliseconds(100);
 
@@ -27,6 +28,7 @@ internal sealed class StreamSend : IAsyncDisposable
     private readonly MonotonicNanos _started;
     private readonly ITimer _ticks;
     private readonly CancellationTokenSource _ended = new();
+    private CancellationToken _caller;
     private Task? _reading;
     private long _sent;
 
@@ -52,6 +54,7 @@ internal sealed class StreamSend : IAsyncDisposable
 
     public async Task<StreamResult> RunAsync(CancellationToken cancellationToken)
     {
+        _caller = cancellationToken;
         try
         {
             while (_stream.Outcome is null)
@@ -72,13 +75,18 @@ internal sealed class StreamSend : IAsyncDisposable
                 }
             }
         }
+        catch (StreamContentException e) when (IsCancellation(e.InnerException))
+        {
+            Cancel(Cancelled);
+            throw new OperationCanceledException(cancellationToken);
+        }
         catch (StreamContentException e)
         {
             _stream.Fail(StreamStatus.ContentFailed, e.Message);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            Cancel("the sender cancelled the stream");
+            Cancel(Cancelled);
             throw;
         }
         catch (Exception e)
@@ -127,7 +135,14 @@ internal sealed class StreamSend : IAsyncDisposable
         }
     }
 
-    private void OnContentFailed(Exception thrown) => Log("Reading the content", thrown);
+    // The content often uses the caller's token, too.
+    private bool IsCancellation(Exception? thrown) => thrown is OperationCanceledException && _caller.IsCancellationRequested;
+
+    private void OnContentFailed(Exception thrown)
+    {
+        if (!IsCancellation(thrown))
+            Log("Reading the content", thrown);
+    }
 
     private void Log(string callback, Exception thrown) =>
         _node.Callbacks.OnFailed(callback, thrown, $"stream {SettingKind.Quote(_name)} to {_channel.Peer}");

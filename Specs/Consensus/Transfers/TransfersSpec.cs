@@ -106,6 +106,22 @@ public sealed class TransfersSpec : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task A_producer_that_ends_because_of_the_callers_token_has_not_failed()
+    {
+        using var caller = new CancellationTokenSource();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => _sender.Udp.SendStreamAsync(_receiver.Address, "name", Cancelling(), cancellationToken: caller.Token));
+
+        async IAsyncEnumerable<ReadOnlyMemory<byte>> Cancelling()
+        {
+            yield return new byte[10];
+            caller.Cancel();
+            await Task.Delay(Timeout.Infinite, caller.Token);
+        }
+    }
+
     [UnixFact]
     public async Task A_relative_link_below_a_linked_folder_leads_where_the_system_says()
     {
