@@ -15,7 +15,10 @@ public sealed record StreamOptions
     /// </summary>
     public Guid? ContentId { get; init; }
 
-    /// <summary>Receives the number of stored bytes. It is called by one thread at a time, and must not block.</summary>
+    /// <summary>
+    /// Receives the number of stored bytes. It is called by one thread at a time, and must not block. If it throws, the stream is
+    /// cancelled, and the caller gets that exception.
+    /// </summary>
     public IProgress<long>? Progress { get; init; }
 
     /// <summary>Limits the rate of all streams that use the same object. In addition, <c>stream-rate-limit</c> applies.</summary>

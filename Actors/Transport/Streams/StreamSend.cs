@@ -9,7 +9,6 @@ namespace ActorUdp.Streams;
 internal sealed class StreamSend : IAsyncDisposable
 {
     private const int MaximumWaitingFrames = 64;
-    private const string Cancelled = "the sender cancelled the stream";
 
     private static readonly TimeSpan _tick = TimeSpan.FromMilliseconds(100);
 
@@ -75,23 +74,17 @@ internal sealed class StreamSend : IAsyncDisposable
                 }
             }
         }
-        catch (StreamContentException e) when (IsCancellation(e.InnerException))
+        catch (Exception e) when (IsCancellation(e is StreamContentException ? e.InnerException : e))
         {
-            Cancel(Cancelled);
+            Cancel("the sender cancelled the stream");
             throw new OperationCanceledException(cancellationToken);
         }
         catch (StreamContentException e)
         {
             _stream.Fail(StreamStatus.ContentFailed, e.Message);
         }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        catch
         {
-            Cancel(Cancelled);
-            throw;
-        }
-        catch (Exception e)
-        {
-            Log("The receiver of the progress", e);
             Cancel("the sending application failed");
             throw;
         }
@@ -156,8 +149,21 @@ internal sealed class StreamSend : IAsyncDisposable
                 var stored = _stream.Stored;
                 _stream.OnFrame(frame, _node.Clock.Now);
                 if (_stream.Stored != stored)
-                    _options.Progress?.Report(_stream.Stored);
+                    ReportProgress();
             }
+        }
+    }
+
+    private void ReportProgress()
+    {
+        try
+        {
+            _options.Progress?.Report(_stream.Stored);
+        }
+        catch (Exception e) when (!IsCancellation(e))
+        {
+            Log("The receiver of the progress", e);
+            throw;
         }
     }
 

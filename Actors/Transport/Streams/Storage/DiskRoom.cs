@@ -18,21 +18,26 @@ internal sealed class DiskRoom(Func<string, DiskSpace?> measure)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Use> _uses = [];
-    private TaskCompletionSource _released = NewSignal();
+    private TaskCompletionSource _changed = NewSignal();
 
     // All bytes that were ever written.
     private long _written;
 
     public static DiskRoom OfProcess { get; } = new(MeasureDisk);
 
-    /// <summary>Completes when the next part is no longer in use.</summary>
-    public Task NextRelease => Volatile.Read(ref _released).Task;
+    /// <summary>Completes when the next part is taken or released. What was found out about the space before is outdated then.</summary>
+    public Task NextChange => Volatile.Read(ref _changed).Task;
 
     /// <summary>Takes a part, to write or to remove it. Returns false if it is in use.</summary>
     public bool TryTake(string part)
     {
         lock (_lock)
-            return _uses.TryAdd(part, new Use());
+        {
+            if (!_uses.TryAdd(part, new Use()))
+                return false;
+            OnChanged();
+            return true;
+        }
     }
 
     public bool IsTaken(string part)
@@ -46,11 +51,7 @@ internal sealed class DiskRoom(Func<string, DiskSpace?> measure)
         lock (_lock)
         {
             _uses.Remove(part);
-
-            // Each of them asks again, and may fit now.
-            foreach (var use in _uses.Values)
-                use.IsWaiting = false;
-            Interlocked.Exchange(ref _released, NewSignal()).SetResult();
+            OnChanged();
         }
     }
 
@@ -103,6 +104,14 @@ internal sealed class DiskRoom(Func<string, DiskSpace?> measure)
             var held = others.Sum(other => other.IsCounted ? other.Stored + other.Promised : disk.Size);
             return new RoomAnswer(bytes - free, use.IsWaiting, unseen + promised + held);
         }
+    }
+
+    // Each waiting transfer asks again, and may fit now.
+    private void OnChanged()
+    {
+        foreach (var use in _uses.Values)
+            use.IsWaiting = false;
+        Interlocked.Exchange(ref _changed, NewSignal()).SetResult();
     }
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);

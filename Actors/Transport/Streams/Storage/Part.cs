@@ -36,8 +36,8 @@ internal sealed class Part : IDisposable
         IdleParts idle, string name, StreamOffer offer, long space, TransferWait wait, CancellationToken cancellationToken)
     {
         var part = new Part(idle, name, offer, wait);
-        for (var released = idle.Room.NextRelease; !idle.Room.TryTake(part.Path); released = idle.Room.NextRelease)
-            await wait.ForAsync(StreamWaitReason.Earlier, released.WaitAsync(cancellationToken)).ConfigureAwait(true);
+        for (var changed = idle.Room.NextChange; !idle.Room.TryTake(part.Path); changed = idle.Room.NextChange)
+            await wait.ForAsync(StreamWaitReason.Earlier, changed.WaitAsync(cancellationToken)).ConfigureAwait(true);
         try
         {
             idle.Forget(part.Path);
@@ -67,16 +67,20 @@ internal sealed class Part : IDisposable
     {
         while (true)
         {
-            var released = _idle.Room.NextRelease;
+            var changed = _idle.Room.NextChange;
             var answer = _idle.Room.TryPromise(Path, bytes);
             if (answer.Missing == 0)
                 return;
-            if (_idle.TryGiveWay(answer.Missing, out var idleBytes) || released.IsCompleted)
+            if (_idle.TryGiveWay(answer.Missing, out var idleBytes))
+                continue;
+
+            // A part that was taken meanwhile has counted neither as idle nor as in use.
+            if (changed.IsCompleted)
                 continue;
             if (!answer.MayFitLater || answer.Missing > idleBytes + answer.Spare)
                 throw new StreamRefusedException(StreamRefusal.DiskFull, StorageFault.NoSpaceText);
             var later = Task.Delay(_measureInterval, _idle.Time, cancellationToken);
-            await _wait.ForAsync(StreamWaitReason.Disk, Task.WhenAny(released, later)).ConfigureAwait(true);
+            await _wait.ForAsync(StreamWaitReason.Disk, Task.WhenAny(changed, later)).ConfigureAwait(true);
             cancellationToken.ThrowIfCancellationRequested();
         }
     }
