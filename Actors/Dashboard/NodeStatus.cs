@@ -41,7 +41,8 @@ internal sealed class NodeStatus(ActorSystem system)
         json.WriteString("tlsProblem",
             tls?.Expiry is { IsNear: true } expiry ? $"{expiry}" : tls is not { Node.HasMode: true } ? null : tls.Warning);
         json.WriteStartArray("members");
-        foreach (var member in (transport?.Core.Services.Remoting?.Members ?? []).Take(MaximumPeers))
+        var members = transport?.Core.Services.Remoting is { } remoting ? remoting.RemovedMembers.Concat(remoting.Members) : [];
+        foreach (var member in members.Take(MaximumPeers))
             Write(json, member);
         json.WriteEndArray();
         var problems = Problem.Shown(ProblemsOf(transport));

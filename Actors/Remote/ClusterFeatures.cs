@@ -22,6 +22,8 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
     private volatile Cluster? _cluster;
     private volatile KnownMembers _known = new(null, []);
     private volatile OwnMembership? _membership;
+    private volatile FailedMembers? _failed;
+    private volatile bool _usesShardsOrSingletons;
     private IActorRef? _members;
 
     // Null if this version of Akka lacks something.
@@ -43,6 +45,12 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
 
     /// <inheritdoc cref="OwnMembership.FindProblem"/>
     public Problem? MembershipProblem => _membership?.FindProblem();
+
+    /// <summary>Null until the cluster has started.</summary>
+    public FailedMembers? Failed => _failed;
+
+    // Whoever asks reads the state of regions and proxies next. Only the hand-off has checked that this Akka allows that.
+    public Address? Awaited => _handOff is null ? null : _failed?.Awaited;
 
     public IReadOnlyList<MemberFacts> Members
     {
@@ -119,8 +127,9 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
         var cluster = _cluster = Cluster.Get(node.Local.System);
         _membership = new(node.Local, cluster);
         node.Liveness.Start(new(cluster.FailureDetector, cluster.Settings.FailureDetectorConfig, IsOfCluster: true));
+        var failed = _failed = new(node.Local, cluster, HasEnded) { UsesShardsOrSingletons = () => _usesShardsOrSingletons };
         var members = AkkaProps.Create(
-            () => new ClusterPeers(node.Local.Log, node.Peers, node.Quarantines, node.TestLinks));
+            () => new ClusterPeers(node.Local.Log, node.Peers, node.Quarantines, node.TestLinks, failed));
         _members = node.Local.System.SystemActorOf(OrdinaryDispatcher.For(members), "actor-udp-cluster");
         if (_handOff is not null)
         {
@@ -145,6 +154,8 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
     /// <summary>This node has created an actor.</summary>
     public void OnActorCreated(IActorRef actor, Props props)
     {
+        if (FailoverInternals.IsHost(props) || HandOffInternals.IsSingletonProxy(props))
+            _usesShardsOrSingletons = true;
         if (FailoverInternals.IsRegion(props))
             CoordinatorCheck.OnRegionCreated(node.Local, actor, props);
         if (_failover is not null && FailoverInternals.IsHost(props))
@@ -183,6 +194,8 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
 
     public void OnRemovedBy(PeerAddress name, AkkaUid uid) =>
         _members?.Tell(new ClusterPeers.RemovedBy(name, uid), ActorRefs.NoSender);
+
+    private bool HasEnded(Address member) => node.Statuses.StateOf(member, isUnreachable: true) == RemotePeerState.Ended;
 
     private bool IsConnectedPlain(Address other) =>
         node.Passive.IsOpen(other) || node.Peers.Find(other) is { Snapshot.IsPlain: true };

@@ -156,7 +156,7 @@ internal sealed class NodeWiring
             UdpTransport.Get(Local.System);
             StartLifecycle();
             TestLinks?.Start();
-            _statistics = MessageStatistics.Create(Local);
+            _statistics = MessageStatistics.Create(Local, Cluster);
             Sender.Statistics = _statistics;
             _receiver.Statistics = _statistics;
         }

@@ -43,13 +43,19 @@ internal sealed class TransportEntrance(
 
     public IReadOnlyList<MemberView> Members => cluster?.Describe() ?? [];
 
+    public IEnumerable<MemberView> RemovedMembers => cluster?.Failed?.Describe(() => ReadStatistics()) ?? [];
+
     private TransportCore Core => local.Core;
 
     public MessageReport? ReadStatistics(Audience audience = Audience.Page) => receiver.Statistics?.Read(audience);
 
-    public IEnumerable<Problem> Problems() => local.IsShutDown
-        ? [NodeProblems.ShutDown]
-        : [.. connections.Find(), .. local.Checks.Problems, .. receiver.Statistics?.Problems() ?? []];
+    public IEnumerable<Problem> Problems()
+    {
+        if (local.IsShutDown)
+            return [NodeProblems.ShutDown];
+        var ofFailedMembers = cluster?.Failed?.Problems(() => ReadStatistics()) ?? [];
+        return [.. connections.Find(), .. ofFailedMembers, .. local.Checks.Problems, .. receiver.Statistics?.Problems() ?? []];
+    }
 
     public UdpSettings InForce(UdpSettings settings)
     {

@@ -206,6 +206,46 @@ public sealed class ProblemsSpec : IAsyncLifetime
         });
     }
 
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData("a")]
+    [InlineData("b")]
+    public async Task A_crashed_member_stays_a_problem_until_its_shards_run_again(string victim)
+    {
+        var limit = TimeSpan.FromMinutes(1);
+        const string Settings = $"{Member}\nakka.cluster.sharding.buffer-size = 100";
+        var nodes = Array.ConvertAll(["a", "b", "c"], name => Network.CreateNode(name, Settings));
+        var caller = nodes[2];
+        await Network.Until(() => Cluster.Get(caller.System).State.Members.Count(member => member.Status == MemberStatus.Up) == 3, limit);
+        var starting = Task.WhenAll(nodes.Select(node => ClusterSharding.Get(node.System)).Select(sharding => sharding.StartAsync(
+            "desks", Desk.Props, sharding.Settings, HashCodeMessageExtractor.Create(30, number => $"{number}", _ => "refuse"))));
+        var region = (await Network.Until(starting, limit))[2];
+        await Pass(5);
+        await AskAll();
+        await Pass(5);
+
+        await Network.Crash(victim);
+        await Network.Until(() => Of(caller).Any(problem => problem.Contains("Fast failover would shorten", StringComparison.Ordinal)), limit);
+        await Network.Until(() => Cluster.Get(caller.System).State.Members.Count == 2, limit);
+        await Pass(1);
+        await AskAll();
+        await Pass(7);
+
+        var removed = Assert.Single(Of(caller), problem => problem.Contains("has removed", StringComparison.Ordinal));
+        Assert.Matches($"^bad: .*@{victim}:9000. Requests still fail because of it. .* within about 1[23] s. Fast failover would", removed);
+        Assert.Contains(Of(caller), problem => problem.Contains($"Requests to desks at {victim}:9000:", StringComparison.Ordinal));
+        Assert.Equal($"{victim}:9000", Assert.Single(caller.Udp.Core.Services.Remoting!.RemovedMembers).Address);
+        await Pass(25);
+        Assert.Empty(caller.Udp.Core.Services.Remoting!.RemovedMembers);
+        Assert.DoesNotContain(Of(caller), problem => problem.Contains("has removed", StringComparison.Ordinal));
+
+        Task AskAll() => Network.AtOnce(() =>
+        {
+            for (var number = 0; number < 12; number++)
+                _ = region.Ask(number).ContinueWith(refusal => refusal.Exception, TaskScheduler.Default);
+        });
+    }
+
     [Fact]
     public async Task An_exception_that_a_persistent_actor_handles_and_logs_is_no_failure()
     {

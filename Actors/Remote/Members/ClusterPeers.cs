@@ -7,7 +7,7 @@ namespace ActorUdp.Remote.Members;
 /// Connects to new members of the cluster before the first message to them, and publishes round-trip times. Ends this node if the
 /// others have removed it.
 /// </summary>
-internal sealed class ClusterPeers(ILoggingAdapter log, RemotePeers peers, Quarantines quarantines, ITestLinks? tests)
+internal sealed class ClusterPeers(ILoggingAdapter log, RemotePeers peers, Quarantines quarantines, ITestLinks? tests, FailedMembers failed)
     : UntypedActor, IWithTimers
 {
     private static readonly TimeSpan _interval = TimeSpan.FromSeconds(5);
@@ -21,7 +21,7 @@ internal sealed class ClusterPeers(ILoggingAdapter log, RemotePeers peers, Quara
 
     protected override void PreStart()
     {
-        _cluster.Subscribe(Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
+        _cluster.Subscribe(Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
         Timers.StartPeriodicTimer(nameof(Tick), new Tick(), _interval);
     }
 
@@ -29,6 +29,7 @@ internal sealed class ClusterPeers(ILoggingAdapter log, RemotePeers peers, Quara
 
     protected override void OnReceive(object message)
     {
+        failed.OnEvent(message);
         switch (message)
         {
             case RemovedBy by when tests?.Find(by.Name) is { IsCut: true } cut:
@@ -49,6 +50,7 @@ internal sealed class ClusterPeers(ILoggingAdapter log, RemotePeers peers, Quara
                 AkkaLink.Post(peers.Of(member.Address), static (node, _) => node.ForgetRemoval());
                 break;
             case Tick:
+                failed.ForgetOld();
                 foreach (var member in _cluster.State.Members)
                 {
                     if (peers.Find(member.Address)?.Snapshot is { IsConnected: true, Link: { } link })

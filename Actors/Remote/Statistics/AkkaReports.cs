@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Reflection;
 using ActorUdp.Diagnostics;
 
@@ -40,12 +41,12 @@ internal sealed class AkkaReports(LocalNode local, Labels labels) : MinimalActor
             case LogEvent { Cause: { } cause, LogSource: { } source } line when IsFailure(line):
                 OnFailure(source, cause);
                 break;
-            case Dropped { Message: { } content, Recipient: { } recipient }:
-                OnDropped(Labels.TypeOf(content), recipient);
-                break;
 
-            // A shard whose buffer is full sends this to the dead letters.
-            case DeadLetter { Message: Dropped { Message: { } content, Recipient: { } recipient } }:
+            // A shard whose buffer is full wraps it in a dead letter.
+            case DeadLetter { Message: Dropped dropped }:
+                TellInternal(dropped, sender);
+                break;
+            case Dropped { Message: { } content, Recipient: { } recipient }:
                 OnDropped(Labels.TypeOf(content), recipient);
                 break;
 
@@ -57,12 +58,25 @@ internal sealed class AkkaReports(LocalNode local, Labels labels) : MinimalActor
         }
     }
 
-    // An actor whose journal fails logs that itself, and stops. It may also log exceptions that it has handled.
-    private static bool IsFailure(LogEvent line) => line.LogClass is { } writer
-        && (writer.IsAssignableTo(typeof(SupervisorStrategy)) || (line is Error && ActorInternals.IsPersistent(writer) && IsOfJournal(line)));
+    private static bool IsFailure(LogEvent line)
+    {
+        if (line.LogClass is not { } writer)
+            return false;
+        if (writer.IsAssignableTo(typeof(SupervisorStrategy)))
+            return true;
 
-    private static bool IsOfJournal(LogEvent line) =>
-        line.Message is LogMessage { Format: var format } && format.Contains("for persistenceId [", StringComparison.Ordinal);
+        // If a journal fails, Akka logs that in the name of the actor, and stops it. The actor's own code logs what it has handled.
+        return line is Error && ActorInternals.IsPersistent(writer) && IsLoggedByAkka();
+    }
+
+    // Akka publishes a line on the thread that logs it.
+    private static bool IsLoggedByAkka()
+    {
+        Assembly?[] publishers = [null, typeof(AkkaReports).Assembly, typeof(ActorSystem).Assembly, typeof(object).Assembly];
+        var callers = new StackTrace().GetFrames().Select(frame => frame.GetMethod()?.DeclaringType);
+        var writer = callers.FirstOrDefault(type => !publishers.Contains(type?.Assembly));
+        return writer is not null && !ActorInternals.IsOfApplication(writer);
+    }
 
     private void OnFailure(string source, Exception cause)
     {

@@ -65,14 +65,19 @@ internal static class Findings
 
     private static bool HaveBegunToFail(Outcomes total, Outcomes recent, Outcomes now)
     {
-        var inRow = recent.Answered == 0 ? recent.Failed : now.Answered == 0 ? now.Failed : 0;
-        if (total.Answered == 0 || inRow < LeastAnswers)
+        if (total.Answered == 0 || now.Answered > 0)
             return false;
+        var isLongSeries = recent.Answered == 0;
+        var inRow = isLongSeries ? recent.Failed : now.Failed;
+        if (inRow < LeastAnswers)
+            return false;
+        var failedBefore = total.Failed - inRow + 1.0;
+        var usualShare = failedBefore / (failedBefore + total.Answered);
 
         // After a long time, the series itself would make failures look usual.
-        var failedBefore = total.Failed - inRow + 1.0;
-        var share = Math.Min(failedBefore / (failedBefore + total.Answered), recent.Answered == 0 ? 0.5 : 1);
-        return Math.Pow(share, inRow) < Unlikely;
+        if (isLongSeries)
+            usualShare = Math.Min(usualShare, 0.5);
+        return Math.Pow(usualShare, inRow) < Unlikely;
     }
 
     private static Outcomes Sum(IEnumerable<RequestFigures> rows, Func<RequestFigures, Outcomes> ended) =>

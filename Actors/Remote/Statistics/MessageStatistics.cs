@@ -7,11 +7,14 @@ internal sealed class MessageStatistics : IStatistics
 {
     private readonly TrafficCounts _traffic;
     private readonly AkkaReports _reports;
+    private readonly IMembers? _members;
 
-    private MessageStatistics(LocalNode local)
+    private MessageStatistics(LocalNode local, IMembers? members)
     {
-        var (clock, labels) = (local.Clock, new Labels(new(local.System.Settings.Config)));
-        (Requests, _traffic) = (new(clock, labels, StatisticsInternals.CallersOf(local.System)!), new(clock, labels));
+        var labels = new Labels(new(local.System.Settings.Config));
+        _members = members;
+        Requests = new(local.Clock, labels, StatisticsInternals.CallersOf(local.System)!) { Members = members };
+        _traffic = new(local.Clock, labels);
         _reports = new(local, labels);
         _reports.Subscribe();
         local.Checks.Works(AskInternals.Feature(), "Slow requests may count as unanswered before their timeout.");
@@ -20,17 +23,15 @@ internal sealed class MessageStatistics : IStatistics
     public RequestCounts Requests { get; }
 
     /// <returns>Null if they are off, or can't work.</returns>
-    public static MessageStatistics? Create(LocalNode local) => local.Settings.Statistics
+    public static MessageStatistics? Create(LocalNode local, IMembers? members) => local.Settings.Statistics
         && local.Checks.Works(StatisticsInternals.Feature(local.System), "Requests and messages aren't counted.")
-            ? new(local)
+            ? new(local, members)
             : null;
 
     public void OnHeld(IActorRef? sender, UdpActorRef recipient)
     {
-        if (RequestOf(sender) is not { } request || request.State is { Node: not null, IsHeld: false })
-            return;
-        request.State.Node = recipient.Path.Address;
-        request.State.IsHeld = true;
+        if (RequestOf(sender) is { } request)
+            RequestCounts.OnWaiting(request, recipient.Path.Address);
     }
 
     public void OnSending(object message, IActorRef? sender, UdpActorRef recipient)
@@ -51,8 +52,16 @@ internal sealed class MessageStatistics : IStatistics
     public void OnReceived(object message, IActorRef sender, IActorRef recipient, int size) =>
         _traffic.OnReceived(message, sender, recipient, size);
 
-    public void OnShardChosen(object message, string type, string shard, string entity) =>
+    public void OnShardChosen(object message, string type, string shard, string entity)
+    {
         _traffic.OnShardChosen(message, type, shard, entity);
+        if (_members?.Awaited is not { } failed || InternalCurrentActorCellKeeper.Current is not { } region)
+            return;
+
+        // The shard or its coordinator was on the failed member, so the region buffers the request.
+        if (RequestOf(region.Sender) is { } request && HandOffInternals.LacksHome(region, shard))
+            RequestCounts.OnWaiting(request, failed);
+    }
 
     public MessageReport Read(Audience audience) => Requests.AddTo(_traffic.Read(audience), audience);
 

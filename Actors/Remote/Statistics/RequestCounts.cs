@@ -6,7 +6,7 @@ using ActorUdp.Timing;
 namespace ActorUdp.Remote.Statistics;
 
 /// <summary>
-/// Counts how requests end. Answers are sampled; all other ends are exact. Akka's table of temporary actors
+/// Counts how requests end. Frequent answers and refusals are sampled; the other ends are exact. Akka's table of temporary actors
 /// contains the open requests. So an ordinary request needs no further lock or object. Thread-safe.
 /// </summary>
 internal sealed class RequestCounts(TransportClock clock, Labels labels, ConcurrentDictionary<string, IInternalActorRef> callers)
@@ -28,8 +28,12 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
 
     private readonly Lock _lock = new();
     private readonly Sampler _sampler = new(perSecond: 400, groups: byte.MaxValue + 1);
+    private readonly Sampler _refusals = new(perSecond: 400, groups: byte.MaxValue + 1);
     private readonly TopTable<RequestKey> _table = new(MaximumRows, FirstBucket + Buckets, RequestKey.Others);
     private readonly RequestSeries _series = new(FirstBucket + Buckets);
+
+    /// <summary>Null: no request is known to wait for a failed member.</summary>
+    public IMembers? Members { private get; init; }
 
     public void Begin(IRequest request, object message, ICanTell destination)
     {
@@ -43,7 +47,18 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
         state.StartedAt = state.Weight > 0 ? clock.Now.Value : clock.RoughMilliseconds;
         state.Recipient = destination;
         state.IsLocal = region is null && destination is not UdpActorRef;
+        if (Members?.Awaited is { } failed && HandOffInternals.LacksSingleton(destination))
+            OnWaiting(request, failed);
         Volatile.Write(ref state.Type, type);
+    }
+
+    /// <summary>A request waits here because of another node. If it times out, that node should have answered.</summary>
+    public static void OnWaiting(IRequest request, Address node)
+    {
+        if (request.State is { Node: not null, IsHeld: false })
+            return;
+        request.State.Node = node;
+        request.State.IsHeld = true;
     }
 
     /// <summary>A request leaves this node. It counts for its first region, or else for its first recipient at another node.</summary>
@@ -87,7 +102,13 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
             Count(request, request.Answer.IsCanceled ? Cancelled : TimedOut, weight: 1);
     }
 
-    public void OnFailed(IRequest request) => Count(request, Failed, weight: 1);
+    public void OnFailed(IRequest request)
+    {
+        var weight = _refusals.Draw(request.State.Group);
+        if (weight > 0)
+            Count(request, Failed, weight);
+        request.State.IsCounted = true;
+    }
 
     public void OnAnswered(IRequest request) => Count(request, Answered, request.State.Weight);
 
@@ -98,13 +119,14 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
 
         using var locked = _lock.EnterScope();
         _sampler.Adjust(now);
+        _refusals.Adjust(now);
         foreach (var group in late)
             _table.Add(group.Key, group.LongCount() * ProblemScore, now);
         var overdue = late.ToLookup(group => RowOf(group.Key));
         var rows = audience == Audience.Page ? _table.Read(now) : _series.Read(now);
         return report with
         {
-            SampledOneIn = Math.Max(report.SampledOneIn, _sampler.OneIn),
+            SampledOneIn = Math.Max(report.SampledOneIn, Math.Max(_sampler.OneIn, _refusals.OneIn)),
             Requests = [.. rows.Select(row => FiguresOf(row.Key, row.Value))],
         };
 
@@ -197,15 +219,20 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
 
     private void Count(IRequest request, int outcome, int weight)
     {
-        if (Volatile.Read(ref request.State.Type) is not { } type || !ActorInternals.IsOfApplication(type))
+        if (request.State.IsCounted || Volatile.Read(ref request.State.Type) is not { } type || !ActorInternals.IsOfApplication(type))
             return;
-        var (key, now) = (KeyOf(request), clock.Now.Value);
+        var isUnanswered = outcome is TimedOut or Cancelled;
+
+        // It has never left, so an actor of this node has answered.
+        if (request.State.IsHeld && !isUnanswered)
+            request.State.Node = null;
+        var key = KeyOf(request);
+        var now = clock.Now.Value;
         using var locked = _lock.EnterScope();
         if (request.State.IsCounted)
             return;
         request.State.IsCounted = true;
         var time = now - request.State.StartedAt;
-        var isUnanswered = outcome is TimedOut or Cancelled;
 
         // Local actors can be many. While they answer, they take no row from other recipients.
         var isMinor = request.State.IsLocal && !isUnanswered;
@@ -215,6 +242,8 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
             Add(series.Totals, outcome, weight, time);
         if (outcome == Answered)
             _sampler.OnSample(weight, now, request.State.Group);
+        else if (outcome == Failed)
+            _refusals.OnSample(weight, now, request.State.Group);
     }
 
     private static void Add(long[] totals, int outcome, int weight, long time)

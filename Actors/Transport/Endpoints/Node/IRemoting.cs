@@ -49,6 +49,9 @@ internal interface IRemoting
     /// <summary>The members of the cluster; empty without one. Thread-safe.</summary>
     IReadOnlyList<MemberView> Members { get; }
 
+    /// <summary>Failed members that the cluster has removed, while requests still wait or fail because of them.</summary>
+    IEnumerable<MemberView> RemovedMembers { get; }
+
     /// <summary>
     /// Defaults for the transport's settings, among them this node's address. They aren't a part of the actor system's configuration,
     /// because programs create other systems with it.
