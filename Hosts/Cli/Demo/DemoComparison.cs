@@ -16,9 +16,6 @@ internal sealed class DemoComparison(CancellationToken cancelled) : IDisposable
         100 bytes. ActorUdp uses UDP, DotNetty TCP. No TLS.
         """;
 
-    /// <summary>The result of docs/reference/comparison.md, which README quotes, too.</summary>
-    public const string Headline = "15 to 28 times as many records per second as DotNetty on 2 cores";
-
     /// <summary>Requests per second while a node is replaced.</summary>
     public const int Rate = 2_000;
 

@@ -53,7 +53,7 @@ internal sealed class DemoRun : IDisposable
     public async Task RunAsync()
     {
         _report.Print($"""
-            ActorUdp carries the messages of Akka.NET clusters over UDP. This demo takes about a minute.
+            ActorUdp carries the messages of Akka.NET clusters over UDP. This demo takes one or two minutes.
             It runs a cluster of three nodes (A, B and C), each a process on this machine. The cluster has
             {DemoHost.Service.Entities} actors that are distributed over the nodes (sharded entities), and one that exists only
             once (a singleton). All nodes keep sending requests to these actors. Every step is verified.
@@ -63,7 +63,7 @@ internal sealed class DemoRun : IDisposable
             await _report.StepAsync("Start the cluster. A and B use ActorUdp, C Akka's own transport (DotNetty).", StartAsync);
             await _report.StepAsync("Upgrade C to ActorUdp while the cluster works.", UpgradeAsync);
             await _report.StepAsync("Send messages of 10 MB from A to B.", SendLargeAsync);
-            await _report.StepAsync("Kill A (kill -9). With its default settings, Akka would wait for 48 seconds.", KillAsync);
+            await _report.StepAsync("Kill A (kill -9). With its default settings, Akka would wait for nearly 50 s.", KillAsync);
             var comparisonStarted = _comparison.StartAsync();
             await _report.StepAsync("Start A again.", RestartAsync);
             await _report.StepAsync("Compare the speed with DotNetty: records to sharded entities.", async () =>
@@ -82,15 +82,13 @@ internal sealed class DemoRun : IDisposable
         _report.Print($"""
             {DemoComparison.Method}
 
-            All steps succeeded, in {Human.Duration(_report.Time)}. What you gain with ActorUdp:
-            - Speed: we measured {DemoComparison.Headline}, with `./actorudp compare`.
-              Requests to sharded entities, as in this demo, gain less.
-              This short test on {Environment.ProcessorCount} cores counts requests with an answer, before .NET has optimized all code. With DotNetty,
-              a record took {_comparison.RecordRatio:0.0} times as much processor time, and a byte array {_comparison.BytesRatio:0.0} times.
-            - Large messages don't hold up small ones. Heartbeats arrive in time.
+            All steps succeeded, in {Human.Duration(_report.Time)}. What this run has measured, on {Environment.ProcessorCount} cores:
+            - With DotNetty, a request with a record took {_comparison.RecordRatio:0.0} times as much processor time, and one with a byte array {_comparison.BytesRatio:0.0} times.
+              That was over loopback, before .NET had optimized all code. `./actorudp compare` measures more exactly.
             - A crash interrupted requests for {_interruption} (actor-udp.fast-failover = on), and lost {_lost}.
             - A deployment lost {_comparison.Lost}.
-            - A simple change: call WithActorUdp(), and restart one node after the other. Your actors stay as they are.
+
+            To switch your cluster, call WithActorUdp(), and restart one node after the other. Your actors stay as they are.
             """);
     }
 
