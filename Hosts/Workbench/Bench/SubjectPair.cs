@@ -20,7 +20,6 @@ internal sealed class SubjectPair : IAsyncDisposable
 
     private readonly CancellationToken _cancelled;
     private readonly List<NodeProcess> _processes = [];
-    private readonly bool _compilesOnce;
     private readonly bool _growsPool;
     private bool _isPaused;
     private string _address = "";
@@ -30,16 +29,12 @@ internal sealed class SubjectPair : IAsyncDisposable
     /// <param name="subject">The transport.</param>
     /// <param name="cancelled">Ends commands early.</param>
     /// <param name="lab">The network; null: loopback.</param>
-    /// <param name="compilesOnce">
-    /// Code is optimized before its first call, so a short warm-up is enough. The highest rates are lower then.
-    /// </param>
     /// <param name="growsPool">The processes may raise their minimum of threads, which runtimeconfig.json would fix.</param>
     /// <param name="release">The version of ActorUdp; null: this one.</param>
     public SubjectPair(
-        Subject subject, CancellationToken cancelled, LabPlan? lab = null, bool compilesOnce = false, bool growsPool = false,
-        BenchRelease? release = null)
+        Subject subject, CancellationToken cancelled, LabPlan? lab = null, bool growsPool = false, BenchRelease? release = null)
     {
-        (_compilesOnce, _growsPool) = (compilesOnce, growsPool);
+        _growsPool = growsPool;
         (_options, _cancelled) = (new() { Kind = BenchKind.Throughput, Main = subject, Release = release }, cancelled);
         (Receiver, Sender) = (Start("receiver", lab?.HostB), Start("sender", lab?.HostA));
     }
@@ -196,8 +191,6 @@ internal sealed class SubjectPair : IAsyncDisposable
             : _options.Release is { } release ? NodeProcess.Dotnet(release.Program, BenchNode.VerbName)
             : host is null ? NodeProcess.ProgramOf<SubjectPair>(BenchNode.VerbName)
             : LabNetwork.ProgramOn(host, BenchNode.VerbName);
-        if (_compilesOnce)
-            program.Environment["DOTNET_TieredCompilation"] = "0";
         if (_growsPool)
             program.Environment["DOTNET_ThreadPool_ForceMinWorkerThreads"] = "0";
         _processes.Add(NodeProcess.Start($"the {name} of {_options.Release?.Version ?? SubjectNames.NameOf(Subject)}", program));

@@ -4,7 +4,7 @@ using ScottPlot;
 
 namespace ActorUdp.Workbench.Compare;
 
-/// <summary>README's chart: the rates of sharded entities. They differ widely, so each bar is relative to DotNetty's.</summary>
+/// <summary>The chart of the rates of sharded entities. They differ widely, so each bar is relative to DotNetty's.</summary>
 internal static class CompareChart
 {
     private static readonly Subject[] _transports = [Subject.AkkaUdp, Subject.Akka, Subject.Orleans];

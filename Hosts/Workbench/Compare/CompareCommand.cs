@@ -16,8 +16,13 @@ namespace ActorUdp.Workbench.Compare;
 /// <summary><c>actorudp compare</c>: a short selection of the benches, with the settings that users have.</summary>
 internal static class CompareCommand
 {
-    private static readonly BenchOptions _options =
-        RemoteBench.Defaults with { Runs = 5, Time = TimeSpan.FromSeconds(1), WarmUp = TimeSpan.FromSeconds(0.5) };
+    private static readonly BenchOptions _options = RemoteBench.Defaults with
+    {
+        Runs = 5,
+        Time = TimeSpan.FromSeconds(1),
+        WarmUp = TimeSpan.FromSeconds(0.5),
+        Settings = RemoteBench.Ethernet,
+    };
 
     public static Command Create()
     {
@@ -40,7 +45,7 @@ internal static class CompareCommand
         };
         var command = new Command(
             "compare",
-            "Compares ActorUdp with DotNetty, Orleans and Proto.Actor on this machine, and prints a page in Markdown. Takes about 16 minutes. "
+            "Compares ActorUdp with DotNetty, Orleans and Proto.Actor on this machine, and prints a page in Markdown. Takes about 20 minutes. "
                 + "With --listen on one machine and --peer on another, it measures the network between them.")
         {
             listen,
@@ -117,7 +122,11 @@ internal static class CompareCommand
         string settings;
         await using (var run = new BenchRun(SilentProgress.Instance, cancelled) { KeepsProcesses = true })
         {
-            RecordPart[] parts = [RecordPart.OneWay, RecordPart.Region, RecordPart.AskRecord, RecordPart.AskText, .. RecordPart.WithProtobuf];
+            RecordPart[] parts =
+            [
+                RecordPart.OneWay, RecordPart.Region, RecordPart.AskRecord, RecordPart.AskText, RecordPart.WithSecret,
+                .. RecordPart.WithArrays, .. RecordPart.WithProtobuf,
+            ];
             records = await new RecordBench(_options, [MessageFormat.Default], parts).RunAsync(run).ConfigureAwait(false);
             foreach (var part in RecordPart.WithEntities)
             {
@@ -148,7 +157,8 @@ internal static class CompareCommand
         List<TrafficVerdict> replacements = [];
         foreach (var isUdp in (bool[])[true, false])
         {
-            var result = await DeployRun.MeasureAsync(new(Replacements: 1, [Traffic.Orders]), isUdp, () => { }, cancelled);
+            var plan = new DeployPlan(Replacements: 1, [Traffic.Orders], Settings: RemoteBench.Ethernet) { Sending = ComparePage.SendingTime };
+            var result = await DeployRun.MeasureAsync(plan, isUdp, () => { }, cancelled);
             replacements.Add(result.Verdict);
         }
         return new ComparePage(

@@ -38,6 +38,17 @@ public class AkkaFiguresSpec
         Assert.Equal(holds, checks.All(check => check.Holds == true));
     }
 
+    [Theory]
+    [InlineData(5, false)]
+    [InlineData(50, true)]
+    public void A_result_is_only_valid_if_the_machine_had_time_left(int idle, bool isValid)
+    {
+        var busy = new MachineTime(10 + idle, All: 300).BusyShareSince(new(10, All: 200));
+        var figures = new PeriodFigures(0, 1, null, 0, [0], 1, [], new(1, 0, 1, 1, 1)) { BusyShare = busy };
+
+        Assert.Equal(isValid, new AkkaReport(null!, null!, null, new(PeriodFigures.Of([figures]), null), null).IsValid);
+    }
+
     private static Look LookAt(int second, long[] arrived, long[] flows, PacketCounts packets)
     {
         var at = second * Stopwatch.Frequency;

@@ -20,6 +20,9 @@ internal sealed record DeployPlan(
     /// <summary>Commands per second, of all nodes together.</summary>
     public int Rate { get; init; } = DefaultRate;
 
+    /// <summary>The nodes send for at least this time. If the replacements end sooner, both transports get the same load.</summary>
+    public TimeSpan Sending { get; init; }
+
     public int Shards { get; init; } = DefaultShards;
 
     /// <summary>Whether shards remember their entities.</summary>
@@ -119,7 +122,7 @@ internal sealed class DeployRun(ProcessCluster cluster, int share, CancellationT
         var run = new DeployRun(cluster, share: plan.Rate / (Workers + 1), cancelled);
         try
         {
-            return await run.MeasureAsync(plan.Replacements, store, replaced).ConfigureAwait(false);
+            return await run.MeasureAsync(plan, store, replaced).ConfigureAwait(false);
         }
         catch (NodeProcessException e)
         {
@@ -134,7 +137,7 @@ internal sealed class DeployRun(ProcessCluster cluster, int share, CancellationT
         }
     }
 
-    private async Task<DeployResult> MeasureAsync(int replacements, IJournalStore store, Action replaced)
+    private async Task<DeployResult> MeasureAsync(DeployPlan plan, IJournalStore store, Action replaced)
     {
         // The oldest starts alone, because it creates the tables of a database.
         await StartAsync(NewWorkers(1), regions: 1);
@@ -146,11 +149,13 @@ internal sealed class DeployRun(ProcessCluster cluster, int share, CancellationT
         await Task.Delay(_warmUp, cancelled);
         await _proxy.DoAsync("check");
 
-        for (var i = 0; i < replacements; i++)
+        for (var i = 0; i < plan.Replacements; i++)
         {
             await ReplaceAsync([.. _leaving[i % _leaving.Length].Select(age => cluster.Running[age])]);
             replaced();
         }
+        if (plan.Sending - sending.Elapsed is { Ticks: > 0 } rest)
+            await Task.Delay(rest, cancelled);
         _timeline.Add("all nodes stop sending");
         sending.Stop();
         var noted = await cluster.SettleAsync(1.5 * Cart.Patience);

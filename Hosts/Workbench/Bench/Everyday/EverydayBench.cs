@@ -46,7 +46,7 @@ internal sealed class EverydayBench(BenchOptions options, IReadOnlyList<int> rat
     private IEnumerable<(string Name, BenchOptions Options)> Transports(string secretFile)
     {
         var common = RecordPart.WithEntities[0].Options(options) with { Size = MessageFormat.RecordSize, Release = null };
-        var own = common with { Main = Subject.AkkaUdp, Format = MessageFormat.Default.Name, Settings = Remote.RemoteBench.Ethernet + options.Settings };
+        var own = common with { Main = Subject.AkkaUdp, Format = MessageFormat.Default.Name };
         yield return (RecordReport.NameOf(Subject.AkkaUdp), own);
         if (options.Release is { } release)
         {

@@ -1,4 +1,6 @@
+using System.Text.Json;
 using ActorUdp.Cli.Console;
+using ActorUdp.Security;
 
 namespace ActorUdp.Workbench.Bench.Records;
 
@@ -25,11 +27,25 @@ internal sealed class RecordBench(BenchOptions options, IReadOnlyList<MessageFor
             foreach (var transports in ComparisonsOf(part))
             {
                 await run.RenewAsync().ConfigureAwait(false);
-                var figures = await run.MeasureAsync(transports, waitsForCompiler: true).ConfigureAwait(false);
+
+                // With --tls, all parts have certificates already.
+                using var keys = part == RecordPart.WithSecret && _options.TlsFolder is null ? new RunCertificates() : null;
+                var protectedOnes = keys is null ? transports : Array.ConvertAll(transports, transport => Encrypt(transport, keys));
+                var figures = await run.MeasureAsync(protectedOnes, waitsForCompiler: true).ConfigureAwait(false);
                 results.AddRange(figures.Select(f => new RecordResult(part, f)));
             }
         }
         return new RecordReport(_options, results);
+    }
+
+    private static BenchOptions Encrypt(BenchOptions transport, RunCertificates keys)
+    {
+        if (transport.Main != Subject.AkkaUdp)
+            return transport with { TlsFolder = keys.NodeFolder };
+        var file = Path.Combine(Path.GetDirectoryName(keys.NodeFolder)!, "secret");
+        if (!File.Exists(file))
+            File.WriteAllText(file, Secret.Create());
+        return transport with { Settings = $"actor-udp.tls.secret-file = {JsonSerializer.Serialize(file.Replace('\\', '/'))}\n{transport.Settings}" };
     }
 
     /// <summary>The groups of transports that take turns.</summary>
@@ -48,9 +64,11 @@ internal sealed class RecordBench(BenchOptions options, IReadOnlyList<MessageFor
         yield return options with { Main = Subject.Akka, Format = (part.Format ?? MessageFormat.Default).Name };
 
         // The other frameworks would be measured without TLS. Calls of Orleans are usually answered.
-        if (_options.TlsFolder is null && part.Format == MessageFormat.Protobuf)
+        if (_options.TlsFolder is not null || part == RecordPart.WithSecret)
+            yield break;
+        if (part.Format == MessageFormat.Protobuf)
             yield return options with { Main = Subject.ProtoActor, Format = part.Format.Name };
-        else if (_options.TlsFolder is null && options.Kind == BenchKind.PingPong)
+        else if (options.Kind == BenchKind.PingPong)
             yield return options with { Main = Subject.Orleans };
     }
 }

@@ -43,6 +43,18 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
         Sharded("lists", $"20 callers get lists of {Shop.Catalog.Length} records", Actors, callers: 20, wantsLists: true),
     ];
 
+    public static IReadOnlyList<RecordPart> WithArrays { get; } =
+    [
+        Bytes("1kb", "1 KB", 1_000),
+        Bytes("10kb", "10 KB", 10_000),
+        Bytes("50kb", "50 KB", 50_000),
+        Bytes("1mb", "1 MB", 1_000_000),
+        Bytes("small-buffer", "50 KB with a receive buffer of 208 KiB", 50_000, "actor-udp.socket-receive-buffer = 208 KiB\n"),
+    ];
+
+    /// <summary>ActorUdp has a secret, and DotNetty has TLS.</summary>
+    public static RecordPart WithSecret { get; } = new("secret", "Ask with the record, encrypted, requests/s", AskRecord.Options);
+
     public static IReadOnlyList<RecordPart> All { get; } =
     [
         OneWay,
@@ -58,11 +70,8 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
         new("busy-actors", $"one way to {10 * Actors:#,0} actors under their own parents, messages/s",
             o => OneWay.Options(o) with { Recipients = 10 * Actors, HaveOwnParents = true }),
         .. WithProtobuf,
-        Bytes("1kb", "1 KB", 1_000),
-        Bytes("10kb", "10 KB", 10_000),
-        Bytes("50kb", "50 KB", 50_000),
-        Bytes("1mb", "1 MB", 1_000_000),
-        Bytes("small-buffer", "50 KB with a receive buffer of 208 KiB", 50_000, "actor-udp.socket-receive-buffer = 208 KiB\n"),
+        .. WithArrays,
+        WithSecret,
     ];
 
     /// <summary>The title without its unit.</summary>

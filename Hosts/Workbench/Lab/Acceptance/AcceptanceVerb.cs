@@ -44,7 +44,8 @@ internal static class AcceptanceVerb
                 Check[] checks = [.. cell.Judge(report), .. report.ActorUdp.Problems.Select(text => Check.AtMost(text, 1, 0))];
                 if (Misses(checks))
                     checks = [.. checks, .. OfDotNetty(cell, report)];
-                results.Add(new CellResult(row, $"{cell.Scenario}", checks, report));
+                var validity = report.IsValid ? "" : " (not valid: too little processor time)";
+                results.Add(new CellResult(row, $"{cell.Scenario}{validity}", checks, report));
                 say("  " + string.Join("; ", checks.Select(check => $"{check.Figure} {check.Value:0.00}{Mark(check)}")));
             }
             var holds = !Misses(results.SelectMany(result => result.Checks));

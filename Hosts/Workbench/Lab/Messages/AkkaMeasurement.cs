@@ -51,7 +51,7 @@ internal sealed class AkkaMeasurement(AkkaScenario scenario, BenchOptions option
 
     private async Task<AkkaFigures> MeasureAsync(Subject subject, Action<string> say)
     {
-        await using var pair = new SubjectPair(subject, cancelled, _plan, compilesOnce: true);
+        await using var pair = new SubjectPair(subject, cancelled, _plan);
         NodeProcess[] senders =
             [pair.Sender, .. Enumerable.Range(2, scenario.Senders - 1).Select(i => pair.Start($"sender {i}", _plan.HostA))];
         List<PeriodFigures[]> runs = [];
@@ -119,7 +119,7 @@ internal sealed class AkkaMeasurement(AkkaScenario scenario, BenchOptions option
             var nodes = Task.WhenAll(senders.Prepend(pair.Receiver).Select(node => pair.AskAsync<NodeLook>(node, "akka-look")));
             var neighbours = flows.LookAsync();
             var packets = new Bottleneck(_plan).Count();
-            return new Look(began, await nodes, await neighbours, packets, Stopwatch.GetTimestamp());
+            return new Look(began, await nodes, await neighbours, packets, Stopwatch.GetTimestamp()) { Machine = MachineTime.Now() };
         }
     }
 

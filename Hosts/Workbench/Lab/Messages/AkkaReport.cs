@@ -20,6 +20,9 @@ internal sealed record AkkaReport(
 
     public string Status => ActorUdp.Problems.Any() ? "Failed" : "Ok";
 
+    /// <summary>False if a transport has lacked processor time.</summary>
+    public bool IsValid => !ActorUdp.Measured.LackedProcessorTime && DotNetty?.Measured.LackedProcessorTime != true;
+
     /// <summary>Prints a row for each transport and period, without the columns that don't apply.</summary>
     public void Print(bool isMarkdown)
     {
@@ -29,6 +32,8 @@ internal sealed record AkkaReport(
         ResultTable.Print(used.Select(i => _columns[i]), rows.Select(row => used.Select(i => row[i]).ToArray()), isMarkdown);
         foreach (var problem in ActorUdp.Problems.Union(DotNetty?.Problems ?? []))
             Output.Line($"not valid: {problem}");
+        if (!IsValid)
+            Output.Line("not valid: the processors were nearly always busy, so the machine may be the limit instead of the path");
     }
 
     private static string Rates(params double[] bytesPerSecond) =>

@@ -11,7 +11,10 @@ namespace ActorUdp.Workbench.Lab.Messages;
 /// <param name="Flows">The competing TCP flows.</param>
 /// <param name="Packets">The kernel's counters.</param>
 /// <param name="Ended">When reading them ended.</param>
-internal sealed record Look(long Began, NodeLook[] Nodes, FlowsLook Flows, PacketCounts Packets, long Ended);
+internal sealed record Look(long Began, NodeLook[] Nodes, FlowsLook Flows, PacketCounts Packets, long Ended)
+{
+    public MachineTime Machine { get; init; }
+}
 
 /// <summary>The figures of a measured period, or the medians of several. The properties are keys of <c>--json</c>.</summary>
 /// <param name="GoodputBytesPerSecond">The payload of large messages and questions that the receiving actors got.</param>
@@ -29,8 +32,16 @@ internal sealed record PeriodFigures(
     // The payload in a full packet of TCP with timestamps.
     private const double TcpPayloadShare = 1_448.0 / LabPath.PacketSize;
 
+    private const double MostBusyShare = 0.9;
+
     /// <summary>Why the figures are not valid, for example because messages of ActorUdp took TCP.</summary>
     public string[] Problems { get; init; } = [];
+
+    /// <summary>The share of the time in which the machine's processors had work.</summary>
+    public double BusyShare { get; init; }
+
+    /// <summary>Whether the figures may show the limit of the machine instead of that of the path.</summary>
+    public bool LackedProcessorTime => BusyShare > MostBusyShare;
 
     /// <summary>Each run. Empty in a run.</summary>
     public IReadOnlyList<PeriodFigures> Runs { get; private init; } = [];
@@ -56,6 +67,7 @@ internal sealed record PeriodFigures(
             senders, senders[0] / Math.Max(senders[^1], 1), flows, log.Between(from.Ended, to.Began))
         {
             Problems = [.. to.Nodes.Select(node => node.Problem).OfType<string>()],
+            BusyShare = to.Machine.BusyShareSince(from.Machine),
             Details = new RunDetails(
                 packets, to.Nodes.Sum(node => node.CompilingMs) - from.Nodes.Sum(node => node.CompilingMs),
                 [.. from.Nodes.Skip(1).Select(node => node.Statistics)], [.. to.Nodes.Skip(1).Select(node => node.Statistics)]),
@@ -71,6 +83,7 @@ internal sealed record PeriodFigures(
             Each(run => run.FlowsBytesPerSecond), PingFigures.Of(runs.Select(run => run.Asks)))
         {
             Problems = [.. runs.SelectMany(run => run.Problems).Distinct()],
+            BusyShare = One(run => run.BusyShare),
             Runs = runs,
         };
 

@@ -96,7 +96,9 @@ internal sealed class LabPlan(LabPath path, int processId)
         Ip($"-n {router} link set dev {port} up"),
         Ip($"-n {host} addr add 198.18.{net}.2/24 dev eth0"),
         Ip($"-n {router} addr add 198.18.{net}.1/24 dev {port}"),
-        Ip($"-n {host} route add default via 198.18.{net}.1"),
+
+        // Linux's usual congestion control, whatever this machine has chosen.
+        Ip($"-n {host} route add default via 198.18.{net}.1 congctl cubic"),
         Write(host, "net/ipv4/tcp_rmem", TcpBuffers),
         Write(host, "net/ipv4/tcp_wmem", TcpBuffers),
 
