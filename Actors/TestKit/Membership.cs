@@ -21,7 +21,16 @@ internal static class Membership
         && state.Members.Select(member => member.UniqueAddress).ToHashSet()
             .SetEquals(NodesOf(network, node.System.Name).Select(other => Of(other).SelfUniqueAddress));
 
-    public static bool HasSeeds(SimulatedNode node) => !Of(node).Settings.SeedNodes.IsEmpty;
+    /// <summary>Whether a node has started, and has joined if it has seed nodes. The node needn't have a cluster.</summary>
+    public static bool IsReady(SimulatedNetwork network, SimulatedNode node)
+    {
+        if (!node.IsRunning || !node.Started.IsCompletedSuccessfully)
+            return false;
+        return !node.HasCluster || !HasSeeds(node) || IsWhole(network, node);
+    }
+
+    public static string WhyNotReady(SimulatedNode node) =>
+        node.Started.IsCompletedSuccessfully && node.HasCluster ? Describe(node) : $"{node.Name} doesn't start";
 
     /// <summary>Whether another member has downed or removed a node.</summary>
     public static bool IsGivenUp(SimulatedNetwork network, SimulatedNode node) => NodesOf(network, node.System.Name).Select(Of)
@@ -35,6 +44,8 @@ internal static class Membership
             $"{member.Address.Host} {member.Status}{(state.Unreachable.Contains(member) ? " (unreachable)" : "")}");
         return $"{node.Name} sees {string.Join(", ", members.DefaultIfEmpty("no members"))}";
     }
+
+    private static bool HasSeeds(SimulatedNode node) => !Of(node).Settings.SeedNodes.IsEmpty;
 
     private static Cluster Of(SimulatedNode node) => Cluster.Get(node.System);
 

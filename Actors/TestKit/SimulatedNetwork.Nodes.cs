@@ -23,6 +23,9 @@ public sealed partial class SimulatedNetwork
     private readonly ConcurrentQueue<HostedNode> _hosts = [];
     private readonly ConcurrentQueue<ActorSystem> _systems = [];
 
+    /// <summary>Called while no actor of the new node runs.</summary>
+    internal event Action<SimulatedNode>? NodeAdded;
+
     /// <summary>The errors that all actor systems and hosts have logged, including those that have ended.</summary>
     public IReadOnlyList<Error> Errors
     {
@@ -133,6 +136,7 @@ public sealed partial class SimulatedNetwork
     /// <summary>Adds the network's settings to those of an application.</summary>
     internal Config Complete(Config config, string name, RemotingConfig? remoting)
     {
+        config = Overrides is null ? config : Overrides.WithFallback(config);
         config = Database is null ? config : DatabaseConfig.Apply(config);
         config = Time == SimulatedTime.Virtual ? LeaseConfig.Apply(config) : config;
         return remoting?.Apply(config, _time, StartsAkkaAlone(name)) ?? config.WithFallback(ConfigFor(name));
@@ -146,7 +150,14 @@ public sealed partial class SimulatedNetwork
             start();
             return;
         }
-        new NodeProcess(time, connect: _ => { }, Fail) { Warnings = Noted, EndsWithSystem = true }.Run(start);
+        var process = new NodeProcess(time, connect: _ => { }, Fail)
+        {
+            Warnings = Noted,
+            Requests = Requests,
+            Discards = Discards,
+            EndsWithSystem = true,
+        };
+        process.Run(start);
 
         void Fail(Exception cause) => Logged(name, new Error(cause, name, typeof(SimulatedNode), "A timer or task has failed."));
     }
@@ -349,7 +360,7 @@ public sealed partial class SimulatedNetwork
         ThrowIfNotOurTime(node.System);
         lock (_lock)
             _nodes[node.Name] = node;
-        ErrorLog.Watch(node.System, error =>
+        EventTap.Watch<Error>(node.System, error =>
         {
             if (node.Host is null || node.IsRunning)
                 Logged(node.Name, error);
@@ -357,6 +368,7 @@ public sealed partial class SimulatedNetwork
         if (Time == SimulatedTime.Virtual && node.HasCluster)
             Lives.Watch(node);
         Story.Add($"{node.Name} starts");
+        NodeAdded?.Invoke(node);
         return node;
     }
 
@@ -498,7 +510,7 @@ public sealed partial class SimulatedNetwork
     }
 
     /// <summary>An exception that has ended a host, or a refusal of the TestKit that a supervisor has only logged.</summary>
-    private InvalidOperationException? FindFailure() =>
+    internal InvalidOperationException? FindFailure() =>
         Nodes.FirstOrDefault(node => node.Host?.Failure is not null) is { Host.Failure: { } cause, Name: var name }
             ? new($"An unhandled {cause.GetType().Name} has ended {name}: {cause.Message}", cause)
             : Volatile.Read(ref _refusal);

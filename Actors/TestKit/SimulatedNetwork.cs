@@ -110,6 +110,15 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
     /// <summary>Where the nodes seem to run. Not where the test runs, so that a seed has the same result in a container.</summary>
     internal Configuration.Platform Platform { get; init; } = Configuration.Platform.Machine;
 
+    /// <summary>Settings that override those of all nodes. Null: none.</summary>
+    internal Config? Overrides { get; init; }
+
+    /// <summary>Null if nobody counts the requests. Set it before the first node starts. Hosts then print no log.</summary>
+    internal Outcomes.RequestLog? Requests { get; set; }
+
+    /// <summary>Null if nobody counts the lost messages. Set it before the first node starts.</summary>
+    internal Outcomes.Discards? Discards { get; set; }
+
     internal Story Story { get; }
 
     internal Lives Lives { get; }

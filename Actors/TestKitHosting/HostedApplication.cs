@@ -88,6 +88,10 @@ internal abstract class HostedApplication(SimulatedNetwork network, HostedNode n
         services.RemoveAll<TimeProvider>().AddSingleton(network.Clock);
         services.RemoveAll<IHostLifetime>().AddSingleton<IHostLifetime, NoSignals>();
         services.AddSingleton<ILoggerProvider>(new ErrorLoggerProvider(node));
+
+        // A comparison starts each program dozens of times, and its table would be lost among their logs.
+        if (network.Requests is not null)
+            RemoveConsoleLogger(services);
         if (network.StartsAkkaAlone(node.Name))
             services.PostConfigure<HealthCheckServiceOptions>(RemoveOwnCheck);
     }
@@ -99,6 +103,12 @@ internal abstract class HostedApplication(SimulatedNetwork network, HostedNode n
         using var timeout = new CancellationTokenSource(options.ShutdownTimeout, network.Clock);
         using var cancellation = cancellationToken.Register(timeout.Cancel);
         await _host!.StopAsync(timeout.Token).ConfigureAwait(false);
+    }
+
+    private static void RemoveConsoleLogger(IServiceCollection services)
+    {
+        if (services.FirstOrDefault(service => service.ImplementationType == typeof(ConsoleLoggerProvider)) is { } console)
+            services.Remove(console);
     }
 
     // Without ActorUdp, the program wouldn't have this check. It would keep the node from getting requests.

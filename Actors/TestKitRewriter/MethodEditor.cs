@@ -14,10 +14,12 @@ internal sealed class MethodEditor(MethodDefinition method, Replacements replace
     /// <inheritdoc cref="Replacements.CallOf"/>
     public Instruction CallOf(string type, string name) => replacements.CallOf(type, name, method.Module);
 
-    public VariableDefinition AddVariable(TypeReference type)
+    /// <summary>Adds a variable for each argument of a call. Returns them, and the code that moves the arguments from the stack into them.</summary>
+    public (List<VariableDefinition> Variables, Instruction[] Code) SaveArguments(MethodReference called)
     {
-        method.Body.Variables.Add(new(type));
-        return method.Body.Variables[^1];
+        var variables = called.Parameters.Select(parameter => new VariableDefinition(parameter.ParameterType)).ToList();
+        variables.ForEach(method.Body.Variables.Add);
+        return (variables, [.. Enumerable.Reverse(variables).Select(variable => Instruction.Create(OpCodes.Stloc, variable))]);
     }
 
     public void Prepend(Instruction[] code)

@@ -31,8 +31,8 @@ internal static class RelativePaths
     {
         var called = (MethodReference)call.Operand;
         var paths = PathsOf(called);
-        var arguments = called.Parameters.Select(parameter => editor.AddVariable(parameter.ParameterType)).ToList();
-        List<Instruction> code = [.. Enumerable.Reverse(arguments).Select(argument => Instruction.Create(OpCodes.Stloc, argument))];
+        var (arguments, saving) = editor.SaveArguments(called);
+        List<Instruction> code = [.. saving];
         foreach (var (position, argument) in arguments.Index())
         {
             code.Add(Instruction.Create(OpCodes.Ldloc, argument));

@@ -43,7 +43,7 @@ internal static class SocketGuards
     private static Instruction[] Guard(MethodEditor editor, Instruction call)
     {
         var called = (MethodReference)call.Operand;
-        var arguments = called.Parameters.Select(parameter => editor.AddVariable(parameter.ParameterType)).ToList();
+        var (arguments, saving) = editor.SaveArguments(called);
         var target = arguments.Find(argument => _targets.Contains(argument.VariableType.Name));
         var port = arguments.FindLast(argument => argument.VariableType.Name == "Int32");
 
@@ -51,7 +51,7 @@ internal static class SocketGuards
         var isMail = called.DeclaringType.Name == "SmtpClient";
         return
         [
-            .. Enumerable.Reverse(arguments).Select(argument => Instruction.Create(OpCodes.Stloc, argument)),
+            .. saving,
             isMail ? Instruction.Create(OpCodes.Dup) : Load(target, otherwise: OpCodes.Ldnull),
             Load(port, otherwise: OpCodes.Ldc_I4_0),
             Instruction.Create(OpCodes.Ldstr, called.DeclaringType.Name),

@@ -117,6 +117,31 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
 
     [Fact]
     [Trait("Runs", "Audit")]
+    public async Task The_tutorial_compares_a_program_with_Akka_alone()
+    {
+        var tutorial = File.ReadAllText(Path.Combine(Readme.Repository, "docs", "guide", "compare.md")).ReplaceLineEndings("\n");
+        await UseFeed();
+        await Run("dotnet", "new", "web", "--output", "Shop", "--no-restore");
+        await Run("dotnet", "add", "Shop", "package", "ActorUdp.Hosting", "--version", feed.Version);
+        File.Copy(Path.Combine(Readme.Repository, "Hosts", "Samples", "Kubernetes", "Program.cs"), _folder["Shop/Program.cs"], overwrite: true);
+        await Run("dotnet", "new", "console", "--output", "Compare", "--no-restore");
+        await Run("dotnet", "add", "Compare", "reference", "Shop");
+        await Run("dotnet", "add", "Compare", "package", "ActorUdp.TestKit.Hosting", "--version", feed.Version);
+        var project = XDocument.Load(_folder["Compare/Compare.csproj"]);
+        project.Root!.Element("PropertyGroup")!.Add(XElement.Parse(BlockOf("xml")));
+        project.Save(_folder["Compare/Compare.csproj"]);
+        File.WriteAllText(_folder["Compare/Program.cs"], BlockOf("csharp"));
+
+        var output = await Run("dotnet", "run", "--project", "Compare");
+
+        Assert.Matches(@"Crash of a .*\n +failed requests +\d+.*: no difference +\d+.*: BETTER", output);
+        Assert.Contains("<svg", File.ReadAllText(_folder["comparison.html"]), StringComparison.Ordinal);
+
+        string BlockOf(string language) => tutorial.Split($"```{language}\n")[1].Split("```")[0];
+    }
+
+    [Fact]
+    [Trait("Runs", "Audit")]
     public async Task The_installed_tool_runs_from_any_folder()
     {
         await Run("dotnet", "tool", "install", "ActorUdp.Cli", "--version", feed.Version, "--tool-path", "tool", "--source", feed.Path);

@@ -22,7 +22,12 @@ internal sealed class HostedNode
         if (!TaskInternals.IsSupported)
             throw new NotSupportedException($"CreateHost doesn't work with .NET {Environment.Version}. Upgrade ActorUdp.");
         (_network, _time, Name) = (network, time, name);
-        Process = new(time, system => _sockets = network.Connect(system, name), Fail) { Warnings = network.Noted };
+        Process = new(time, system => _sockets = network.Connect(system, name), Fail)
+        {
+            Warnings = network.Noted,
+            Requests = network.Requests,
+            Discards = network.Discards,
+        };
     }
 
     /// <summary>The process has ended.</summary>

@@ -1,3 +1,4 @@
+using ActorUdp.TestKit.Outcomes;
 using ActorUdp.TestKit.Rewritten;
 using ActorUdp.TestKit.Search;
 using ActorUdp.TestKit.Time;
@@ -45,6 +46,12 @@ internal sealed class NodeProcess
     public IProgramEnvironment? Environment { get; set; }
 
     public required Warnings Warnings { get; init; }
+
+    /// <summary>Null if nobody counts its requests.</summary>
+    public RequestLog? Requests { get; init; }
+
+    /// <summary>Null if nobody counts its lost messages.</summary>
+    public Discards? Discards { get; init; }
 
     /// <summary>Whether the actor system is the whole program, as on a node without a host.</summary>
     public bool EndsWithSystem { get; init; }

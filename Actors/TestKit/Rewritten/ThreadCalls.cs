@@ -53,7 +53,10 @@ internal static class ThreadCalls
     }
 }
 
-/// <summary>Work that keeps its execution context belongs to the node. Other work may be that of a real actor system.</summary>
+/// <summary>
+/// Work that keeps its execution context belongs to the node. Other work may be that of a real actor system, so it stays on the
+/// real pool. In a program, it gets the context nevertheless, and with it the firewall.
+/// </summary>
 [Replaces(typeof(ThreadPool))]
 internal static class ThreadPoolCalls
 {
@@ -70,19 +73,23 @@ internal static class ThreadPoolCalls
     public static bool UnsafeQueueUserWorkItem(WaitCallback work, object? state)
     {
         Escapes.Report(Queues);
-        return ThreadPool.UnsafeQueueUserWorkItem(work, state);
+        return ContextCalls.IsOfProgram ? ThreadPool.QueueUserWorkItem(work, state) : ThreadPool.UnsafeQueueUserWorkItem(work, state);
     }
 
     public static bool UnsafeQueueUserWorkItem(IThreadPoolWorkItem work, bool preferLocal)
     {
         Escapes.Report(Queues);
-        return ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal);
+        return ContextCalls.IsOfProgram
+            ? ThreadPool.QueueUserWorkItem(static item => item.Execute(), work, preferLocal)
+            : ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal);
     }
 
     public static bool UnsafeQueueUserWorkItem<T>(Action<T> work, T state, bool preferLocal)
     {
         Escapes.Report(Queues);
-        return ThreadPool.UnsafeQueueUserWorkItem(work, state, preferLocal);
+        return ContextCalls.IsOfProgram
+            ? ThreadPool.QueueUserWorkItem(work, state, preferLocal)
+            : ThreadPool.UnsafeQueueUserWorkItem(work, state, preferLocal);
     }
 
     private static bool TryPost(Action work)

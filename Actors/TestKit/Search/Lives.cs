@@ -22,6 +22,9 @@ internal sealed class Lives(SimulatedNetwork network)
         }
     }
 
+    /// <summary>How many of the <see cref="Duplicates"/> could have been prevented. Those of a paused node couldn't.</summary>
+    public int RanTwice => Duplicates.Count(twice => !twice.IsDueToPause);
+
     /// <summary>The actors that haven't stopped, also those of crashed hosts.</summary>
     public (ActorPath Path, SimulatedNode Node)[] Living
     {

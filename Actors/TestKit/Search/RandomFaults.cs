@@ -218,23 +218,16 @@ internal sealed class RandomFaults
     private async Task Recover()
     {
         var end = _network.Elapsed + _longestRecovery;
-        while (_hosts.Select(name => _network[name]).FirstOrDefault(node => !IsReady(node)) is { } late)
+        while (_hosts.Select(name => _network[name]).FirstOrDefault(node => !Membership.IsReady(_network, node)) is { } late)
         {
             _network.ThrowIfFailed();
             if (_network.Elapsed >= end)
-            {
-                var isJoining = late.Started.IsCompletedSuccessfully && late.HasCluster;
-                throw new TimeoutException($"The cluster isn't complete after {_longestRecovery} without faults: "
-                    + (isJoining ? Membership.Describe(late) : $"{late.Name} doesn't start"));
-            }
+                throw new TimeoutException($"The cluster isn't complete after {_longestRecovery} without faults: {Membership.WhyNotReady(late)}");
             foreach (var name in _hosts.Where(name => !_network[name].IsRunning))
                 await _network.Restart(name).ConfigureAwait(false);
             await _network.Advance(_checkInterval).ConfigureAwait(false);
         }
     }
-
-    private bool IsReady(SimulatedNode node) => node.IsRunning && node.Started.IsCompletedSuccessfully
-        && (!node.HasCluster || !Membership.HasSeeds(node) || Membership.IsWhole(_network, node));
 
     private T Pick<T>(T[] choices) => choices[_random.Next(choices.Length)];
 

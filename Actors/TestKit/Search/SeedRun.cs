@@ -30,10 +30,15 @@ internal sealed record SeedRun(int Seed, SeedFailure? Failure, string[] Warnings
     /// <summary>Returns a warning if another run of the seed went differently. Null: it didn't.</summary>
     public string? CompareWith(SeedRun other)
     {
-        const string Causes = "Look for static state, GUIDs, files, or code outside the simulation.";
+        var cause = Warnings.Concat(other.Warnings).Any()
+            ? "The other warnings name what has left the simulation."
+            : "No code was seen to leave the simulation. Look for GUIDs, and for static fields or files that a run changes.";
         if (Course.FirstDifference(other.Course) is { } second)
-            return $"Seed {Seed} doesn't repeat: two runs differ after {second} s of virtual time. {Causes}";
-        return Failure is null == other.Failure is null ? null : $"Seed {Seed} doesn't repeat: only one of two runs fails. {Causes}";
+        {
+            var when = second == 0 ? "while the nodes start" : $"after {second} s of virtual time";
+            return $"Seed {Seed} doesn't repeat: two runs differ {when}. {cause}";
+        }
+        return Failure is null == other.Failure is null ? null : $"Seed {Seed} doesn't repeat: only one of two runs fails. {cause}";
     }
 
     private static async Task<SeedFailure?> Try(SimulatedNetwork network, Func<Task> step)

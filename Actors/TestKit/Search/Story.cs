@@ -16,10 +16,18 @@ internal sealed partial class Story(SimulatedNetwork network)
     private readonly Dictionary<string, Kind> _kinds = [];
     private int _forgotten;
 
+    /// <summary>Gets each event that doesn't come in large numbers.</summary>
+    public event Action<string>? Told;
+
     /// <param name="text">What happens now.</param>
     /// <param name="kind">A plural noun for events that come in large numbers. Only the first ones are told.</param>
     /// <param name="subject">Whom such an event concerns. The first event of each subject is told.</param>
-    public void Add(string text, string? kind = null, string? subject = null) => Add(() => text, kind, subject);
+    public void Add(string text, string? kind = null, string? subject = null)
+    {
+        Add(() => text, kind, subject);
+        if (kind is null)
+            Told?.Invoke(text);
+    }
 
     /// <summary>Tells the first error of each actor.</summary>
     public void AddError(string node, Error error)

@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
+using ActorUdp.TestKit.Outcomes;
 using ActorUdp.TestKit.Processes;
 using ActorUdp.TestKit.Programs;
 using ActorUdp.TestKit.Time;
@@ -29,6 +30,32 @@ internal sealed class SimulatedHandler(SimulatedNetwork network, Func<Task<Simul
         var needsHttp2 = request.Version.Major > 1 && request.VersionPolicy != HttpVersionPolicy.RequestVersionOrLower;
         if (needsHttp2 || request.Headers.Upgrade.Count > 0)
             throw new NotSupportedException("WebSockets and HTTP/2, and so gRPC, aren't simulated. Call the service with a node's Run.");
+        var counted = network.Requests?.Begin($"{request.Method} {request.RequestUri!.AbsolutePath}", NodeProcess.Current);
+        try
+        {
+            var response = await SendWithTimeoutAsync(request, cancellationToken).ConfigureAwait(false);
+            Count(counted, response);
+            return response;
+        }
+        catch (Exception e)
+        {
+            counted?.Fail(e);
+            throw;
+        }
+    }
+
+    // Other statuses from 400 on are ordinary answers of an application.
+    private static void Count(Request? request, HttpResponseMessage response)
+    {
+        var status = $"status {(int)response.StatusCode} ({response.ReasonPhrase})";
+        if (response.StatusCode is >= HttpStatusCode.InternalServerError or HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests)
+            request?.Fail(status);
+        else
+            request?.Answer(doubt: response.StatusCode >= HttpStatusCode.BadRequest ? status : null);
+    }
+
+    private async Task<HttpResponseMessage> SendWithTimeoutAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
         using var timeout = new CancellationTokenSource(Timeout, network.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try

@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using ActorUdp.TestKit.Outcomes;
 using ActorUdp.TestKit.Processes;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -95,6 +96,7 @@ internal sealed class SimulatedServer(HostedNode node) : IServer, IWebServer
     private async Task HandleAsync<TContext>(IHttpApplication<TContext> application, Exchange exchange)
         where TContext : notnull
     {
+        RequestLog.BeginServing();
         var context = application.CreateContext(exchange.Features);
         Exception? failure = null;
         try

@@ -1,16 +1,14 @@
 using ActorUdp.TestKit;
+using ActorUdp.TestKit.Outcomes;
 
 namespace ActorUdp.Judge.Runs;
 
 /// <summary>The requests of a run, and how long their callers wait.</summary>
 internal sealed class Callers(SimulatedNetwork network, Recorder recorder, TimeSpan timeout)
 {
-    // A longer wait isn't normal service.
-    private static readonly TimeSpan _normalWait = TimeSpan.FromSeconds(1);
-
     // For each recipient, when the requests were sent that neither got an answer nor were followed by one that did.
     private readonly Dictionary<string, Queue<TimeSpan>> _unanswered = [];
-    private readonly List<(TimeSpan From, TimeSpan To)> _longWaits = [];
+    private readonly Waits _waits = new();
 
     public int Open { get; private set; }
 
@@ -55,37 +53,21 @@ internal sealed class Callers(SimulatedNetwork network, Recorder recorder, TimeS
     {
         var waiting = _unanswered[name];
         while (waiting.TryPeek(out var earliest) && earliest <= sentAt)
-            AddWait(waiting.Dequeue(), network.Elapsed);
+            _waits.Add(waiting.Dequeue(), network.Elapsed);
     }
 
     /// <summary>Whether some recipients have answered, or were followed by an answer, up to the last second.</summary>
     public bool AreAnswered(Func<string, bool> includes) => _unanswered
         .Where(recipient => includes(recipient.Key) && recipient.Value.Count > 0)
-        .All(recipient => network.Elapsed - recipient.Value.Peek() < _normalWait);
+        .All(recipient => network.Elapsed - recipient.Value.Peek() < Waits.Normal);
 
     /// <summary>Whoever has no answer by now has waited from the first such request to the last one's timeout.</summary>
     public void Close()
     {
         foreach (var waiting in _unanswered.Values.Where(waiting => waiting.Count > 0))
-            AddWait(waiting.Peek(), waiting.Last() + timeout);
-
-        // Waits that overlap count once.
-        var outage = TimeSpan.Zero;
-        var countedUntil = TimeSpan.Zero;
-        foreach (var (from, to) in _longWaits.Order())
-        {
-            if (to <= countedUntil)
-                continue;
-            outage += to - (from > countedUntil ? from : countedUntil);
-            countedUntil = to;
-        }
-        recorder.Measure(Outcome.Outage, outage.TotalSeconds);
-    }
-
-    private void AddWait(TimeSpan from, TimeSpan to)
-    {
-        recorder.Measure(Outcome.Wait, (to - from).TotalSeconds);
-        if (to - from > _normalWait)
-            _longWaits.Add((from, to));
+            _waits.Add(waiting.Peek(), waiting.Last() + timeout);
+        var outages = _waits.Outages(pause: TimeSpan.Zero);
+        recorder.Measure(Outcome.Wait, _waits.Longest.TotalSeconds);
+        recorder.Measure(Outcome.Outage, TimeSpan.FromTicks(outages.Sum(outage => (outage.To - outage.From).Ticks)).TotalSeconds);
     }
 }

@@ -92,7 +92,7 @@ internal sealed class Recorder(SimulatedNetwork network, TimeSpan timeout)
             Count(entry.HasBegun ? Outcome.HalfDone : Outcome.Lost, what);
         }
         Callers.Close();
-        _values[(int)Outcome.Twice] = network.Lives.Duplicates.Count(twice => !twice.IsDueToPause);
+        _values[(int)Outcome.Twice] = network.Lives.RanTwice;
         return Figures.Of(outcome => _values[(int)outcome]);
     }
 

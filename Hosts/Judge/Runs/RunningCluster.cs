@@ -148,18 +148,13 @@ internal sealed class RunningCluster(Run run, SimulatedNetwork network, Recorder
     /// <summary>Sends SIGTERM to workers, and kills those that still run after the grace period.</summary>
     public async Task Stop(params string[] names)
     {
-        var nodes = names.Select(name => network[name]).Where(node => node.IsRunning).ToList();
-        nodes.ForEach(_observer.ExpectEnd);
-        var began = network.Elapsed;
-        network.Alone(() => nodes.ForEach(node => network.BeginShutdown(node)));
-        await Until(() => !nodes.Exists(node => node.IsRunning), GracePeriod);
-        recorder.Measure(Outcome.Ending, (network.Elapsed - began).TotalSeconds);
+        SimulatedNode[] nodes = [.. names.Select(name => network[name]).Where(node => node.IsRunning)];
+        Array.ForEach(nodes, _observer.ExpectEnd);
+        var shutdown = await TestKit.Outcomes.Shutdown.OfAsync(network, nodes, (hasEnded, limit) => Until(hasEnded, limit.TotalSeconds));
+        recorder.Measure(Outcome.Ending, shutdown.Time.TotalSeconds);
         network.Story.Add($"the shutdown of {string.Join(" and ", names)} is over");
-        foreach (var node in nodes.Where(node => node.IsRunning))
-        {
-            recorder.Count(Outcome.Killed, $"{node.Name} still runs after {GracePeriod} s");
-            await network.Crash(node.Name);
-        }
+        foreach (var node in shutdown.Killed)
+            recorder.Count(Outcome.Killed, $"{node.Name} still ran after {GracePeriod} s");
     }
 
     public async Task Crash(string name)

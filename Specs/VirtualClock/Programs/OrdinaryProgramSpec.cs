@@ -70,9 +70,10 @@ public sealed class OrdinaryProgramSpec : NetworkSpec
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Background_work_that_drops_its_context_still_meets_the_firewall(bool isThread)
+    [InlineData("thread")]
+    [InlineData("task")]
+    [InlineData("work item")]
+    public async Task Background_work_that_drops_its_context_still_meets_the_firewall(string kind)
     {
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
@@ -82,13 +83,13 @@ public sealed class OrdinaryProgramSpec : NetworkSpec
 
         await Until(node.Run(async () =>
         {
-            if (isThread)
-            {
+            using var suppressed = ExecutionContext.SuppressFlow();
+            if (kind == "thread")
                 new Thread(Connect).UnsafeStart();
-                return;
-            }
-            using (ExecutionContext.SuppressFlow())
+            else if (kind == "task")
                 _ = Task.Run(Connect);
+            else
+                ThreadPool.UnsafeQueueUserWorkItem(_ => Connect(), null);
         }));
 
         Assert.Contains("may not connect", (await Until(outcome.Task))?.Message, StringComparison.Ordinal);

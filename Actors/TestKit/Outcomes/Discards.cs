@@ -1,0 +1,63 @@
+using System.Reflection;
+
+namespace ActorUdp.TestKit.Outcomes;
+
+/// <summary>
+/// Counts the messages of the application that reach no actor: dead letters, and messages that are sent to a node that has ended.
+/// Dead letters alone would favour a transport that loses messages without a report. Thread-safe.
+/// </summary>
+internal sealed class Discards(SimulatedNetwork network)
+{
+    private static readonly string? _makerOfAkka = MakerOf(typeof(ActorSystem).Assembly);
+
+    // Messages that have counted when they were sent. One object may be sent several times.
+    private readonly Dictionary<object, int> _counted = new(ReferenceEqualityComparer.Instance);
+
+    public int Count { get; private set; }
+
+    /// <summary>Whether a type of message is neither Akka's nor ActorUdp's.</summary>
+    public static bool IsOfApplication(Type type) =>
+        MakerOf(type.Assembly) != _makerOfAkka && type.Assembly.GetName().Name is not ("ActorUdp" or "ActorUdp.Remote");
+
+    public bool HasEnded(Address node) => network.Nodes.Any(known => known.Name == node.Host && !known.IsRunning);
+
+    /// <summary>Sends a message to a node that has ended.</summary>
+    /// <param name="message">The message.</param>
+    /// <param name="send">Returns false if the message hasn't left, and may still go to another node.</param>
+    public void OnHopeless(object message, Func<bool> send)
+    {
+        // Its dead letter may be published before the call returns.
+        Add(message, 1);
+        if (!send())
+            Add(message, -1);
+    }
+
+    public void OnDeadLetter(object message)
+    {
+        if (ContentOf(message) is not { } content)
+            return;
+        lock (_counted)
+        {
+            if (_counted.GetValueOrDefault(content) > 0)
+                _counted[content]--;
+            else
+                Count++;
+        }
+    }
+
+    private static string? MakerOf(Assembly assembly) => assembly.GetCustomAttribute<AssemblyCompanyAttribute>()?.Company;
+
+    private static object? ContentOf(object message) =>
+        WrappedMessage.Unwrap(message) is { } content && IsOfApplication(content.GetType()) ? content : null;
+
+    private void Add(object message, int count)
+    {
+        if (ContentOf(message) is not { } content)
+            return;
+        lock (_counted)
+        {
+            _counted[content] = _counted.GetValueOrDefault(content) + count;
+            Count += count;
+        }
+    }
+}

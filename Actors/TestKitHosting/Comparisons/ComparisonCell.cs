@@ -1,0 +1,101 @@
+using ActorUdp.TestKit.Outcomes;
+
+namespace ActorUdp.TestKit;
+
+/// <summary>What the users of an application notice of a fault. Less is better.</summary>
+public enum ComparedOutcome
+{
+    /// <summary>HTTP requests with an exception, or with the status 408, 429 or 500 and above. Also calls of <c>Ask</c> that throw.</summary>
+    FailedRequests,
+
+    /// <summary>The most seconds in a row in which some requests failed, or waited for longer than a second.</summary>
+    LongestOutage,
+
+    /// <summary>The most seconds until a request was answered. Failed requests don't count.</summary>
+    SlowestAnswer,
+
+    /// <summary>Messages of the application that became dead letters, or were sent to a node that had ended.</summary>
+    DiscardedMessages,
+
+    /// <summary>The most seconds from SIGTERM until a node had ended. Only a deployment has it.</summary>
+    TimeToStop,
+
+    /// <summary>How often an entity or a singleton started while it still ran on another node.</summary>
+    RanTwice,
+}
+
+/// <summary>How a column fares, compared with the first one.</summary>
+public enum ComparisonVerdict
+{
+    /// <summary>The seeds differ as much as the columns, or the difference is small. The first column has this verdict, too.</summary>
+    NoDifference,
+
+    /// <summary>Each run is clearly better than each run of the first column.</summary>
+    Better,
+
+    /// <summary>Each run is clearly worse than each run of the first column. For actors that ran twice, one run is enough.</summary>
+    Worse,
+}
+
+/// <summary>One outcome of one fault, in one column.</summary>
+public sealed class ComparisonCell
+{
+    /// <param name="fault">The fault.</param>
+    /// <param name="outcome">The outcome.</param>
+    /// <param name="column">The name of the column.</param>
+    /// <param name="values">One for each seed.</param>
+    /// <param name="reference">Those of the first column.</param>
+    internal ComparisonCell(ComparedFault fault, ComparedOutcome outcome, string column, double[] values, double[] reference)
+    {
+        Fault = fault;
+        Outcome = outcome;
+        Column = column;
+        Values = values;
+        double[] sorted = [.. values.Order()];
+        Median = (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
+        if (Exceeds(values, reference))
+            Verdict = ComparisonVerdict.Worse;
+        else if (Exceeds(reference, values))
+            Verdict = ComparisonVerdict.Better;
+    }
+
+    /// <summary>The fault.</summary>
+    public ComparedFault Fault { get; }
+
+    /// <summary>The outcome.</summary>
+    public ComparedOutcome Outcome { get; }
+
+    /// <summary>The name of the column.</summary>
+    public string Column { get; }
+
+    /// <summary>A count or seconds, for each seed.</summary>
+    public IReadOnlyList<double> Values { get; }
+
+    /// <summary>The median of the <see cref="Values"/>.</summary>
+    public double Median { get; }
+
+    /// <summary>How it compares with the first column.</summary>
+    public ComparisonVerdict Verdict { get; }
+
+    /// <summary>All of it, in one line.</summary>
+    public override string ToString() =>
+        $"{Comparisons.Words.Of(Fault)}, {Comparisons.Words.Of(Outcome)}, {Column}: {Comparisons.Words.FigureOf(this)}, {Comparisons.Words.Of(Verdict)}";
+
+    // The rule is the same for both sides.
+    private bool Exceeds(double[] higher, double[] lower)
+    {
+        if (Outcome == ComparedOutcome.RanTwice && lower.Max() == 0)
+            return higher.Max() > 0;
+        var gap = higher.Min() - lower.Max();
+        var spread = Math.Min(higher.Max() - higher.Min(), lower.Max() - lower.Min());
+        var tolerance = Outcome switch
+        {
+            ComparedOutcome.FailedRequests => Tolerance.OfRequests,
+            ComparedOutcome.DiscardedMessages => Tolerance.OfMessages,
+            ComparedOutcome.TimeToStop => Tolerance.OfShutdowns,
+            ComparedOutcome.RanTwice => 0,
+            _ => Tolerance.OfWaits,
+        };
+        return gap > spread && Tolerance.Excess(higher.Min(), lower.Max()) > tolerance;
+    }
+}

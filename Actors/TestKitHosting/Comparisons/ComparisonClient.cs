@@ -1,0 +1,31 @@
+using Akka.Actor;
+using Akka.Hosting;
+
+namespace ActorUdp.TestKit;
+
+/// <summary>What one call of the client of a <see cref="FaultComparison"/> can use. No fault hits the client itself.</summary>
+public sealed class ComparisonClient
+{
+    internal ComparisonClient(SimulatedNetwork network, HttpClient http, int number)
+    {
+        Network = network;
+        Http = http;
+        Number = number;
+    }
+
+    /// <summary>Counts the calls of a run, from 0. Use it to vary the requests, so that they reach all nodes.</summary>
+    public int Number { get; }
+
+    /// <summary>A load balancer in front of all web applications. Its base address is <c>https://localhost/</c>.</summary>
+    public HttpClient Http { get; }
+
+    /// <summary>The network of this run. Don't advance its time, or cause faults.</summary>
+    public SimulatedNetwork Network { get; }
+
+    /// <summary>Returns an actor from the <see cref="ActorRegistry"/> of a node, for example a region. Choose a node that is no victim.</summary>
+    /// <typeparam name="TKey">The type with which the program has registered the actor.</typeparam>
+    /// <param name="node">The node's name.</param>
+    /// <exception cref="ArgumentException">There is no such node.</exception>
+    /// <exception cref="MissingActorRegistryEntryException">The node has no such actor.</exception>
+    public IActorRef Actor<TKey>(string node) => ActorRegistry.For(Network[node].System).Get<TKey>();
+}

@@ -1,0 +1,56 @@
+using ActorUdp.TestKit.Comparisons;
+
+namespace ActorUdp.TestKit;
+
+/// <summary>The table of a <see cref="FaultComparison"/>. Immutable.</summary>
+public sealed class ComparisonResult
+{
+    internal ComparisonResult(List<RunResult> runs)
+    {
+        Runs = runs;
+        Columns = [.. runs.Select(run => run.Column.Name).Distinct()];
+        Cells =
+        [
+            .. from ofFault in runs.GroupBy(run => run.Fault)
+               from outcome in ofFault.First().Figures.Keys.Order()
+               let values = ofFault.ToLookup(run => run.Column.Name, run => run.Figures[outcome])
+               from column in Columns
+               select new ComparisonCell(ofFault.Key, outcome, column, [.. values[column]], [.. values[Columns[0]]]),
+        ];
+        var notes =
+            from run in runs
+            from note in run.Notes
+            group run.Seed by (run.Fault, run.Column.Name, note) into seeds
+            select $"{Words.Of(seeds.Key.Fault)}, {seeds.Key.Name}, seed {string.Join(", ", seeds)}: {seeds.Key.note}";
+        Warnings = [.. notes, .. runs.SelectMany(run => run.Warnings).Distinct()];
+    }
+
+    /// <summary>The names of the columns. Each is compared with the first one.</summary>
+    public IReadOnlyList<string> Columns { get; }
+
+    /// <summary>All cells, by fault, outcome and column.</summary>
+    public IReadOnlyList<ComparisonCell> Cells { get; }
+
+    /// <summary>The cells that are worse than the first column. A test can assert that there are none.</summary>
+    public IReadOnlyList<ComparisonCell> Worse => [.. Cells.Where(cell => cell.Verdict == ComparisonVerdict.Worse)];
+
+    /// <summary>Runs that haven't recovered, nodes that have failed or were killed, and where the simulation differs from production.</summary>
+    public IReadOnlyList<string> Warnings { get; }
+
+    internal IReadOnlyList<RunResult> Runs { get; }
+
+    /// <summary>Returns one cell.</summary>
+    /// <param name="fault">The fault.</param>
+    /// <param name="outcome">The outcome.</param>
+    /// <param name="column">The name of the column, such as <c>Fast failover</c>.</param>
+    /// <exception cref="ArgumentException">The table has no such cell.</exception>
+    public ComparisonCell this[ComparedFault fault, ComparedOutcome outcome, string column] =>
+        Cells.FirstOrDefault(cell => cell.Fault == fault && cell.Outcome == outcome && cell.Column == column)
+        ?? throw new ArgumentException($"The table has no {outcome} of {fault} for '{column}'. Its columns are: {string.Join(", ", Columns)}.");
+
+    /// <summary>The table as text, with its warnings.</summary>
+    public override string ToString() => TextTable.Of(this);
+
+    /// <summary>A web page with the table, and a timeline for each run. It has no script, and needs no other file.</summary>
+    public string ToHtml() => HtmlPage.Of(this);
+}
