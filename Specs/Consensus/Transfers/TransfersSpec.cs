@@ -239,6 +239,26 @@ public sealed class TransfersSpec : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_snapshot_of_one_byte_frees_a_whole_block_for_one_that_waits()
+    {
+        using var metrics = new CollectedMetrics();
+        var installs = 0;
+        _receiver.Installing = _ =>
+        {
+            Interlocked.Increment(ref installs);
+            _gate.Wait();
+        };
+        var tiny = _sender.SendAsync(_receiver, 1, (transport, snapshot) => transport.SendSnapshotAsync(snapshot, Blocks(1, Task.CompletedTask)));
+        await Eventually.Holds(() => Volatile.Read(ref installs) == 1, () => "nothing is installed");
+
+        var large = Send(2, Files(1, Disk / 4_096 * 4_096));
+
+        await Eventually.Holds(() => large.IsCompleted || metrics.Read("actorudp.stream.waiting", _receiver.Address, "disk") == 1, () => "no wait");
+        _gate.Set();
+        Assert.All(await Task.WhenAll(tiny, large), result => Assert.Equal(SnapshotStatus.Delivered, result.Status));
+    }
+
+    [Fact]
     public async Task The_oldest_parts_give_way_but_only_to_content_that_then_fits()
     {
         string oldest = Leave("oldest", Disk * 4 / 10, days: 2), newer = Leave("newer", Disk * 4 / 10, days: 1);

@@ -100,8 +100,8 @@ internal sealed class DiskRoom(Func<string, DiskSpace?> measure)
             // If all others wait, too, one that takes up space must give up, so that they get it.
             use.IsWaiting = Array.Exists(others, other => !other.IsWaiting || (other.Stored > 0 && use.Stored == 0));
 
-            // What is promised may be on the disk already.
-            var held = others.Sum(other => other.IsCounted ? other.Stored + other.Promised : disk.Size);
+            // What is promised may be on the disk already, in whole blocks.
+            var held = others.Sum(other => other.IsCounted ? IdleParts.SpaceFor(other.Stored + other.Promised) : disk.Size);
             return new RoomAnswer(bytes - free, use.IsWaiting, unseen + promised + held);
         }
     }
