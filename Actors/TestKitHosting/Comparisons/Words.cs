@@ -47,7 +47,8 @@ internal static class Words
         [
             seeds == 1 ? "Each figure is from a single seed, so a difference may be chance." : $"Each figure is the median of {seeds} seeds, with their range.",
             $"The verdicts compare with '{result.Columns[0]}'. \"No difference\" means that it is small, or that the seeds differ as much.",
-            "Discarded messages are dead letters, and messages to a node that has ended. Those in its mailboxes don't count.",
+            "Discarded messages are dead letters, and messages to a node that has ended. Those in its mailboxes don't count, and neither "
+                + "do those that Akka's singleton proxy drops from a full buffer.",
             "Time is virtual, and TCP is simulated. So these aren't measurements of DotNetty, and they say nothing about throughput.",
         ];
     }

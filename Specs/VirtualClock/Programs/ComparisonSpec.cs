@@ -67,7 +67,8 @@ public sealed class ComparisonSpec
     [Trait("Runs", "Audit")]
     public async Task Long_holding_is_worse_for_an_application_that_redelivers()
     {
-        var holding = new ComparisonColumn("holding", "actor-udp.hold-messages = on");
+        // A proxy holds no more than its buffer takes. With the default, the next singleton gets as many messages as with Akka alone.
+        var holding = new ComparisonColumn("holding", "actor-udp.hold-messages = on, akka.cluster.singleton-proxy.buffer-size = 10000");
 
         var result = await FaultComparison.Run(
             network => StartStores(network, redelivers: true), AskStore, options => Only(options, Crash, holding));
