@@ -29,6 +29,9 @@ internal static class Membership
         return !node.HasCluster || !HasSeeds(node) || IsWhole(network, node);
     }
 
+    /// <summary>Whether a node has seed nodes, and isn't a member yet. The node needn't have a cluster.</summary>
+    public static bool IsJoining(SimulatedNode node) => node.HasCluster && HasSeeds(node) && !WasUp(node);
+
     public static string WhyNotReady(SimulatedNode node) =>
         node.Started.IsCompletedSuccessfully && node.HasCluster ? Describe(node) : $"{node.Name} doesn't start";
 
@@ -44,6 +47,9 @@ internal static class Membership
             $"{member.Address.Host} {member.Status}{(state.Unreachable.Contains(member) ? " (unreachable)" : "")}");
         return $"{node.Name} sees {string.Join(", ", members.DefaultIfEmpty("no members"))}";
     }
+
+    private static bool WasUp(SimulatedNode node) =>
+        Of(node).IsTerminated || Of(node).SelfMember.Status is not (MemberStatus.Removed or MemberStatus.Joining);
 
     private static bool HasSeeds(SimulatedNode node) => !Of(node).Settings.SeedNodes.IsEmpty;
 

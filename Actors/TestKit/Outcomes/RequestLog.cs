@@ -10,6 +10,7 @@ internal sealed class RequestLog(SimulatedNetwork network)
     private static readonly AsyncLocal<List<Request>?> _ofCaller = new();
 
     private readonly List<Request> _all = [];
+    private readonly SortedSet<string> _warnings = new(StringComparer.Ordinal);
 
     /// <summary>In the order in which they were sent.</summary>
     public Request[] All
@@ -19,6 +20,22 @@ internal sealed class RequestLog(SimulatedNetwork network)
             lock (_all)
                 return [.. _all];
         }
+    }
+
+    /// <summary>Why requests may have failed through no fault of the transport.</summary>
+    public string[] Warnings
+    {
+        get
+        {
+            lock (_warnings)
+                return [.. _warnings];
+        }
+    }
+
+    public void Warn(string warning)
+    {
+        lock (_warnings)
+            _warnings.Add(warning);
     }
 
     /// <summary>The calling code, and all that it starts, answers an HTTP request.</summary>

@@ -1,11 +1,12 @@
 namespace ActorUdp.TestKit.Outcomes;
 
 /// <summary>How long the callers of a run have waited, and when that was no normal service. One thread at a time may use it.</summary>
-internal sealed class Waits
+/// <param name="usual">How long the application needs for an answer without any fault.</param>
+internal sealed class Waits(TimeSpan usual = default)
 {
     private readonly List<(TimeSpan From, TimeSpan To)> _disturbed = [];
 
-    /// <summary>A longer wait isn't normal service.</summary>
+    /// <summary>A wait that exceeds the usual one by more isn't normal service.</summary>
     public static TimeSpan Normal { get; } = TimeSpan.FromSeconds(1);
 
     public TimeSpan Longest { get; private set; }
@@ -14,7 +15,7 @@ internal sealed class Waits
     {
         if (to - from > Longest)
             Longest = to - from;
-        if (to - from > Normal)
+        if (to - from > usual + Normal)
             _disturbed.Add((from, to));
     }
 

@@ -1,3 +1,4 @@
+using ActorUdp.TestKit.Http;
 using ActorUdp.TestKit.Outcomes;
 
 namespace ActorUdp.TestKit.Comparisons;
@@ -27,7 +28,7 @@ internal sealed class Calm(SimulatedNetwork network, Load load, Clockwork time)
         while (await FindProblemAsync().ConfigureAwait(false) is { } problem)
         {
             if (network.Elapsed >= end)
-                throw new InvalidOperationException(problem);
+                throw new InvalidOperationException(problem + AdviceWithoutServer(problem));
         }
 
         var began = network.Elapsed;
@@ -60,6 +61,14 @@ internal sealed class Calm(SimulatedNetwork network, Load load, Clockwork time)
         if (Array.TrueForAll(answered, request => request.Doubt is not null))
             return $"All requests are refused. The first one is {answered[0].Name}, with {answered[0].Doubt}.";
         return null;
+    }
+
+    private string AdviceWithoutServer(string problem)
+    {
+        var hasServer = network.Nodes.Any(node => SimulatedHandler.ServerOf(node) is not null);
+        return !hasServer && problem.Contains(SimulatedHandler.NoneIsReady, StringComparison.Ordinal)
+            ? ". No node is a web application. Let the client ask an actor from client.Actor instead."
+            : "";
     }
 
     private async Task FormClusterAsync()

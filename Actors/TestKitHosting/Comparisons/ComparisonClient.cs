@@ -22,10 +22,29 @@ public sealed class ComparisonClient
     /// <summary>The network of this run. Don't advance its time, or cause faults.</summary>
     public SimulatedNetwork Network { get; }
 
-    /// <summary>Returns an actor from the <see cref="ActorRegistry"/> of a node, for example a region. Choose a node that is no victim.</summary>
+    /// <summary>Returns an actor from an <see cref="ActorRegistry"/>, for example a region. The nodes that are ready and have it take turns.</summary>
+    /// <typeparam name="TKey">The type with which the program has registered the actor.</typeparam>
+    /// <exception cref="InvalidOperationException">No such node is ready.</exception>
+    public IActorRef Actor<TKey>()
+    {
+        SimulatedNode[] nodes = [.. Network.Nodes.Where(node => IsReady(node) && ActorRegistry.For(node.System).TryGet<TKey>(out _))];
+        if (nodes is [])
+            throw new InvalidOperationException($"No node that is ready has registered an actor for {typeof(TKey).Name}.");
+        return Actor<TKey>(nodes[Number % nodes.Length].Name);
+    }
+
+    /// <summary>Returns an actor from the <see cref="ActorRegistry"/> of one node. Choose a node that is no victim.</summary>
     /// <typeparam name="TKey">The type with which the program has registered the actor.</typeparam>
     /// <param name="node">The node's name.</param>
     /// <exception cref="ArgumentException">There is no such node.</exception>
     /// <exception cref="MissingActorRegistryEntryException">The node has no such actor.</exception>
-    public IActorRef Actor<TKey>(string node) => ActorRegistry.For(Network[node].System).Get<TKey>();
+    public IActorRef Actor<TKey>(string node)
+    {
+        if (!Network[node].IsRunning)
+            Network.Requests!.Warn($"The client has used an actor of {node} after that node had ended. Call Actor without a node, or choose other Victims.");
+        return ActorRegistry.For(Network[node].System).Get<TKey>();
+    }
+
+    private static bool IsReady(SimulatedNode node) =>
+        node is { IsRunning: true, Started.IsCompletedSuccessfully: true, Host.IsStopping: false } && !Membership.IsJoining(node);
 }

@@ -1,3 +1,4 @@
+using ActorUdp.Configuration;
 using Akka.Configuration;
 
 namespace ActorUdp.TestKit;
@@ -48,11 +49,19 @@ public sealed class ComparisonOptions
             ValidateSettings(column);
     }
 
+    // A setting without effect would look like a feature without use.
     private static void ValidateSettings(ComparisonColumn column)
+    {
+        Require(column.Settings is not null, nameof(column.Settings), "null", "it must be HOCON, or empty");
+        if (SettingsValidator.Check(Parse(column)).FirstOrDefault(problem => problem.Kind == ProblemKind.UnknownKey) is { } unknown)
+            throw new ArgumentException($"The settings of the column '{column.Name}' would have no effect: {unknown}");
+    }
+
+    private static Config Parse(ComparisonColumn column)
     {
         try
         {
-            ConfigurationFactory.ParseString(column.Settings);
+            return ConfigurationFactory.ParseString(column.Settings);
         }
         catch (Exception e)
         {

@@ -31,7 +31,7 @@ public sealed class ComparisonResult
     /// <summary>All cells, by fault, outcome and column.</summary>
     public IReadOnlyList<ComparisonCell> Cells { get; }
 
-    /// <summary>The cells that are worse than the first column. A test can assert that there are none.</summary>
+    /// <summary>The cells that are worse than the first column. With a deployment, that usually includes the time to stop.</summary>
     public IReadOnlyList<ComparisonCell> Worse => [.. Cells.Where(cell => cell.Verdict == ComparisonVerdict.Worse)];
 
     /// <summary>Runs that haven't recovered, nodes that have failed or were killed, and where the simulation differs from production.</summary>

@@ -70,7 +70,7 @@ internal sealed class ComparisonRun
             Events = [.. _witness.Events.Where(one => one.At >= faultAt).Select(one => (Since(one.At), one.Text))],
             Requests = [.. requests.Select(one => new EndedRequest(one.Name, Since(one.SentAt), WaitOf(one), one.Failure))],
             Notes = [.. _notes, .. _trouble.Shutdowns.SelectMany(one => one.Killed).Select(node => $"{node.Name} didn't stop in time, and was killed.")],
-            Warnings = [.. _network.Warnings, .. WarnOfSize()],
+            Warnings = [.. _network.Warnings, .. _network.Requests!.Warnings, .. WarnOfSize(), .. WarnOfRefusals(requests, faultAt)],
         };
 
         double Since(TimeSpan at) => (at - faultAt).TotalSeconds;
@@ -105,7 +105,9 @@ internal sealed class ComparisonRun
     {
         var began = _network.Elapsed;
         await _time.UntilAsync(HasRecovered, _longestRecovery).ConfigureAwait(false);
-        if (!HasRecovered())
+        if (!_load.HasEndedSince(_network.Elapsed - _time.Window))
+            _notes.Add("The requests have stopped, so the figures may lack failures. Let each call of the client make a request of its own.");
+        else if (!HasRecovered())
             _notes.Add($"The application hasn't recovered within {_longestRecovery.TotalSeconds} s, so the run has ended there.");
         if (_network.FindFailure() is { } failure)
             _notes.Add(failure.Message);
@@ -113,13 +115,14 @@ internal sealed class ComparisonRun
         bool HasRecovered()
         {
             var since = _network.Elapsed - _time.Window;
-            return since >= began && _time.IsWhole && _load.IsNormalSince(since);
+            var isServing = _load.HasEndedSince(since) && _load.IsNormalSince(since);
+            return since >= began && _time.IsWhole && isServing;
         }
     }
 
     private Dictionary<ComparedOutcome, double> FiguresOf(Request[] requests, int discarded, ComparedFault fault)
     {
-        var waits = new Waits();
+        var waits = new Waits(_load.UsualWait);
         foreach (var request in requests)
         {
             if (request.Failure is null)
@@ -139,6 +142,14 @@ internal sealed class ComparisonRun
         if (fault == ComparedFault.Deployment)
             figures[ComparedOutcome.TimeToStop] = _trouble.Shutdowns.Select(shutdown => shutdown.Time.TotalSeconds).DefaultIfEmpty().Max();
         return figures;
+    }
+
+    // An application may turn a timeout into a status such as 400.
+    private static IEnumerable<string> WarnOfRefusals(Request[] requests, TimeSpan faultAt)
+    {
+        var usual = requests.Where(request => request.EndedAt < faultAt).Select(request => request.Doubt).Append(null);
+        return requests.Where(request => request.Failure is null).Select(request => request.Doubt).Except(usual).Select(answer =>
+            $"Only after a fault, requests have got {answer}. That doesn't count as a failure, unless the client throws an exception.");
     }
 
     private string[] WarnOfSize() => _network.Nodes.Count(node => node.HasCluster) is 1 or 2

@@ -21,7 +21,8 @@ internal static class HtmlPage
         .wide { overflow-x: auto; } .faint, .NoDifference, h3 small { color: var(--faint); font-weight: normal; }
         .Better { color: var(--good); font-weight: bold; } .Worse { color: var(--bad); font-weight: bold; }
         svg { display: block; width: 100%; min-width: 44rem; } svg text { font-size: 11px; fill: var(--faint); }
-        .grid { stroke: var(--line); } .event { stroke: var(--faint); stroke-dasharray: 2 3; } svg .label { fill: CanvasText; }
+        .grid { stroke: var(--line); } .event { stroke: var(--faint); stroke-dasharray: 2 3; }
+        svg .label { fill: CanvasText; stroke: Canvas; stroke-width: 5px; paint-order: stroke; }
         .failed { fill: var(--bad); } .answered { fill: var(--wait); }
         </style>
         <h1>Your application under faults</h1>

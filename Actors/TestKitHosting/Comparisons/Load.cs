@@ -45,6 +45,9 @@ internal sealed class Load(SimulatedNetwork network, RequestLog log, Plan plan)
         return !hasFailure && !hasLongWait;
     }
 
+    /// <summary>Whether any request has ended since some time.</summary>
+    public bool HasEndedSince(TimeSpan time) => log.All.Any(request => request.EndedAt >= time);
+
     /// <summary>Fails the requests of the client that have no timeout of their own.</summary>
     public void Expire()
     {

@@ -45,7 +45,11 @@ internal sealed class Timeline
             AddAnswers(page, second, answersTop);
         }
         foreach (var label in labels)
-            AddEvent(page, label, bottom);
+            page.Add($"""<path class="event" d="M{label.X} {(label.Line + 1) * LineHeight}V{bottom}"/>""");
+
+        // After all lines, so that none crosses a text.
+        foreach (var label in labels)
+            AddLabel(page, label);
         page.Add($"</svg></div>");
     }
 
@@ -62,10 +66,9 @@ internal sealed class Timeline
         page.Add($"""<path class="grid" d="M{Left} {top + ChartHeight}H{Width - Right}"/>""");
     }
 
-    private static void AddEvent(Markup page, Label label, double bottom)
+    private static void AddLabel(Markup page, Label label)
     {
         var baseline = ((label.Line + 1) * LineHeight) - 3;
-        page.Add($"""<path class="event" d="M{label.X} {baseline + 3}V{bottom}"/>""");
         page.Add($"""<text class="label" x="{label.From}" y="{baseline}">{label.Text}<title>{label.At} s: {label.Whole}</title></text>""");
     }
 

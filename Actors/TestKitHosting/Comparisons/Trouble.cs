@@ -25,7 +25,7 @@ internal sealed class Trouble(SimulatedNetwork network, Clockwork time)
         if (victims is [] || victims.Except(hosts, StringComparer.OrdinalIgnoreCase).Any())
         {
             throw new InvalidOperationException(
-                "The victims must be nodes from CreateProgram or CreateHost, because only these start their actors again. "
+                "The option Victims must name nodes from CreateProgram or CreateHost, because only these start their actors again. "
                 + $"Victims: [{string.Join(", ", victims)}]. Hosts: [{string.Join(", ", hosts)}].");
         }
         return victims;

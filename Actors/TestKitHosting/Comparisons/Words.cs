@@ -5,6 +5,8 @@ namespace ActorUdp.TestKit.Comparisons;
 /// <summary>The texts that the table and the page have in common.</summary>
 internal static class Words
 {
+    private const string LaterStop = "With ActorUdp, a node stops later, because it waits for its last messages (actor-udp.lossless-hand-off).";
+
     public static string Of(ComparedFault fault) => fault == ComparedFault.SilentMachine ? "Silent machine" : $"{fault}";
 
     public static string Of(ComparedOutcome outcome) => outcome switch
@@ -47,9 +49,14 @@ internal static class Words
         [
             seeds == 1 ? "Each figure is from a single seed, so a difference may be chance." : $"Each figure is the median of {seeds} seeds, with their range.",
             $"The verdicts compare with '{result.Columns[0]}'. \"No difference\" means that it is small, or that the seeds differ as much.",
+            "Each attempt counts as a request. In an outage, requests fail, or take over a second longer than usual.",
+            .. StopsLater(result) ? [LaterStop] : Array.Empty<string>(),
             "Discarded messages are dead letters, and messages to a node that has ended. Those in its mailboxes don't count, and neither "
                 + "do those that Akka's singleton proxy drops from a full buffer.",
             "Time is virtual, and TCP is simulated. So these aren't measurements of DotNetty, and they say nothing about throughput.",
         ];
     }
+
+    private static bool StopsLater(ComparisonResult result) =>
+        result.Runs[0].Column.IsAkkaAlone && result.Worse.Any(cell => cell.Outcome == ComparedOutcome.TimeToStop);
 }

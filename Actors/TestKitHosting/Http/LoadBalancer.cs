@@ -23,7 +23,10 @@ internal sealed class LoadBalancer(SimulatedNetwork network, string[] names)
         {
             var node = untried[turn % untried.Count];
             if (await IsReadyAsync(node).ConfigureAwait(false) && Answers(node))
+            {
+                WarnIfEarly(node);
                 return node;
+            }
             untried.Remove(node);
         }
         return null;
@@ -33,6 +36,15 @@ internal sealed class LoadBalancer(SimulatedNetwork network, string[] names)
         && node is { IsPaused: false, Host.IsStopping: false, Network.Host.IsIsolated: false };
 
     private static bool IsReadiness(HealthCheckRegistration check) => check.Tags.Contains("ready") || check.Tags.Contains("readiness");
+
+    private void WarnIfEarly(SimulatedNode node)
+    {
+        if (network.Requests is { } requests && Membership.IsJoining(node))
+        {
+            requests.Warn("A node has got HTTP requests before it had joined the cluster. They can fail by chance, with any transport. "
+                + "Add a readiness check, such as WithAkkaClusterReadinessCheck().");
+        }
+    }
 
     private async Task<bool> IsReadyAsync(SimulatedNode node)
     {

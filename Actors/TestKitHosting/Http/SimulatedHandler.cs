@@ -13,6 +13,8 @@ namespace ActorUdp.TestKit.Http;
 /// <param name="choose">Returns the node for the next request. Null: none is ready.</param>
 internal sealed class SimulatedHandler(SimulatedNetwork network, Func<Task<SimulatedNode?>> choose) : HttpMessageHandler
 {
+    public const string NoneIsReady = "No node is ready";
+
     // Without it, a client that repeats a refused request would stop the clock.
     private static readonly TimeSpan _latency = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan _dialInterval = TimeSpan.FromSeconds(1);
@@ -79,7 +81,7 @@ internal sealed class SimulatedHandler(SimulatedNetwork network, Func<Task<Simul
         var body = request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
         await TravelAsync(cancellationToken).ConfigureAwait(false);
         if (await choose().WaitAsync(cancellationToken).ConfigureAwait(false) is not { } node)
-            return new(HttpStatusCode.ServiceUnavailable) { RequestMessage = request, ReasonPhrase = "No node is ready" };
+            return new(HttpStatusCode.ServiceUnavailable) { RequestMessage = request, ReasonPhrase = NoneIsReady };
         while (node.Network.Host.IsIsolated)
             await Task.Delay(_dialInterval, network.Clock, cancellationToken).ConfigureAwait(false);
         if (ServerOf(network[node.Name]) is not { IsListening: true } server)

@@ -104,7 +104,7 @@ public sealed class ComparisonSpec
     [InlineData("nothing", "No HTTP request and no Ask was answered")]
     [InlineData("timeout", "Ask Int64, with AskTimeoutException")]
     [InlineData("throw", "The client's code, with IOException")]
-    [InlineData("http", "status 503")]
+    [InlineData("http", "status 503 (No node is ready). No node is a web application")]
     public async Task A_side_that_fails_without_a_fault_gets_no_figures(string kind, string problem)
     {
         var broken = await Assert.ThrowsAsync<BrokenSetUpException>(() => FaultComparison.Run(
@@ -128,6 +128,59 @@ public sealed class ComparisonSpec
         var invalid = await Assert.ThrowsAsync<ArgumentException>(() => FaultComparison.Run(_ => { }, client: null, options => options.Seeds = 0));
 
         Assert.Equal("The option Seeds has '0', but allowed are 1 to 1000.", invalid.Message);
+    }
+
+    [Theory]
+    [InlineData("actor-udp.fast-failovr = on", "Did you mean actor-udp.fast-failover?")]
+    [InlineData("actorudp.fast-failover = on", "Did you mean actor-udp?")]
+    public async Task A_misspelt_setting_of_a_column_is_refused(string settings, string advice)
+    {
+        var invalid = await Assert.ThrowsAsync<ArgumentException>(
+            () => FaultComparison.Run(_ => { }, client: null, options => options.Columns.Add(new("mine", settings))));
+
+        Assert.Contains(advice, invalid.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Answers_that_are_always_slow_are_no_outage_and_the_client_finds_a_running_node()
+    {
+        var result = await CompareTwoStores(TimeSpan.FromSeconds(2), client => client.Actor<Store>().Ask<long>(1L, _timeout), Partition);
+
+        Assert.Equal(2, result[Partition, SlowestAnswer, "ActorUdp"].Median, tolerance: 0.1);
+        Assert.Equal(0, result[Partition, LongestOutage, "ActorUdp"].Median);
+        Assert.Empty(result.Warnings);
+    }
+
+    [Fact]
+    public async Task A_client_that_stops_asking_does_not_count_as_recovered()
+    {
+        var result = await CompareTwoStores(TimeSpan.Zero, AskUntilCrash, Crash);
+
+        Assert.Contains(result.Warnings, warning => warning.Contains("The requests have stopped", StringComparison.Ordinal));
+        Assert.Contains(result.Warnings, warning => warning.Contains("an actor of a after that node had ended", StringComparison.Ordinal));
+
+        static Task AskUntilCrash(ComparisonClient client)
+        {
+            var store = client.Actor<Store>("a");
+            return client.Network["a"].IsRunning ? store.Ask(1L, _timeout) : Task.CompletedTask;
+        }
+    }
+
+    private static Task<ComparisonResult> CompareTwoStores(TimeSpan delay, Func<ComparisonClient, Task> client, ComparedFault fault)
+    {
+        return FaultComparison.Run(Start, client, options =>
+        {
+            Only(options, fault, ComparisonColumn.ActorUdp);
+            options.Interval = TimeSpan.FromSeconds(3);
+        });
+
+        void Start(SimulatedNetwork network)
+        {
+            foreach (var name in (string[])["a", "b"])
+                network.CreateHost(name, services => services.AddAkka("app", akka => akka.WithActors(AddStore)));
+        }
+
+        void AddStore(ActorSystem system, IActorRegistry registry) => registry.Register<Store>(system.ActorOf(Props.Create<Store>(delay)));
     }
 
     private static void Only(ComparisonOptions options, ComparedFault fault, ComparisonColumn? rival = null)
@@ -174,9 +227,14 @@ public sealed class ComparisonSpec
 
     private sealed class Store : ReceiveActor
     {
-        public Store() => ReceiveAsync<long>(async id =>
+        public Store()
+            : this(TimeSpan.FromMilliseconds(10))
         {
-            await Task.Delay(10);
+        }
+
+        public Store(TimeSpan delay) => ReceiveAsync<long>(async id =>
+        {
+            await Task.Delay(delay);
             Sender.Tell(id);
         });
     }
