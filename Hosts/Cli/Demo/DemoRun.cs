@@ -63,7 +63,7 @@ internal sealed class DemoRun : IDisposable
             await _report.StepAsync("Start the cluster. A and B use ActorUdp, C Akka's own transport (DotNetty).", StartAsync);
             await _report.StepAsync("Upgrade C to ActorUdp while the cluster works.", UpgradeAsync);
             await _report.StepAsync("Send messages of 10 MB from A to B.", SendLargeAsync);
-            await _report.StepAsync("Kill A (kill -9). With its default settings, Akka would wait for nearly 50 s.", KillAsync);
+            await _report.StepAsync("Kill A (kill -9), with fast failover on. Without it, Akka would wait for nearly 50 s.", KillAsync);
             var comparisonStarted = _comparison.StartAsync();
             await _report.StepAsync("Start A again.", RestartAsync);
             await _report.StepAsync("Compare the speed with DotNetty: records to sharded entities.", async () =>
