@@ -45,7 +45,7 @@ internal static class CompareCommand
         };
         var command = new Command(
             "compare",
-            "Compares ActorUdp with DotNetty, Orleans and Proto.Actor on this machine, and prints a page in Markdown. Takes about 20 minutes. "
+            "Compares ActorUdp with DotNetty, Orleans and Proto.Actor on this machine, and prints a page in Markdown. Takes about 16 minutes. "
                 + "With --listen on one machine and --peer on another, it measures the network between them.")
         {
             listen,

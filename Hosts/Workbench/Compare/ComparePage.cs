@@ -92,7 +92,7 @@ internal sealed record ComparePage(
         - **A crash:** one of 4 nodes is killed, but not the oldest. ActorUdp has `fast-failover = on`. Without that setting, it waits as long
           as DotNetty.
         - **A replacement:** one of {DeployRun.Workers} nodes leaves, but not the oldest, and a new one joins. Persistent entities get {DeployPlan.DefaultRate:#,0} requests
-          per second for {SendingTime.TotalSeconds} s. A request is lost if no entity has stored it. DotNetty's losses vary widely, down to a few dozen.
+          per second for {SendingTime.TotalSeconds} s. A request is lost if no entity has stored it. DotNetty's losses vary widely.
 
         {Table(["", "ActorUdp", "DotNetty"], [
             ["processor time of an idle node", .. Idle.Select(idle => $"{idle.CoreShare:0.0 %} of a core")],
