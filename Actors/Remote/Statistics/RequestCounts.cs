@@ -28,7 +28,9 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
 
     private readonly Lock _lock = new();
     private readonly Sampler _sampler = new(perSecond: 400, groups: byte.MaxValue + 1);
-    private readonly Sampler _refusals = new(perSecond: 400, groups: byte.MaxValue + 1);
+
+    // Refusals are exact, unless counting them would take about a hundredth of a core.
+    private readonly Sampler _refusals = new(perSecond: 5_000, groups: byte.MaxValue + 1);
     private readonly TopTable<RequestKey> _table = new(MaximumRows, FirstBucket + Buckets, RequestKey.Others);
     private readonly RequestSeries _series = new(FirstBucket + Buckets);
 
