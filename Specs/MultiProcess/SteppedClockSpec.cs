@@ -50,6 +50,7 @@ public abstract class SteppedClockSpec(bool isUnix) : IAsyncLifetime
         var tallies = receiver.Ledger;
         tallies.Of(1, series: 1).AssertIs(1, 1);
         tallies.Of(1, series: 2).AssertIs(1, 1);
+        await receiver.Event("PeerAccepted");
         AssertNothingHappened(sender, receiver);
         Assert.Single(receiver.Events("PeerAccepted"));
     }
