@@ -90,10 +90,9 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
         (Member, bool)[] working =
             [.. state.Members.Select(member => (member, states[member] == default && !state.Unreachable.Contains(member)))];
         return [.. state.Members.Select(member => new MemberView(
-            $"{member.Address.Host}:{member.Address.Port}", member.UniqueAddress.Equals(self), $"{member.Status}",
+            FailedMembers.NameOf(member), member.UniqueAddress.Equals(self), $"{member.Status}",
             state.Unreachable.Contains(member), string.Join(", ", member.Roles.Order(StringComparer.Ordinal)),
-                $"{member.AppVersion}",
-            $"{states[member]}", _failover is null ? "off" : _readiness.Of(member, self, working)))];
+            $"{member.AppVersion}", $"{states[member]}", _failover is null ? "off" : _readiness.Of(member, self, working)))];
     }
 
     /// <summary>The transport is about to start. Returns what other nodes must know about the features.</summary>

@@ -38,6 +38,9 @@ internal sealed class FailedMembers(LocalNode local, Cluster cluster, Func<Addre
 
     private long Now => local.Clock.Now.Value;
 
+    /// <summary>The name of a member in tables and statistics.</summary>
+    public static string NameOf(Member member) => $"{member.Address.Host}:{member.Address.Port}";
+
     public void OnEvent(object change)
     {
         switch (change)
@@ -87,8 +90,6 @@ internal sealed class FailedMembers(LocalNode local, Cluster cluster, Func<Addre
             yield return Problem.BadOrNote(failsRequests, NodeProblemKind.NodeMissing, text);
         }
     }
-
-    private static string NameOf(Member member) => $"{member.Address.Host}:{member.Address.Port}";
 
     private static bool FailsRequests(Member member, MessageReport? report)
     {

@@ -8,7 +8,7 @@ namespace ActorUdp.Judge.Runs;
 /// </summary>
 internal sealed class MemoryGauge(SimulatedNetwork network, Recorder recorder)
 {
-    // Each measurement needs a full garbage collection.
+    // Each measurement needs full garbage collections.
     private static readonly TimeSpan _interval = TimeSpan.FromSeconds(4);
 
     private readonly long _atFirst = LiveBytes();
@@ -24,6 +24,9 @@ internal sealed class MemoryGauge(SimulatedNetwork network, Recorder recorder)
 
     private static long LiveBytes()
     {
+        // Objects that wait for their finalizers can still hold all the nodes of an earlier run.
+        GC.Collect();
+        GC.WaitForPendingFinalizers();
         GC.Collect();
         return GC.GetTotalMemory(forceFullCollection: false);
     }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using ActorUdp.Cli.Node;
 using ActorUdp.Workbench.Bench.Records;
 using ActorUdp.Workbench.Lab.Topology;
@@ -179,6 +180,10 @@ internal sealed record BenchOptions
     public byte[] CreateMessage() => [Bench.Subjects.ArrivalTally.More, .. MessageContent.Create(Content, Size).AsSpan(1)];
 
     public MessageFormat GetFormat() => Format is null or MessageFormat.BytesName ? MessageFormat.Bytes(Size) : MessageFormat.Of(Format);
+
+    /// <summary>Lets ActorUdp encrypt with the secret in a file.</summary>
+    public BenchOptions WithSecret(string file) =>
+        this with { Settings = $"actor-udp.tls.secret-file = {JsonSerializer.Serialize(file.Replace('\\', '/'))}\n{Settings}" };
 
     /// <summary>Returns the options of a node with ActorUdp.</summary>
     public HostOptions GetHostOptions(bool isSender) => new()

@@ -39,6 +39,9 @@ internal sealed class Trial(CongestionControl control, int seed)
     /// <summary>All processes run for 1 ms on average, and then wait 0.5 to 3 ms on average for a processor.</summary>
     public Trial Starved() => With(_ => _starved = Draw(0.5, 3));
 
+    /// <summary>A round trip between those that the seeds usually cover.</summary>
+    public Trial InDataCenter() => With(path => path.Rtt = Ms(Draw(0.25, 1.25)));
+
     public Trial Far() => Link(Draw(256e3, 1e6), 50, Draw(6e6, 18e6));
 
     /// <summary>A link with a queue in bytes, a round trip in milliseconds, and a rate in bytes per second.</summary>

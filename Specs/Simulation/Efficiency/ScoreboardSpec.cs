@@ -12,6 +12,8 @@ public class ScoreboardSpec
     [InlineData("ack-bunches")]
     [InlineData("incast")]
     [InlineData("pol-senders")]
+    [InlineData("pol-lan-senders")]
+    [InlineData("pol-lan-tcp")]
     [InlineData("pol-trickle")]
     [InlineData("pol-jitter")]
     public void The_default_controller_meets_its_targets(string scenario) =>

@@ -49,6 +49,20 @@ public class AkkaFiguresSpec
         Assert.Equal(isValid, new AkkaReport(null!, null!, null, new(PeriodFigures.Of([figures]), null), null).IsValid);
     }
 
+    [Theory]
+    [InlineData(900, 0.5, true)]
+    [InlineData(890, 0.5, false)]
+    [InlineData(890, 0.95, null)]
+    public void A_valid_path_needs_nine_tenths_of_the_rate_of_DotNetty(double rate, double busy, bool? holds)
+    {
+        var ours = new PeriodFigures(rate, 1, null, 0, [0], 1, [], new(1, 0, 1, 1, 1)) { BusyShare = busy };
+        var rival = ours with { GoodputBytesPerSecond = 1_000 };
+
+        var checks = AcceptanceTable.AgainstDotNetty(new(new(new()), null!, null, new(ours, null), new(rival, null)));
+
+        Assert.Equal(holds, Assert.Single(checks).Holds);
+    }
+
     private static Look LookAt(int second, long[] arrived, long[] flows, PacketCounts packets)
     {
         var at = second * Stopwatch.Frequency;

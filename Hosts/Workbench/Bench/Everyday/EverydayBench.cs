@@ -54,10 +54,7 @@ internal sealed class EverydayBench(BenchOptions options, IReadOnlyList<int> rat
             yield break;
         }
         if (hasSecret && options.TlsFolder is null)
-        {
-            var secret = $"actor-udp.tls.secret-file = {JsonSerializer.Serialize(secretFile.Replace('\\', '/'))}\n";
-            yield return ("ActorUdp with a secret", own with { Settings = secret + own.Settings });
-        }
+            yield return ("ActorUdp with a secret", own.WithSecret(secretFile));
         yield return (RecordReport.NameOf(Subject.Akka), own with { Main = Subject.Akka });
 
         // Orleans would be measured without TLS.

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using ActorUdp.Cli.Console;
 using ActorUdp.Security;
 
@@ -45,7 +44,7 @@ internal sealed class RecordBench(BenchOptions options, IReadOnlyList<MessageFor
         var file = Path.Combine(Path.GetDirectoryName(keys.NodeFolder)!, "secret");
         if (!File.Exists(file))
             File.WriteAllText(file, Secret.Create());
-        return transport with { Settings = $"actor-udp.tls.secret-file = {JsonSerializer.Serialize(file.Replace('\\', '/'))}\n{transport.Settings}" };
+        return transport.WithSecret(file);
     }
 
     /// <summary>The groups of transports that take turns.</summary>

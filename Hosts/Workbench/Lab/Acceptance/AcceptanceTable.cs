@@ -47,6 +47,15 @@ internal static class AcceptanceTable
         new("policer-senders", PolicedSenders), new("loss", Lossy),
     ];
 
+    /// <summary>Compares the large messages' rates. If processor time was lacking, the ratio gets no verdict.</summary>
+    public static IEnumerable<Check> AgainstDotNetty(AkkaReport report)
+    {
+        if (report is not { Scenario.OnlyAsks: false, DotNetty.Measured.GoodputBytesPerSecond: > 0 and var rival })
+            return [];
+        var check = Check.AtLeast("rate divided by DotNetty's", Of(report).GoodputBytesPerSecond / rival, 0.9);
+        return [report.IsValid ? check : check with { Holds = null }];
+    }
+
     private static IEnumerable<Cell> Policed(double rtt) => _policers.Select(policer => new Cell(
         new(new(RttMs: rtt)) { Policer = policer },
         report => [Share(report, 0.88), Dropped(report, 3), AskP99(report, 30 + (3 * rtt))]));

@@ -18,11 +18,13 @@ internal static class AcceptanceVerb
             "--rtts", "Only these round-trip times in milliseconds", "all", "MS", AcceptanceTable.RttsMs,
             rtt => rtt.ToString(CultureInfo.InvariantCulture));
         var runs = Verb.Number("--runs", "The number of runs of each path. Default: 3, and 7 for Ask with loss.", "N", 1, 1_000);
+        var rivals = ListOption.Create<Subject>(
+            "--vs", "The rival whose rate each path must reach, or none", "none", "RIVAL", [Subject.Akka], _ => "dotnetty", true);
         var markdown = LabCommand.MarkdownOption();
         var verb = new BenchVerb(
             "acceptance", "Runs `lab akka` on policed, shared and lossy paths, and prints each figure beside its limit. "
                 + "All rows take about an hour. The exit code is 1 if a limit doesn't hold.",
-            AkkaMeasurement.Defaults, "--seconds", "--warm-up", "--config", "--set") { rows, rtts, runs, markdown };
+            AkkaMeasurement.Defaults, "--seconds", "--warm-up", "--config", "--set") { rows, rtts, runs, rivals, markdown };
         verb.Validators.Add(LabCommand.CheckSubcommand);
         return verb.Does(session => LabCommand.RunAsync(session, async say =>
         {
@@ -31,17 +33,20 @@ internal static class AcceptanceVerb
                         from rtt in parsed.GetValue(rtts) ?? AcceptanceTable.RttsMs
                         from cell in row.CellsOf(rtt)
                         select (row.Name, cell);
+            var comparesRates = parsed.GetValue(rivals) is [_, ..];
             List<CellResult> results = [];
             foreach ((var row, var cell) in cells)
             {
                 var options = session.Options with
                 {
                     Runs = parsed.GetValue(runs) ?? cell.Runs,
-                    Rivals = cell.NeedsDotNetty ? [Subject.Akka] : [],
+                    Rivals = cell.NeedsDotNetty || comparesRates ? [Subject.Akka] : [],
                 };
                 var measurement = new AkkaMeasurement(cell.Scenario, options, session.Cancelled);
                 var report = await measurement.RunAsync(say, needsRival: ours => Misses(cell.Judge(ours)));
                 Check[] checks = [.. cell.Judge(report), .. report.ActorUdp.Problems.Select(text => Check.AtMost(text, 1, 0))];
+                if (comparesRates)
+                    checks = [.. checks, .. AcceptanceTable.AgainstDotNetty(report)];
                 if (Misses(checks))
                     checks = [.. checks, .. OfDotNetty(cell, report)];
                 var validity = report.IsValid ? "" : " (not valid: too little processor time)";
