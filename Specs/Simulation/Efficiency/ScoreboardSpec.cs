@@ -13,6 +13,7 @@ public class ScoreboardSpec
     [InlineData("incast")]
     [InlineData("pol-senders")]
     [InlineData("pol-lan-senders")]
+    [InlineData("pol-deep-tcp")]
     [InlineData("pol-lan-tcp")]
     [InlineData("pol-trickle")]
     [InlineData("pol-jitter")]
