@@ -23,11 +23,11 @@ public class AkkaFiguresSpec
     }
 
     [Theory]
-    [InlineData(0.88, 0.03, 36, 0, true)]
-    [InlineData(0.87, 0.03, 36, 0, false)]
-    [InlineData(0.88, 0.031, 36, 0, false)]
-    [InlineData(0.88, 0.03, 36.1, 0, false)]
-    [InlineData(0.88, 0.03, 1, 1, false)]
+    [InlineData(0.88, 0.06, 36, 0, true)]
+    [InlineData(0.87, 0.06, 36, 0, false)]
+    [InlineData(0.88, 0.061, 36, 0, false)]
+    [InlineData(0.88, 0.06, 36.1, 0, false)]
+    [InlineData(0.88, 0.06, 1, 1, false)]
     public void A_policed_path_passes_only_within_all_limits(double share, double dropped, double p99, int unanswered, bool holds)
     {
         var cell = AcceptanceTable.Rows.Single(row => row.Name == "policer").CellsOf(2).First();

@@ -30,6 +30,10 @@ internal static class AcceptanceTable
     private const double ShortRttMs = 0.1;
     private const long LinkRate = 200_000_000;
 
+    // In percent. Behind a policer, the losses of TCP with CUBIC are in this range.
+    private const double CubicDropsAlone = 6;
+    private const double CubicDropsShared = 11;
+
     private static readonly int[] _queueBytes = [64_000, 1_000_000];
 
     private static readonly Policer[] _policers =
@@ -58,7 +62,7 @@ internal static class AcceptanceTable
 
     private static IEnumerable<Cell> Policed(double rtt) => _policers.Select(policer => new Cell(
         new(new(RttMs: rtt)) { Policer = policer },
-        report => [Share(report, 0.88), Dropped(report, 3), AskP99(report, 30 + (3 * rtt))]));
+        report => [Share(report, 0.88), Dropped(report, CubicDropsAlone), AskP99(report, 30 + (3 * rtt))]));
 
     // Half of an equal share.
     private static IEnumerable<Cell> PolicedBesideTcp(double rtt) =>
@@ -97,7 +101,8 @@ internal static class AcceptanceTable
         from policer in _policers
         from senders in (int[])[2, 8]
         select new Cell(
-            new(new(RttMs: rtt)) { Policer = policer, Senders = senders }, report => [AskP99(report, 100), Dropped(report, 5)]);
+            new(new(RttMs: rtt)) { Policer = policer, Senders = senders },
+            report => [AskP99(report, 100), Dropped(report, CubicDropsShared)]);
 
     private static IEnumerable<Cell> Lossy(double rtt) =>
     [
