@@ -13,10 +13,10 @@ internal static class ScalableGrowth
     private const double SlowWindow = 32;
 
     /// <summary>The growth that keeps up with TCP behind a policer (pol-lan-tcp).</summary>
-    private const double FastWindow = 7;
+    private const double FastWindow = 8;
 
     /// <summary>With this round trip, TCP has so few packets in flight that losses end in timeouts. It is then weak (pol-deep-tcp).</summary>
-    private const double WeakTcpRtt = 0.25 * MonotonicNanos.PerMillisecond;
+    private const double WeakTcpRtt = 0.3 * MonotonicNanos.PerMillisecond;
 
     /// <summary>Tiny windows grow more slowly, which limits the loss (pol-slow). A larger value starves flows (pol-lan-senders).</summary>
     private const double TinyWindowBrake = 10;
