@@ -28,6 +28,11 @@ public sealed class ClockSpec : NetworkSpec
             using var timer = new PeriodicTimer(S(1));
             await timer.WaitForNextTickAsync().ConfigureAwait(false);
         },
+        ["PeriodicTimer with TimeProvider.System"] = async () =>
+        {
+            using var timer = new PeriodicTimer(S(1), TimeProvider.System);
+            await timer.WaitForNextTickAsync().ConfigureAwait(false);
+        },
         ["Timer"] = async () =>
         {
             var fired = new TaskCompletionSource();
@@ -80,6 +85,8 @@ public sealed class ClockSpec : NetworkSpec
         await Network.Advance(S(300));
         await Network.Crash("a");
         await Network.Advance(S(10));
+        CollectGarbage();
+        await Network.Advance(S(10));
 
         Assert.Equal(_waits.ToDictionary(wait => wait.Key, _ => 300), counts);
         Assert.Empty(Network.Warnings);
@@ -92,6 +99,13 @@ public sealed class ClockSpec : NetworkSpec
                 await _waits[name]();
                 counts[name]++;
             }
+        }
+
+        // A finalizer must not end a wait.
+        static void CollectGarbage()
+        {
+            GC.Collect();
+            GC.WaitForPendingFinalizers();
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 
 namespace ActorUdp.TestKit.Rewritten;
@@ -5,7 +6,16 @@ namespace ActorUdp.TestKit.Rewritten;
 [Replaces(typeof(PeriodicTimer))]
 internal static class PeriodicTimerCalls
 {
-    public static PeriodicTimer New(TimeSpan period) => new(period, AmbientClock.Simulated ?? TimeProvider.System);
+    public static PeriodicTimer New(TimeSpan period) => New(period, AmbientClock.Simulated ?? TimeProvider.System);
+
+    [SuppressMessage("Usage", "CA1816", Justification = "The finalizer would end a wait, and so continue the code of a crashed node.")]
+    public static PeriodicTimer New(TimeSpan period, TimeProvider clock)
+    {
+        var timer = new PeriodicTimer(period, clock);
+        if (AmbientClock.Simulated is not null)
+            GC.SuppressFinalize(timer);
+        return timer;
+    }
 }
 
 /// <summary><see cref="Timer"/> is sealed. So a node gets a real one that never fires, and a virtual one does its work.</summary>
