@@ -224,6 +224,9 @@ internal sealed class PeerOutbox
 
                 // If the peer is unreachable, a single report names all of its replicas.
                 maximum -= batch.Length;
+
+                // Before the release, so that producers never see room that isn't there.
+                Interlocked.Add(ref _unacknowledged, batch.Length);
                 _queues[traffic].Release(batch);
                 batch = default;
             }

@@ -68,6 +68,33 @@ public sealed class BatchSpec : IDisposable
     }
 
     [Fact]
+    public async Task Batches_count_while_they_move_to_the_channel()
+    {
+        using var mute = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        var peer = new PeerAddress("127.0.0.1", ((IPEndPoint)mute.Client.LocalEndPoint!).Port);
+        var a = Start("a", "path = udp, shutdown-flush-timeout = 200 ms");
+        a.Transport.Replicas.Add(1, 2, peer);
+        OutgoingMessage[] batch = [.. Enumerable.Repeat(Message(2, 1_000), 200)];
+        long accepted = 0;
+        long missing = 0;
+
+        var sending = Task.Run(async () =>
+        {
+            for (var round = 0; round < 20; round++)
+            {
+                Interlocked.Add(ref accepted, 1_000L * a.Transport.SendBatch(batch).Accepted);
+                await Task.Delay(1);
+            }
+        });
+        while (!sending.IsCompleted)
+            missing = Math.Max(missing, Interlocked.Read(ref accepted) - a.Transport.QueuedBytes(peer));
+
+        await sending;
+        Assert.NotEqual(0, accepted);
+        Assert.Equal(0, missing);
+    }
+
+    [Fact]
     public async Task The_example_of_the_documentation_sends_its_messages()
     {
         Engine a = Start("a"), b = Start("b");
