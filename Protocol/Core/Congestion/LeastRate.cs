@@ -9,6 +9,9 @@ internal sealed class LeastRate
     /// <summary>Without a queue, small windows act as if the RTT were at least this long (pol-senders).</summary>
     public const double UsualPeriod = 20 * MonotonicNanos.PerMillisecond;
 
+    /// <summary>Up to this multiple of the least window, a flow counts as being at its least rate.</summary>
+    public const double Near = 2;
+
     private const double LongestPeriod = MonotonicNanos.PerSecond / 2;
     private const double UsualRate = CongestionWindow.MinimumDatagrams / UsualPeriod;
 
@@ -35,9 +38,9 @@ internal sealed class LeastRate
     public bool TryLower(double lost, double delivered, double share, double round, long now)
     {
         _surplus = (Math.Clamp(_surplus.Packets - UsualRate * (now - _surplus.At), 0, LargestSurplus) + delivered, now);
-        if (share > 2)
+        if (share > Near)
         {
-            (Period, _sample) = (Math.Max(UsualPeriod, Period * 2 / share), (0, 0, now));
+            (Period, _sample) = (Math.Max(UsualPeriod, Period * Near / share), (0, 0, now));
             return false;
         }
         (lost, delivered, var began) = _sample = (_sample.Lost + lost, _sample.Delivered + delivered, _sample.Began);

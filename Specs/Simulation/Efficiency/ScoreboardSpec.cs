@@ -15,6 +15,7 @@ public class ScoreboardSpec
     [InlineData("pol-lan-senders")]
     [InlineData("pol-deep-tcp")]
     [InlineData("pol-lan-tcp")]
+    [InlineData("pol-fast-tcp")]
     [InlineData("pol-trickle")]
     [InlineData("pol-jitter")]
     public void The_default_controller_meets_its_targets(string scenario) =>
