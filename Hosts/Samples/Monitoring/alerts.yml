@@ -137,7 +137,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value | humanize }}B of messages wait at {{ $labels.actorudp_node_address }}."
-          description: "Another node is paused, unreachable, or slower than its senders. When its queue is full, messages to it are lost."
+          description: "Another node, or the way to it, is slower than its senders. When its queue is full, messages to it are lost."
 
       - alert: ActorUdpReceiverOverloaded
         expr: sum by (actorudp_node_address, error_type) (increase(actorudp_network_dropped_total{error_type=~"socket_buffer_full|receive_queue_full"}[5m])) > 0
