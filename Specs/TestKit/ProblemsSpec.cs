@@ -213,22 +213,13 @@ public sealed class ProblemsSpec : IAsyncLifetime
     public async Task A_crashed_member_stays_a_problem_until_its_shards_run_again(string victim)
     {
         var limit = TimeSpan.FromMinutes(1);
-        const string Settings = $"{Member}\nakka.cluster.sharding.buffer-size = 100";
-        var nodes = Array.ConvertAll(["a", "b", "c"], name => Network.CreateNode(name, Settings));
-        var caller = nodes[2];
-        await Network.Until(() => Cluster.Get(caller.System).State.Members.Count(member => member.Status == MemberStatus.Up) == 3, limit);
-        var starting = Task.WhenAll(nodes.Select(node => ClusterSharding.Get(node.System)).Select(sharding => sharding.StartAsync(
-            "desks", Desk.Props, sharding.Settings, HashCodeMessageExtractor.Create(30, number => $"{number}", _ => "refuse"))));
-        var region = (await Network.Until(starting, limit))[2];
-        await Pass(5);
-        await AskAll();
-        await Pass(5);
+        var (caller, region) = await StartDesks();
 
         await Network.Crash(victim);
         await Network.Until(() => Of(caller).Any(problem => problem.Contains("Fast failover would shorten", StringComparison.Ordinal)), limit);
         await Network.Until(() => Cluster.Get(caller.System).State.Members.Count == 2, limit);
         await Pass(1);
-        await AskAll();
+        await AskAll(region);
         await Pass(7);
 
         var removed = Assert.Single(Of(caller), problem => problem.Contains("has removed", StringComparison.Ordinal));
@@ -238,12 +229,22 @@ public sealed class ProblemsSpec : IAsyncLifetime
         await Pass(25);
         Assert.Empty(caller.Udp.Core.Services.Remoting!.RemovedMembers);
         Assert.DoesNotContain(Of(caller), problem => problem.Contains("has removed", StringComparison.Ordinal));
+    }
 
-        Task AskAll() => Network.AtOnce(() =>
-        {
-            for (var number = 0; number < 12; number++)
-                _ = region.Ask(number).ContinueWith(refusal => refusal.Exception, TaskScheduler.Default);
-        });
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData("a")]
+    [InlineData("b")]
+    public async Task After_a_fast_failover_no_start_of_shards_is_announced(string victim)
+    {
+        var (caller, region) = await StartDesks("actor-udp { fast-failover = on, hold-messages = off }");
+
+        await Network.Crash(victim);
+        await AskAll(region);
+        await Pass(8);
+
+        var removed = Assert.Single(Of(caller), problem => problem.Contains("has removed", StringComparison.Ordinal));
+        Assert.EndsWith($"@{victim}:9000. Requests still fail because of it.", removed, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -321,6 +322,29 @@ public sealed class ProblemsSpec : IAsyncLifetime
         node.Udp.Core.Metered.ProblemSeries.Count(node.Udp.Core.Metered.Problems()).Single(series => series.Key.Recipient == recipient).Count;
 
     private Task Pass(int seconds) => Network.Advance(TimeSpan.FromSeconds(seconds));
+
+    private Task AskAll(IActorRef region) => Network.AtOnce(() =>
+    {
+        for (var number = 0; number < 12; number++)
+            _ = region.Ask(number).ContinueWith(refusal => refusal.Exception, TaskScheduler.Default);
+    });
+
+    /// <summary>Starts the members a, b and c with running shards, and returns c.</summary>
+    private async Task<(SimulatedNode Node, IActorRef Region)> StartDesks(string settings = "")
+    {
+        var limit = TimeSpan.FromMinutes(1);
+        var nodes = Array.ConvertAll(
+            ["a", "b", "c"], name => Network.CreateNode(name, $"{Member}\nakka.cluster.sharding.buffer-size = 100\n{settings}"));
+        var caller = nodes[2];
+        await Network.Until(() => Cluster.Get(caller.System).State.Members.Count(member => member.Status == MemberStatus.Up) == 3, limit);
+        var starting = Task.WhenAll(nodes.Select(node => ClusterSharding.Get(node.System)).Select(sharding => sharding.StartAsync(
+            "desks", Desk.Props, sharding.Settings, HashCodeMessageExtractor.Create(30, number => $"{number}", _ => "refuse"))));
+        var region = (await Network.Until(starting, limit))[2];
+        await Pass(5);
+        await AskAll(region);
+        await Pass(5);
+        return (caller, region);
+    }
 
     private async Task<SimulatedNode> StartMember()
     {

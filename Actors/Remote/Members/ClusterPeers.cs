@@ -22,6 +22,7 @@ internal sealed class ClusterPeers(ILoggingAdapter log, RemotePeers peers, Quara
     protected override void PreStart()
     {
         _cluster.Subscribe(Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
+        Context.System.EventStream.Subscribe(Self, typeof(FailoverCompleted));
         Timers.StartPeriodicTimer(nameof(Tick), new Tick(), _interval);
     }
 

@@ -22,6 +22,9 @@ internal sealed class FailedMembers(LocalNode local, Cluster cluster, Func<Addre
     private readonly long _margin = MonotonicNanos.ToNanos(cluster.DowningProvider.DownRemovalMargin);
     private volatile ImmutableList<Failure> _failures = [];
 
+    // When fast failover has ended a member's margin. That can be reported before or after its removal.
+    private volatile ImmutableList<(UniqueAddress Member, long At)> _failovers = [];
+
     /// <summary>Whether this node has a region or a singleton, or a proxy for one.</summary>
     public required Func<bool> UsesShardsOrSingletons { private get; init; }
 
@@ -58,11 +61,18 @@ internal sealed class FailedMembers(LocalNode local, Cluster cluster, Func<Addre
             case ClusterEvent.ReachableMember reachable:
                 Replace(reachable.Member, next: null);
                 break;
+            case FailoverCompleted completed:
+                _failovers = _failovers.Add((completed.Member, Now));
+                break;
         }
     }
 
     /// <summary>Call it now and then.</summary>
-    public void ForgetOld() => _failures = _failures.RemoveAll(failure => failure.IsRemoved && Now > failure.Since + _margin + Kept);
+    public void ForgetOld()
+    {
+        _failures = _failures.RemoveAll(failure => failure.IsRemoved && IsOld(failure.Since));
+        _failovers = _failovers.RemoveAll(failover => IsOld(failover.At));
+    }
 
     /// <summary>The removed members that operators still have to see.</summary>
     /// <param name="statistics">Reads the requests of this node.</param>
@@ -85,7 +95,7 @@ internal sealed class FailedMembers(LocalNode local, Cluster cluster, Func<Addre
             var text = $"The cluster has removed {failure.Member.Address}.";
             if (failsRequests)
                 text += " Requests still fail because of it.";
-            if (IsAwaited(failure) && UsesShardsOrSingletons())
+            if (IsAwaited(failure) && !HasFailedOver(failure) && UsesShardsOrSingletons())
                 text += $" Its shards and singletons {Restart(failure.Since + _margin - Now, failure.HasEnded)}";
             yield return Problem.BadOrNote(failsRequests, NodeProblemKind.NodeMissing, text);
         }
@@ -104,6 +114,10 @@ internal sealed class FailedMembers(LocalNode local, Cluster cluster, Func<Addre
     }
 
     private bool IsAwaited(Failure failure) => !failure.IsRemoved || Now < failure.Since + _margin;
+
+    private bool HasFailedOver(Failure failure) => _failovers.Exists(failover => failover.Member.Equals(failure.Member.UniqueAddress));
+
+    private bool IsOld(long time) => Now > time + _margin + Kept;
 
     private IEnumerable<(Failure Failure, bool FailsRequests)> FindRemoved(Func<MessageReport?> statistics)
     {
