@@ -35,23 +35,26 @@ public sealed class BusyNodeSpec : NetworkSpec
     public async Task Without_the_setting_a_blocked_node_is_suspected_and_the_log_says_why()
     {
         using var metrics = new CollectedMetrics();
-        await using var shop = await ShopCluster.Start(3, AkkasTimes.Settings);
+        await using var shop = new ShopCluster(seed: 1, AkkasTimes.Settings);
 
-        shop.Network.Block("c");
+        // Metrics only tell nodes apart by their addresses, and other specs block a node "c" at the same time.
+        await shop.Start(3, order: "abz");
+
+        shop.Network.Block("z");
         await shop.Pass(S(8));
         Assert.NotEmpty(shop["a"].State.Unreachable);
-        Assert.Equal(RemotePeerState.Busy, StateOf(shop, "c"));
+        Assert.Equal(RemotePeerState.Busy, StateOf(shop, "z"));
         Assert.Contains(shop.Network["a"].Udp.Core.Services.Remoting!.Members, member => member is { State: "Busy", IsUnreachable: true });
-        shop.Network.Resume("c");
+        shop.Network.Resume("z");
         await shop.Pass(S(5));
 
         Assert.Contains(
-            "its thread pool has been blocked", Assert.Single(shop.Warnings("a", "c:9000 is busy")), StringComparison.Ordinal);
-        Assert.Single(shop.Warnings("c", "This node has stalled: the thread pool was blocked for at least 7."));
+            "its thread pool has been blocked", Assert.Single(shop.Warnings("a", "z:9000 is busy")), StringComparison.Ordinal);
+        Assert.Single(shop.Warnings("z", "This node has stalled: the thread pool was blocked for at least 7."));
         Assert.Empty(
-            shop.Warnings("c", " is busy").Concat(shop.Warnings("c", " is silent")).Concat(shop.Warnings("a", " is silent")));
-        Assert.Equal(7, metrics.Read("actorudp.stall.time", shop.Network["c"].Address, "thread_pool"));
-        Assert.Equal(RemotePeerState.Responsive, StateOf(shop, "c"));
+            shop.Warnings("z", " is busy").Concat(shop.Warnings("z", " is silent")).Concat(shop.Warnings("a", " is silent")));
+        Assert.Equal(7, metrics.Read("actorudp.stall.time", shop.Network["z"].Address, "thread_pool"));
+        Assert.Equal(RemotePeerState.Responsive, StateOf(shop, "z"));
     }
 
     [Theory]
