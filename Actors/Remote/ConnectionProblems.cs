@@ -1,6 +1,5 @@
 using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
-using ActorUdp.Endpoints;
 
 namespace ActorUdp.Remote;
 
@@ -25,7 +24,7 @@ internal sealed class ConnectionProblems(
 
     private static Problem? OfThrottle(RemotePeer peer) => peer.ThrottleProblem is { } text ? Problem.Warning(NodeProblemKind.UdpLimited, text) : null;
 
-    private static string Names(IEnumerable<RemotePeerStatus> nodes) => NodeProblems.Names(nodes.Select(node => node.Address));
+    private static NodeNames? Names(IEnumerable<RemotePeerStatus> nodes) => NodeNames.Of(nodes.Select(node => node.Address));
 
     private Problem? WhyCutOff()
     {
@@ -47,13 +46,13 @@ internal sealed class ConnectionProblems(
         if (ClosedPort() is { } port)
             return Problem.Warning(NodeProblemKind.PortClosed, $"Messages use TCP. {port}");
         var names = Names(known.Where(peer => peer.Path == RemotePath.Tcp && WantsUdp));
-        return names is "" ? null : Problem.Warning(NodeProblemKind.UsesTcp, ReasonText.OfTcp(names));
+        return names is null ? null : Problem.Warning(NodeProblemKind.UsesTcp, ReasonText.OfTcp(names));
     }
 
     // Never fatal: this node works, and a load balancer must not remove all nodes because one has failed.
     private IEnumerable<Problem> OfAnswers(RemotePeer[] nodes, RemotePeerStatus[] known)
     {
-        if (Names(known.Where(peer => peer.State == RemotePeerState.Busy)) is not "" and var busy)
+        if (Names(known.Where(peer => peer.State == RemotePeerState.Busy)) is { } busy)
             yield return Problem.Warning(NodeProblemKind.NodeBusy, ReasonText.OfBusy(busy));
         var awaited = nodes.Where(IsAwaited).Select(peer => peer.Address).ToHashSet();
         var unreachable = (cluster?.Members ?? []).Where(member => member.IsUnreachable).Select(member => member.Address).ToHashSet();
@@ -70,10 +69,10 @@ internal sealed class ConnectionProblems(
                 missing.Add(peer);
         }
         foreach (var group in missing.GroupBy(peer => peer.State == RemotePeerState.Ended))
-            yield return Missing(ReasonText.OfMissing(Names(group), haveEnded: group.Key), group.Any(peer => DoesHarm(peer.Address)));
+            yield return Missing(ReasonText.OfMissing(Names(group)!, haveEnded: group.Key), group.Any(peer => DoesHarm(peer.Address)));
 
         // They lack ActorUdp, or only other members miss them.
-        if (NodeProblems.Names(unreachable.Where(DoesHarm)) is not "" and var others)
+        if (NodeNames.Of(unreachable.Where(DoesHarm)) is { } others)
             yield return Missing($"Akka regards {others} as unreachable.", isBad: true);
     }
 

@@ -121,7 +121,7 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
 
         // An earlier snapshot may have the same summary.
         await Until(page, "document.querySelector('#members .high') !== null");
-        await Until(page, "/@e:9000. These nodes are silent.*@c:9000 answer, but/.test(document.querySelector('#summary.bad').textContent)");
+        await Until(page, "/@e:9000. That node is silent.*@c:9000 answers, but/.test(document.querySelector('#summary.bad').textContent)");
         Assert.Equal(["Responsive", "Responsive", "Busy", "Responsive", "Silent"], await Texts(page, "#members .state"));
         Assert.Equal(["Up, unreachable"], await Texts(page, "#members .high"));
         Assert.Equal("waits for c:9000", (await Texts(page, "#members .failover")).Last());

@@ -27,7 +27,7 @@ public sealed class HealthCheckSpec
         await first.Reach(second);
         await first.HasPath(second, RemotePath.Tcp);
 
-        await AssertHealth(first, HealthStatus.Degraded, $"Messages to {second.Address} use TCP, because UDP doesn't work or these nodes are overloaded.");
+        await AssertHealth(first, HealthStatus.Degraded, $"Messages to {second.Address} use TCP, because UDP doesn't work or that node is overloaded.");
         await AssertHealth(second, HealthStatus.Degraded, $"UDP port {port} isn't open. Stop the process that uses it");
         Assert.Equal("Tcp", (await first.Health()).Entries["actor-udp"].Data[second.Address.ToString()]);
     }

@@ -144,7 +144,7 @@ internal sealed class FailedMembers(LocalNode local, Cluster cluster, Func<Addre
             return null;
         var stableAfter = local.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after");
         var untilRemoval = Math.Max(0, unreachable.Max(failure => failure.Since) + MonotonicNanos.ToNanos(stableAfter) - Now);
-        var names = NodeProblems.Names(unreachable.Select(failure => failure.Member.Address));
+        var names = NodeNames.Of(unreachable.Select(failure => failure.Member.Address));
         var restart = Restart(untilRemoval + _margin, unreachable.TrueForAll(failure => failure.HasEnded));
         return $"If nothing changes, the shards and singletons of {names} {restart}";
     }

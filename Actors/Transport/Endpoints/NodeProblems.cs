@@ -7,8 +7,6 @@ namespace ActorUdp.Endpoints;
 /// <summary>Makes the list of what is wrong with a node now. Nothing else judges that. Thread-safe.</summary>
 internal static class NodeProblems
 {
-    private const int MostNames = 5;
-
     public static Problem ShutDown { get; } = Problem.Fatal(NodeProblemKind.ShutDown, "The actor system has shut down. Restart this process.");
 
     public static Problem[] Of(NodeServices services, OutboundLinks links)
@@ -17,14 +15,6 @@ internal static class NodeProblems
             return [ShutDown];
         var ofRemoting = services.Remoting?.Problems() ?? [];
         return [.. OfKeys(services.Tls), .. ofRemoting, .. OfChannels(links, services.Settings), .. services.Reports.Discarded.Problems()];
-    }
-
-    /// <summary>Lists some nodes in a sentence.</summary>
-    public static string Names<T>(IEnumerable<T> nodes)
-    {
-        string[] names = [.. nodes.Select(node => $"{node}").Distinct().Order(StringComparer.Ordinal)];
-        var first = string.Join(", ", names.Take(MostNames));
-        return names.Length > MostNames ? $"{first} and {names.Length - MostNames} more" : first;
     }
 
     private static IEnumerable<Problem> OfKeys(TlsContext? tls)
@@ -42,10 +32,10 @@ internal static class NodeProblems
             .Where(link => link.AkkaLink?.IsUsed != true)
             .ToLookup(link => link.Connection.State == OutboundState.Established);
         var missing = links[false].Where(link => link.Waits.Unavailable is not null);
-        if (Names(missing.Select(link => link.Name.HostAndPort)) is not "" and var unreachable)
+        if (NodeNames.Of(missing.Select(link => link.Name.HostAndPort)) is { } unreachable)
             yield return new(NodeProblemKind.NodeMissing, $"Channels can't reach {unreachable}.", IsBad: true, ProblemHealth.Healthy);
         var detours = links[true].Where(link => link.UsesTcp && link.Peer.WebSocketUri is null && settings.Path != PathKind.Tcp);
-        if (Names(detours.Select(link => link.Name.HostAndPort)) is not "" and var overTcp)
+        if (NodeNames.Of(detours.Select(link => link.Name.HostAndPort)) is { } overTcp)
             yield return Problem.Note(NodeProblemKind.UsesTcp, ReasonText.OfTcp(overTcp));
     }
 }

@@ -80,12 +80,17 @@ internal static class ReasonText
         + "Check that the node is running, and its network.";
 
     /// <summary>Nodes don't answer although messages wait for them.</summary>
-    public static string OfMissing(string peers, bool haveEnded) => haveEnded
-        ? $"No answer from {peers}. These nodes have ended. Start them again."
-        : $"No answer from {peers}. These nodes are silent. Check that they are running, and the network.";
+    public static string OfMissing(NodeNames peers, bool haveEnded) => (haveEnded, peers.IsOne) switch
+    {
+        (true, true) => $"No answer from {peers}. That node has ended. Start it again.",
+        (true, false) => $"No answer from {peers}. These nodes have ended. Start them again.",
+        (false, true) => $"No answer from {peers}. That node is silent. Check that it is running, and the network.",
+        (false, false) => $"No answer from {peers}. These nodes are silent. Check that they are running, and the network.",
+    };
 
-    public static string OfBusy(string peers) =>
-        $"The processes of {peers} answer, but their actors don't. These nodes are busy. The log says why.";
+    public static string OfBusy(NodeNames peers) => peers.IsOne
+        ? $"The process of {peers} answers, but its actors don't. That node is busy. The log says why."
+        : $"The processes of {peers} answer, but their actors don't. These nodes are busy. The log says why.";
 
     /// <summary>Messages to a node wait for a slow path that loses many datagrams.</summary>
     public static string OfThrottle(string peer, Throttle throttle) => FormattableString.Invariant(
@@ -94,9 +99,12 @@ internal static class ReasonText
         + "If it limits UDP, but not TCP, set actor-udp.path = tcp.";
 
     /// <summary>Messages to nodes use TCP.</summary>
-    public static string OfTcp(string peers) =>
-        $"Messages to {peers} use TCP, because UDP doesn't work or these nodes are overloaded. "
-        + "Open the UDP ports of these nodes and of this one, in both directions.";
+    public static string OfTcp(NodeNames peers)
+    {
+        var (nodes, are) = peers.IsOne ? ("that node", "is") : ("these nodes", "are");
+        return $"Messages to {peers} use TCP, because UDP doesn't work or {nodes} {are} overloaded. "
+            + $"Open the UDP ports of {nodes} and of this one, in both directions.";
+    }
 }
 
 /// <summary>Why nothing can be sent to a peer.</summary>

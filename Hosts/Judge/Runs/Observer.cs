@@ -56,9 +56,13 @@ internal sealed class Observer(SimulatedNetwork network, Recorder recorder, Acti
         network.Story.Add(text, "results of health checks", subject: text);
         if (IsCalm || health.Status == HealthStatus.Unhealthy)
             OnFalse($"{node.Name} is {health.Status}, although it works");
-        foreach (var other in Survivors().Where(other => text.Contains($"{AddressOf(other)}. These nodes have ended", StringComparison.Ordinal)))
+        foreach (var other in Survivors().Where(other => SaysEnded(text, other)))
             OnFalse($"the health check of {node.Name} says that {other.Name} has ended");
     }
+
+    private static bool SaysEnded(string text, SimulatedNode node) =>
+        text.Contains($"{AddressOf(node)}. That node has ended", StringComparison.Ordinal)
+        || text.Contains($"{AddressOf(node)}. These nodes have ended", StringComparison.Ordinal);
 
     private void OnLine(SimulatedNode node, LogEvent line)
     {
