@@ -49,10 +49,14 @@ public sealed class SecondPathSpec : IAsyncLifetime
     }
 
     /// <summary>TCP may be the first to answer afterwards, but that doesn't show that UDP is blocked.</summary>
-    [Fact]
-    public async Task Messages_stay_on_UDP_whenever_a_pause_or_an_outage_ends()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task Messages_stay_on_UDP_whenever_a_pause_or_an_outage_ends(int draw)
     {
-        var random = new Random(_network.Seed);
+        var random = new Random(_network.Seed + draw);
         Start();
         await AskB();
 

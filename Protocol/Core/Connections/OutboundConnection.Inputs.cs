@@ -107,9 +107,8 @@ internal sealed partial class OutboundConnection
             return Verdict.Ok;
         }
 
-        // The probe timeout has grown on the last path, which says nothing about this one.
-        if (_dialer.IsPathUnproven)
-            session.RequestPing();
+        // The probe timeout has grown during the silence, or on another path. The peer can be reached now.
+        session.RequestPing();
         _dialer.End();
         if (retry.Uid != session.Terms.Uid)
             Fire(OutboundInput.PeerReplaced, now);
