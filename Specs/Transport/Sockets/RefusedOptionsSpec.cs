@@ -33,18 +33,20 @@ public sealed class RefusedOptionsSpec
     public async Task Nodes_use_UDP_without_each_single_option(string batches)
     {
         var settings = $"path = udp, batch-io = {batches}, hostname = \"0.0.0.0\", public-hostname = \"127.0.0.1\"";
-        await using var b = Node.Start("b", new FaultyNetwork(), "path = udp");
-        var inbox = b.Named("inbox");
         for (var (number, hasRefused) = (0, true); hasRefused; number++)
         {
+            // A port can be drawn twice. A node that has seen its last owner shut down would refuse messages to it for a while.
+            await using var b = Node.Start("b", new FaultyNetwork(), "path = udp");
+            var inbox = b.Named("inbox");
             var options = new RefusingOne(number);
             await using var a = Node.Start("a", NetworkWith(options), settings);
             var own = a.Named("inbox");
 
-            a.Open(b, "inbox").TrySend(new string('x', 100_000));
-            b.Open(a, "inbox").TrySend("back");
+            Assert.Equal(SendResult.Accepted, a.Open(b, "inbox").TrySend(new string('x', 100_000)));
+            Assert.Equal(SendResult.Accepted, b.Open(a, "inbox").TrySend("back"));
 
-            Assert.Equal((100_000, "back"), ((await inbox.NextText()).Length, await own.NextText()));
+            Assert.Equal(100_000, (await inbox.NextText()).Length);
+            Assert.Equal("back", await own.NextText());
             hasRefused = options.Calls > number;
         }
     }
