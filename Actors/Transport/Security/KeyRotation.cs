@@ -22,8 +22,6 @@ internal sealed record KeyUsers(IReadOnlyList<KeyUser> Nodes, bool AreMembers)
 /// </summary>
 internal sealed class KeyRotation
 {
-    private const int MaximumNames = 3;
-
     // Step 1 was taken for these keys: the files have listed them beside the key that this node uses.
     private readonly HashSet<string> _added;
 
@@ -104,12 +102,6 @@ internal sealed class KeyRotation
             : null;
     }
 
-    /// <summary>Some addresses, for the log.</summary>
-    public static string List(IEnumerable<string> nodes) =>
-        nodes.Order(StringComparer.Ordinal).ToList() is var all && all.Count <= MaximumNames
-            ? string.Join(", ", all)
-            : $"{string.Join(", ", all[..MaximumNames])} and {all.Count - MaximumNames} more";
-
     private static string KeyOf(X509Certificate2 authority) => Issuer.KeyOf(authority.PublicKey);
 
     private static bool MayUse(KeyUser node, X509Certificate2 authority) => !node.IsKnown || node.Uses.Contains(KeyOf(authority));
@@ -117,13 +109,13 @@ internal sealed class KeyRotation
     private string FirstStepIsMissing(string[] nodes) =>
         "The rotation of the TLS keys has skipped step 1: "
         + (_files.AreSecrets ? "add the new secret as the second line" : "add the new authority to the trusted ones")
-        + $", on all nodes. These nodes haven't accepted {_files.Issuer.Name} yet: {List(nodes)}. Until they do, "
+        + $", on all nodes. These nodes haven't accepted {_files.Issuer.Name} yet: {NodeNames.Of(nodes)}. Until they do, "
         + $"{(InUse.Next is null ? "their open connections keep" : "this node keeps")} {_accepted.Issuer.Name}.";
 
     private string SecondStepIsMissing(IEnumerable<KeyUser> nodes) =>
         "The rotation of the TLS keys has skipped step 2: "
         + (_files.AreSecrets ? "swap the lines of the secrets" : "replace the certificates")
         + $", on all nodes, before you remove {string.Join(", ", _kept.Select(Issuer.NameOf).Distinct())}. This node still "
-        + $"trusts that key while these nodes may use it: {List(nodes.Select(node => node.Name))}. If it was stolen, add it "
-        + "again as the last entry, wait until this node has read that, and then remove it.";
+        + $"trusts that key while these nodes may use it: {NodeNames.Of(nodes.Select(node => node.Name))}. If it was stolen, "
+        + "add it again as the last entry, wait until this node has read that, and then remove it.";
 }

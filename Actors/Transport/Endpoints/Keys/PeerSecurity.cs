@@ -99,7 +99,7 @@ internal sealed class PeerSecurity(NodeServices services, OutboundLinks outbound
         var missing = (members is [_, ..] ? members : used)
             .Where(peer => !(plain.Contains(peer) ? Has(peer, Kind.Stream) : Has(peer, Kind.Outbound) && Has(peer, Kind.Inbound)))
             .Select(peer => peer.HostAndPort).ToList();
-        return missing is [] ? null : $"these nodes aren't connected in both directions: {KeyRotation.List(missing)}";
+        return missing is [] ? null : $"these nodes aren't connected in both directions: {NodeNames.Of(missing)}";
     }
 
     /// <summary>Why this node itself doesn't have the protection that all its peers have; null if it does.</summary>
