@@ -165,6 +165,53 @@ public sealed class FamilyDrainSpec
     public void A_recovery_is_not_stuck() =>
         Assert.Equal((7_000, 0), Leave(at => at < 7_000 ? new(0, Kept: 5, IsRecovering: true) : default));
 
+    [Theory]
+    [InlineData(200, 200)]
+    [InlineData(2_500, 2_500)]
+    [InlineData(60_000, 3_000)]
+    public void A_handler_stands_still_until_it_ends_or_is_stuck(int needs, int served) =>
+        Assert.Equal(served, Standstill(at => new(0, at < needs)));
+
+    [Fact]
+    public void Work_that_the_drain_would_not_await_is_no_standstill()
+    {
+        Assert.Equal(0, Standstill(_ => new(0, IsRunning: true, IsPlain: true)));
+        Assert.Equal(0, Standstill(_ => new(0, IsRunning: true, IsOwn: true)));
+    }
+
+    [Fact]
+    public void A_backlog_that_moves_is_no_standstill() => Assert.Equal(100, Standstill(at => new(at / 100, Kept: 50 - (at / 100))));
+
+    [Fact]
+    public void A_standstill_ends_when_requests_pile_up_behind_it() =>
+        Assert.Equal(1_000, Standstill(at => new(0, IsRunning: true, Queued: at / 1_000)));
+
+    [Fact]
+    public void Ordinary_work_of_other_entities_does_not_end_a_standstill() => Assert.Equal(
+        3_000, Standstill(LongPoll, at => new(at / 400, IsRunning: true), at => new(at / 20, IsRunning: true, Queued: 4)));
+
+    [Fact]
+    public void Lasting_work_of_another_entity_ends_a_standstill_because_it_needs_the_drain()
+    {
+        Assert.Equal(500, Standstill(LongPoll, at => new(at / 100, Kept: 50 - (at / 100))));
+        Assert.Equal(800, Standstill(LongPoll, at => new(at / 800, IsRunning: true)));
+    }
+
+    private static ActorLoad LongPoll(int at) => new(0, IsRunning: true);
+
+    /// <summary>For how long a node serves on if backlogs get no time.</summary>
+    private static int Standstill(params Func<int, ActorLoad>[] entities)
+    {
+        var at = 0;
+        var families = new Families<int>(_ => [], entity => entities[entity](at));
+        var backlogs = new Backlogs<int>(families, () => Enumerable.Range(0, entities.Length));
+        while (at < Endless && !backlogs.AreWorkedOff(Now()) && backlogs.StandStill(Now()))
+            at += 10;
+        return at;
+
+        long Now() => at * MonotonicNanos.PerMillisecond;
+    }
+
     private static StashedMessage[] Requests(int count) =>
         [.. Enumerable.Range(0, count + 1).Select(_ => new StashedMessage(new(), Sender: null))];
 

@@ -138,6 +138,19 @@ public sealed class ApplicationsSpec
         Assert.InRange(run.Waited(phases: 2), 0, 1);
     }
 
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData(false, 400, 4)]
+    [InlineData(false, 2_500, 1)]
+    [InlineData(true, 400, 4)]
+    [InlineData(true, 2_000, 1)]
+    public async Task With_ten_seconds_the_wait_for_a_running_handler_leaves_time_for_the_next_ones(bool isSingleton, int child, int open)
+    {
+        var stage = new Stage("x") { IsSingleton = isSingleton, Await = 1, Child = child };
+
+        IsFlawless(await ApplicationRun.Of(new(["x", "x"], [0], stage) { Orders = open, IsSteady = true, GracePeriod = 10 }));
+    }
+
     private static void IsFlawless(ApplicationRun run)
     {
         Assert.Empty(run.Warnings);

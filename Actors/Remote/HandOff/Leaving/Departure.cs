@@ -65,6 +65,8 @@ internal sealed class Departure(HandOffContext context)
 
     private IEnumerable<IActorRef> OwnSingletons => context.Singletons.Own.Select(one => one.Singleton).OfType<IActorRef>();
 
+    private long ShardTime => OwnSingletons.Any() ? Budget.WorkTimeBeforeSingletons : Budget.WorkTime;
+
     private IEnumerable<Member> LeavingHosts => context.Filters<NodeFilter>().SelectMany(node => node.Hosts);
 
     /// <summary>Whether a shard with a role may still wait for its entities.</summary>
@@ -143,8 +145,7 @@ internal sealed class Departure(HandOffContext context)
             var (now, left) = (context.Now.Value, regions.Sum(region => region.Unmoved.Count()));
             if (left != unmoved || context.IsDraining)
                 (progressAt, unmoved) = (now, left);
-            var hasTime = OwnSingletons.Any() ? Budget.AllowsWorkBeforeSingletons : Budget.AllowsWork;
-            return !hasTime || (!Members.IsUp && now - start >= ShortLimit)
+            return ShardTime <= 0 || (!Members.IsUp && now - start >= ShortLimit)
                 || now - progressAt >= (Members.AreAllReachable ? MovePatience : ShortLimit);
         }
     }
@@ -163,26 +164,40 @@ internal sealed class Departure(HandOffContext context)
             _ = singletons.AreWorkedOff(context.Now.Value);
             var singletonTime = OwnSingletons.Any(HasFullMailbox) ? singletons.TimeLeft - HandOffLimits.Close : 0;
             var akkasWait = Math.Max(RegionTime, Math.Min(singletonTime, RegionTime + ExitTime));
-
-            // A rebalance has closed that shard. Its callers wait until the region stops, so they would pay for this time.
-            if (regions.SelectMany(region => region.ShardFilters).Any(shard => shard.IsStalled))
-                return true;
-            return !MayFinishWork || entities.AreWorkedOff(context.Now.Value) || !Budget.AllowsBacklog(akkasWait);
+            return IsStalled() || IsDone(entities) || !Budget.AllowsBacklog(akkasWait);
         });
         Unfinished = entities.Unfinished(context.Now.Value);
+
+        // A singleton with a backlog needs the time that the shards leave.
+        if (!OwnSingletons.Any(one => ActorInternals.LoadOf(one).Backlog > 1))
+            await WhileUpAsync(() => IsStalled() || !MayBeStuck(entities, ShardTime));
+
+        // A rebalance has closed that shard. Its callers wait until the region stops, so they would pay for this time.
+        bool IsStalled() => regions.SelectMany(region => region.ShardFilters).Any(shard => shard.IsStalled);
 
         static bool HasFullMailbox(IActorRef singleton) => ActorInternals.LoadOf(singleton).Queued > 0;
     }
 
-    private ConfiguredTaskAwaitable WorkOffAsync(Func<IEnumerable<IActorRef>> heads, Families<IActorRef> families)
+    private async Task WorkOffAsync(Func<IEnumerable<IActorRef>> heads, Families<IActorRef> families)
     {
         var backlogs = new Backlogs<IActorRef>(families, heads);
-        return WhileUpAsync(() => !MayFinishWork || backlogs.AreWorkedOff(context.Now.Value) || !Budget.AllowsBacklog(ExitTime));
+        await WhileUpAsync(() => IsDone(backlogs) || !Budget.AllowsBacklog(ExitTime));
+        await WhileUpAsync(() => !MayBeStuck(backlogs, Budget.WorkTime));
     }
+
+    private bool IsDone(Backlogs<IActorRef> backlogs) => !MayFinishWork || backlogs.AreWorkedOff(context.Now.Value);
+
+    /// <summary>
+    /// Whether to serve on, although backlogs get no more time. The drain would wait as long for a stuck actor, but with all callers.
+    /// </summary>
+    /// <param name="backlogs">The entities or singletons.</param>
+    /// <param name="timeLeft">Their time. It must remain enough for ordinary work.</param>
+    private bool MayBeStuck(Backlogs<IActorRef> backlogs, long timeLeft) =>
+        timeLeft > Backlogs<IActorRef>.Long && !IsDone(backlogs) && backlogs.StandStill(context.Now.Value);
 
     private async Task FinishAsync(Func<IEnumerable<IActorRef>> heads, Families<IActorRef> families)
     {
-        await WorkOffAsync(heads, families);
+        await WorkOffAsync(heads, families).ConfigureAwait(false);
         var drain = new FamilyDrain(context.Now.Value);
         await WhileUpAsync(() => !MayFinishWork || drain.IsOver(families.Look(heads(), context.Now.Value), context.Now.Value));
     }
@@ -200,7 +215,7 @@ internal sealed class Departure(HandOffContext context)
         moving = moving.Where(manager => manager.Singleton is not null);
         await WhileUpAsync(() => !moving.Any() || !context.Filters<CoordinatorFilter>().Any(filter => filter.IsBusy), MovePatience);
         if (moving.Any())
-            await WorkOffAsync(() => OwnSingletons, Families!);
+            await WorkOffAsync(() => OwnSingletons, Families!).ConfigureAwait(false);
         if (moving.Any() && Members is { IsUp: true, IsStuck: false })
             await HoldProxiesAsync(moving).ConfigureAwait(false);
         _isReadyToExit = true;

@@ -19,10 +19,13 @@ internal sealed class WaitBudget(HandOffContext context)
     public long Total => MonotonicNanos.ToNanos(context.Local.Settings.GracePeriod);
 
     /// <summary>Whether actors may still get time.</summary>
-    public bool AllowsWork => Left > Exit;
+    public bool AllowsWork => WorkTime > 0;
 
-    /// <summary>Whether the shards may still get time, if singletons need theirs afterwards. Those work on meanwhile.</summary>
-    public bool AllowsWorkBeforeSingletons => Left > Exit + Math.Min(HandOffLimits.SingletonClose, (Total - Exit) / 4);
+    /// <summary>How long actors may still get.</summary>
+    public long WorkTime => Left - Exit;
+
+    /// <summary>How long the shards may still get, if singletons need their time afterwards. Those work on meanwhile.</summary>
+    public long WorkTimeBeforeSingletons => WorkTime - Math.Min(HandOffLimits.SingletonClose, (Total - Exit) / 4);
 
     /// <summary>Whether the node may wait for the last messages before it leaves.</summary>
     public bool AllowsFences => Left > Exit / 10 * 9;

@@ -9,13 +9,14 @@ namespace ActorUdp.Protocol;
 internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerable<TActor>> list)
     where TActor : notnull
 {
-    // A backlog that lasts so long may have caused others.
-    private const long Long = MonotonicNanos.PerSecond / 2;
+    /// <summary>Work that ends sooner is ordinary. A backlog that lasts so long may have caused others.</summary>
+    public const long Long = MonotonicNanos.PerSecond / 2;
 
     // The families of this round that aren't done.
     private readonly Dictionary<TActor, Backlog> _open = [];
     private readonly HashSet<TActor> _overloaded = [];
     private long _roundAt;
+    private long _lastDoneAt;
     private int _rounds;
     private bool _needsRound = true;
 
@@ -37,6 +38,7 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
             if (kind == BacklogKind.Backlog && !backlog.IsOver(work))
                 continue;
             _open.Remove(head);
+            _lastDoneAt = now;
             if (kind == BacklogKind.Overload)
                 _overloaded.Add(head);
             var wasOnlyStream = kind == BacklogKind.Stream && !backlog.Trend.HasFallen;
@@ -45,12 +47,25 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
         return _open.Count == 0 && !_needsRound;
     }
 
+    /// <summary>
+    /// Whether the drain would only find out that actors are stuck: some haven't moved since the first look, and no other work has
+    /// lasted. Call <see cref="AreWorkedOff"/> first.
+    /// </summary>
+    public bool StandStill(long now)
+    {
+        if (_rounds > 1 || !_open.Values.Any(one => one.StandsStill))
+            return false;
+        var othersWorkedUntil = _open.Values.All(one => one.StandsStill) ? _lastDoneAt : now;
+        return othersWorkedUntil - _roundAt < Long;
+    }
+
     /// <summary>The families whose backlog has lasted, and is still there.</summary>
     public HashSet<TActor> Unfinished(long now) => now - _roundAt >= Long ? [.. _overloaded, .. _open.Keys] : [.. _overloaded];
 
     private void BeginRound(long now)
     {
         _roundAt = now;
+        _lastDoneAt = now;
         _rounds++;
         _needsRound = false;
         foreach (var head in list().Except(_overloaded))
@@ -67,6 +82,9 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
 
         public long TimeLeft { get; private set; }
 
+        /// <summary>Whether an actor is still at the request of the first look, and no new ones pile up.</summary>
+        public bool StandsStill { get; private set; }
+
         /// <summary>The time until the last look that has found waiting messages.</summary>
         public long SeenFor => _seenAt - _beganAt;
 
@@ -75,6 +93,7 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
             _first ??= work.Backlog;
             var done = _first.Value - work.Backlog;
             TimeLeft = work.Backlog == 0 ? 0 : done > 0 ? (now - _beganAt) / done * work.Backlog : long.MaxValue;
+            StandsStill = work.RequestsSince <= _beganAt && done >= 0;
             if (work.Backlog > 0)
                 _seenAt = now;
         }

@@ -38,9 +38,13 @@ internal readonly record struct StashedMessage(object? Message, object? Sender)
 /// <summary>What entities or singletons have left to do, together with their descendants.</summary>
 /// <param name="Backlog">How many messages wait.</param>
 /// <param name="HandlerSince">When the oldest running handler of a request was first seen; null: none runs.</param>
-/// <param name="HasRequests">Whether a stop message would overtake a request.</param>
+/// <param name="RequestsSince">Since when an actor has been at a request that a stop message would overtake; the earliest.</param>
 /// <param name="IsBusy">Whether there is any work, also that of timers and loops.</param>
-internal readonly record struct FamilyWork(int Backlog, long? HandlerSince, bool HasRequests, bool IsBusy);
+internal readonly record struct FamilyWork(int Backlog, long? HandlerSince, long? RequestsSince, bool IsBusy)
+{
+    /// <summary>Whether a stop message would overtake a request.</summary>
+    public bool HasRequests => RequestsSince is not null;
+}
 
 /// <summary>
 /// Looks at actors and their descendants. An actor that hasn't begun a message for <see cref="HandOffLimits.Close"/> is stuck, for
@@ -72,7 +76,7 @@ internal sealed class Families<TActor>(Func<TActor, IEnumerable<TActor>> childre
 
         // A second look, because a child may have answered its parent during the first.
         if (!work.HasRequests && members.Exists(IsHidden))
-            return work with { HasRequests = true, IsBusy = true };
+            return work with { RequestsSince = now, IsBusy = true };
         return work;
     }
 
@@ -80,10 +84,11 @@ internal sealed class Families<TActor>(Func<TActor, IEnumerable<TActor>> childre
     {
         var backlog = load.Backlog;
         var isHandling = load is { IsRunning: true, IsOwn: false };
+        var hasRequests = (backlog > 0 || isHandling) && CanBeOvertaken(load, isHead);
         return new(
             work.Backlog + backlog,
             isHandling ? Math.Min(work.HandlerSince ?? since, since) : work.HandlerSince,
-            work.HasRequests || ((backlog > 0 || isHandling) && CanBeOvertaken(load, isHead)),
+            hasRequests ? Math.Min(work.RequestsSince ?? since, since) : work.RequestsSince,
             work.IsBusy || load.Work > 0 || load.HasOwnWork);
     }
 
