@@ -56,6 +56,14 @@ public sealed class FamilyDrainSpec
     [Fact]
     public void Callers_do_not_wait_for_a_long_poll_of_a_leaving_node() => Assert.Equal((3_000, 0), Leave(_ => default, _ => new(0, true)));
 
+    [Fact]
+    public void The_stream_of_an_entity_does_not_hide_the_long_poll_of_its_child()
+    {
+        var served = Leave(at => new(at / 100, IsRunning: true, Queued: at % 300 < 100 ? 0 : 1), LongPoll).Served;
+
+        Assert.InRange(served, 3_000, 3_500);
+    }
+
     [Theory]
     [InlineData(200, 200)]
     [InlineData(60_000, 500)]
@@ -184,7 +192,7 @@ public sealed class FamilyDrainSpec
 
     [Fact]
     public void A_standstill_ends_when_requests_pile_up_behind_it() =>
-        Assert.Equal(1_000, Standstill(at => new(0, IsRunning: true, Queued: at / 1_000)));
+        Assert.InRange(Standstill(at => new(0, IsRunning: true, Queued: at / 1_000)), 1_490, 1_500);
 
     [Fact]
     public void Ordinary_work_of_other_entities_does_not_end_a_standstill() => Assert.Equal(

@@ -191,9 +191,9 @@ internal sealed class Departure(HandOffContext context)
     /// Whether to serve on, although backlogs get no more time. The drain would wait as long for a stuck actor, but with all callers.
     /// </summary>
     /// <param name="backlogs">The entities or singletons.</param>
-    /// <param name="timeLeft">Their time. It must remain enough for ordinary work.</param>
+    /// <param name="timeLeft">Their time. At least half of a drain must remain, also for a busy machine.</param>
     private bool MayBeStuck(Backlogs<IActorRef> backlogs, long timeLeft) =>
-        timeLeft > Backlogs<IActorRef>.Long && !IsDone(backlogs) && backlogs.StandStill(context.Now.Value);
+        timeLeft > HandOffLimits.Close / 2 && !IsDone(backlogs) && backlogs.StandStill(context.Now.Value);
 
     private async Task FinishAsync(Func<IEnumerable<IActorRef>> heads, Families<IActorRef> families)
     {

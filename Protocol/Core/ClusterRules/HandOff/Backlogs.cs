@@ -9,8 +9,8 @@ namespace ActorUdp.Protocol;
 internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerable<TActor>> list)
     where TActor : notnull
 {
-    /// <summary>Work that ends sooner is ordinary. A backlog that lasts so long may have caused others.</summary>
-    public const long Long = MonotonicNanos.PerSecond / 2;
+    // Work that ends sooner is ordinary. A backlog that lasts so long may have caused others.
+    private const long Long = MonotonicNanos.PerSecond / 2;
 
     // The families of this round that aren't done.
     private readonly Dictionary<TActor, Backlog> _open = [];
@@ -36,6 +36,10 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
             var kind = backlog.Trend.EndLook(now);
             backlog.Observe(work, now);
             if (kind == BacklogKind.Backlog && !backlog.IsOver(work))
+                continue;
+
+            // Beside the stream, another actor of the family may be stuck.
+            if (kind == BacklogKind.Stream && backlog.StandsStill)
                 continue;
             _open.Remove(head);
             _lastDoneAt = now;
@@ -76,6 +80,7 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
     {
         private readonly long _beganAt = beganAt;
         private long _seenAt = beganAt;
+        private long _notGrownAt = beganAt;
         private int? _first;
 
         public BacklogTrend<TActor> Trend { get; } = new(beganAt);
@@ -93,7 +98,9 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
             _first ??= work.Backlog;
             var done = _first.Value - work.Backlog;
             TimeLeft = work.Backlog == 0 ? 0 : done > 0 ? (now - _beganAt) / done * work.Backlog : long.MaxValue;
-            StandsStill = work.RequestsSince <= _beganAt && done >= 0;
+            if (done >= 0)
+                _notGrownAt = now;
+            StandsStill = work.RequestsSince <= _beganAt && now - _notGrownAt < Long;
             if (work.Backlog > 0)
                 _seenAt = now;
         }
