@@ -19,6 +19,9 @@ public sealed class SimulatedNat
     /// </summary>
     public void Flush() => _fabric.Change(_flows, static flows => flows.Flush());
 
+    /// <summary>Like <see cref="Flush"/>, but a node may get the old port of another one.</summary>
+    internal void FlushAndReusePorts() => _fabric.Change(_flows, static flows => flows.FlushAndReusePorts());
+
     /// <summary>From now on, only the known flows pass.</summary>
     internal void AdmitNoNewFlows() => _fabric.Change(_flows, static flows => flows.IsFull = true);
 }

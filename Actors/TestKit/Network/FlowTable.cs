@@ -36,4 +36,11 @@ internal sealed class FlowTable(IPAddress? address)
         _public.Clear();
         _inside.Clear();
     }
+
+    /// <summary>The next flows get the ports of the old ones, beginning with the second.</summary>
+    public void FlushAndReusePorts()
+    {
+        _flows += 1 - _public.Count;
+        Flush();
+    }
 }

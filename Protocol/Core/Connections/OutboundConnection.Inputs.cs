@@ -18,6 +18,7 @@ internal sealed partial class OutboundConnection
     private const long VerifyAfter = MonotonicNanos.PerSecond;
 
     private long _calledAt;
+    private ResetDoubt _resetDoubt;
 
     // The address that the peer has named in its Welcome; empty with version 1.
     private byte[] _peerAddress = [];
@@ -43,10 +44,10 @@ internal sealed partial class OutboundConnection
         _calledAt = now;
     }
 
-    private Verdict Dispatch(in PacketHeader header, ReadOnlySpan<byte> body, long now)
+    private Verdict Dispatch(in PacketHeader header, ReadOnlySpan<byte> body, bool isFromPeer, long now)
     {
         if (header.Type == PacketType.Reset)
-            return OnReset(header, body, now);
+            return OnReset(header, body, isFromPeer, now);
         if (header.ConnectionId != LocalConnectionId)
             return Verdict.UnknownConnection;
         return header.Type switch
@@ -110,6 +111,7 @@ internal sealed partial class OutboundConnection
         // The probe timeout has grown during the silence, or on another path. The peer can be reached now.
         session.RequestPing();
         _dialer.End();
+        _resetDoubt.OnVerified();
         if (retry.Uid != session.Terms.Uid)
             Fire(OutboundInput.PeerReplaced, now);
         return Verdict.Ok;
@@ -169,7 +171,7 @@ internal sealed partial class OutboundConnection
             : verdict;
     }
 
-    private Verdict OnReset(in PacketHeader header, ReadOnlySpan<byte> body, long now)
+    private Verdict OnReset(in PacketHeader header, ReadOnlySpan<byte> body, bool isFromPeer, long now)
     {
         var verdict = ResetMessage.Read(body, out var reset);
         if (verdict != Verdict.Ok)
@@ -181,6 +183,11 @@ internal sealed partial class OutboundConnection
             // It is forged, or the peer was replaced by a node with another secret.
             _dialer.Verify(now);
             return Verdict.BadToken;
+        }
+        if (Addressee.IsOverFlow && !_resetDoubt.OnReset(isFromPeer))
+        {
+            _dialer.Verify(now);
+            return Verdict.UnexpectedType;
         }
         _isUnread = session.IsUnread;
         var isExpected = Fire(OutboundInput.ResetReceived, now);
@@ -196,6 +203,7 @@ internal sealed partial class OutboundConnection
         if (verdict != Verdict.Ok)
             return verdict;
         session.OnPeerResponded();
+        _resetDoubt = default;
         Volatile.Write(ref _heardUid, session.Terms.Uid);
         Volatile.Write(ref _heardAt, now);
         if (!_dialer.IsPathUnproven)

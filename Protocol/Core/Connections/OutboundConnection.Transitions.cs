@@ -137,6 +137,7 @@ internal sealed partial class OutboundConnection
         _dialer.End();
         _dialer.ResetBackOff();
         _refusals.Reset();
+        _resetDoubt = default;
         _waitingSince = Deadline.Never;
         _lastReject = default;
         var previous = RemoteUid;

@@ -259,7 +259,7 @@ internal sealed partial class OutboundConnection
         if (verdict == Verdict.Ok)
         {
             verdict = datagram.IsFromPeer || header.Type is PacketType.Data or PacketType.Reset
-                ? Dispatch(header, body, now)
+                ? Dispatch(header, body, datagram.IsFromPeer, now)
                 : Verdict.UnexpectedType;
         }
 

@@ -90,6 +90,53 @@ public class IllegalInputSpec
         Assert.Equal(OutboundState.Established, wired.Outbound.State);
     }
 
+    [Fact]
+    public void Over_a_flow_a_reset_only_counts_when_it_comes_again_from_the_verified_peer()
+    {
+        var wired = OverFlow();
+        Assert.Equal(OutboundState.Established, StateAfterReset(wired));
+        Assert.Equal(OutboundState.Established, StateAfterReset(wired));
+
+        AnswerHello(wired);
+
+        Assert.Equal(OutboundState.Established, StateAfterReset(wired, isFromPeer: false));
+        Assert.Equal(OutboundState.Dialing, StateAfterReset(wired));
+    }
+
+    [Fact]
+    public void Over_a_flow_an_answer_on_the_connection_disproves_an_earlier_reset()
+    {
+        var wired = OverFlow();
+        StateAfterReset(wired);
+        AnswerHello(wired);
+
+        wired.Exchange();
+
+        Assert.Equal(OutboundState.Established, StateAfterReset(wired));
+    }
+
+    private static Wired OverFlow()
+    {
+        var wired = new Wired();
+        wired.Outbound.Addressee = new(Uid: 22, IsOverFlow: true);
+        return wired.Connected();
+    }
+
+    private static OutboundState StateAfterReset(Wired wired, bool isFromPeer = true)
+    {
+        var target = new byte[100];
+        var length = wired.Listener.WriteReset(target, wired.Outbound.RemoteConnectionId, 1_200);
+        wired.Outbound.OnDatagram(new(target.AsSpan(0, length), wired.Now, isFromPeer: isFromPeer));
+        return wired.Outbound.State;
+    }
+
+    private static void AnswerHello(Wired wired)
+    {
+        wired.Pass(TimeSpan.FromSeconds(1));
+        var hello = Assert.Single(wired.Sent(), datagram => PacketHeader.TypeOf(datagram) == PacketType.Hello);
+        wired.Outbound.OnDatagram(new(wired.Arrive(hello)!, wired.Now));
+    }
+
     private static Wired In(OutboundState state)
     {
         var wired = new Wired();

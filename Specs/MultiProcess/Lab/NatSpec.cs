@@ -13,10 +13,10 @@ public sealed class NatSpec
 {
     private const int Clients = 20;
 
-    // TCP doesn't pass, so all answers use UDP.
+    // TCP doesn't pass, so all answers use UDP. With so few ports, a client often gets the old one of another.
     private const string Rules = $$"""
         add table ip nat; add chain ip nat out { type nat hook postrouting priority 100; }
-        add rule ip nat out oifname {{LabPlan.Wan}} masquerade random
+        add rule ip nat out oifname {{LabPlan.Wan}} meta l4proto udp masquerade to :40000-40199 random
         add chain ip nat pass { type filter hook forward priority 0; }; add rule ip nat pass meta l4proto tcp drop
         add rule ip nat pass iifname {{LabPlan.Wan}} ct state new drop
         """;

@@ -118,6 +118,26 @@ public sealed class ClientSpec : NetworkSpec
 
     [Fact]
     [Trait("Category", "Slow")]
+    public async Task A_client_loses_nothing_when_the_NAT_gives_its_port_to_another_one_with_the_same_address()
+    {
+        var server = Start("server");
+        var (clients, senders) = await StartTwins(server);
+
+        // Then the clients have consecutive ports, and the first one gets that of the second.
+        _nat.Flush();
+        foreach (var client in clients)
+            await Network.Until(client.Ask(server), S(3));
+        _nat.FlushAndReusePorts();
+        await Network.Until(clients[0].Ask(server), S(3));
+
+        senders[1].Tell(1);
+
+        await Network.Until(() => clients[1].Got<int>() is [1], S(5));
+        Assert.Empty(clients[0].Got<int>());
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
     public async Task Clients_with_one_address_get_their_own_messages_while_the_NAT_forgets_them()
     {
         var server = Start("server");

@@ -26,8 +26,9 @@ public sealed class RandomReachSpec
         var random = new Random(seed);
         await using var network = new SimulatedNetwork(seed, SimulatedTime.Virtual) { IsThorough = RandomOrder.Applies(seed) };
         Party server = new(network, "server"), neighbour = new(network, "neighbour");
-        List<SimulatedNat> nats = [];
-        Party[] clients = [.. Enumerable.Range(0, random.Next(2, 5)).Select(n => DrawClient(network, $"c{n}", random, nats))];
+        string[] names = [.. Enumerable.Range(0, random.Next(2, 5)).Select(n => $"c{n}")];
+        var nats = DrawRouters(network, names, random);
+        Party[] clients = [.. names.Select(name => DrawClient(network, name, random))];
         network.Everywhere().Delay(TimeSpan.FromMilliseconds(random.GetItems([0.1, 2, 30, 150], 1)[0])).Lose(random.Next(3) * 0.02);
         var senders = new IActorRef[clients.Length];
         List<(Task<string> Answer, string Expected)> asks = [];
@@ -67,6 +68,9 @@ public sealed class RandomReachSpec
                 case 13:
                     server.Select(client.Address).Tell("for the address");
                     break;
+                case 14 when nats.Count > 0:
+                    nats[random.Next(nats.Count)].FlushAndReusePorts();
+                    break;
             }
             if (round == healsAt)
                 network.HealAll();
@@ -84,10 +88,14 @@ public sealed class RandomReachSpec
         await network.Shutdown();
     }
 
-    private static Party DrawClient(SimulatedNetwork network, string name, Random random, List<SimulatedNat> nats)
+    /// <summary>A client has no router, shares one of two NATs, or has a firewall of its own.</summary>
+    private static List<SimulatedNat> DrawRouters(SimulatedNetwork network, string[] names, Random random)
     {
-        if (random.Next(3) is < 2 and var kind)
-            nats.Add(kind == 0 ? network.CreateNat(name) : network.CreateFirewall(name));
-        return new(network, name, claims: random.GetItems([name, name, "localhost", "192.168.1.7", "neighbour", "c0"], 1)[0]);
+        var kinds = names.ToLookup(_ => random.GetItems(["none", "firewall", "nat 1", "nat 1", "nat 2"], 1)[0]);
+        var nats = kinds.Where(kind => kind.Key.StartsWith("nat", StringComparison.Ordinal)).Select(kind => network.CreateNat([.. kind]));
+        return [.. nats, .. kinds["firewall"].Select(name => network.CreateFirewall(name))];
     }
+
+    private static Party DrawClient(SimulatedNetwork network, string name, Random random) =>
+        new(network, name, claims: random.GetItems([name, name, "localhost", "localhost", "192.168.1.7", "neighbour", "c0"], 1)[0]);
 }
