@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace ActorUdp.Specs.Compatibility;
 
 /// <summary>Replaces the nodes of a cluster of all releases one at a time, while all nodes use each other.</summary>
@@ -25,7 +27,7 @@ public class RollingUpgradeSpec
             // They stay. Each sends messages to all others.
             var clients = await Task.WhenAll(
                 releases.Append(today).Select(process => StartAsync(process, $"client of {process.Version}", "client", $"seed={nodes[0].Address}")));
-            await Task.WhenAll(clients.SelectMany(from => Except(clients, from).Select(to => from.DoAsync("add target", to.Address))));
+            await Task.WhenAll(clients.SelectMany(from => Except(clients, from).Select(to => AddTargetAsync(from, to))));
             await Task.WhenAll(clients.Select(client => client.DoAsync("start load")));
             await Task.WhenAll(nodes.Select(node => ConnectAsync(node, clients)));
 
@@ -64,7 +66,28 @@ public class RollingUpgradeSpec
         new(process, name, await process.DoAsync("start cluster", name, options));
 
     private static Task ConnectAsync(Member node, Member[] clients) => Task.WhenAll(
-        clients.SelectMany(client => (Task[])[node.DoAsync("add target", client.Address), client.DoAsync("add target", node.Address)]));
+        clients.SelectMany(client => (Task[])[AddTargetAsync(node, client), AddTargetAsync(client, node)]));
+
+    /// <summary>A failure names both nodes. Its time tells a refused message from a lost one.</summary>
+    private static async Task AddTargetAsync(Member from, Member to)
+    {
+        var start = Stopwatch.GetTimestamp();
+        try
+        {
+            await from.DoAsync("add target", to.Address);
+        }
+        catch (NodeException e)
+        {
+            var seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
+            var problem = $"'{from.Name}' ({from.Process.Version}) didn't reach '{to.Name}' after {seconds:0.0} s: {e.Message}";
+            throw new NodeException(string.Join('\n', [problem, .. LastLogLines(from, to), .. LastLogLines(to, from)]));
+        }
+    }
+
+    private static IEnumerable<string> LastLogLines(Member of, Member about) => of.Process.Text.Split('\n')
+        .Where(line => !line.StartsWith("[\"", StringComparison.Ordinal) && line.Contains(about.Address, StringComparison.Ordinal))
+        .TakeLast(10)
+        .Select(line => $"{of.Process.Version}: {line}");
 
     private static async Task StopAsync(Member node, Member[] clients)
     {
