@@ -65,8 +65,17 @@ public class RollingUpgradeSpec
     private static async Task<Member> StartAsync(NodesProcess process, string name, params string[] options) =>
         new(process, name, await process.DoAsync("start cluster", name, options));
 
-    private static Task ConnectAsync(Member node, Member[] clients) => Task.WhenAll(
-        clients.SelectMany(client => (Task[])[AddTargetAsync(node, client), AddTargetAsync(client, node)]));
+    private static Task ConnectAsync(Member node, Member[] clients) => Task.WhenAll(clients.Select(client => ConnectAsync(node, client)));
+
+    private static async Task ConnectAsync(Member node, Member client)
+    {
+        var nodeReachesClient = AddTargetAsync(node, client);
+
+        // As with DotNetty, 0.1.0 gates an address where it has found nobody. It drops messages for 5 s, or until that node calls.
+        if (client.Process.Version == "0.1.0")
+            await nodeReachesClient;
+        await Task.WhenAll(nodeReachesClient, AddTargetAsync(client, node));
+    }
 
     /// <summary>A failure names both nodes. Its time tells a refused message from a lost one.</summary>
     private static async Task AddTargetAsync(Member from, Member to)
