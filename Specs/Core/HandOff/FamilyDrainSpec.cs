@@ -213,7 +213,7 @@ public sealed class FamilyDrainSpec
         var at = 0;
         var families = new Families<int>(_ => [], entity => entities[entity](at));
         var backlogs = new Backlogs<int>(families, () => Enumerable.Range(0, entities.Length));
-        while (at < Endless && !backlogs.AreWorkedOff(Now()) && backlogs.StandStill(Now()))
+        while (at < Endless && !backlogs.AreWorkedOff(Now()) && backlogs.AwaitsOnlyStuckActors(Now()))
             at += 10;
         return at;
 

@@ -170,7 +170,7 @@ internal sealed class Departure(HandOffContext context)
 
         // A singleton with a backlog needs the time that the shards leave.
         if (!OwnSingletons.Any(one => ActorInternals.LoadOf(one).Backlog > 1))
-            await WhileUpAsync(() => IsStalled() || !MayBeStuck(entities, ShardTime));
+            await WhileUpAsync(() => IsStalled() || !ServesOn(entities, ShardTime));
 
         // A rebalance has closed that shard. Its callers wait until the region stops, so they would pay for this time.
         bool IsStalled() => regions.SelectMany(region => region.ShardFilters).Any(shard => shard.IsStalled);
@@ -182,7 +182,7 @@ internal sealed class Departure(HandOffContext context)
     {
         var backlogs = new Backlogs<IActorRef>(families, heads);
         await WhileUpAsync(() => IsDone(backlogs) || !Budget.AllowsBacklog(ExitTime));
-        await WhileUpAsync(() => !MayBeStuck(backlogs, Budget.WorkTime));
+        await WhileUpAsync(() => !ServesOn(backlogs, Budget.WorkTime));
     }
 
     private bool IsDone(Backlogs<IActorRef> backlogs) => !MayFinishWork || backlogs.AreWorkedOff(context.Now.Value);
@@ -192,8 +192,8 @@ internal sealed class Departure(HandOffContext context)
     /// </summary>
     /// <param name="backlogs">The entities or singletons.</param>
     /// <param name="timeLeft">Their time. At least half of a drain must remain, also for a busy machine.</param>
-    private bool MayBeStuck(Backlogs<IActorRef> backlogs, long timeLeft) =>
-        timeLeft > HandOffLimits.Close / 2 && !IsDone(backlogs) && backlogs.StandStill(context.Now.Value);
+    private bool ServesOn(Backlogs<IActorRef> backlogs, long timeLeft) =>
+        timeLeft > HandOffLimits.Close / 2 && !IsDone(backlogs) && backlogs.AwaitsOnlyStuckActors(context.Now.Value);
 
     private async Task FinishAsync(Func<IEnumerable<IActorRef>> heads, Families<IActorRef> families)
     {

@@ -55,7 +55,7 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
     /// Whether the drain would only find out that actors are stuck: some haven't moved since the first look, and no other work has
     /// lasted. Call <see cref="AreWorkedOff"/> first.
     /// </summary>
-    public bool StandStill(long now)
+    public bool AwaitsOnlyStuckActors(long now)
     {
         if (_rounds > 1 || !_open.Values.Any(one => one.StandsStill))
             return false;
