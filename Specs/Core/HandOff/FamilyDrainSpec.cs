@@ -190,9 +190,11 @@ public sealed class FamilyDrainSpec
     [Fact]
     public void A_backlog_that_moves_is_no_standstill() => Assert.Equal(100, Standstill(at => new(at / 100, Kept: 50 - (at / 100))));
 
-    [Fact]
-    public void A_standstill_ends_when_requests_pile_up_behind_it() =>
-        Assert.InRange(Standstill(at => new(0, IsRunning: true, Queued: at / 1_000)), 1_490, 1_500);
+    [Theory]
+    [InlineData(100)]
+    [InlineData(1_000)]
+    public void A_standstill_ends_with_the_first_request_that_arrives_behind_it(int each) =>
+        Assert.Equal(each, Standstill(at => new(0, IsRunning: true, Queued: 5 + (at / each))));
 
     [Fact]
     public void Ordinary_work_of_other_entities_does_not_end_a_standstill() => Assert.Equal(

@@ -80,14 +80,13 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
     {
         private readonly long _beganAt = beganAt;
         private long _seenAt = beganAt;
-        private long _notGrownAt = beganAt;
         private int? _first;
 
         public BacklogTrend<TActor> Trend { get; } = new(beganAt);
 
         public long TimeLeft { get; private set; }
 
-        /// <summary>Whether an actor is still at the request of the first look, and no new ones pile up.</summary>
+        /// <summary>Whether an actor is still at the request of the first look, and no new ones pile up behind it.</summary>
         public bool StandsStill { get; private set; }
 
         /// <summary>The time until the last look that has found waiting messages.</summary>
@@ -98,9 +97,7 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
             _first ??= work.Backlog;
             var done = _first.Value - work.Backlog;
             TimeLeft = work.Backlog == 0 ? 0 : done > 0 ? (now - _beganAt) / done * work.Backlog : long.MaxValue;
-            if (done >= 0)
-                _notGrownAt = now;
-            StandsStill = work.RequestsSince <= _beganAt && now - _notGrownAt < Long;
+            StandsStill = work.RequestsSince <= _beganAt && !(work.PileUpSince <= _beganAt);
             if (work.Backlog > 0)
                 _seenAt = now;
         }

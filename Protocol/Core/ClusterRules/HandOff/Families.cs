@@ -44,6 +44,9 @@ internal readonly record struct FamilyWork(int Backlog, long? HandlerSince, long
 {
     /// <summary>Whether a stop message would overtake a request.</summary>
     public bool HasRequests => RequestsSince is not null;
+
+    /// <summary>Since when an actor has been at a message behind which new ones have arrived; the earliest.</summary>
+    public long? PileUpSince { get; init; }
 }
 
 /// <summary>
@@ -55,8 +58,8 @@ internal readonly record struct FamilyWork(int Backlog, long? HandlerSince, long
 internal sealed class Families<TActor>(Func<TActor, IEnumerable<TActor>> childrenOf, Func<TActor, ActorLoad> loadOf)
     where TActor : notnull
 {
-    // Since when each actor with work has been seen in the same state.
-    private readonly ConcurrentDictionary<TActor, (int Turns, bool IsRunning, long Since)> _seen = [];
+    // When each actor with work was first seen in its present state.
+    private readonly ConcurrentDictionary<TActor, Sighting> _seen = [];
 
     /// <param name="heads">The entities or singletons.</param>
     /// <param name="now">The current time.</param>
@@ -67,10 +70,10 @@ internal sealed class Families<TActor>(Func<TActor, IEnumerable<TActor>> childre
         var work = default(FamilyWork);
         foreach (var (actor, isHead, _, load) in members)
         {
-            var since = SinceOf(actor, load, now);
-            if (now - since >= HandOffLimits.Close && !load.IsRecovering)
+            var first = FirstSighting(actor, load, now);
+            if (now - first.At >= HandOffLimits.Close && !load.IsRecovering)
                 continue;
-            work = Add(work, load, isHead, since);
+            work = Add(work, load, isHead, first);
             observe?.Invoke(actor, load);
         }
 
@@ -80,17 +83,22 @@ internal sealed class Families<TActor>(Func<TActor, IEnumerable<TActor>> childre
         return work;
     }
 
-    private static FamilyWork Add(FamilyWork work, in ActorLoad load, bool isHead, long since)
+    private static FamilyWork Add(FamilyWork work, in ActorLoad load, bool isHead, in Sighting first)
     {
         var backlog = load.Backlog;
         var isHandling = load is { IsRunning: true, IsOwn: false };
         var hasRequests = (backlog > 0 || isHandling) && CanBeOvertaken(load, isHead);
         return new(
             work.Backlog + backlog,
-            isHandling ? Math.Min(work.HandlerSince ?? since, since) : work.HandlerSince,
-            hasRequests ? Math.Min(work.RequestsSince ?? since, since) : work.RequestsSince,
-            work.IsBusy || load.Work > 0 || load.HasOwnWork);
+            isHandling ? Earliest(work.HandlerSince, first.At) : work.HandlerSince,
+            hasRequests ? Earliest(work.RequestsSince, first.At) : work.RequestsSince,
+            work.IsBusy || load.Work > 0 || load.HasOwnWork)
+        {
+            PileUpSince = backlog > first.Backlog ? Earliest(work.PileUpSince, first.At) : work.PileUpSince,
+        };
     }
+
+    private static long Earliest(long? soFar, long time) => Math.Min(soFar ?? time, time);
 
     private static bool CanBeOvertaken(in ActorLoad load, bool isHead) => !isHead || !load.IsPlain || load.Kept > 0;
 
@@ -117,17 +125,20 @@ internal sealed class Families<TActor>(Func<TActor, IEnumerable<TActor>> childre
         return load.MayBeTimer && !isEntity ? load with { IsOwn = true } : load;
     }
 
-    private long SinceOf(TActor actor, in ActorLoad load, long now)
+    private Sighting FirstSighting(TActor actor, in ActorLoad load, long now)
     {
+        var present = new Sighting(load.Turns, load.IsRunning, load.Backlog, now);
         if (load.Work == 0)
         {
             _seen.TryRemove(actor, out _);
-            return now;
+            return present;
         }
         if (!_seen.TryGetValue(actor, out var seen) || seen.Turns != load.Turns || seen.IsRunning != load.IsRunning)
-            _seen[actor] = seen = (load.Turns, load.IsRunning, now);
-        return seen.Since;
+            _seen[actor] = seen = present;
+        return seen;
     }
+
+    private readonly record struct Sighting(int Turns, bool IsRunning, int Backlog, long At);
 
     private readonly record struct Member(TActor Actor, bool IsHead, bool IsEntity, ActorLoad Load);
 }
