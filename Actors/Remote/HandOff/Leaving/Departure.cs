@@ -65,7 +65,9 @@ internal sealed class Departure(HandOffContext context)
 
     private IEnumerable<IActorRef> OwnSingletons => context.Singletons.Own.Select(one => one.Singleton).OfType<IActorRef>();
 
-    private long ShardTime => OwnSingletons.Any() ? Budget.WorkTimeBeforeSingletons : Budget.WorkTime;
+    private bool HasSingletonBacklog => OwnSingletons.Any(one => ActorInternals.LoadOf(one).Backlog > 1);
+
+    private long ShardTime => OwnSingletons.Any() ? Budget.WorkTimeBeforeSingletons(HasSingletonBacklog) : Budget.WorkTime;
 
     private IEnumerable<Member> LeavingHosts => context.Filters<NodeFilter>().SelectMany(node => node.Hosts);
 
@@ -169,8 +171,7 @@ internal sealed class Departure(HandOffContext context)
         Unfinished = entities.Unfinished(context.Now.Value);
 
         // A singleton with a backlog needs the time that the shards leave.
-        if (!OwnSingletons.Any(one => ActorInternals.LoadOf(one).Backlog > 1))
-            await WhileUpAsync(() => IsStalled() || !ServesOn(entities, ShardTime));
+        await WhileUpAsync(() => IsStalled() || HasSingletonBacklog || !ServesOn(entities, ShardTime));
 
         // A rebalance has closed that shard. Its callers wait until the region stops, so they would pay for this time.
         bool IsStalled() => regions.SelectMany(region => region.ShardFilters).Any(shard => shard.IsStalled);

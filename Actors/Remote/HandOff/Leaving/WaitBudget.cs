@@ -24,9 +24,6 @@ internal sealed class WaitBudget(HandOffContext context)
     /// <summary>How long actors may still get.</summary>
     public long WorkTime => Left - Exit;
 
-    /// <summary>How long the shards may still get, if singletons need their time afterwards. Those work on meanwhile.</summary>
-    public long WorkTimeBeforeSingletons => WorkTime - Math.Min(HandOffLimits.SingletonClose, (Total - Exit) / 4);
-
     /// <summary>Whether the node may wait for the last messages before it leaves.</summary>
     public bool AllowsFences => Left > Exit / 10 * 9;
 
@@ -49,6 +46,11 @@ internal sealed class WaitBudget(HandOffContext context)
 
     /// <summary>The shutdown has begun. Only the first call counts.</summary>
     public void Begin() => Interlocked.CompareExchange(ref _beganAt, context.Now.Value, long.MinValue);
+
+    /// <summary>How long the shards may still get, if singletons need their time afterwards. Those work on meanwhile.</summary>
+    /// <param name="haveBacklog">Whether messages wait at a singleton now. Then both sides get the same share.</param>
+    public long WorkTimeBeforeSingletons(bool haveBacklog) =>
+        WorkTime - Math.Min(HandOffLimits.SingletonClose, (Total - Exit) / (haveBacklog ? 2 : 4));
 
     /// <summary>Whether a backlog may still be worked off. Some never end, so they get at most half of the grace period.</summary>
     /// <param name="akkasWait">How long Akka may wait for the actors after their stop message.</param>
