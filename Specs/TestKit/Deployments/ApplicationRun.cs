@@ -12,6 +12,9 @@ namespace ActorUdp.Specs.TestKit.Deployments;
 /// <summary>Runs the deployment of an <see cref="Application"/> in virtual time, and keeps what has happened.</summary>
 internal sealed class ApplicationRun : SimulatedCluster
 {
+    // No stage comes before or after it.
+    private const int BystanderStage = -2;
+
     private static readonly TimeSpan _limit = TimeSpan.FromMinutes(5);
 
     // ActorUdp's phases of a shutdown, each with the next one.
@@ -90,14 +93,19 @@ internal sealed class ApplicationRun : SimulatedCluster
         _steps.Clear();
 
         _replacesOrders = application.IsSteady;
-        await Network.AtOnce(() =>
+        if (application.Lead >= 0)
         {
-            for (var number = 0; number < application.Orders; number++)
-                Send(senders[number % senders.Length], number);
-        });
-        await Network.Advance(TimeSpan.FromMilliseconds(application.Lead));
+            await SendBurst(senders);
+            await Network.Advance(TimeSpan.FromMilliseconds(application.Lead));
+        }
+        await OccupyBystander();
         var start = Network.Elapsed;
         Network.Alone(() => Array.ForEach(application.Leaving, index => Leave(index, nodes[index].System)));
+        if (application.Lead < 0)
+        {
+            await Network.Advance(TimeSpan.FromMilliseconds(-application.Lead));
+            await SendBurst(senders);
+        }
         Network.ReadReports();
         await Network.Until(() => application.Leaving.All(index => !nodes[index].IsRunning), _limit);
         _replacesOrders = false;
@@ -112,6 +120,24 @@ internal sealed class ApplicationRun : SimulatedCluster
             Network.ReadReports();
         }
         Warnings = [.. _warnings.Where(line => line.Contains("may be lost", StringComparison.Ordinal))];
+    }
+
+    private async Task SendBurst(int[] senders) => await Network.AtOnce(() =>
+    {
+        for (var number = 0; number < _application.Orders; number++)
+            Send(senders[number % senders.Length], number);
+    });
+
+    private async Task OccupyBystander()
+    {
+        if (_application.Bystander is not var (_, orders))
+            return;
+        await Network.AtOnce(() =>
+        {
+            for (var number = 0; number < orders; number++)
+                _entrances[(0, BystanderStage)].Tell(new Order("0", number), ActorRefs.NoSender);
+        });
+        await Network.Until(() => Count(BystanderStage, OrderStep.Accepted) == orders, _limit);
     }
 
     private void Send(int node, int number)
@@ -153,13 +179,15 @@ internal sealed class ApplicationRun : SimulatedCluster
             """);
         node.System.EventStream.Subscribe(new Listener(_warnings, node), typeof(Warning));
         for (var stage = 0; stage < _application.Stages.Length && roles != ""; stage++)
-            _entrances[(index, stage)] = StartStage(index, node, stage);
+            _entrances[(index, stage)] = StartStage(index, node, stage, _application.Stages[stage]);
+        if (_application.Bystander is var (bystander, _))
+            _entrances[(index, BystanderStage)] = StartStage(index, node, BystanderStage, bystander);
         return node;
     }
 
-    private IActorRef StartStage(int index, SimulatedNode node, int number)
+    private IActorRef StartStage(int index, SimulatedNode node, int number, Stage stage)
     {
-        var (stage, name, system) = (_application.Stages[number], NameOf(number), node.System);
+        var (name, system) = (NameOf(number), node.System);
         var hosts = _application.Nodes[index].Contains(stage.Role, StringComparison.Ordinal);
         var sharding = ClusterSharding.Get(system);
         if (!stage.IsSingleton)
@@ -186,7 +214,7 @@ internal sealed class ApplicationRun : SimulatedCluster
             if (!node.IsRunning)
                 return;
             _steps.Enqueue((order, number, step));
-            if (step != OrderStep.Passed)
+            if (step != OrderStep.Passed || number == BystanderStage)
                 return;
             if (_entrances.TryGetValue((index, number + 1), out var next))
                 next.Tell(order, ActorRefs.NoSender);

@@ -5,6 +5,8 @@ public sealed class ApplicationsSpec
 {
     private static readonly Stage _stored = new("x") { IsPersistent = true };
 
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 6)];
+
     [Fact]
     [Trait("Category", "Slow")]
     public async Task A_slower_child_finishes_the_orders_of_its_entity() =>
@@ -150,6 +152,57 @@ public sealed class ApplicationsSpec
 
         IsFlawless(await ApplicationRun.Of(new(["x", "x"], [0], stage) { Orders = open, IsSteady = true, GracePeriod = 10 }));
     }
+
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData(150, false)]
+    [InlineData(-300, false)]
+    [InlineData(-1_500, false)]
+    [InlineData(-300, true)]
+    public async Task With_ten_seconds_busy_shards_leave_a_singleton_the_time_for_its_backlog(int lead, bool waitsAtChild)
+    {
+        var singleton = waitsAtChild ? new Stage("x") { Await = 1, Child = 50 } : _stored;
+
+        var run = await ApplicationRun.Of(BesideSlowEntity(singleton, entityOrders: 5) with { Orders = 46, Lead = lead });
+
+        Assert.Equal((0, false), (run.Unfinished, run.HasRepeated));
+        Assert.DoesNotContain(run.Warnings, line => line.Contains("/stage0/", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [Trait("Category", "Slow")]
+    [MemberData(nameof(Seeds))]
+    public async Task With_ten_seconds_a_singleton_finishes_any_backlog_of_two_seconds(int seed)
+    {
+        var random = new Random(seed);
+        var each = random.Next(20, 500);
+        Stage[] singletons = [_stored, new("x") { Await = each }, new("x") { Await = 1, Child = each }];
+        var application = BesideSlowEntity(singletons[random.Next(singletons.Length)], entityOrders: random.Next(1, 6)) with
+        {
+            Orders = random.Next(1_000, 2_001) / each,
+            Write = each,
+            Lead = random.Next(-2_000, 500),
+        };
+
+        var run = await ApplicationRun.Of(application);
+
+        Assert.Equal((0, false), (run.Unfinished, run.HasRepeated));
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task With_ten_seconds_a_few_messages_at_a_singleton_leave_the_shards_their_time() =>
+        IsFlawless(await ApplicationRun.Of(BesideSlowEntity(_stored, entityOrders: 2) with { Orders = 4 }));
+
+    /// <summary>A singleton with a steady stream, on a node whose entity needs 1.45 s for each of its own orders.</summary>
+    private static Application BesideSlowEntity(Stage singleton, int entityOrders) =>
+        new(["x", "x"], [0], singleton with { IsSingleton = true })
+        {
+            Bystander = (new("x") { Await = 1, Child = 1_450 }, entityOrders),
+            Write = 50,
+            IsSteady = true,
+            GracePeriod = 10,
+        };
 
     private static void IsFlawless(ApplicationRun run)
     {

@@ -20,6 +20,10 @@ internal sealed class Departure(HandOffContext context)
     private const long MovePatience = 6 * Second, ShortLimit = 3 * Second, HoldLimit = 5 * Second;
 
     private readonly ConcurrentQueue<Relay> _relays = [];
+
+    // Only for the phase of the shards. It has its own watch, so that its looks make no singleton count as stuck sooner.
+    private readonly BacklogPace<IActorRef> _singletonPace = new(ActorInternals.Watch());
+
     private int _isPrepared;
     private long _deadline = long.MaxValue;
 
@@ -64,10 +68,6 @@ internal sealed class Departure(HandOffContext context)
     private bool MayFinishWork => Budget.AllowsWork && Roles.Any(Neighbours.AnyStays);
 
     private IEnumerable<IActorRef> OwnSingletons => context.Singletons.Own.Select(one => one.Singleton).OfType<IActorRef>();
-
-    private bool HasSingletonBacklog => OwnSingletons.Any(one => ActorInternals.LoadOf(one).Backlog > 1);
-
-    private long ShardTime => OwnSingletons.Any() ? Budget.WorkTimeBeforeSingletons(HasSingletonBacklog) : Budget.WorkTime;
 
     private IEnumerable<Member> LeavingHosts => context.Filters<NodeFilter>().SelectMany(node => node.Hosts);
 
@@ -147,10 +147,15 @@ internal sealed class Departure(HandOffContext context)
             var (now, left) = (context.Now.Value, regions.Sum(region => region.Unmoved.Count()));
             if (left != unmoved || context.IsDraining)
                 (progressAt, unmoved) = (now, left);
-            return ShardTime <= 0 || (!Members.IsUp && now - start >= ShortLimit)
+            return ShardTime() <= 0 || (!Members.IsUp && now - start >= ShortLimit)
                 || now - progressAt >= (Members.AreAllReachable ? MovePatience : ShortLimit);
         }
     }
+
+    /// <summary>How long the shards may still get.</summary>
+    private long ShardTime() => OwnSingletons.Any()
+        ? Budget.WorkTimeBeforeSingletons(_singletonPace.TimeNeeded(OwnSingletons, context.Now.Value))
+        : Budget.WorkTime;
 
     private static IEnumerable<IActorRef> EntitiesOf(IEnumerable<RegionFilter> regions) =>
         regions.SelectMany(region => region.ShardActors).SelectMany(ActorInternals.ChildrenOf);
@@ -169,9 +174,7 @@ internal sealed class Departure(HandOffContext context)
             return IsStalled() || IsDone(entities) || !Budget.AllowsBacklog(akkasWait);
         });
         Unfinished = entities.Unfinished(context.Now.Value);
-
-        // A singleton with a backlog needs the time that the shards leave.
-        await WhileUpAsync(() => IsStalled() || HasSingletonBacklog || !ServesOn(entities, ShardTime));
+        await WhileUpAsync(() => IsStalled() || !ServesOn(entities, ShardTime()));
 
         // A rebalance has closed that shard. Its callers wait until the region stops, so they would pay for this time.
         bool IsStalled() => regions.SelectMany(region => region.ShardFilters).Any(shard => shard.IsStalled);

@@ -48,9 +48,13 @@ internal sealed class WaitBudget(HandOffContext context)
     public void Begin() => Interlocked.CompareExchange(ref _beganAt, context.Now.Value, long.MinValue);
 
     /// <summary>How long the shards may still get, if singletons need their time afterwards. Those work on meanwhile.</summary>
-    /// <param name="haveBacklog">Whether messages wait at a singleton now. Then both sides get the same share.</param>
-    public long WorkTimeBeforeSingletons(bool haveBacklog) =>
-        WorkTime - Math.Min(HandOffLimits.SingletonClose, (Total - Exit) / (haveBacklog ? 2 : 4));
+    /// <param name="needed">The time for the messages that wait at the singletons. They get it on top, up to half of all time.</param>
+    public long WorkTimeBeforeSingletons(long needed)
+    {
+        var half = (Total - Exit) / 2;
+        var share = Math.Min((half / 2) + needed, half);
+        return WorkTime - Math.Min(share, HandOffLimits.SingletonClose);
+    }
 
     /// <summary>Whether a backlog may still be worked off. Some never end, so they get at most half of the grace period.</summary>
     /// <param name="akkasWait">How long Akka may wait for the actors after their stop message.</param>

@@ -118,7 +118,7 @@ internal sealed class BacklogTrend<TActor>(long beganAt)
 
         public void Observe(in ActorLoad load)
         {
-            _taken += TakenSince(_last, load);
+            _taken += load.TakenSince(_last);
             _peak = Math.Max(_peak, load.Backlog);
             _last = load;
         }
@@ -128,15 +128,6 @@ internal sealed class BacklogTrend<TActor>(long beganAt)
             _atStart = _last.Backlog;
             _peak = _last.Backlog;
             _taken = 0;
-        }
-
-        private static int TakenSince(in ActorLoad earlier, in ActorLoad load)
-        {
-            if (earlier.FirstStashed is null && load.FirstStashed is null)
-                return load.Turns - earlier.Turns;
-
-            // An actor may handle many replies while a request stays in its stash.
-            return earlier.FirstStashed == load.FirstStashed ? 0 : 1;
         }
     }
 }

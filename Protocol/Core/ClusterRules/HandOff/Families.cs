@@ -25,6 +25,16 @@ internal readonly record struct ActorLoad(
     public int Backlog => Queued + Kept;
 
     public int Work => Backlog + (IsRunning ? 1 : 0);
+
+    /// <summary>How many waiting messages it has taken since an earlier look, at least.</summary>
+    public int TakenSince(in ActorLoad earlier)
+    {
+        if (earlier.FirstStashed is null && FirstStashed is null)
+            return Turns - earlier.Turns;
+
+        // An actor may handle many replies while a request stays in its stash.
+        return earlier.FirstStashed == FirstStashed ? 0 : 1;
+    }
 }
 
 /// <summary>Tells one message from the next. It compares references, because <c>Equals</c> is code of the application.</summary>
