@@ -19,7 +19,7 @@ internal sealed record UserProject(string File, string? Versions, string[] Packa
             for (var folder = Folder; folder is not null; folder = Path.GetDirectoryName(folder))
             {
                 yield return folder;
-                if (Path.Exists(Path.Combine(folder, ".git")))
+                if (IsRepository(folder))
                     yield break;
             }
         }
@@ -28,9 +28,10 @@ internal sealed record UserProject(string File, string? Versions, string[] Packa
     /// <summary>The nuget.config of its solution. It may not exist yet.</summary>
     public string OwnConfiguration =>
         Array.Find(Configurations, file => Folders.Contains(Path.GetDirectoryName(file))) ?? Path.Combine(
-            Folders.FirstOrDefault(folder => Directory.EnumerateFiles(folder, "*.sln*").Any()) ?? Path.GetDirectoryName(Versions)
-                ?? Folder,
+            Folders.FirstOrDefault(HasOwnSolution) ?? Path.GetDirectoryName(Versions) ?? Folder,
             "nuget.config");
+
+    private bool IsInRepository => Folders.Any(IsRepository);
 
     public static UserProject At(string path)
     {
@@ -55,6 +56,19 @@ internal sealed record UserProject(string File, string? Versions, string[] Packa
             [.. project["Items"]!["PackageReference"]!.AsArray().Select(item => (string)item!["Identity"]!)],
             [.. Tool.Run(folder, "dotnet", "nuget", "config", "paths").Output
                 .Split('\n', StringSplitOptions.TrimEntries).Where(System.IO.File.Exists)]);
+    }
+
+    private static bool IsRepository(string folder) => Path.Exists(Path.Combine(folder, ".git"));
+
+    // Outside a repository, the folders above a project may belong to anything. So a solution there must list the project.
+    private bool HasOwnSolution(string folder) =>
+        Directory.EnumerateFiles(folder, "*.sln*").Any(solution => IsInRepository || IsListedIn(solution));
+
+    private bool IsListedIn(string solution)
+    {
+        var entry = Path.GetRelativePath(Path.GetDirectoryName(solution)!, File).Replace('\\', '/');
+        var text = System.IO.File.ReadAllText(solution).Replace('\\', '/');
+        return text.Contains($"\"{entry}\"", StringComparison.OrdinalIgnoreCase);
     }
 
     private static string ProjectIn(string folder) =>

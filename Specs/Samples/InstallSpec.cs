@@ -133,6 +133,23 @@ public sealed class InstallSpec : IDisposable
         Assert.Equal(Other.Replace("0.3.0", "0.4.0", StringComparison.Ordinal), File.ReadAllText(_folder["Other.csproj"]));
     }
 
+    [Theory]
+    [InlineData("All.slnx", "<Solution><Project Path=\"Other/App/App.csproj\" /></Solution>", false, "App/nuget.config")]
+    [InlineData("All.slnx", "<Solution><Project Path=\"App/App.csproj\" /></Solution>", false, "nuget.config")]
+    [InlineData("All.sln", "Project(\"{1}\") = \"App\", \"App\\App.csproj\", \"{2}\"", false, "nuget.config")]
+    [InlineData("All.slnx", "<Solution />", true, "nuget.config")]
+    public void A_solution_above_the_project_only_counts_if_it_lists_it_or_shares_its_repository(
+        string solution, string text, bool isRepository, string configuration)
+    {
+        Directory.CreateDirectory(_folder["App"]);
+        File.WriteAllText(_folder["App/App.csproj"], Empty);
+        File.WriteAllText(_folder[solution], text);
+        if (isRepository)
+            Directory.CreateDirectory(_folder[".git"]);
+
+        Assert.Equal(Path.GetFullPath(_folder[configuration]), UserProject.At(_folder["App"]).OwnConfiguration);
+    }
+
     private void Install(string from, params string[] named) =>
         new Installation(UserProject.At(_folder["App"]), TextWriter.Null).Run(named, _folder[from]);
 
