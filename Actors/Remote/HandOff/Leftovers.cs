@@ -29,7 +29,8 @@ internal sealed class Leftovers(HandOffContext handOff) : ActorProducerPluginBas
         var wasAwaited = family.Any(one => _passivated.TryGetValue(one, out _)) && ActorInternals.DelaysPassivation(own.Self);
         if (!moves && !wasAwaited)
             return;
-        var isInterrupted = ActorInternals.IsInterrupted(own);
+        var familyEnds = shard?.IsStopping == true || handOff.Membership.HasLeft || wasAwaited;
+        var isInterrupted = ActorInternals.IsInterrupted(own, familyEnds);
         var (messages, writes) = ActorInternals.DropMessages(own, actor);
         if (messages + writes == 0 && !isInterrupted)
             return;

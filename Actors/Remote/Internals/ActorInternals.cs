@@ -73,11 +73,17 @@ internal static class ActorInternals
 
     /// <summary>Whether <see cref="DropMessages"/> would find anything, or the actor was interrupted.</summary>
     public static bool MayHaveLeft(ActorCell stopped, ActorBase instance) =>
-        stopped.HasMessages || WritesOf(instance) > 0 || IsInterrupted(stopped);
+        stopped.HasMessages || WritesOf(instance) > 0 || IsInterrupted(stopped, familyEnds: true);
 
     /// <summary>Whether the end of its parent has stopped an actor while it awaited in the handler of a request.</summary>
-    public static bool IsInterrupted(ActorCell stopped) => StatusOf(stopped.Mailbox!) >= Suspended
-        && stopped.Parent is ActorRefWithCell { Underlying.ChildrenContainer.IsTerminating: true }
+    /// <param name="stopped">The actor.</param>
+    /// <param name="familyEnds">
+    /// Whether its entity or singleton is being stopped. Then it is enough that the parent stops children. Akka does that before it
+    /// marks the parent as terminating, and so does an actor that waits for its children before it ends.
+    /// </param>
+    public static bool IsInterrupted(ActorCell stopped, bool familyEnds) => StatusOf(stopped.Mailbox!) >= Suspended
+        && stopped.Parent is ActorRefWithCell { Underlying.ChildrenContainer: TerminatingChildrenContainer siblings }
+        && (familyEnds || siblings.IsTerminating)
         && stopped.TaskScheduler.CurrentMessage is not null
         && !stopped.Self.Equals(stopped.Sender);
 

@@ -6,6 +6,9 @@ namespace ActorUdp.Specs.TestKit.Deployments;
 /// <summary>An order, which passes all stages of an <see cref="Application"/> in the entities with one ID.</summary>
 internal sealed record Order(string Entity, int Number);
 
+/// <summary>A stop message. An actor without persistence stops its worker, and ends when that has ended.</summary>
+internal sealed record StopChildFirst;
+
 /// <summary>A type of entities, or a singleton, that works on each order and passes it on. Times are milliseconds.</summary>
 /// <param name="Role">The role of its nodes.</param>
 internal sealed record Stage(string Role)
@@ -28,7 +31,7 @@ internal sealed record Stage(string Role)
     /// <summary>Whether it passivates with <c>PoisonPill</c> after its third order.</summary>
     public bool Passivates { get; init; }
 
-    /// <summary>What an entity gets at a hand-off.</summary>
+    /// <summary>What it gets at a hand-off.</summary>
     public object StopMessage { get; init; } = PoisonPill.Instance;
 
     public Props PropsOf(StageContext context)
@@ -88,12 +91,22 @@ internal sealed record Stage(string Role)
     {
         private readonly Action<Order> _accept = stage.Start(Context, context);
 
-        protected override void OnReceive(object message) => RunTask(async () =>
+        protected override void OnReceive(object message)
+        {
+            if (message is StopChildFirst)
+                Context.Stop(Context.Watch(Context.Child("worker")));
+            else if (message is Terminated)
+                Context.Stop(Self);
+            else
+                RunTask(() => Handle(message));
+        }
+
+        private async Task Handle(object message)
         {
             context.OnStep((Order)message, OrderStep.InHandler);
             await Task.Delay(TimeSpan.FromMilliseconds(stage.Await), context.Time);
             _accept((Order)message);
-        });
+        }
     }
 
     private sealed class Worker(int time, StageContext context) : UntypedActor

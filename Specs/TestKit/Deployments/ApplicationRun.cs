@@ -201,7 +201,7 @@ internal sealed class ApplicationRun : SimulatedCluster
         }
         var settings = ClusterSingletonManagerSettings.Create(system).WithRole(stage.Role);
         if (hosts)
-            system.ActorOf(ClusterSingletonManager.Props(PropsOf(), settings), name);
+            system.ActorOf(ClusterSingletonManager.Props(PropsOf(), stage.StopMessage, settings), name);
         return system.ActorOf(
             ClusterSingletonProxy.Props($"/user/{name}", ClusterSingletonProxySettings.Create(system).WithRole(stage.Role)),
             $"proxy{number}");

@@ -44,6 +44,20 @@ public sealed class ApplicationsSpec
         Assert.Contains("/worker was stopped in the middle of a handler", Assert.Single(run.Warnings), StringComparison.Ordinal);
     }
 
+    // On a busy machine, each child can see its parent like this, because Akka stops the children first.
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_child_is_also_named_if_its_parent_has_not_begun_to_end(bool isSingleton)
+    {
+        var stage = new Stage("x") { Child = 20_000, IsSingleton = isSingleton, StopMessage = new StopChildFirst() };
+
+        var run = await ApplicationRun.Of(new(["x", "x"], [0], stage) { Orders = 1 });
+
+        Assert.Contains("/worker was stopped in the middle of a handler", Assert.Single(run.Warnings), StringComparison.Ordinal);
+    }
+
     [Theory]
     [Trait("Category", "Slow")]
     [InlineData("", "x", "x")]
