@@ -33,6 +33,9 @@ public class MixedClusterSpec
         new("0.7.0", "UDP", Compresses: false, Traces: true, ReleaseIsFirst: true),
         new("0.7.0", "TCP", Compresses: true, Traces: false, ReleaseIsFirst: false),
         new("0.7.0", "TLS", Compresses: true, Traces: true, ReleaseIsFirst: false),
+        new("0.8.0", "UDP", Compresses: true, Traces: false, ReleaseIsFirst: false),
+        new("0.8.0", "TCP", Compresses: false, Traces: true, ReleaseIsFirst: true),
+        new("0.8.0", "TLS", Compresses: false, Traces: false, ReleaseIsFirst: true),
     ];
 
     private static readonly Options[] _gateways =
@@ -43,6 +46,7 @@ public class MixedClusterSpec
         new("0.5.0", "gateway", Compresses: false, Traces: false, ReleaseIsFirst: false),
         new("0.6.0", "gateway", Compresses: true, Traces: true, ReleaseIsFirst: true),
         new("0.7.0", "gateway", Compresses: false, Traces: false, ReleaseIsFirst: false),
+        new("0.8.0", "gateway", Compresses: true, Traces: true, ReleaseIsFirst: true),
     ];
 
     public static TheoryData<string> WithGateways => Builds.Since("0.2.0");
