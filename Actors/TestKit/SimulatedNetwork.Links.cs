@@ -99,6 +99,13 @@ public sealed partial class SimulatedNetwork
         Story.Add(isBlocked ? $"UDP is blocked at {name}" : $"UDP passes at {name}");
     }
 
+    /// <summary>Drops chosen UDP datagrams between nodes, as a faulty driver or a firewall does. TCP passes.</summary>
+    /// <param name="drops">
+    /// Returns true for a datagram that is dropped. It gets one datagram at a time, and must not change the network. It replaces
+    /// the last function. Null: all datagrams pass again.
+    /// </param>
+    public void DropUdp(Func<SentDatagram, bool>? drops) => _fabric.DropsUdp = drops;
+
     /// <summary>
     /// Ends all black holes, partitions and isolations. Other conditions, such as loss and delay, remain until
     /// <c>Everywhere().Reset()</c>.

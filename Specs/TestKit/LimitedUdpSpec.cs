@@ -22,4 +22,35 @@ public sealed class LimitedUdpSpec : NetworkSpec
         Assert.Matches(@"Messages to .*@b:\d+ have waited .* carried 1\d\d kB/s.*actor-udp.path = tcp", $"{warning.Message}");
         Network.Between("a", "b").Reset();
     }
+
+    [Fact]
+    public async Task Log_and_health_check_say_the_same_about_lost_batches_until_they_arrive_again()
+    {
+        const string Settings = "akka { actor.provider = remote, loggers = [] }\nactor-udp.maximum-datagram-size = 1472 B";
+        var a = Network.CreateNode("a", Settings);
+        var b = Network.CreateNode("b", Settings);
+        var warnings = Events(a, typeof(Warning));
+        var address = ((ExtendedActorSystem)b.System).Provider.DefaultAddress;
+        var sink = a.System.ActorSelection(CreateTestProbe(b.System).Ref.Path.ToStringWithAddress(address));
+        Network.DropUdp(sent => sent.Position > 0);
+
+        await Send();
+
+        var warning = $"{Assert.Single(All<Warning>(warnings)).Message}";
+        Assert.StartsWith("UDP batches to b:9000 were lost", warning, StringComparison.Ordinal);
+        Assert.Contains(warning, a.Health().Description, StringComparison.Ordinal);
+        Network.DropUdp(null);
+        await Network.Advance(S(10));
+        await Send();
+        Assert.DoesNotContain("batches", a.Health().Description, StringComparison.Ordinal);
+
+        async Task Send()
+        {
+            for (var i = 0; i < 80; i++)
+            {
+                sink.Tell(new byte[5_000]);
+                await Network.Advance(Ms(100));
+            }
+        }
+    }
 }

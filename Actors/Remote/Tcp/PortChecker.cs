@@ -14,7 +14,8 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
     private static readonly TimeSpan _connectTimeout = TimeSpan.FromSeconds(5);
 
     public async Task<PortCheck> RunAsync(
-        PeerAddress peer, Action accepted, Action<string>? mismatch, Action<IDisposable>? keep, Func<IPEndPoint, Address?>? doubt)
+        PeerAddress peer, Action accepted, Action<string>? mismatch, Action<IDisposable>? keep, Func<IPEndPoint, Address?>? doubt,
+        bool awaitsProcess)
     {
         try
         {
@@ -29,7 +30,9 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
             }
             if (doubted is not null)
                 return await ConfirmAsync(connection.Stream, doubted, peer).ConfigureAwait(false);
-            if (mismatch is null)
+            if (awaitsProcess)
+                await AskForTlsAsync(connection.Stream, peer, mismatch).ConfigureAwait(false);
+            else if (mismatch is null)
                 connection.Dispose();
             else
                 _ = AskForTlsAsync(connection.Stream, peer, mismatch);
@@ -67,12 +70,13 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
         return new(Runs: !isOther, IsOtherNode: isOther);
     }
 
-    private async Task AskForTlsAsync(Stream stream, PeerAddress peer, Action<string> mismatch)
+    /// <summary>A node that doesn't require TLS closes the connection.</summary>
+    private async Task AskForTlsAsync(Stream stream, PeerAddress peer, Action<string>? mismatch)
     {
         var frames = local.Tcp.Frames;
         var (question, answer) = (frames.Of(PduInternals.Disassociate), frames.Of(PduInternals.TlsRequired));
         if (await AnswersAsync(stream, question, answer).ConfigureAwait(false))
-            mismatch($"{peer.HostAndPort} requires TLS, but this node dials without it.");
+            mismatch?.Invoke($"{peer.HostAndPort} requires TLS, but this node dials without it.");
     }
 
     private async Task<PortCheck> CheckWithModeAsync(

@@ -35,6 +35,8 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
 
     public int Seed => seed;
 
+    public Func<SentDatagram, bool>? DropsUdp { get; set; }
+
     public required TimeProvider Timers { get; init; }
 
     public SimulatedNameServer Names => LazyInitializer.EnsureInitialized(ref field, () => new(this));
@@ -124,7 +126,7 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
             socket.Host.Release(socket);
     }
 
-    public void Send(SimulatedSocket sender, IPEndPoint to, ReadOnlySpan<byte> datagram)
+    public void Send(SimulatedSocket sender, IPEndPoint to, ReadOnlySpan<byte> datagram, int position, int batchLength)
     {
         lock (_lock)
         {
@@ -142,7 +144,8 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
                 Trace.Add(clock(), sender.Name, to.ToString(), datagram, DatagramFate.Unroutable);
                 return;
             }
-            if (!sender.IsTcp && host != sender.Host && (host.BlocksUdp || sender.Host.BlocksUdp))
+            var sent = new SentDatagram(sender.Host.Name, from.Port, host.Name, to.Port, datagram.Length, position, batchLength);
+            if (!sender.IsTcp && IsUdpDropped(sender.Host, host, sent))
                 Trace.Add(clock(), sender.Name, NameOf(to), datagram, DatagramFate.CutOff);
             else if (!LinkOf(sender.Host, host).Rejects)
                 Carry(LinkOf(sender.Host, host), datagram, new Flight(sender, to, IsRefusal: false) { From = from == sender.LocalEndPoint ? null : from });
@@ -247,6 +250,13 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
     {
         lock (_lock)
             return LinkOf(from, to).Link.Counters;
+    }
+
+    private bool IsUdpDropped(SimulatedHost from, SimulatedHost to, in SentDatagram datagram)
+    {
+        if (from == to)
+            return false;
+        return from.BlocksUdp || to.BlocksUdp || DropsUdp?.Invoke(datagram) == true;
     }
 
     /// <summary>Passes a datagram through the NATs of its sender and its receiver. Returns false if one drops it.</summary>

@@ -27,6 +27,8 @@ internal sealed class SimulatedSocket(Fabric fabric, HostNetwork network, IPEndP
 
     public bool IsTcp => network.IsTcp;
 
+    public bool SendsBatches => true;
+
     public string Name => $"{Host.Name}:{LocalEndPoint.Port}";
 
     /// <exception cref="SocketException">The port is taken.</exception>
@@ -49,15 +51,24 @@ internal sealed class SimulatedSocket(Fabric fabric, HostNetwork network, IPEndP
         }
     }
 
-    public SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to)
+    public SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to) => SendTrain(datagram, datagram.Length, to, out _);
+
+    public SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
     {
+        sent = _severed ? train.Length : 0;
         if (_severed)
             return SocketError.Success;
         if (_closed)
             return SocketError.OperationAborted;
         if (Host.IsUnplugged || (remote is null && to.Family != AddressFamily.InterNetwork))
             return SocketError.NetworkUnreachable;
-        fabric.Send(this, remote ?? EndPointOf(to.Buffer.Span), datagram);
+        var count = train.IsEmpty ? 1 : (train.Length + segment - 1) / segment;
+        for (var position = 0; position < count; position++)
+        {
+            var datagram = train.Slice(sent, Math.Min(segment, train.Length - sent));
+            fabric.Send(this, remote ?? EndPointOf(to.Buffer.Span), datagram, position, count);
+            sent += datagram.Length;
+        }
         return SocketError.Success;
     }
 

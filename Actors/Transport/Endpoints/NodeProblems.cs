@@ -14,7 +14,16 @@ internal static class NodeProblems
         if (services.System.WhenTerminated.IsCompleted)
             return [ShutDown];
         var ofRemoting = services.Remoting?.Problems() ?? [];
-        return [.. OfKeys(services.Tls), .. ofRemoting, .. OfChannels(links, services.Settings), .. services.Reports.Discarded.Problems()];
+        Problem[] ofLinks = [.. OfChannels(links, services.Settings), .. OfBatches(links)];
+        return [.. OfKeys(services.Tls), .. ofRemoting, .. ofLinks, .. services.Reports.Discarded.Problems()];
+    }
+
+    // Messages still use UDP, so the node stays healthy.
+    private static IEnumerable<Problem> OfBatches(OutboundLinks links)
+    {
+        var single = links.Where(link => link.Connection.Batches is { AreLost: true });
+        if (NodeNames.Of(single.Select(link => link.Name.HostAndPort)) is { } names)
+            yield return Problem.Note(NodeProblemKind.BatchesLost, ReasonText.OfBatches($"{names}"));
     }
 
     private static IEnumerable<Problem> OfKeys(TlsContext? tls)

@@ -71,6 +71,17 @@ internal static class ReasonText
         : $"{peer} doesn't respond over UDP. Messages to it use TCP until it does. "
             + $"Either the network drops the datagrams, or the node is overloaded. Check that UDP port {port} is open in both directions.";
 
+    /// <summary>Messages stay on TCP, although the peer answers probes over UDP.</summary>
+    public static string OfRelapse(string peer) =>
+        $"{peer} answers probes over UDP, but data has repeatedly stopped arriving there. Messages to it use TCP. "
+        + "UDP is tried again after growing waits of up to 4 minutes. Check for a firewall that cuts or filters UDP flows.";
+
+    /// <summary>The path to some peers loses batches.</summary>
+    public static string OfBatches(string peers) =>
+        $"UDP batches to {peers} were lost much more often than single datagrams. This node now sends single ones, "
+        + "which takes more processor time, and tries batches again from time to time. "
+        + "Check the network driver and overlay, or set actor-udp.batch-io = off.";
+
     /// <summary>A connected node has become silent, and messages wait for it.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="limit">How long the messages wait.</param>

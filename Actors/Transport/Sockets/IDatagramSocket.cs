@@ -23,6 +23,9 @@ internal interface IDatagramSocket : IDisposable
     /// <summary>The size of datagrams that are best for this path. 0: found by probing, as in any IP network.</summary>
     int DatagramSize => 0;
 
+    /// <summary>Whether a train stays one packet on a part of its way, where it may be dropped as such.</summary>
+    bool SendsBatches => false;
+
     /// <summary>Why the socket must be replaced, although it reports no error. Null if it works.</summary>
     string? Problem => null;
 

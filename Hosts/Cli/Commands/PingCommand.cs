@@ -38,7 +38,7 @@ internal static class PingCommand
         var tls = Verb.Tls();
         var headers = Verb.Headers();
         var json = Verb.Json();
-        var command = new Command("ping", "Measures round-trip times to a node. The exit code is 1 if no answer arrives.")
+        var command = new Command("ping", "Measures round-trip times to a node, and tries UDP batches. The exit code is 1 if no answer arrives.")
         {
             address, count, interval, size, listen, name, config, cluster, tls, headers, json,
         };
@@ -74,6 +74,7 @@ internal static class PingCommand
             throw TooLarge();
         if (!json)
             Output.Line($"PING {peer}: {size} bytes");
+        var batches = await BatchCheck.RunAsync(host, peer, interrupted).ConfigureAwait(false);
         using var pinger = new Pinger(host, peer, size, (number, time) =>
         {
             if (!json)
@@ -94,7 +95,7 @@ internal static class PingCommand
         }
         if (!pinger.IsAnswered && !interrupted.IsCancellationRequested)
             Output.Error(WhyUnanswered(host, peer));
-        Summarise(pinger, peer, PathTo(host, peer), json);
+        Summarise(pinger, peer, PathTo(host, peer), batches, json);
         return pinger.Times.TotalCount > 0 ? ExitCode.Success : ExitCode.Failure;
     }
 
@@ -125,7 +126,7 @@ internal static class PingCommand
     private static string PathTo(HostSystem host, PeerAddress peer) =>
         host.Transport.Peers().Any(status => status.Peer == peer && status.UsesTcp) ? "tcp" : "udp";
 
-    private static void Summarise(Pinger pinger, PeerAddress peer, string path, bool json)
+    private static void Summarise(Pinger pinger, PeerAddress peer, string path, string batches, bool json)
     {
         var times = pinger.Times;
         var received = times.TotalCount;
@@ -138,6 +139,7 @@ internal static class PingCommand
                 ["status"] = received > 0 ? "Answered" : "Failed",
                 ["peer"] = peer.ToString(),
                 ["path"] = path,
+                ["batches"] = batches,
                 ["sent"] = pinger.Sent,
                 ["received"] = received,
                 ["lossPercent"] = Math.Round(loss, 3),
@@ -158,6 +160,8 @@ internal static class PingCommand
         {
             TimeSpan[] figures = [times.At(0), average, times.At(50), times.At(99), times.At(100)];
             Output.Line($"min/avg/p50/p99/max = {string.Join(" / ", figures.Select(Human.Duration))}");
+            if (batches != BatchCheck.Untested)
+                Output.Line($"UDP batches to the node: {batches}");
         }
     }
 

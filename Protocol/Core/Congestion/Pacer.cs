@@ -51,6 +51,13 @@ internal sealed class Pacer(int datagramSize)
         return !_isEmpty;
     }
 
+    /// <summary>Allows the first burst of a new path.</summary>
+    public void Restart()
+    {
+        _tokens = CongestionWindow.InitialDatagrams * DatagramSize;
+        _isEmpty = false;
+    }
+
     public void OnSent(int bytes)
     {
         _tokens -= bytes;

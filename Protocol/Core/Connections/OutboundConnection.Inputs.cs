@@ -292,16 +292,21 @@ internal sealed partial class OutboundConnection
     private int Transmit(Span<byte> target, DatagramParts? parts, long now)
     {
         ContinueHandshake(now);
+        IsLastSingle = HasBatches;
         if (now >= _dialer.NextHello)
             return _dialer.WriteHello(target, LocalConnectionId, now);
         if (_handshake?.PollTransmit(target, now) is > 0 and var length)
             return length;
         if (Renewal?.PollTransmit(target, now) is > 0 and var renewing)
             return renewing;
-        if (_session is { } session)
-            return MaySendData ? session.PollTransmit(target, parts, now) : 0;
-        UpdateWaiting(now);
-        return 0;
+        if (_session is not { } session)
+        {
+            UpdateWaiting(now);
+            return 0;
+        }
+        var written = MaySendData ? session.PollTransmit(target, parts, HasBatches, now) : 0;
+        IsLastSingle &= session.IsLastSingle;
+        return written;
     }
 
     private long FindNextTimeout() => _state is OutboundState.Idle or OutboundState.Closed

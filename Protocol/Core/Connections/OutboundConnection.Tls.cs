@@ -43,6 +43,12 @@ internal sealed partial class OutboundConnection
     /// <param name="now">The current time.</param>
     public bool IsHandshakeAnswered(MonotonicNanos now) => _dialer.IsHandshakeAnswered(now.Value);
 
+    /// <summary>Whether it has done so since the last Hello.</summary>
+    public bool IsHandshakeMoving(MonotonicNanos now) => IsHandshakeAnswered(now) && _dialer.IsLastHelloAnswered;
+
+    /// <summary>Whether a Retry of another process has arrived, which only a TLS handshake can prove.</summary>
+    public bool MayBeReplaced => _session is { } session && _dialer.CookieUid != session.Terms.Uid;
+
     private Verdict OnHandshake(ReadOnlySpan<byte> body, long now)
     {
         var verdict = HandshakeMessage.Read(body, out var message);

@@ -121,6 +121,15 @@ internal sealed partial class OutboundConnection
     /// <summary>Whether the owner has no socket for datagrams. Those that are due then need no timeout. The owner sets it.</summary>
     public bool IsMuted { get; set; }
 
+    /// <summary>Whether the owner's socket gives several datagrams to the system as one batch. The owner sets it.</summary>
+    public bool HasBatches { get; set; }
+
+    /// <summary>Whether the datagram that was polled last must not be a part of a batch.</summary>
+    public bool IsLastSingle { get; private set; }
+
+    /// <summary>Null without a connection, or without batches. Any thread.</summary>
+    public BatchTrial? Batches => HasBatches ? _session?.Batches : null;
+
     /// <summary>The state of the connection. Any thread.</summary>
     public OutboundState State => _state;
 
@@ -146,6 +155,9 @@ internal sealed partial class OutboundConnection
 
     /// <summary>The number of tracked packets.</summary>
     internal long PacketsRemembered => _session?.Loss.PacketsRemembered ?? 0;
+
+    /// <summary>The shortest round trip in nanoseconds, or 0 if none is known. Any thread.</summary>
+    public long MinimumRtt => _session is { Rtt: { HasSample: true } rtt } ? rtt.Minimum : 0;
 
     /// <summary>The probe timeout in nanoseconds, or 0 without a connection.</summary>
     internal long ProbeTimeout => _session?.Loss.ProbeTimeout(0) ?? 0;
@@ -350,13 +362,23 @@ internal sealed partial class OutboundConnection
             _dialer.Hurry(now.Value);
     }
 
-    /// <summary>The silent peer of a connection runs. The next Hello doesn't wait for its interval.</summary>
+    /// <summary>The silent peer of a connection may run. A PING leaves now, and so does the next Hello.</summary>
     /// <param name="now">The current time.</param>
     public void AskAgain(MonotonicNanos now)
     {
         Owner?.Check();
-        if (_session is not null)
-            _dialer.Hurry(now.Value);
+        if (_session is null)
+            return;
+        _session.RequestPing();
+        _dialer.Hurry(now.Value);
+    }
+
+    /// <summary>Without a connection, the next Hello leaves now, also during a back-off.</summary>
+    /// <param name="now">The current time.</param>
+    public void DialNow(MonotonicNanos now)
+    {
+        Fire(OutboundInput.BackOffElapsed, now.Value);
+        OnPathFound(now);
     }
 
     /// <summary>This host can't send a polled datagram because of its size (EMSGSIZE).</summary>
@@ -374,8 +396,9 @@ internal sealed partial class OutboundConnection
     /// <param name="now">The current time.</param>
     public bool IsOverdue(MonotonicNanos now) => _session is not { } session || _refusals.HasRefused || now.Value >= session.OverdueAt;
 
-    /// <summary>When the oldest datagram without a response was sent, and when that is long overdue; <see cref="Deadline.Never"/>: none.</summary>
-    public (long Since, long OverdueAt) Unanswered => (_session?.UnansweredSince ?? Deadline.Never, _session?.OverdueAt ?? Deadline.Never);
+    /// <summary>Since when data doesn't arrive, and when it is long overdue; <see cref="Deadline.Never"/>: it does arrive.</summary>
+    public (long Since, long OverdueAt) Undelivered =>
+        _session is { } session ? (session.UndeliveredSince, session.DeliveryOverdueAt) : (Deadline.Never, Deadline.Never);
 
     /// <summary>Somebody waits until the messages are acknowledged. Call it before each transmission while that lasts.</summary>
     public void Hurry() => _session?.Hurry();

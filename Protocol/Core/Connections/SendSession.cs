@@ -65,6 +65,7 @@ internal sealed class SendSession
     private readonly Pacer _pacer;
     private readonly BlockedLanes _blocked;
     private readonly PathMtuDiscovery _mtu;
+    private readonly PathLadder _ladder;
     private readonly SlowHost _host = new();
     private readonly ThrottleWatch _throttle = new();
     private readonly PatienceRule _patience;
@@ -74,6 +75,7 @@ internal sealed class SendSession
     private long _pathProbe;
     private long _lastSent;
     private long _burstAt = Deadline.Never;
+    private (long At, BurstKind Kind) _burst = (Deadline.Never, BurstKind.Single);
     private long _pacedUntil = Deadline.Never;
     private bool _isPingRequested;
     private long _askedSince = Deadline.Never;
@@ -93,7 +95,13 @@ internal sealed class SendSession
         if (terms.RttSample > 0)
             _rtt.OnSample(terms.RttSample, 0);
         _congestion = ICongestionController.Create(settings, _datagramSize, terms.IsSameMachine);
-        _loss = new LossDetector(_rtt, _congestion, settings.MaximumPacketsInFlight, terms.MaximumAckDelay, lanes, _mtu);
+        _ladder = new PathLadder(lanes);
+        Batches = new BatchTrial(seed: epoch);
+        _loss = new LossDetector(_rtt, _congestion, settings.MaximumPacketsInFlight, terms.MaximumAckDelay, lanes, _mtu)
+        {
+            Ladder = _ladder,
+            Batches = Batches,
+        };
         _patience = new PatienceRule(_rtt, _loss, _congestion);
         _pacer = new Pacer(_datagramSize);
         _blocked = new BlockedLanes(lanes, _loss);
@@ -114,6 +122,14 @@ internal sealed class SendSession
     public PathMtuDiscovery Mtu => _mtu;
 
     public Throttle? Throttle => _throttle.Current;
+
+    public BatchTrial Batches { get; }
+
+    /// <summary>Whether the last datagram of <see cref="PollTransmit"/> must not be a part of a batch.</summary>
+    public bool IsLastSingle { get; private set; }
+
+    /// <summary>Since when data doesn't arrive, although other datagrams may; or <see cref="Deadline.Never"/>.</summary>
+    public long UndeliveredSince => Math.Min(UnansweredSince, _ladder.StuckSince);
 
     /// <summary>When the oldest datagram without a response was sent, or <see cref="Deadline.Never"/>.</summary>
     public long UnansweredSince { get; private set; } = Deadline.Never;
@@ -141,8 +157,10 @@ internal sealed class SendSession
         IsSuspended || !_loss.HasRoom ? Deadline.Never : _closeAt);
 
     /// <summary>When no response will have come for three probe timeouts, or <see cref="Deadline.Never"/>.</summary>
-    public long OverdueAt =>
-        UnansweredSince == Deadline.Never ? Deadline.Never : UnansweredSince + Math.Max(ShortestSilence, 3 * _loss.ProbeTimeout(0));
+    public long OverdueAt => OverdueAfter(UnansweredSince);
+
+    /// <summary>The same for <see cref="UndeliveredSince"/>.</summary>
+    public long DeliveryOverdueAt => OverdueAfter(UndeliveredSince);
 
     /// <summary>Checks a body without applying it.</summary>
     public Verdict Check(ReadOnlySpan<byte> body)
@@ -205,6 +223,7 @@ internal sealed class SendSession
         UnansweredSince = Deadline.After(UnansweredSince, suspended);
         _wasCaughtUp = false;
         _loss.OnAbsence(now);
+        _ladder.Restart();
     }
 
     public void OnTimeout(long now)
@@ -255,6 +274,13 @@ internal sealed class SendSession
     {
         _mtu.Restart(datagramSize, now);
         ChooseDatagramSize(now);
+        if (_mtu.IsKnown && now >= DeliveryOverdueAt)
+        {
+            _loss.OnPathFailed(now);
+            _pacer.Restart();
+        }
+        _ladder.Restart();
+        _throttle.OnOutage();
     }
 
     /// <summary>This host can't send datagrams of this size.</summary>
@@ -277,7 +303,7 @@ internal sealed class SendSession
 
     /// <summary>Writes the next datagram.</summary>
     /// <returns>Its length; 0 if there is nothing to send now.</returns>
-    public int PollTransmit(Span<byte> target, DatagramParts? parts, long now)
+    public int PollTransmit(Span<byte> target, DatagramParts? parts, bool hasBatches, long now)
     {
         _pacedUntil = Deadline.Never;
         if (now >= _releaseAt)
@@ -291,14 +317,19 @@ internal sealed class SendSession
         var mode = ChooseMode(now);
         _burstAt = mode == Mode.Data ? now : Deadline.Never;
         if (mode == Mode.Nothing)
+        {
+            IsLastSingle = true;
             return WritePathProbe(target, now);
+        }
         ExpectResponse(now);
 
         // One of the probes must pass even if the path has become a black hole for large datagrams.
-        var isSmall = IsSuspended || _loss.ProbesWanted == 1;
+        var isSmall = IsSuspended || _loss.ProbesWanted == 1 || _ladder.Step >= PathStep.Smallest;
         target = target[..Math.Min(target.Length, isSmall ? PathMtuDiscovery.HandshakeSize : _datagramSize)];
         var writer = new DatagramWriter(target, parts, Terms.ConnectionId, (ulong)_loss.NextNumber, Terms.Protection);
         var packet = new SentPacket { SentAt = now, State = SentPacketState.InFlight };
+        packet.Burst = hasBatches && !isSmall ? ChooseBurst(now) : BurstKind.Single;
+        IsLastSingle = packet.Burst is BurstKind.Single or BurstKind.DrawnSingle;
         _blocked.Write(ref writer, now);
         if (_pathToken is { } token && writer.TryPathResponse(token))
             _pathToken = null;
@@ -317,6 +348,22 @@ internal sealed class SendSession
         if (isTail)
             _loss.WatchTail(now);
         return packet.Size;
+    }
+
+    private long OverdueAfter(long since) =>
+        since == Deadline.Never ? Deadline.Never : since + Math.Max(ShortestSilence, 3 * _loss.ProbeTimeout(0));
+
+    private BurstKind ChooseBurst(long now)
+    {
+        if (_loss.ProbesWanted > 0)
+            return BurstKind.Single;
+        if (now == _burst.At)
+            return _burst.Kind;
+
+        // Each datagram restarts the probe timeout, so a steady stream of lost batches causes no probe.
+        var isLate = now - UnansweredSince > _loss.ProbeTimeout(0);
+        _burst = (now, isLate ? BurstKind.Single : Batches.Choose(now));
+        return _burst.Kind;
     }
 
     /// <returns>Whether the datagram is the last one for now, and asks for an acknowledgement without delay.</returns>

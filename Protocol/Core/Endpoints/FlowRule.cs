@@ -8,6 +8,9 @@ internal sealed class FlowRule
     // The last datagrams of a process that has ended may be read after its closed port is reported.
     private const long InFlight = 250 * MonotonicNanos.PerMillisecond;
 
+    // The handshakes of TCP, TLS and Akka, and the question for this transport.
+    private const int TcpRoundTrips = 10;
+
     private long? _since;
     private long? _firstHeardAt;
 
@@ -22,7 +25,8 @@ internal sealed class FlowRule
     /// <param name="isPortOpen">Whether the TCP port has accepted a connection. It may be a proxy's, so that only doubles the time.</param>
     /// <param name="now">The current time.</param>
     /// <param name="isConnected">Whether the address has worked. Callers then wait for their answers, as for a change to TCP.</param>
-    public bool IsDue(long? heardAt, bool isPortOpen, long now, bool isConnected)
+    /// <param name="rtt">The round trip. TCP gets its time first, because a flow over UDP may have the same fault as the address.</param>
+    public bool IsDue(long? heardAt, bool isPortOpen, long now, bool isConnected, long rtt = 0)
     {
         _since = heardAt is null ? null : _since ?? now;
         var isHeard = heardAt > _since + InFlight;
@@ -32,6 +36,7 @@ internal sealed class FlowRule
         // After a pause of the process, its flow may be heard just before its address answers.
         var hasHadTime = now - _firstHeardAt >= ClaimRule.Grace;
         var grace = isConnected ? PeerRoute.SilenceGrace : PeerRoute.DialGrace;
-        return hasHadTime && now - _since >= (isPortOpen ? 2 : 1) * grace;
+        var wait = isPortOpen ? (2 * grace) + (TcpRoundTrips * rtt) : grace + (2 * rtt);
+        return hasHadTime && now - _since >= wait;
     }
 }

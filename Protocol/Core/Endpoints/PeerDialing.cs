@@ -23,6 +23,11 @@ internal interface ISecondPath
 
     /// <summary>Datagrams no longer use this path.</summary>
     void Leave();
+
+    /// <summary>The peer answers over UDP again, so what was prepared for this path can be released.</summary>
+    void OnNotNeeded()
+    {
+    }
 }
 
 /// <summary>
@@ -35,15 +40,18 @@ internal interface ISecondPath
 /// <item><b>Handshake.</b> The connection sends Hellos over UDP until the peer answers.</item>
 /// <item><b>Silence.</b> <see cref="PeerSilence"/> counts the time without an answer. Pauses of this node don't count.</item>
 /// <item>
-/// <b>The second path is tried</b> beside UDP: after 1 s without a first answer (200 ms for Akka's messages), or after 1.5 s of
-/// silence of a connected peer (0.5 s for Akka's messages). It is tried at once if this node has no UDP, if the peer has just dialed
+/// <b>The second path is tried</b> beside UDP: after 1 s without a first answer (200 ms for Akka's messages), or when data for a
+/// connected peer hasn't arrived for 0.5 s (<see cref="PathLadder"/>). It is tried at once if this node has no UDP, if the peer has just dialed
 /// over TCP, or if the UDP port of a peer that isn't on UDP yet is closed. <see cref="PeerRoute"/> has these times.
 /// </item>
 /// <item>
 /// <b>The peer changes to TCP</b> if it answers there, and still not over UDP. One that has answered over UDP before may only have
 /// paused, so it first gets one more Hello and 200 ms. The setting <c>path = udp</c> forbids the change.
 /// </item>
-/// <item><b>It returns to UDP</b> when it answers one of the probes, which are sent every 5 s, or when TCP fails.</item>
+/// <item>
+/// <b>It returns to UDP</b> when it answers one of the probes, which are sent every 5 s, or when TCP fails. After a relapse, probes
+/// only count after a <see cref="RelapseWait"/>.
+/// </item>
 /// </list>
 /// </remarks>
 /// <param name="route">Chooses the path.</param>
@@ -52,6 +60,7 @@ internal interface ISecondPath
 internal sealed class PeerDialing(PeerRoute route, ISecondPath second, bool isName = false)
 {
     private bool _usesSecondPath;
+    private bool _isPrepared;
 
     // The first turn opens the first socket.
     private bool _awaitsSocket = true;
@@ -110,6 +119,11 @@ internal sealed class PeerDialing(PeerRoute route, ISecondPath second, bool isNa
             route.Observe(connection, now);
         if (route.State == RouteState.Udp)
             NeedsTcp = false;
+        if (route.State == RouteState.Udp && _isPrepared)
+        {
+            _isPrepared = false;
+            second.OnNotNeeded();
+        }
         return route.IsUndecided ? work : RouteWork.None;
     }
 
@@ -142,6 +156,27 @@ internal sealed class PeerDialing(PeerRoute route, ISecondPath second, bool isNa
         }
         UseSecondPath(connection, isTcp: true, now);
         return true;
+    }
+
+    /// <summary>The peer's process has answered at its TCP port, but the second path isn't open yet.</summary>
+    /// <returns>Whether that path must be opened now. Otherwise, UDP gets its last chance first.</returns>
+    public bool OnRuns(OutboundConnection connection, MonotonicNanos now)
+    {
+        route.Observe(connection, now);
+        route.Facts = second.Facts;
+        if (!route.MayBePaused)
+            return true;
+        OnFound(connection, now);
+        _isPrepared = true;
+        return false;
+    }
+
+    /// <summary>Asks a peer whose port was closed on all paths, without the usual pauses.</summary>
+    public void AskAgain(OutboundConnection connection, MonotonicNanos now)
+    {
+        route.TryAgain(now);
+        connection.AskAgain(now);
+        connection.DialNow(now);
     }
 
     /// <inheritdoc cref="PeerRoute.OnFlowFound"/>

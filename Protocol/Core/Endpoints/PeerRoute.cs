@@ -81,8 +81,8 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     public const long HeadStart = 200 * MonotonicNanos.PerMillisecond;
 
     /// <summary>
-    /// The same for a connected peer. For channels, it begins when the peer counts as silent, which takes a second. For Akka's
-    /// messages, it begins with the first datagram that has no answer, because callers may only wait for a second.
+    /// The same for a connected peer. It begins with the first datagram that doesn't arrive, because callers may only wait for a
+    /// second.
     /// </summary>
     public const long SilenceGrace = MonotonicNanos.PerSecond / 2;
 
@@ -115,6 +115,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     private const long Never = long.MinValue / 2;
 
     private readonly PeerSilence _silence = new(now);
+    private readonly RelapseWait _return = new();
     private RouteState _state = RouteState.Asked;
     private long _waitingSince = now.Value;
     private long _triedAt = Never;
@@ -151,6 +152,25 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
 
     /// <summary>Whether UDP has just had its chance, so that an attempt needn't ask there first.</summary>
     public bool HasAskedOverUdp => _state == RouteState.Udp || _isLastChance;
+
+    /// <summary>Whether the peer has just answered on the second path, and has been asked over UDP once more.</summary>
+    public bool IsLastChance => _isLastChance;
+
+    /// <summary>Whether a peer that has answered over UDP may only have paused. UDP has failed if the silence outlasts that.</summary>
+    public bool MayBePaused
+    {
+        get
+        {
+            var mayAnswer = AllowsUdp && !Facts.HasDialedOnSecondPath && !_defersRefusal;
+            return mayAnswer && !_isLastChance && _state is RouteState.Udp or RouteState.UdpSilent;
+        }
+    }
+
+    /// <summary>When a dial has last made progress, or was rejected.</summary>
+    public MonotonicNanos? HeardAt { get; private set; }
+
+    /// <summary>Whether UDP has last failed soon after messages had returned to it.</summary>
+    public bool IsRelapse => _return.IsRelapse;
 
     /// <summary>Whether it isn't known yet whether and how the peer answers. Messages wait.</summary>
     public bool IsUndecided => !IsConnected && _state != RouteState.Plain;
@@ -212,8 +232,14 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         if (RouteTable.Next(_state, input) is not { } next)
             return false;
         var wasUndecided = IsUndecided;
-        if (_state != RouteState.Settling)
+        if (_state == RouteState.Udp && input == Silent)
+            _silence.Continue(now);
+        else if (_state != RouteState.Settling)
             _silence.Restart(now);
+        if (_state == RouteState.UdpSilent && input == SecondPathFound)
+            _return.OnFailed(now.Value);
+        if (input == UdpAnswered || next == RouteState.Udp)
+            _return.OnReturned(now.Value);
         _state = next;
         _checksSoon = false;
         _isUrgent = false;
@@ -261,9 +287,17 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     {
         if (connection.RemoteConnectionId == 0)
             Fire(Replaced, now);
-        Observe(connection.IsPathValidated && !connection.IsSearching, now);
-        if (patience is not null)
-            _silence.Observe(connection.Unanswered.Since, connection.Unanswered.OverdueAt);
+        var (since, overdueAt) = connection.Undelivered;
+        _silence.Observe(since, overdueAt);
+
+        // Only data counts as an answer. A faulty path may still carry Hellos and PINGs.
+        var isSilent = _state switch
+        {
+            RouteState.UdpSilent => now.Value >= overdueAt,
+            RouteState.Udp => !IsWell(now) && now.Value - _silence.UnansweredSince >= DialGrace,
+            _ => false,
+        };
+        Observe(connection.IsPathValidated && !connection.IsSearching && !isSilent, now);
         if (IsWell(now))
             _wasMissing = false;
 
@@ -274,9 +308,10 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
 
         // The facts may be a turn older than the state of the connection.
         var isRefusing = Facts.IsRejecting && (isBackingOff || _wasBackingOff);
-        if (isRefusing || hasGotRetry || connection.IsHandshakeAnswered(now))
+        if (isRefusing || hasGotRetry || connection.IsHandshakeMoving(now))
         {
             _silence.Restart(now);
+            HeardAt = now;
             _isLastChance &= _state != RouteState.Asked;
         }
         _wasBackingOff = isBackingOff;
@@ -324,6 +359,17 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         Fire(SecondPathFound, now);
         return SecondPathUse.Now;
     }
+
+    /// <summary>The peer has answered a probe over UDP. That doesn't show that data arrives, so it waits after a relapse.</summary>
+    /// <returns>Whether datagrams return to UDP.</returns>
+    public bool OnUdpAnswered(MonotonicNanos now)
+    {
+        var mustWait = Responds && now.Value < _return.Until;
+        return !mustWait && Fire(UdpAnswered, now);
+    }
+
+    /// <summary>The next attempt to find the second path needn't wait for its interval.</summary>
+    public void TryAgain(MonotonicNanos now) => _triedAt = Math.Min(_triedAt, now.Value - AttemptInterval);
 
     /// <summary>The peer is heard on a flow that it has opened. That serves as the second path.</summary>
     /// <returns>Whether datagrams must use it from now on.</returns>

@@ -23,10 +23,13 @@ internal sealed class PeerSilence(MonotonicNanos now)
     /// <summary>The peer has answered, or is asked in a new way.</summary>
     public void Restart(MonotonicNanos now) => Since = now.Value;
 
+    /// <summary>A connected peer counts as silent. That has begun with its oldest datagram without an answer.</summary>
+    public void Continue(MonotonicNanos now) => Since = Math.Min(UnansweredSince, now.Value);
+
     /// <summary>The peer's host has refused a datagram, which is as good as a long silence.</summary>
     public void RaiseTo(long duration, MonotonicNanos now) => Since = Math.Min(Since, now.Value - duration);
 
-    /// <summary>Takes note of <see cref="OutboundConnection.Unanswered"/>.</summary>
+    /// <summary>Takes note of <see cref="OutboundConnection.Undelivered"/>.</summary>
     public void Observe(long unansweredSince, long overdueAt)
     {
         if (unansweredSince != _reported)

@@ -163,6 +163,9 @@ internal sealed class Dialer
     /// <summary>Whether the listener has answered one of the last Hellos as in <see cref="OnHandshakeAnswered"/>.</summary>
     public bool IsHandshakeAnswered(long now) => IsActive && now - _answeredAt < 3 * LongestInterval;
 
+    /// <summary>The same for the very last Hello.</summary>
+    public bool IsLastHelloAnswered => _answeredAt >= _lastHello;
+
     /// <summary>Sets the cookie of the next Hello.</summary>
     public void SetCookie(in RetryMessage retry)
     {

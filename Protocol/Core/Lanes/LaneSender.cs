@@ -49,6 +49,9 @@ internal sealed class LaneSender(int lane, ByteLog log)
     /// <summary>Whether data is known that must be sent, also if flow control doesn't allow it yet.</summary>
     public bool HasUnsent => _readable > _next || !_lost.IsEmpty;
 
+    /// <summary>The stream offset of the first byte that isn't acknowledged.</summary>
+    public long FirstMissing => _acknowledgedPrefix;
+
     /// <summary>Whether everything that was sent is acknowledged.</summary>
     public bool IsCaughtUp => _acknowledgedPrefix == _next;
 

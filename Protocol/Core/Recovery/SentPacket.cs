@@ -43,6 +43,11 @@ internal struct SentPacket
     /// <summary>Whether it was sent together with the packet before it, and is at least as large.</summary>
     public bool IsFollower;
 
+    /// <summary>Whether it was sent together with the packet before it, and is at most as large. Both fit into one batch.</summary>
+    public bool JoinsBurst;
+
+    public BurstKind Burst;
+
     public SentRanges Ranges;
 
     public void Add(int lane, long offset, int length) =>

@@ -324,7 +324,7 @@ internal sealed class SecondPath(SenderLink link) : ISecondPath
         }
     });
 
-    public void ProbeUdp() => After(now => _ = IsUdpOpen && link.Turn.Dialing.Route.Fire(RouteInput.UdpAnswered, now));
+    public void ProbeUdp() => After(now => _ = IsUdpOpen && link.Turn.Dialing.Route.OnUdpAnswered(now));
 
     public void Leave()
     {

@@ -120,7 +120,7 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
     });
 
     // Datagrams take the same way on both paths.
-    public void ProbeUdp() => Later(now => Turn.Dialing.Route.Fire(RouteInput.UdpAnswered, now));
+    public void ProbeUdp() => Later(now => Turn.Dialing.Route.OnUdpAnswered(now));
 
     public void Leave()
     {

@@ -30,7 +30,8 @@ internal sealed class KnownFlow(LocalNode local, IMembers? members, IPortChecker
     {
         var flow = IsUnanswered(now) ? Find(now.Value) : null;
         Exists = flow is not null;
-        var isDue = _rule.IsDue(flow?.Connection.HeardAt.Value, link.SecondPath.IsPortOpen, now.Value, link.Route.IsConnected);
+        var heardAt = flow?.Connection.HeardAt.Value;
+        var isDue = _rule.IsDue(heardAt, link.SecondPath.IsPortOpen, now.Value, link.Route.IsConnected, link.Connection.MinimumRtt);
         if (isDue && flow!.HasOwnFlow)
             link.SecondPath.UseFlow(flow.Alias!, now);
         ProbeIfSilent();

@@ -25,9 +25,10 @@ internal interface IPortChecker
     /// <param name="mismatch">Called, maybe after the result, if only the other node uses TLS. Null: that isn't asked.</param>
     /// <param name="keep">Takes the connection if Akka can use it. Null: it is closed.</param>
     /// <param name="doubt">Gets the port that was reached. Returns the address that its node must confirm, or null.</param>
+    /// <param name="awaitsProcess">Whether the process must react. Its system also accepts connections while it is paused.</param>
     Task<PortCheck> RunAsync(
         PeerAddress peer, Action accepted, Action<string>? mismatch = null, Action<IDisposable>? keep = null,
-        Func<IPEndPoint, Address?>? doubt = null);
+        Func<IPEndPoint, Address?>? doubt = null, bool awaitsProcess = false);
 
     /// <returns>The UID of another node, or 0 if that isn't known. Null: it is the seed node, or doesn't say.</returns>
     Task<ulong?> AskForOtherAsync(Address seed, PeerAddress peer);

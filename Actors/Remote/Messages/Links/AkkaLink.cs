@@ -14,6 +14,7 @@ internal sealed class AkkaLink(
     : LinkPeers(link), IAkkaLink
 {
     private readonly LocalNode _local = refs.Local;
+    private readonly ClosedPortRule _closedPort = new();
 
     // The system that has answered that it doesn't have ActorUdp.
     private Address? _plain;
@@ -40,7 +41,7 @@ internal sealed class AkkaLink(
 
     public bool IsHeardOnFlow => flows.IsHeard;
 
-    public long NextTimeout => flows.NextTimeout;
+    public long NextTimeout => Math.Min(flows.NextTimeout, _closedPort.NextTimeout);
 
     /// <summary>Any thread.</summary>
     public IPeerObserver? Observer => members?.ObserverOf(Link.Peer);
@@ -54,10 +55,6 @@ internal sealed class AkkaLink(
 
     /// <summary>The process that the link was last connected to.</summary>
     public AkkaUid Uid => AkkaUid.In(Link.Connection.RemoteUid);
-
-    // A node without ActorUdp has no UDP port, and one that has just accepted a connection over TCP may still answer.
-    private bool IsPortClosed => Link.IsPortClosed && Link.Route is { Responds: false, State: not RouteState.Plain }
-        && Link.SecondPath.Facts.IsRefused;
 
     /// <summary>The node of a link. Only its sender's turn may call this.</summary>
     public static new AkkaLink Of(OutboundLink other) => (AkkaLink)LinkPeers.Of(other);
@@ -157,6 +154,7 @@ internal sealed class AkkaLink(
 
         // 2. If the address doesn't answer, look for a flow that the node has opened.
         flows.OnTurn(work, IsUsed, now);
+        var refusedAt = Link.RefusedAt;
         var more = false;
         foreach (var peer in Peers)
         {
@@ -165,6 +163,8 @@ internal sealed class AkkaLink(
 
             // 4. Publish the snapshot.
             Publish(peer);
+            if (refusedAt.HasValue != peer.Snapshot.IsPortClosed)
+                peer.Snapshot = peer.Snapshot with { IsPortClosed = refusedAt.HasValue };
             reports.CheckThrottle(peer);
 
             // 5. Send the waiting messages along the route, or give them up.
@@ -175,6 +175,7 @@ internal sealed class AkkaLink(
             KeepWaiting(peer);
             flows.EndTurn(peer, now);
         }
+        LimitIfPortIsClosed(refusedAt, now);
         return more;
     }
 
@@ -256,7 +257,6 @@ internal sealed class AkkaLink(
     private bool SendWaiting(RemotePeer peer, RouteWork work, MonotonicNanos now)
     {
         var queue = peer.OverflowQueue;
-        LimitIfPortIsClosed(peer);
         if (queue.Move(Link.Route.State))
             return true;
         if (queue.SystemMessages > _local.Limits.SystemMessages && Uid.IsKnown)
@@ -327,13 +327,22 @@ internal sealed class AkkaLink(
     }
 
     /// <summary>Messages for a process that has ended must not exhaust the memory of this one.</summary>
-    private void LimitIfPortIsClosed(RemotePeer peer)
+    private void LimitIfPortIsClosed(MonotonicNanos? refusedAt, MonotonicNanos now)
     {
-        var isClosed = IsPortClosed;
-        if (isClosed != peer.Snapshot.IsPortClosed)
-            peer.Snapshot = peer.Snapshot with { IsPortClosed = isClosed };
-        if (isClosed)
-            peer.OverflowQueue.LimitForClosedPort();
+        if (refusedAt is not { } refused)
+        {
+            _closedPort.Cancel();
+            return;
+        }
+        if (_closedPort.Poll(refused.Value, now.Value) is { } until)
+        {
+            foreach (var peer in Peers)
+                peer.OverflowQueue.LimitForClosedPort(until);
+        }
+        if (_closedPort.IsAsking || !Array.Exists(Peers, peer => peer.OverflowQueue.IsTooLongForClosedPort))
+            return;
+        _closedPort.OnAsked(Link.Connection.MinimumRtt, now.Value);
+        Link.Dialing.AskAgain(Link.Connection, now);
     }
 
     /// <summary>A system that is connected to Akka's own remoting is asked at once. It may have no open port.</summary>

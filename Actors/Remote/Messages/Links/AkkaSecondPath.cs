@@ -21,17 +21,15 @@ internal sealed class AkkaSecondPath(
     // Without TLS, a port that stays silent for so long may belong to another program. Twice Akka's default connection-timeout.
     private const long LongestSilence = 30 * MonotonicNanos.PerSecond;
 
+    private const int RoundTripsOfAnswer = 6;
+
+    // Those of more than 6 s, at their highest rate.
+    private const int MaximumOpen = 128;
+
     private readonly LocalNode _local = refs.Local;
 
-    // The systems for which the answer to the open question was that there is no supervisor.
-    private readonly HashSet<Address> _empty = [];
-
-    // Names the open question. Other nodes can't guess it, because anyone may send an answer.
-    private string? _question;
-    private MonotonicNanos _askedAt;
-
-    // Whether the open question uses the node's own connection, so that the answer says nothing about its port.
-    private bool _isPassive;
+    // The questions without a result, the oldest first. They may follow each other within a round trip, and each answer counts.
+    private readonly Queue<Question> _open = new();
 
     // Since when an answer over TCP is missing, although the port hasn't refused the connection. Null: none is expected.
     private long? _expectedSince;
@@ -68,7 +66,9 @@ internal sealed class AkkaSecondPath(
             : null;
 
     // With Akka's own TLS settings, a failed handshake can end a node. An answer that is only overdue is no reason to risk one.
-    private bool IsTooEarlyForTls => Link.Route.State == RouteState.Udp && _local.Tls is { Node.DialsTls: true, Node.HasMode: false };
+    private bool IsTooEarlyForTls => _local.Tls is { Node.DialsTls: true, Node.HasMode: false }
+        && Link.Route.State == RouteState.Udp
+        && PathOfDialer is null;
 
     private AkkaLink Node => AkkaLink.Of(Link);
 
@@ -90,19 +90,26 @@ internal sealed class AkkaSecondPath(
         var hasDialed = PathOfDialer is not null;
         var began = Services.Clock.Now;
 
+        // The port has just been checked.
+        if (Link.Route.IsLastChance && _open.Count == 0)
+        {
+            Ask(Node.Candidates, isPassive: false);
+            return;
+        }
+
         // Its datagrams show that the system has ActorUdp, as an answer would.
         if (PathOfDialer is { Source: ActorAddress dialer })
             passive.OnTransportFound(dialer.Actor.Path.Address);
         if (Link.Route.IsUndecided && !hasDialed && Node.Candidates.Where(passive.Reaches).ToArray() is [_, ..] connected)
         {
             // Like the check of the port, it reports its result in a later turn.
-            var wasOpen = _question is not null;
+            var wasOpen = _open.Count > 0;
             Link.Post(now => AskPassively(connected, wasOpen, now));
             return;
         }
 
         // A node that has left a question open may require TLS. The first seed node has no time for a second attempt.
-        Action<string>? mismatch = _question is null && Observer is null ? null : problem =>
+        Action<string>? mismatch = _open.Count == 0 && Observer is null ? null : problem =>
         {
             Observer?.OnRefusedOverTcp();
             Link.Post(now => OnTlsFailed(problem, now));
@@ -110,7 +117,8 @@ internal sealed class AkkaSecondPath(
 
         var asksUdp = !hasDialed && MustAskOverUdp();
         var system = Node.Candidates.ToArray() is [var only] ? only.Address : null;
-        Run(() => CheckAsync(system, asksUdp, mismatch, began), (result, now) => OnChecked(result, began, now));
+        var mayBePaused = Link.Route.MayBePaused;
+        Run(() => CheckAsync(system, asksUdp, mayBePaused, mismatch, began), (result, now) => OnChecked(result, began, now));
     }
 
     /// <summary>Returns the connection of the last check. Any thread.</summary>
@@ -121,6 +129,13 @@ internal sealed class AkkaSecondPath(
         Forget();
         Keep(null);
         reached.Remove(Link);
+    }
+
+    public override void OnNotNeeded()
+    {
+        Problem = null;
+        _expectedSince = null;
+        Keep(null);
     }
 
     protected override void OnProbed(bool responds)
@@ -140,6 +155,14 @@ internal sealed class AkkaSecondPath(
         if (Link.Route.State == RouteState.Settling || Link.Route.HasAskedOverUdp)
             return false;
 
+        // The process of a connection has shown its certificate, and its answer to a Hello wouldn't show that data arrives.
+        if (Link.Route.IsConnected)
+            return Link.Connection.MayBeReplaced || RefusedAt is not null;
+
+        // The same holds for a handshake that has got stuck after its first answer.
+        if (Link.Connection.State == OutboundState.Proving)
+            return !tls.Node.HasMode && Link.Waits.Unavailable?.Reason != UnavailableReason.Timeout;
+
         // With a mode, a failed handshake does no harm. Only an earlier answer over UDP is a reason to ask.
         return !tls.Node.HasMode || Link.Dialing is { AnsweredAt: not null, NeedsTcp: false };
     }
@@ -148,7 +171,7 @@ internal sealed class AkkaSecondPath(
     private bool HasAnsweredSince(MonotonicNanos began, MonotonicNanos now) => Link.Route.State switch
     {
         RouteState.Udp => Link.Route.IsWell(now),
-        RouteState.Asked => Link.Connection.State == OutboundState.Proving && Link.Dialing.AnsweredAt >= began,
+        RouteState.Asked => Link.Connection.State == OutboundState.Proving && Link.Route.HeardAt >= began,
         _ => false,
     };
 
@@ -164,8 +187,8 @@ internal sealed class AkkaSecondPath(
 
     private void OnAccepted(MonotonicNanos began, MonotonicNanos now)
     {
-        IsPortClosed = false;
-        if (_question is null || _expectedSince is null)
+        RefusedAt = null;
+        if (_open.Count == 0 || _expectedSince is null)
         {
             _expectedSince = now.Value;
             _checkTime = now.Value - began.Value;
@@ -186,15 +209,13 @@ internal sealed class AkkaSecondPath(
 
     private void OnChecked(PortCheck result, MonotonicNanos began, MonotonicNanos now)
     {
-        IsPortClosed = result.IsClosed;
+        RefusedAt = result.IsClosed ? began : null;
 
         // The question would open a connection of Akka, which stays until one of the nodes ends.
         if (Flow is not null || (result.Runs && HasAnsweredSince(began, now)))
         {
             Link.Route.OnSecondPathNotNeeded();
-            Problem = null;
-            _expectedSince = null;
-            Keep(null);
+            OnNotNeeded();
             return;
         }
         if (result.IsClosed)
@@ -209,8 +230,15 @@ internal sealed class AkkaSecondPath(
         if (result.TlsProblem is { } problem)
             OnTlsFailed(problem, now);
 
-        // If the last question is still open, the port may belong to another program or system.
-        if (!result.Runs || _question is not null)
+        // A node that has only paused answers over UDP now, and needs no such connection either.
+        if (result.Runs && !Link.Dialing.OnRuns(Link.Connection, now))
+        {
+            Forget();
+            return;
+        }
+
+        // If a question has had its time, the port may belong to another program or system.
+        if (!result.Runs || IsAnswerLate(now))
             Link.Dialing.OnMissing(Link.Connection, isRefused: result.IsClosed && !AllowsUdp, now);
 
         // While messages use Akka's remoting, an answer wouldn't follow all of them.
@@ -222,6 +250,10 @@ internal sealed class AkkaSecondPath(
             UseEarly(PathTo(only.Address), now);
     }
 
+    // Akka connects, shakes hands and asks. Each step takes as long as the check's own connection.
+    private bool IsAnswerLate(MonotonicNanos now) =>
+        _open.TryPeek(out var oldest) && now.Value - oldest.AskedAt.Value > RoundTripsOfAnswer * _checkTime;
+
     private void OnTlsFailed(string problem, MonotonicNanos now)
     {
         Link.Route.OnTlsFailed(now);
@@ -230,13 +262,14 @@ internal sealed class AkkaSecondPath(
     }
 
     /// <summary>Tells the observer itself, because the link may end before the result.</summary>
-    private async Task<PortCheck> CheckAsync(Address? system, bool asksUdp, Action<string>? mismatch, MonotonicNanos began)
+    private async Task<PortCheck> CheckAsync(
+        Address? system, bool asksUdp, bool mayBePaused, Action<string>? mismatch, MonotonicNanos began)
     {
         Observer?.OnPortTried();
         if (asksUdp && await Link.Locator.RespondsAsync(addresses: 1).ConfigureAwait(false))
             return default;
         var isOpen = false;
-        var result = await ports.RunAsync(Link.Peer, OnOpen, mismatch, Keep, SystemInDoubt).ConfigureAwait(false);
+        var result = await ports.RunAsync(Link.Peer, OnOpen, mismatch, Keep, SystemInDoubt, mayBePaused).ConfigureAwait(false);
         if (result is { TlsProblem: not null, IsNode: true })
             Observer?.OnRefusedOverTcp();
         else if (isOpen)
@@ -264,11 +297,10 @@ internal sealed class AkkaSecondPath(
 
     private void Ask(IEnumerable<RemotePeer> peers, bool isPassive)
     {
-        Forget();
-        _question = $"{Services.NewId()}";
-        questions[_question] = this;
-        _askedAt = Services.Clock.Now;
-        _isPassive = isPassive;
+        Forget(kept: MaximumOpen - 1);
+        var question = new Question($"{Services.NewId()}", Services.Clock.Now, isPassive);
+        _open.Enqueue(question);
+        questions[question.Id] = this;
 
         // While Akka doesn't connect to a node, its dead letters answer that no actor exists there. The system guardian exists at
         // each node, so the answer about it shows who answers.
@@ -277,18 +309,18 @@ internal sealed class AkkaSecondPath(
             using var behindMessages = peer.PlainLock.EnterScope();
             var guardian = refs.ActorAt(peer.Address, RemotingInternals.Guardian);
             foreach (var actor in (UdpActorRef[])[SupervisorAt(peer.Address), guardian])
-                akka.TrySend(new Identify($"{_question} {actor.Path}"), _local.Core.Supervisor, actor);
+                akka.TrySend(new Identify($"{question.Id} {actor.Path}"), _local.Core.Supervisor, actor);
         }
     }
 
-    private void OnAnswer(string question, ActorPath actor, bool exists, MonotonicNanos now)
+    private void OnAnswer(string id, ActorPath actor, bool exists, MonotonicNanos now)
     {
-        if (question != _question)
+        if (_open.FirstOrDefault(open => open.Id == id) is not { } question)
             return;
         Keep(null);
         if (exists)
             Observer?.OnAnsweredOverTcp();
-        if (actor.Name == Supervisor && exists && _isPassive)
+        if (actor.Name == Supervisor && exists && question.IsPassive)
         {
             Forget();
             passive.OnTransportFound(actor.Address);
@@ -302,16 +334,16 @@ internal sealed class AkkaSecondPath(
         }
         else if (actor.Name == Supervisor)
         {
-            _empty.Add(actor.Address);
+            question.Empty.Add(actor.Address);
         }
-        else if (exists && _empty.Contains(actor.Address))
+        else if (exists && question.Empty.Contains(actor.Address))
         {
             Forget();
             Node.OnTransportMissing(actor.Address, now);
         }
         else if (!exists)
         {
-            Node.OnGated(_askedAt);
+            Node.OnGated(question.AskedAt);
             if (_local.Tls?.Node.DialsTls == true)
             {
                 NoteClosedAfterTls();
@@ -335,10 +367,18 @@ internal sealed class AkkaSecondPath(
 
     private UdpActorRef SupervisorAt(Address system) => refs.ActorAt(system, RemotingInternals.Guardian, Supervisor);
 
-    private void Forget()
+    private void Forget(int kept = 0)
     {
-        questions.TryRemove(_question ?? "", out _);
-        _question = null;
-        _empty.Clear();
+        while (_open.Count > kept)
+            questions.TryRemove(_open.Dequeue().Id, out _);
+    }
+
+    /// <param name="Id">Other nodes can't guess it, because anyone may send an answer.</param>
+    /// <param name="AskedAt">When it was asked.</param>
+    /// <param name="IsPassive">Whether it uses the node's own connection, so that the answer says nothing about its port.</param>
+    private sealed record Question(string Id, MonotonicNanos AskedAt, bool IsPassive)
+    {
+        /// <summary>The systems for which the answer was that there is no supervisor.</summary>
+        public HashSet<Address> Empty { get; } = [];
     }
 }

@@ -114,10 +114,12 @@ internal sealed class NodeReports(
     /// <summary>Called in each turn.</summary>
     public void CheckThrottle(RemotePeer peer)
     {
-        var isThrottled = peer.Snapshot.Throttle is not null;
-        if (isThrottled && !peer.Reported.IsThrottled)
-            local.Log.Warning(peer.ThrottleProblem);
-        peer.Reported.IsThrottled = isThrottled;
+        // A short silence hides the limit, but doesn't end it.
+        peer.Reported.IsThrottled &= peer.Snapshot.Link?.Connection.Throttle is not null;
+        if (peer.Reported.IsThrottled || peer.ThrottleProblem is not { } problem)
+            return;
+        peer.Reported.IsThrottled = true;
+        local.Log.Warning(problem);
     }
 
     // The end of a client says nothing about others with its address.

@@ -23,6 +23,13 @@ internal sealed class OverflowQueue(
     // Why no other object takes the messages after this one is closed.
     private Rejection? _refusal;
 
+    // When the newest message began to wait, and up to when messages were given up because of a closed port.
+    private long _newest = long.MinValue;
+    private long _limitedUntil = long.MinValue;
+
+    /// <summary>Whether <see cref="LimitForClosedPort"/> may find something to give up.</summary>
+    public bool IsTooLongForClosedPort => limits.Bytes > local.Limits.ForClosedPorts && _newest > _limitedUntil;
+
     public WaitingProcesses Processes { get; } = new();
 
     /// <summary>Null if the peer's link dials the address.</summary>
@@ -144,14 +151,17 @@ internal sealed class OverflowQueue(
     /// Gives up the application's messages if too many wait for a node whose port is closed. New ones are never refused for that
     /// reason, because the node may just have restarted.
     /// </summary>
-    public void LimitForClosedPort()
+    /// <param name="until">Messages that were sent after this time stay.</param>
+    public void LimitForClosedPort(long until)
     {
         var limit = local.Limits.ForClosedPorts;
-        if (limits.Bytes <= limit)
+        if (!IsTooLongForClosedPort)
             return;
+        _limitedUntil = until;
 
         // A part of a checkpoint stays, because the same process may answer again.
-        var records = Remove(waiting => waiting is { Lane: not LaneIds.Control, Message: { IsSystem: false, Checkpoint: null } });
+        var records = Remove(waiting =>
+            waiting.Since <= until && waiting is { Lane: not LaneIds.Control, Message: { IsSystem: false, Checkpoint: null } });
         var why = $"nothing listens at its node's port, and more than {SettingUnits.Format(limit)} of messages have waited";
         limits.GiveUp(records, new(UnsentReason.NoAnswer, why));
     }
@@ -172,6 +182,7 @@ internal sealed class OverflowQueue(
     protected override void OnArrived(in Waiting<OutboundWireRecord> waiting)
     {
         var message = waiting.Message;
+        _newest = Math.Max(_newest, waiting.Since);
         if (Watches is not null)
             Watches.OnMessage(message.Message);
         else

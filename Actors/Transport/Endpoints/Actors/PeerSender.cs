@@ -91,6 +91,7 @@ internal sealed class PeerSender : EndpointActor, ISender
         // 7. Let other threads see the result.
         _link.RegisterIds();
         _link.Events.NoteRejection();
+        _link.Events.NoteLostBatches();
         _link.Waits.Check();
 
         // 8. Stop, or plan the next turn.
@@ -228,7 +229,7 @@ internal sealed class PeerSender : EndpointActor, ISender
             _link.RegisterIds();
             if (!_link.DialLimits.TryReserve(length))
                 return false;
-            more = MayContinue(_train.Add(length));
+            more = MayContinue(_train.Add(length, connection.IsLastSingle));
             if (_train.IsEmpty)
                 trains++;
         }

@@ -40,10 +40,11 @@ internal sealed class RoutedSockets(
     /// <param name="peer">The peer.</param>
     /// <param name="socket">The socket.</param>
     /// <param name="to">The peer's address.</param>
+    /// <param name="rtt">The round trip in nanoseconds, or 0. The answer of a far peer must count, too.</param>
     /// <param name="refused">Completes if the port is closed.</param>
     /// <returns>The UID of the process, or 0 if none answers; and why the Hello couldn't be sent.</returns>
     public async Task<(ulong Uid, SocketError Error)> ProbeAsync(
-        PeerAddress peer, IDatagramSocket socket, SocketAddress to, Task? refused = null)
+        PeerAddress peer, IDatagramSocket socket, SocketAddress to, long rtt, Task? refused = null)
     {
         var (id, hello) = factory.CreateProbe(peer);
         var answer = new TaskCompletionSource<ulong>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -52,7 +53,8 @@ internal sealed class RoutedSockets(
         if (error == SocketError.Success)
         {
             Task ended = Task.WhenAny(answer.Task, refused ?? answer.Task);
-            await ended.WaitAsync(_probeTimeout, services.Environment.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var timeout = _probeTimeout + TimeSpan.FromTicks(2 * rtt / TimeSpan.NanosecondsPerTick);
+            await ended.WaitAsync(timeout, services.Environment.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         _probes.TryRemove(id, out _);
         return (answer.Task.IsCompleted ? await answer.Task.ConfigureAwait(false) : 0, error);

@@ -47,20 +47,23 @@ internal sealed class DatagramTrain(PeerSocket socket, int maximumDatagram) : ID
     }
 
     /// <summary>Adds the datagram in <see cref="NextDatagram"/> and sends the train if it is full.</summary>
-    public SendOutcome Add(int length)
+    /// <param name="length">Its length.</param>
+    /// <param name="isSingle">Whether it must leave on its own.</param>
+    public SendOutcome Add(int length, bool isSingle)
     {
-        if (_count > 0 && (length > _segment || _used + length > IDatagramSocket.MaximumTrain))
+        var fits = length <= _segment && _used + length <= IDatagramSocket.MaximumTrain;
+        if (_count > 0 && (isSingle || !fits))
         {
             _nextLength = length;
             _parts.CopyTo(_buffer, _used);
-            return Send(includesNext: false);
+            return Send(includesNext: isSingle);
         }
         _segment = _count == 0 ? length : _segment;
         _used += length;
         _count++;
         var isFull = length < _segment || _count == IDatagramSocket.MaximumTrainSegments
             || _used + _segment > IDatagramSocket.MaximumTrain;
-        return isFull ? Send(includesNext: true) : SendOutcome.Sent;
+        return isFull || isSingle ? Send(includesNext: true) : SendOutcome.Sent;
     }
 
     /// <summary>

@@ -134,8 +134,25 @@ internal sealed class OutboundLink : EndpointLink
     /// <summary>Whether the peer's closed UDP port shows that its process has ended.</summary>
     public bool HasEnded => IsRefused && !_dialing.NeedsTcp;
 
-    /// <summary>Whether the port that the peer needs is closed, also if that is its TCP port.</summary>
-    public bool IsPortClosed => IsRefused && (!_dialing.NeedsTcp || SecondPath.IsPortClosed);
+    /// <summary>
+    /// When the port that the peer needs was last found closed, also if that is its TCP port. Null: it wasn't, or the peer has
+    /// answered since then. It belongs to the sender actor.
+    /// </summary>
+    public MonotonicNanos? RefusedAt
+    {
+        get
+        {
+            if (!IsRefused || Route.Responds)
+                return null;
+
+            // A node without ActorUdp has no UDP port, and one that has just accepted a connection over TCP may still answer.
+            if (Route.State == RouteState.Plain || !SecondPath.Facts.IsRefused)
+                return null;
+            var overTcp = SecondPath.RefusedAt;
+            var last = _dialing.NeedsTcp || overTcp > PortClosedAt ? overTcp : PortClosedAt;
+            return _dialing.AnsweredAt > last ? null : last;
+        }
+    }
 
     // Datagrams are refused, and the peer isn't heard in another way.
     private bool IsRefused =>

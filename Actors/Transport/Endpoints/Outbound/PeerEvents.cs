@@ -12,6 +12,9 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
     // The same failure repeats with each dial.
     private string? _lastFailure;
 
+    // The trial whose result is in the log.
+    private BatchTrial? _reportedBatches;
+
     /// <summary>The peer's node name; empty before the first connection.</summary>
     public string NodeName { get; private set; } = "";
 
@@ -74,6 +77,21 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
     {
         if (link.Connection.PollRejection(out var rejected) && rejected.Reject != RejectReason.ShuttingDown)
             refused.Add(link.Peer, link.IsRequested, TextOf(rejected), rejected.Reject);
+    }
+
+    /// <summary>Called after each turn. A relapse isn't worth another warning.</summary>
+    public void NoteLostBatches()
+    {
+        if (link.Connection.Batches is not { } batches || batches.AreLost == (batches == _reportedBatches))
+            return;
+        _reportedBatches = batches.AreLost ? batches : null;
+        if (!batches.AreLost)
+        {
+            link.Services.Log.Info("Datagrams to {Node} leave in batches again.", Peer.HostAndPort);
+            return;
+        }
+        var level = batches.IsRelapse ? LogLevel.InfoLevel : LogLevel.WarningLevel;
+        link.Services.Log.Log(level, null, ReasonText.OfBatches(Peer.HostAndPort));
     }
 
     /// <summary>Notes for the health check that a TLS handshake has failed, on any path.</summary>

@@ -163,7 +163,7 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
 
     private async Task<ulong> ProbeAsync(IDatagramSocket socket, SocketAddress to, Task? refused)
     {
-        var (uid, error) = await sockets.ProbeAsync(link.Peer, socket, to, refused).ConfigureAwait(false);
+        var (uid, error) = await sockets.ProbeAsync(link.Peer, socket, to, link.Connection.MinimumRtt, refused).ConfigureAwait(false);
         _hasSmallMtu = error == SocketError.MessageSize;
         return uid;
     }

@@ -67,6 +67,7 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
     {
         RetryAt = Deadline.Never;
         var isReady = Choose(connection, now);
+        connection.HasBatches = _socket?.SendsBatches == true;
         if (IsOpening)
             link.Dialing.OnSocketDelayed();
         return isReady;

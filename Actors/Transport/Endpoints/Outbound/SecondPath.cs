@@ -15,6 +15,7 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
     private const int ProbedAddresses = 4;
 
     private bool _isBusy;
+    private bool _isRelapseReported;
 
     /// <summary>Where datagrams travel now; null: to the peer's address, over UDP. Any thread may read it.</summary>
     public ArrivalPath? Path
@@ -32,8 +33,8 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
     /// <summary>Whether the TCP port has accepted a connection, on which no answer has arrived.</summary>
     public bool IsPortOpen => Problem?.Reason == UnavailableReason.Refused;
 
-    /// <summary>Whether the peer's TCP port has refused the last attempt.</summary>
-    public bool IsPortClosed { get; protected set; }
+    /// <summary>When the last attempt began, if the peer's TCP port has refused it; otherwise null.</summary>
+    public MonotonicNanos? RefusedAt { get; protected set; }
 
     public abstract RouteFacts Facts { get; }
 
@@ -70,9 +71,15 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
     {
         if (Path is null)
             return;
-        if (!responds || link.Route.Fire(RouteInput.UdpAnswered, now))
+        if (!responds || link.Route.OnUdpAnswered(now))
             OnProbed(responds);
+        else
+            WarnOfRelapse();
     });
+
+    public virtual void OnNotNeeded()
+    {
+    }
 
     /// <summary>The link is removed.</summary>
     public virtual void OnRemoved()
@@ -98,6 +105,7 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
         if (!link.Dialing.OnFound(link.Connection, now))
             return false;
         Path = path;
+        _isRelapseReported &= link.Route.IsRelapse;
         return true;
     }
 
@@ -115,5 +123,13 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
                     finish(ended.GetAwaiter().GetResult(), now);
             }),
             TaskScheduler.Default);
+    }
+
+    private void WarnOfRelapse()
+    {
+        if (_isRelapseReported || !link.Route.IsRelapse || !link.UsesTcp)
+            return;
+        _isRelapseReported = true;
+        Services.Log.Warning(ReasonText.OfRelapse(link.Peer.HostAndPort));
     }
 }

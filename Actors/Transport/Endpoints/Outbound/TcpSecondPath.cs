@@ -119,8 +119,10 @@ internal sealed class TcpSecondPath(OutboundLink link, InboundLinks inbound, Rou
                 return default;
 
             // Another program may have the port.
+            var began = Services.Clock.Now;
             var found = Start(await ConnectAsync(endPoint).ConfigureAwait(false));
-            var (uid, _) = await sockets.ProbeAsync(Link.Peer, found, found.Remote).ConfigureAwait(false);
+            var rtt = Services.Clock.Now.Value - began.Value;
+            var (uid, _) = await sockets.ProbeAsync(Link.Peer, found, found.Remote, rtt).ConfigureAwait(false);
             if (uid == 0)
             {
                 found.Dispose();

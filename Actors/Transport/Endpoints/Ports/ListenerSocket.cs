@@ -124,6 +124,8 @@ internal sealed class ListenerSocket(NodeServices services, SocketBuffers buffer
     public SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to) =>
         _current?.SendTo(datagram, to) ?? SocketError.OperationAborted;
 
+    public bool SendsBatches => _current?.SendsBatches == true;
+
     public SocketError SendTrain(Span<byte> train, DatagramParts parts, int segment, SocketAddress to, out int sent)
     {
         sent = 0;

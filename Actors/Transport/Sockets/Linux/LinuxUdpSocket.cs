@@ -70,6 +70,8 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
 
     public SafeHandle Handle => Socket.SafeHandle;
 
+    public bool SendsBatches => _segmentationLimit > 0;
+
     public override SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to)
     {
         try

@@ -1,0 +1,44 @@
+namespace ActorUdp.Protocol;
+
+/// <summary>
+/// Says when a way of sending that has failed is tried again. Each try may delay messages, so the wait doubles after a
+/// <i>relapse</i>: a failure soon after a return. Pure. Nanoseconds.
+/// </summary>
+internal sealed class RelapseWait
+{
+    private const long First = 5 * MonotonicNanos.PerSecond;
+
+    // A path that has healed must be in use within five minutes.
+    private const long Longest = 240 * MonotonicNanos.PerSecond;
+
+    // A way that has worked for so long begins anew.
+    private const long Probation = 600 * MonotonicNanos.PerSecond;
+
+    private long _wait = First;
+    private long _probationEnd = long.MinValue;
+    private bool _hasFailed;
+
+    /// <summary>When the next try may begin.</summary>
+    public long Until { get; private set; } = long.MinValue;
+
+    /// <summary>Whether the last failure was a relapse.</summary>
+    public bool IsRelapse => _wait > First;
+
+    /// <summary>The way is left. Further failures only count after a return.</summary>
+    public void OnFailed(long now)
+    {
+        if (_hasFailed)
+            return;
+        _hasFailed = true;
+        _wait = now < _probationEnd ? Math.Min(2 * _wait, Longest) : First;
+        Until = now + _wait;
+    }
+
+    /// <summary>The way is used again.</summary>
+    public void OnReturned(long now)
+    {
+        if (_hasFailed)
+            _probationEnd = now + Probation;
+        _hasFailed = false;
+    }
+}
