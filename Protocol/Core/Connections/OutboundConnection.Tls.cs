@@ -69,8 +69,9 @@ internal sealed partial class OutboundConnection
             EndHandshake();
             _handshake = BeginHandshake(_tls, message.SourceId, now);
         }
+        var showsGap = _handshake.ShowsGap(message);
         verdict = _handshake.OnMessage(message, now);
-        if (verdict == Verdict.Ok && message.Start <= _handshake.Received)
+        if (verdict == Verdict.Ok && !showsGap)
             _dialer.OnHandshakeAnswered(now);
         return verdict;
     }

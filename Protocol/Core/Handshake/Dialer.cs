@@ -156,6 +156,7 @@ internal sealed class Dialer
     public void OnHandshakeAnswered(long now)
     {
         _answeredAt = now;
+        IsLastHelloAnswered = true;
         if (FailsAt != long.MaxValue)
             FailsAt = Math.Max(FailsAt, Math.Min(now + MonotonicNanos.ToNanos(_settings.HandshakeTimeout), _latestEnd));
     }
@@ -163,12 +164,13 @@ internal sealed class Dialer
     /// <summary>Whether the listener has answered one of the last Hellos as in <see cref="OnHandshakeAnswered"/>.</summary>
     public bool IsHandshakeAnswered(long now) => IsActive && now - _answeredAt < 3 * LongestInterval;
 
-    /// <summary>The same for the very last Hello.</summary>
-    public bool IsLastHelloAnswered => _answeredAt >= _lastHello;
+    /// <summary>Whether the very last Hello has such an answer, or has got a new cookie.</summary>
+    public bool IsLastHelloAnswered { get; private set; }
 
     /// <summary>Sets the cookie of the next Hello.</summary>
     public void SetCookie(in RetryMessage retry)
     {
+        IsLastHelloAnswered = true;
         retry.Cookie.CopyTo(_cookie);
         (CookieUid, _cookieLength, _listenerHasFields) = (retry.Uid, retry.Cookie.Length, retry.Fields.IsPresent);
     }
@@ -198,6 +200,7 @@ internal sealed class Dialer
         var length = NewHello(isInTls: false).Write(target, connectionId, _attempt++);
         IsHandshakeExpected = _usesTls && _cookieLength > 0;
         _lastHello = now;
+        IsLastHelloAnswered = false;
         _hellosInState++;
         _nextHello = now + _interval;
         _interval = Math.Max(_interval, Math.Min(2 * _interval, LongestInterval));

@@ -6,10 +6,10 @@ namespace ActorUdp.Protocol;
 /// </summary>
 internal sealed class RelapseWait
 {
-    private const long First = 5 * MonotonicNanos.PerSecond;
+    /// <summary>A path that has healed must be in use within five minutes.</summary>
+    public const long Longest = 240 * MonotonicNanos.PerSecond;
 
-    // A path that has healed must be in use within five minutes.
-    private const long Longest = 240 * MonotonicNanos.PerSecond;
+    private const long First = 5 * MonotonicNanos.PerSecond;
 
     // A way that has worked for so long begins anew.
     private const long Probation = 600 * MonotonicNanos.PerSecond;

@@ -23,8 +23,8 @@ internal sealed class PathMtuDiscovery
     /// <summary>Consecutive loss episodes that indicate a black hole; an outage counts once.</summary>
     public const int BlackHoleLosses = 4;
 
-    /// <summary>When to search again for a size above the one found (PMTU_RAISE_TIMER).</summary>
-    public const long RaiseInterval = 600 * MonotonicNanos.PerSecond;
+    /// <summary>When to search again for a size above the one found (PMTU_RAISE_TIMER). Its probes risk no message.</summary>
+    public const long RaiseInterval = RelapseWait.Longest;
 
     private const int Jumbo = 8_972;
     private const int Ethernet = 1_472;

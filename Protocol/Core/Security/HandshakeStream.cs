@@ -32,9 +32,6 @@ internal sealed class HandshakeStream(
 
     public ulong RemoteId => remoteId;
 
-    /// <summary>The number of bytes that this end has received without a gap.</summary>
-    public int Received => _received;
-
     /// <summary>The number of bytes that the other end has acknowledged.</summary>
     public int Acknowledged => _acknowledged;
 
@@ -52,6 +49,17 @@ internal sealed class HandshakeStream(
         if (!_isEnded)
             TakeBytes();
         return _length;
+    }
+
+    /// <summary>Whether a new message shows that bytes are missing at one of the ends. Such a path doesn't deliver.</summary>
+    public bool ShowsGap(in HandshakeMessage message)
+    {
+        if (message.Start > _received)
+            return true;
+
+        // A busy listener takes no bytes at all.
+        var repeatsAcknowledgement = _acknowledged > 0 && message.Acknowledged == _acknowledged;
+        return repeatsAcknowledgement && _next > _acknowledged;
     }
 
     public Verdict OnMessage(in HandshakeMessage message, long now)

@@ -120,17 +120,48 @@ public sealed class FaultyUdpSpec
         await using var talk = new Conversation(Seed, Ms(200), isCallerAkkaAlone: true);
         List<Task> answers = [await talk.Ask()];
         await talk.Network.Until(() => talk.Received > 0, S(5));
-        talk.Network.Isolate("a");
+        talk.Network.Pause("a");
+        await talk.Network.Advance(S(2.5));
+        talk.Network.Resume("a");
 
-        for (var request = 0; request < 500; request++)
+        for (var request = 0; request < 150; request++)
         {
-            if (request == 125)
-                talk.Network.HealAll();
             answers.Add(await talk.Ask());
             await talk.Network.Advance(Ms(20));
         }
 
-        Assert.All(answers[..450], answer => Assert.True(answer.IsCompletedSuccessfully));
+        Assert.Equal(0, answers[..100].Count(answer => !answer.IsCompletedSuccessfully));
+    }
+
+    // Numbers of half round trips at which the fault has stopped a handshake, or has led to a flow with the same fault.
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData(true, 6, 1_163, "b")]
+    [InlineData(true, 16, 0, "a")]
+    [InlineData(false, 8, 0, "a")]
+    public async Task A_fault_that_begins_within_the_handshakes_leads_to_TCP(bool usesTls, int begins, int size, string spared)
+    {
+        await using var talk = new Conversation(Seed, Ms(300), usesTls);
+        talk.Network.DropUdp(sent => sent.Size > size && sent.From != spared && talk.Network.Elapsed >= Ms(150 * begins));
+
+        await talk.Send(size: 10_000);
+
+        await talk.AssertAnswered(S(2) + (20 * Ms(300)));
+    }
+
+    [Fact]
+    public async Task A_refusal_says_nothing_about_a_message_just_before_the_end_of_the_wait()
+    {
+        await using var talk = new Conversation(Seed, Ms(1));
+        await talk.Network.Crash("b");
+        await talk.Send(size: 100);
+        await talk.Network.Advance(S(4.95));
+        await talk.RestartB();
+
+        await talk.Send(size: 100);
+
+        await talk.Network.Advance(S(3));
+        Assert.Contains(1, talk.Answered);
     }
 
     [Theory]

@@ -31,7 +31,10 @@ internal sealed class KnownFlow(LocalNode local, IMembers? members, IPortChecker
         var flow = IsUnanswered(now) ? Find(now.Value) : null;
         Exists = flow is not null;
         var heardAt = flow?.Connection.HeardAt.Value;
-        var isDue = _rule.IsDue(heardAt, link.SecondPath.IsPortOpen, now.Value, link.Route.IsConnected, link.Connection.MinimumRtt);
+
+        // A connection that has got stuck early hasn't measured its round trip.
+        var rtt = Math.Max(link.Connection.MinimumRtt, link.Route.Facts.CheckTime);
+        var isDue = _rule.IsDue(heardAt, link.SecondPath.IsPortOpen, now.Value, link.Route.IsConnected, rtt);
         if (isDue && flow!.HasOwnFlow)
             link.SecondPath.UseFlow(flow.Alias!, now);
         ProbeIfSilent();

@@ -268,7 +268,11 @@ internal sealed class AkkaLink(
         {
             // The route doesn't know how long a system message has waited, because its time begins again with later messages.
             var isOverdue = queue.HasSystemMessageSince(now.Value - _local.Patience.System);
-            GiveUp(peer, reports.WhyGivenUp(peer, IsRemovedMember), isOverdue || work.HasFlag(RouteWork.GiveUpSystem));
+            var includesSystem = isOverdue || work.HasFlag(RouteWork.GiveUpSystem);
+
+            // A refusal says nothing about later messages. They wait for the result of the next dial.
+            var refusedAt = IsRemovedMember ? null : Link.RefusedAt;
+            GiveUp(peer, reports.WhyGivenUp(peer, IsRemovedMember), includesSystem, until: refusedAt?.Value ?? long.MaxValue);
         }
         return false;
     }
@@ -364,11 +368,14 @@ internal sealed class AkkaLink(
             Publish(peer);
     }
 
-    private int GiveUp(RemotePeer peer, Rejection why, bool includesSystem)
+    private int GiveUp(RemotePeer peer, Rejection why, bool includesSystem, long until = long.MaxValue)
     {
-        if (includesSystem && peer.OverflowQueue.SystemMessages > 0)
+        var queue = peer.OverflowQueue;
+        var systemMessages = queue.SystemMessages;
+        var count = queue.GiveUp(why, includesSystem, until);
+        if (queue.SystemMessages < systemMessages)
             quarantines.OnSystemMessageLost(Link.Peer, Uid);
-        return peer.OverflowQueue.GiveUp(why, includesSystem);
+        return count;
     }
 
     private void QuarantineIfIncomplete()
