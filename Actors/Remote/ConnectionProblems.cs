@@ -18,7 +18,7 @@ internal sealed class ConnectionProblems(
         // Clients come and go, and their networks aren't this node's problem.
         RemotePeer[] nodes = [.. peers.Where(peer => !statuses.IsClient(peer) && !statuses.IsBypassed(peer))];
         var known = statuses.Of(nodes);
-        Problem?[] all = [cluster?.MembershipProblem, OfTcp(known), .. OfAnswers(nodes, known), .. nodes.Select(OfThrottle)];
+        Problem?[] all = [cluster?.MembershipProblem, .. OfTcp(known), .. OfAnswers(nodes, known), .. nodes.Select(OfThrottle)];
         return all.OfType<Problem>();
     }
 
@@ -41,12 +41,13 @@ internal sealed class ConnectionProblems(
         ? $"UDP port {listener.LocalEndPoint.Port} isn't open. {listener.Failure?.Advice} This node tries again each second."
         : null;
 
-    private Problem? OfTcp(RemotePeerStatus[] known)
+    private IEnumerable<Problem> OfTcp(RemotePeerStatus[] known)
     {
         if (ClosedPort() is { } port)
-            return Problem.Warning(NodeProblemKind.PortClosed, $"Messages use TCP. {port}");
-        var names = Names(known.Where(peer => peer.Path == RemotePath.Tcp && WantsUdp));
-        return names is null ? null : Problem.Warning(NodeProblemKind.UsesTcp, ReasonText.OfTcp(names));
+            return [Problem.Warning(NodeProblemKind.PortClosed, $"Messages use TCP. {port}")];
+        return known.Where(peer => peer.Path == RemotePath.Tcp && WantsUdp)
+            .GroupBy(peer => peers.Find(peer.Address)?.Snapshot.Link?.SecondPath.OnlyProbesPass == true)
+            .Select(alike => Problem.Warning(NodeProblemKind.UsesTcp, ReasonText.OfTcp(Names(alike)!, onlyProbesPass: alike.Key)));
     }
 
     // Never fatal: this node works, and a load balancer must not remove all nodes because one has failed.

@@ -71,9 +71,9 @@ internal static class ReasonText
         : $"{peer} doesn't respond over UDP. Messages to it use TCP until it does. "
             + $"Either the network drops the datagrams, or the node is overloaded. Check that UDP port {port} is open in both directions.";
 
-    /// <summary>Messages stay on TCP, although the peer answers probes over UDP.</summary>
-    public static string OfRelapse(string peer) =>
-        $"{peer} answers probes over UDP, but data has repeatedly stopped arriving there. Messages to it use TCP. "
+    /// <summary>Messages stay on TCP, although the peers answer probes over UDP.</summary>
+    public static string OfRelapse(string peers) =>
+        $"UDP to {peers} answers probes, but has repeatedly stopped delivering data. Messages use TCP. "
         + "UDP is tried again after growing waits of up to 4 minutes. Check for a firewall that cuts or filters UDP flows.";
 
     /// <summary>The path to some peers loses batches.</summary>
@@ -110,8 +110,10 @@ internal static class ReasonText
         + "If it limits UDP, but not TCP, set actor-udp.path = tcp.";
 
     /// <summary>Messages to nodes use TCP.</summary>
-    public static string OfTcp(NodeNames peers)
+    public static string OfTcp(NodeNames peers, bool onlyProbesPass)
     {
+        if (onlyProbesPass)
+            return OfRelapse($"{peers}");
         var (nodes, are) = peers.IsOne ? ("that node", "is") : ("these nodes", "are");
         return $"Messages to {peers} use TCP, because UDP doesn't work or {nodes} {are} overloaded. "
             + $"Open the UDP ports of {nodes} and of this one, in both directions.";

@@ -28,7 +28,7 @@ groups:
 
       - alert: ActorUdpProblem
         # The kinds without an alert of their own.
-        expr: sum by (actorudp_node_address, actorudp_problem_kind) (actorudp_problems{actorudp_problem_kind=~"not_joined|shut_down|feature_off|actors_fail|udp_limited"}) > 0
+        expr: sum by (actorudp_node_address, actorudp_problem_kind) (actorudp_problems{actorudp_problem_kind=~"not_joined|shut_down|feature_off|actors_fail|udp_limited|batches_lost"}) > 0
         for: 3m
         labels: { severity: warning }
         annotations:

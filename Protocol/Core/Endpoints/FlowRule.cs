@@ -24,7 +24,7 @@ internal sealed class FlowRule
     /// <param name="heardAt">When the flow's last datagram arrived. Null: there is no flow, or the address answers.</param>
     /// <param name="isPortOpen">Whether the TCP port has accepted a connection. It may be a proxy's, so that only doubles the time.</param>
     /// <param name="now">The current time.</param>
-    /// <param name="isConnected">Whether the address has worked. Callers then wait for their answers, as for a change to TCP.</param>
+    /// <param name="isConnected">Whether the address has worked, so that TCP is tried early. Callers then wait for their answers.</param>
     /// <param name="rtt">The round trip. TCP gets its time first, because a flow over UDP may have the same fault as the address.</param>
     public bool IsDue(long? heardAt, bool isPortOpen, long now, bool isConnected, long rtt = 0)
     {

@@ -133,7 +133,7 @@ public sealed class FaultyUdpSpec
         Assert.Equal(0, answers[..100].Count(answer => !answer.IsCompletedSuccessfully));
     }
 
-    // Numbers of half round trips at which the fault has stopped a handshake, or has led to a flow with the same fault.
+    // The fault begins after so many half round trips. It stops a handshake, or leads to a flow with the same fault.
     [Theory]
     [Trait("Category", "Slow")]
     [InlineData(true, 6, 1_163, "b")]

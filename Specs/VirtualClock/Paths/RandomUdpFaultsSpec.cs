@@ -5,8 +5,12 @@ public sealed class RandomUdpFaultsSpec
 {
     private const int Seeds = 12;
 
-    public static TheoryData<int> All => [.. Enumerable.Range(
-        (int)SpecSeed.Value, int.TryParse(Environment.GetEnvironmentVariable("ACTORUDP_PATH_SEEDS"), out var count) ? count : Seeds)];
+    // An idle link has taken a flow with the same fault as its address.
+    private static readonly int[] _faultyFlows = [404, 475, 517];
+
+    public static TheoryData<int> All => [.. Enumerable.Range((int)SpecSeed.Value, Count).Union(_faultyFlows)];
+
+    private static int Count => int.TryParse(Environment.GetEnvironmentVariable("ACTORUDP_PATH_SEEDS"), out var count) ? count : Seeds;
 
     [Theory]
     [Trait("Category", "Slow")]

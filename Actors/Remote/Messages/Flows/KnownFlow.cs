@@ -34,7 +34,8 @@ internal sealed class KnownFlow(LocalNode local, IMembers? members, IPortChecker
 
         // A connection that has got stuck early hasn't measured its round trip.
         var rtt = Math.Max(link.Connection.MinimumRtt, link.Route.Facts.CheckTime);
-        var isDue = _rule.IsDue(heardAt, link.SecondPath.IsPortOpen, now.Value, link.Route.IsConnected, rtt);
+        var hasShortGrace = link.Route.IsConnected && !link.SecondPath.StartsLate;
+        var isDue = _rule.IsDue(heardAt, link.SecondPath.IsPortOpen, now.Value, hasShortGrace, rtt);
         if (isDue && flow!.HasOwnFlow)
             link.SecondPath.UseFlow(flow.Alias!, now);
         ProbeIfSilent();

@@ -42,6 +42,9 @@ internal sealed class LinkFlows
     /// <inheritdoc cref="ClaimRouter.IsSearching"/>
     public bool IsSearching => _router.IsSearching;
 
+    /// <inheritdoc cref="KnownFlow.Exists"/>
+    public bool HasKnownFlow => _known.Exists;
+
     /// <inheritdoc cref="IAkkaLink.IsHeardOnFlow"/>
     public bool IsHeard => _known.IsHeard;
 

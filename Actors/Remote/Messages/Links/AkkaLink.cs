@@ -35,6 +35,12 @@ internal sealed class AkkaLink(
     /// <inheritdoc cref="LinkFlows.IsSearching"/>
     public bool IsSearching => flows.IsSearching;
 
+    /// <summary>
+    /// Whether the node needs another path if its address doesn't answer. TCP is also tried before a flow is taken, because that may
+    /// have the same fault as the address.
+    /// </summary>
+    public bool NeedsPath => IsAwaited || IsSearching || Link.CarriesAnswers || flows.HasKnownFlow;
+
     public bool IsExpected => IsSearching || Array.Exists(Peers, IsNeeded);
 
     public bool IsUsed => Peers is [_, ..];

@@ -40,8 +40,7 @@ internal sealed class AkkaSecondPath(
 
     public override RouteFacts Facts => Node is not { Peers: [_, ..] } node ? default : new()
     {
-        AllowsSecondPath = (node.IsAwaited || node.IsSearching || Link.CarriesAnswers)
-            && _local.HasTcp && !Link.Peer.IsUnadvertised && !IsTooEarlyForTls,
+        AllowsSecondPath = node.NeedsPath && _local.HasTcp && !Link.Peer.IsUnadvertised && !IsTooEarlyForTls,
         PausedUntil = departed.PausedUntil(Link.Peer),
         IsRefused = Link.Waits.Unavailable?.IsRefusal == true && !MayAnswer,
         IsUnknown = Link.Connection.RemoteUid == 0,
@@ -54,6 +53,9 @@ internal sealed class AkkaSecondPath(
             && members is { Members: [] } && members.Reserves(Link.Peer),
     };
 
+    // With Akka's own TLS settings, a failed handshake can end a node. An answer that is only overdue is no reason to risk one.
+    public override bool StartsLate => _local.Tls is { Node.DialsTls: true, Node.HasMode: false };
+
     public PeerAddress Peer => Link.Peer;
 
     private IPeerObserver? Observer => members?.ObserverOf(Link.Peer);
@@ -65,10 +67,7 @@ internal sealed class AkkaSecondPath(
             ? dialer.Path
             : null;
 
-    // With Akka's own TLS settings, a failed handshake can end a node. An answer that is only overdue is no reason to risk one.
-    private bool IsTooEarlyForTls => _local.Tls is { Node.DialsTls: true, Node.HasMode: false }
-        && Link.Route.State == RouteState.Udp
-        && PathOfDialer is null;
+    private bool IsTooEarlyForTls => StartsLate && Link.Route.State == RouteState.Udp && PathOfDialer is null;
 
     private AkkaLink Node => AkkaLink.Of(Link);
 

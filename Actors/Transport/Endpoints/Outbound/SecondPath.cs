@@ -36,9 +36,15 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
     /// <summary>When the last attempt began, if the peer's TCP port has refused it; otherwise null.</summary>
     public MonotonicNanos? RefusedAt { get; protected set; }
 
+    /// <summary>Whether TCP stays in use after a relapse, although the last probe over UDP had an answer. Any thread.</summary>
+    public bool OnlyProbesPass { get; private set; }
+
     public abstract RouteFacts Facts { get; }
 
     public virtual bool AllowsUdp => link.Locator.HasUdp;
+
+    /// <summary>Whether a connected peer must be silent for as long as a new one, until TCP is tried.</summary>
+    public virtual bool StartsLate => false;
 
     public virtual bool IsClosed => Flow is not null && Path is null;
 
@@ -54,6 +60,7 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
     {
         Flow = null;
         Path = null;
+        OnlyProbesPass = false;
     }
 
     /// <summary>Datagrams use the flow of the peer's process, until its address answers again.</summary>
@@ -71,9 +78,11 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
     {
         if (Path is null)
             return;
-        if (!responds || link.Route.OnUdpAnswered(now))
+        var mustWait = responds && !link.Route.OnUdpAnswered(now);
+        OnlyProbesPass = mustWait && link.Route.IsRelapse && link.UsesTcp;
+        if (!mustWait)
             OnProbed(responds);
-        else
+        else if (OnlyProbesPass)
             WarnOfRelapse();
     });
 
@@ -127,7 +136,7 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
 
     private void WarnOfRelapse()
     {
-        if (_isRelapseReported || !link.Route.IsRelapse || !link.UsesTcp)
+        if (_isRelapseReported)
             return;
         _isRelapseReported = true;
         Services.Log.Warning(ReasonText.OfRelapse(link.Peer.HostAndPort));
