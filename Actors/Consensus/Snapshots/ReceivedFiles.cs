@@ -11,6 +11,9 @@ namespace ActorUdp.Consensus;
 /// </param>
 internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? hiddenId) : IDisposable
 {
+    // Null if each file is flushed. Each flush waits for the device, but that of the whole disk also waits for the files of others.
+    private readonly WholeDisk? _disk = files.Length > SnapshotFormat.FewFiles ? WholeDisk.TryOpen(Path.GetDirectoryName(folder)!) : null;
+
     private FileWriter? _file;
     private string? _existingFolder;
 
@@ -37,6 +40,7 @@ internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? h
         var later = files.Skip(_complete + (_isBegun ? 1 : 0));
         foreach (var path in later.SelectMany(file => (string[])[PathOf(file), IncompletePathOf(file)]).Where(File.Exists))
             File.Delete(path);
+        FlushAndDropCache(stored);
         return stored;
     }
 
@@ -66,13 +70,17 @@ internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? h
                 throw new StreamRefusedException(StreamRefusal.ProtocolViolation, "the content is shorter than the files");
             CloseFile();
         }
-
-        // Each flush waits for the device. That of the whole disk also waits for the files of others.
-        if (files.Length <= SnapshotFormat.FewFiles || !DiskSync.TryFlushDisk(folder))
-            FlushEach(cancellationToken);
+        if (_disk is null)
+            FlushFolders(cancellationToken);
+        else
+            _disk.Flush();
     }
 
-    public void Dispose() => _file?.Dispose();
+    public void Dispose()
+    {
+        _file?.Dispose();
+        _disk?.Dispose();
+    }
 
     private string PathOf(SnapshotFile file) => Path.Join(folder, file.Name.TrimEnd('/').Replace('/', Path.DirectorySeparatorChar));
 
@@ -120,6 +128,9 @@ internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? h
 
     private void CloseFile()
     {
+        // Only the handle that has written a file is sure to learn of its errors.
+        if (_file is not null && _disk is null)
+            DiskSync.Flush(_file.Handle);
         _file?.Dispose();
         _file = null;
         if (hiddenId is not null)
@@ -128,22 +139,31 @@ internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? h
         _complete++;
     }
 
-    private void FlushEach(CancellationToken cancellationToken)
+    /// <summary>The hash of what an earlier attempt has stored must be that of the bytes on the disk.</summary>
+    private void FlushAndDropCache(List<SourceFile> stored)
+    {
+        _disk?.Flush();
+        foreach (var file in stored)
+        {
+            using var handle = File.OpenHandle(file.Path, FileMode.Open, DiskSync.Access);
+            if (_disk is null)
+                DiskSync.Flush(handle);
+            DiskSync.DropCache(handle);
+        }
+    }
+
+    private void FlushFolders(CancellationToken cancellationToken)
     {
         HashSet<string> folders = [folder];
         foreach (var file in files)
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            var path = PathOf(file);
-            if (!file.IsFolder)
-            {
-                using var handle = File.OpenHandle(path, FileMode.Open, FileAccess.Write);
-                RandomAccess.FlushToDisk(handle);
-            }
-            for (var parent = Path.GetDirectoryName(path)!; folders.Add(parent);)
+            for (var parent = Path.GetDirectoryName(PathOf(file))!; folders.Add(parent);)
                 parent = Path.GetDirectoryName(parent)!;
         }
         foreach (var changed in folders)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
             DiskSync.FlushFolder(changed);
+        }
     }
 }

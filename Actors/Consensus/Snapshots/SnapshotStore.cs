@@ -64,7 +64,7 @@ internal sealed class SnapshotStore : StreamStore
         {
             // Earlier attempts may have left parts of other snapshots for this replica.
             parts.RemoveAllOf(name, except: path);
-            Directory.CreateDirectory(_folder);
+            DiskSync.CreateFolder(_folder);
             part = await Part.OpenAsync(parts, name, offer, Math.Max(offer.Length ?? 0, metadata.Space), wait, cancellationToken).ConfigureAwait(true);
             var target = new SnapshotTarget(metadata, offer, part, _handler, () => End(replica, turn));
             target.Begin();

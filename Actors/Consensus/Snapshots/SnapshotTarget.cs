@@ -35,6 +35,11 @@ internal sealed class SnapshotTarget(SnapshotMetadata metadata, StreamOffer offe
             _stored = [];
             IdleParts.Delete(part.Path);
         }
+        catch
+        {
+            CloseFiles();
+            throw;
+        }
         Directory.CreateDirectory(part.Path);
     }
 

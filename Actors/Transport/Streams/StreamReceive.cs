@@ -102,6 +102,7 @@ internal sealed class StreamReceive(NodeServices node, ulong host, StreamOffer o
     {
         var wait = new TransferWait(node, $"The {Description}");
         StreamTarget? target = null;
+        var hasStoreFailed = false;
         try
         {
             await wait.ForAsync(StreamWaitReason.Earlier, earlier).ConfigureAwait(true);
@@ -122,12 +123,14 @@ internal sealed class StreamReceive(NodeServices node, ulong host, StreamOffer o
         catch (Exception e)
         {
             Log(e);
+            hasStoreFailed = e is not StreamRefusedException;
             (var reason, var text) = StorageFault.Of(e, isOwnFolder: store.Parts is not null);
             Refuse(reason, text);
         }
 
-        // A newer attempt continues with what is stored.
-        var isUseless = End is null ? HasSenderGivenUp : End is StreamFrame.Refuse { Reason: not StreamRefusal.Superseded };
+        // A newer attempt continues with what is stored, but never after a failed write or flush.
+        var isOver = End is null ? HasSenderGivenUp : End is StreamFrame.Refuse { Reason: not StreamRefusal.Superseded };
+        var isUseless = isOver || hasStoreFailed;
         if (target is not null)
         {
             if (isUseless)
@@ -239,7 +242,7 @@ internal sealed class StreamReceive(NodeServices node, ulong host, StreamOffer o
             lock (_lock)
             {
                 // The sender hears of the end when nothing incomplete is left.
-                frame = stream.End is not null && !_ended.Task.IsCompleted ? null : stream.PollFrame();
+                frame = stream.PollFrame(mayEnd: _ended.Task.IsCompleted);
                 to = _sender;
             }
             if (frame is null)

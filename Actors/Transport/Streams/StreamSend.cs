@@ -25,6 +25,7 @@ internal sealed class StreamSend : IAsyncDisposable
     private readonly StreamWindow _window;
     private readonly StreamRateLimit[] _limits;
     private readonly MonotonicNanos _started;
+    private readonly SignOfLife _life;
     private readonly ITimer _ticks;
     private readonly CancellationTokenSource _ended = new();
     private CancellationToken _caller;
@@ -45,7 +46,8 @@ internal sealed class StreamSend : IAsyncDisposable
         var contentId = options.ContentId ?? content.Id ?? TransientId.Create(Guid.NewGuid(), giveUp);
         _stream = new OutgoingStream(id, contentId, name, content.Length, options.Metadata, giveUp, _started);
         _window = new StreamWindow(id, content, ChunkLength(_limits), OnContentFailed);
-        _ticks = node.Clock.Provider.CreateTimer(_ => _inbox.Writer.TryWrite(null), null, _tick, _tick);
+        _life = new SignOfLife(id, channel, _started);
+        _ticks = node.Clock.Provider.CreateTimer(_ => OnTick(), null, _tick, _tick);
     }
 
     /// <summary>Called by any thread with the receiver's answers.</summary>
@@ -114,6 +116,14 @@ internal sealed class StreamSend : IAsyncDisposable
     // Chunks of 50 ms keep the rate even.
     private static int ChunkLength(StreamRateLimit[] limits) =>
         (int)Math.Clamp(limits.Min(limit => limit.BytesPerSecond) / 20, StreamRateLimit.Minimum, OutgoingStream.MinimumWindow);
+
+    private void OnTick()
+    {
+        // While the loop is busy, ticks must not take the place of answers.
+        if (!_inbox.Reader.TryPeek(out _))
+            _inbox.Writer.TryWrite(null);
+        _life.OnTick(_node.Clock.Now);
+    }
 
     // What can't be closed must not hide the result.
     private async Task TryAsync(Func<ValueTask> action)
@@ -218,6 +228,7 @@ internal sealed class StreamSend : IAsyncDisposable
     private async ValueTask<bool> SendAsync(ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
     {
         var result = await _channel.SendOwnedAsync(message, cancellationToken).ConfigureAwait(true);
+        _life.OnSent(_node.Clock.Now);
         if (_node.IsShuttingDown)
             _stream.Fail(StreamStatus.Unreachable, "this node is shutting down");
         else if (result != SendResult.Accepted)

@@ -82,7 +82,7 @@ internal static class StreamBench
                 Array.ForEach(target.GetDirectories(), snapshot => snapshot.Delete(recursive: true));
 
                 // Otherwise the next copy would wait for the removal.
-                DiskSync.TryFlushDisk(target.FullName);
+                WholeDisk.TryFlush(target.FullName);
                 return length / 1e6 / seconds;
             }
         }

@@ -36,7 +36,7 @@ internal static class TcpCopy
         var count = reader.ReadInt32();
 
         // As for a snapshot, many files are flushed with one call.
-        var flushesTogether = count > 1 && DiskSync.TryFlushDisk(folder);
+        var flushesTogether = count > 1 && WholeDisk.TryFlush(folder);
         for (var i = 0; i < count; i++)
         {
             using var file = new FileStream(
@@ -45,7 +45,7 @@ internal static class TcpCopy
             file.Flush(flushToDisk: !flushesTogether);
         }
         if (flushesTogether)
-            DiskSync.TryFlushDisk(folder);
+            WholeDisk.TryFlush(folder);
         connection.Write(hash.GetHashAndReset());
     }
 

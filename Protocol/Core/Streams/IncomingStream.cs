@@ -69,6 +69,7 @@ internal sealed class IncomingStream
         if (_end is not null)
         {
             _isEndDue = true;
+            _isProgressDue = true;
             return;
         }
         switch (frame)
@@ -161,10 +162,13 @@ internal sealed class IncomingStream
     public void Refuse(StreamRefusal reason, string text) => EndWith(new StreamFrame.Refuse(_offer.Id, reason, text));
 
     /// <summary>Returns the next frame to send, or null. A lost frame is repeated after the sender's next query.</summary>
-    public StreamFrame? PollFrame()
+    /// <param name="mayEnd">False while the owner cleans up. That may take long, so queries still get an answer.</param>
+    public StreamFrame? PollFrame(bool mayEnd = true)
     {
-        if (_end is not null)
+        if (_end is not null && mayEnd)
             return Take(ref _isEndDue) ? _end : null;
+        if (_end is not null)
+            return Take(ref _isProgressDue) ? new StreamFrame.Progress(_offer.Id, Stored) : null;
         if (Take(ref _isLossDue))
             return new StreamFrame.OfferAgain(_offer.Id);
         if (_isOpen && Take(ref _isAnswerDue))

@@ -18,10 +18,15 @@ internal enum Mischief
     EngineThrows,
     EngineBlocks,
     ProducerThrows,
+    ProducerBlocks,
+    ProgressBlocks,
+    AcceptingBlocks,
+    StoreBlocks,
+    CleanUpBlocks,
 }
 
 /// <summary>A random stream or snapshot, with its content.</summary>
-internal sealed class DrawnTransfer
+internal sealed class DrawnTransfer : IProgress<long>
 {
     private readonly string _folder;
 
@@ -34,8 +39,9 @@ internal sealed class DrawnTransfer
         Kind = random.GetItems(Enum.GetValues<TransferKind>(), 1)[0];
         Mischief = random.GetItems(Enum.GetValues<Mischief>(), 1)[0] switch
         {
-            var drawn and (Mischief.EngineThrows or Mischief.EngineBlocks) when IsSnapshot => drawn,
-            Mischief.ProducerThrows when IsProduced => Mischief.ProducerThrows,
+            var drawn and (Mischief.EngineThrows or Mischief.EngineBlocks or Mischief.AcceptingBlocks) when IsSnapshot => drawn,
+            var drawn and (Mischief.ProducerThrows or Mischief.ProducerBlocks) when IsProduced => drawn,
+            var drawn and (Mischief.StoreBlocks or Mischief.CleanUpBlocks or Mischief.ProgressBlocks) when !IsSnapshot => drawn,
             _ => Mischief.None,
         };
         Content = new byte[random.Next(5) == 0 ? random.Next(3) : random.Next(700_000)];
@@ -58,6 +64,11 @@ internal sealed class DrawnTransfer
 
     public Mischief Mischief { get; set; }
 
+    /// <summary>Callbacks that block wait for it.</summary>
+    public required ManualResetEventSlim Gate { get; init; }
+
+    public bool Blocks => Mischief is not (Mischief.None or Mischief.EngineThrows or Mischief.ProducerThrows);
+
     public byte[] Content { get; }
 
     /// <summary>The space that it takes at the receiver.</summary>
@@ -79,7 +90,10 @@ internal sealed class DrawnTransfer
         FileInfo[] files = [.. Directory.GetFiles(_folder).Order().Select(path => new FileInfo(path))];
         if (!IsSnapshot)
         {
-            var stream = await (IsProduced ? from.Udp.SendStreamAsync(to.Address, Name, Produce()) : from.Udp.SendStreamAsync(to.Address, Name, files[0]));
+            var options = new StreamOptions { Progress = this };
+            var stream = await (IsProduced
+                ? from.Udp.SendStreamAsync(to.Address, Name, Produce(), options)
+                : from.Udp.SendStreamAsync(to.Address, Name, files[0], options));
             return ($"{stream.Status}", stream.Text);
         }
         var result = await from.SendAsync(to, (ulong)Number, (transport, snapshot) => Kind switch
@@ -91,6 +105,15 @@ internal sealed class DrawnTransfer
         return ($"{result.Status}", result.Text);
     }
 
+    /// <summary>The application's code has reached a place. It blocks there if that was drawn.</summary>
+    public void Pass(Mischief place)
+    {
+        if (Mischief == place)
+            Gate.Wait();
+    }
+
+    public void Report(long value) => Pass(Mischief.ProgressBlocks);
+
     public override string ToString() => $"{Number}: {Kind} of {Content.Length} bytes, {Mischief}";
 
     private async IAsyncEnumerable<ReadOnlyMemory<byte>> Produce()
@@ -100,6 +123,7 @@ internal sealed class DrawnTransfer
             await Task.Yield();
             yield return block;
         }
+        Pass(Mischief.ProducerBlocks);
         if (Mischief == Mischief.ProducerThrows)
             throw new InvalidOperationException(Secret);
     }

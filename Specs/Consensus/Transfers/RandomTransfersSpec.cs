@@ -51,14 +51,16 @@ public sealed class RandomTransfersSpec
         private readonly Fault[] _faults;
         private readonly TransferNode _receiver;
         private readonly List<TransferNode> _senders = [];
+        private int _lastAnswer;
 
         public Run(int seed)
         {
             _random = new Random(seed);
             _disk = _random.Next(2) == 0 ? 1L << 40 : _random.Next(400_000, 1_500_000);
-            _transfers = [.. Enumerable.Range(1, _random.Next(2, 9)).Select(number => new DrawnTransfer(number, _random, _source))];
+            _transfers = [.. Enumerable.Range(1, _random.Next(2, 9)).Select(number => new DrawnTransfer(number, _random, _source) { Gate = _gate })];
             _faults = _random.GetItems(Enum.GetValues<Fault>(), _random.Next(4));
             _receiver = new TransferNode(_time, _disk) { Installing = Install };
+            _receiver.Passing = (name, place) => _transfers.Single(transfer => transfer.Name == name).Pass(place);
             _receiver.Udp.Register("work", (in ReceivedPayload request) => _answers.Enqueue(request.ReplyTo!.TrySend(request.Payload)));
             StartSender();
         }
@@ -76,6 +78,8 @@ public sealed class RandomTransfersSpec
                 await CauseAsync(fault);
             }
             await RequestAsync(5);
+            if (_transfers.Any(transfer => transfer.Blocks) && !_gate.IsSet)
+                await OutlastTimeoutsAsync();
             _gate.Set();
             var results = await EndOf(Task.WhenAll(sent));
             foreach (var (transfer, result) in _transfers.Zip(results))
@@ -106,7 +110,7 @@ public sealed class RandomTransfersSpec
         private void StartSender()
         {
             _senders.Add(new TransferNode(_time, settings: Settings));
-            Sender.Udp.Register("answers", (in ReceivedPayload _) => { });
+            Sender.Udp.Register("answers", (in ReceivedPayload answer) => Volatile.Write(ref _lastAnswer, answer.Payload[0]));
         }
 
         private void Install(ReceivedSnapshot snapshot)
@@ -114,8 +118,7 @@ public sealed class RandomTransfersSpec
             var transfer = _transfers[snapshot.Snapshot.Shard - 1];
             if (transfer.Mischief == Mischief.EngineThrows)
                 throw new DirectoryNotFoundException(transfer.Secret);
-            if (transfer.Mischief == Mischief.EngineBlocks)
-                _gate.Wait();
+            transfer.Pass(Mischief.EngineBlocks);
             _installed[transfer.Number] = [.. snapshot.Files.SelectMany(File.ReadAllBytes)];
         }
 
@@ -128,6 +131,23 @@ public sealed class RandomTransfersSpec
                 requests.TrySend([1]);
                 _time.Skip(skip);
                 await Task.Delay(4);
+            }
+        }
+
+        // Each second only passes when both nodes have had their turn. So a busy machine doesn't look like an outage.
+        private async Task OutlastTimeoutsAsync()
+        {
+            var requests = Sender.Udp.Open(_receiver.Address, ChannelKind.Bulk, "work", "answers");
+            for (byte second = 2; second < _receiver.Udp.Settings.IdleTimeout.TotalSeconds + 10; second++)
+            {
+                _time.Skip(TimeSpan.FromSeconds(1));
+                await Eventually.Holds(() => Volatile.Read(ref _lastAnswer) == second || Ask(), () => "a request has no answer");
+
+                bool Ask()
+                {
+                    requests.TrySend([second]);
+                    return false;
+                }
             }
         }
 
@@ -144,7 +164,7 @@ public sealed class RandomTransfersSpec
                     _receiver.IsCut = false;
                     break;
                 case Fault.ReceiverRestarts:
-                    // It waits for an engine that blocks.
+                    // It waits for an engine or a store that blocks.
                     _gate.Set();
                     await _receiver.RestartAsync();
                     break;

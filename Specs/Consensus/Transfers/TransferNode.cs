@@ -47,6 +47,9 @@ internal sealed class TransferNode : IAsyncDisposable
     /// <summary>Called for each snapshot, also after a restart.</summary>
     public Action<ReceivedSnapshot> Installing { get; set; } = _ => { };
 
+    /// <summary>Gets the name of a transfer, and the place that the receiver's code has reached.</summary>
+    public Action<string, Mischief> Passing { get; set; } = (_, _) => { };
+
     public ConcurrentQueue<LogEvent> Log { get; } = new();
 
     public string Inbox => _folder["inbox"];
@@ -115,7 +118,12 @@ internal sealed class TransferNode : IAsyncDisposable
     {
         var options = new ConsensusOptions { SnapshotFolder = SnapshotFolder, Room = _room, MaximumSnapshots = 256 };
         Engine = new Engine(System, options, snapshot => Installing(snapshot));
-        _streams = Udp.ReceiveStreams(new StreamFolder(Inbox, _time, _room));
+        Engine.Accepts = snapshot =>
+        {
+            Passing($"{snapshot.Shard}", Mischief.AcceptingBlocks);
+            return true;
+        };
+        _streams = Udp.ReceiveStreams(new WatchedFolder(new StreamFolder(Inbox, _time, _room), (name, place) => Passing(name, place)));
     }
 
     private sealed class LogReader(ConcurrentQueue<LogEvent> lines) : UntypedActor

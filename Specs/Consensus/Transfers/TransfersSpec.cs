@@ -308,6 +308,39 @@ public sealed class TransfersSpec : IAsyncLifetime
         Assert.Equal(StreamStatus.Unreachable, (await sent).Status);
     }
 
+    [Theory]
+    [InlineData(nameof(Mischief.ProducerBlocks))]
+    [InlineData(nameof(Mischief.CleanUpBlocks))]
+    public async Task Slow_work_does_not_look_like_a_dead_peer(string slow)
+    {
+        var blockedAt = default(DateTimeOffset?);
+        _receiver.Passing = (_, place) => Pass(place);
+        var sent = _sender.Udp.SendStreamAsync(_receiver.Address, "export", Produce());
+
+        await PassUntil(() => _time.GetUtcNow() - blockedAt > TimeSpan.FromSeconds(40));
+        _gate.Set();
+
+        Assert.Equal(StreamStatus.Stored, (await sent.WaitAsync(_limit)).Status);
+
+        async IAsyncEnumerable<ReadOnlyMemory<byte>> Produce()
+        {
+            yield return new byte[Disk / 2];
+            await HasStored(Disk / 4);
+
+            // The next chunk begins without an await, so that the loop of the transfer itself is blocked.
+            yield return new byte[Disk / 4];
+            Pass(Mischief.ProducerBlocks);
+        }
+
+        void Pass(Mischief place)
+        {
+            if ($"{place}" != slow)
+                return;
+            blockedAt ??= _time.GetUtcNow();
+            _gate.Wait();
+        }
+    }
+
     private static async IAsyncEnumerable<ReadOnlyMemory<byte>> Blocks(int length, Task end)
     {
         yield return new byte[length];

@@ -1,20 +1,19 @@
 namespace ActorUdp.Streams;
 
-/// <summary>The size of a disk and its free space, in bytes.</summary>
-internal readonly record struct DiskSpace(long Size, long Free);
-
 /// <summary>Whether a transfer has got the space that it asked for.</summary>
 /// <param name="Missing">How many bytes it lacks; 0 if it has the space.</param>
+/// <param name="SurelyMissing">The same, without what others take that may be on another disk. Only that is worth a removal.</param>
 /// <param name="MayFitLater">Whether the space may become free when others end.</param>
 /// <param name="Spare">How many bytes the others could free or leave unused at most.</param>
-internal readonly record struct RoomAnswer(long Missing, bool MayFitLater, long Spare);
+internal readonly record struct RoomAnswer(long Missing, long SurelyMissing, bool MayFitLater, long Spare);
 
 /// <summary>
 /// Knows which parts are in use in this process, and how much space is promised to each. No byte is promised twice, so transfers that
 /// don't fit together take turns. It changes no files. Thread-safe.
 /// </summary>
 /// <param name="measure">Returns the space of a folder's disk, or null if it isn't known. May block.</param>
-internal sealed class DiskRoom(Func<string, DiskSpace?> measure)
+/// <param name="identify">Returns what identifies a folder's disk, or null if it isn't known. May block.</param>
+internal sealed class DiskRoom(Func<string, DiskSpace?> measure, Func<string, string?>? identify = null)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Use> _uses = [];
@@ -23,7 +22,7 @@ internal sealed class DiskRoom(Func<string, DiskSpace?> measure)
     // All bytes that were ever written.
     private long _written;
 
-    public static DiskRoom OfProcess { get; } = new(MeasureDisk);
+    public static DiskRoom OfProcess { get; } = new(DiskSpace.Of, DiskSpace.DeviceOf);
 
     /// <summary>Completes when the next part is taken or released. What was found out about the space before is outdated then.</summary>
     public Task NextChange => Volatile.Read(ref _changed).Task;
@@ -71,20 +70,23 @@ internal sealed class DiskRoom(Func<string, DiskSpace?> measure)
     /// <summary>Promises space for the next bytes of a part, if there is enough.</summary>
     public RoomAnswer TryPromise(string part, long bytes)
     {
+        Use use;
         long writtenBefore;
         lock (_lock)
         {
-            if (_uses[part].Promised >= bytes)
+            use = _uses[part];
+            if (use.Promised >= bytes)
                 return default;
             writtenBefore = _written;
         }
-        if (measure(Path.GetDirectoryName(part)!) is not { } disk)
+        var folder = Path.GetDirectoryName(part)!;
+        if (measure(folder) is not { } disk)
             return default;
+        var place = new Place(folder, disk.Size, use.Place is { } known ? known.Device : identify?.Invoke(folder));
         lock (_lock)
         {
-            var use = _uses[part];
-            use.Disk = disk.Size;
-            Use[] others = [.. _uses.Values.Where(other => other != use && (other.Disk ?? disk.Size) == disk.Size)];
+            use.Place = place;
+            Use[] others = [.. _uses.Values.Where(other => other != use && place.MayShareDiskWith(other.Place))];
             var promised = others.Sum(other => other.Promised);
 
             // The measurement may not include what was written meanwhile.
@@ -102,7 +104,8 @@ internal sealed class DiskRoom(Func<string, DiskSpace?> measure)
 
             // What is promised may be on the disk already, in whole blocks.
             var held = others.Sum(other => other.IsCounted ? IdleParts.SpaceFor(other.Stored + other.Promised) : disk.Size);
-            return new RoomAnswer(bytes - free, use.IsWaiting, unseen + promised + held);
+            var surelyPromised = others.Where(other => place.SharesDiskWith(other.Place)).Sum(other => other.Promised);
+            return new RoomAnswer(bytes - free, bytes - disk.Free + surelyPromised, use.IsWaiting, unseen + promised + held);
         }
     }
 
@@ -116,26 +119,25 @@ internal sealed class DiskRoom(Func<string, DiskSpace?> measure)
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private static DiskSpace? MeasureDisk(string folder)
+    /// <summary>Where a part is. Paths don't tell the disk, because of links and mounts.</summary>
+    private sealed record Place(string Folder, long DiskSize, string? Device)
     {
-        try
+        public bool SharesDiskWith(Place? other) => other?.Folder == Folder || (Device is not null && other?.Device == Device);
+
+        /// <summary>If in doubt, two disks of the same size count as one. That can only make a transfer wait.</summary>
+        public bool MayShareDiskWith(Place? other)
         {
-            var drive = new DriveInfo(OperatingSystem.IsWindows() ? Path.GetPathRoot(folder)! : folder);
-            return new DiskSpace(drive.TotalSize, drive.AvailableFreeSpace);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            return null;
+            if (other is null || SharesDiskWith(other))
+                return true;
+            var areBothKnown = Device is not null && other.Device is not null;
+            return !areBothKnown && other.DiskSize == DiskSize;
         }
     }
 
     private sealed class Use
     {
-        /// <summary>
-        /// The size of the disk, which stands for it: paths don't tell, because of links and mounts. Two disks of the same size
-        /// count as one, which can only make a transfer wait. Null until it is measured.
-        /// </summary>
-        public long? Disk { get; set; }
+        /// <summary>Null until the disk is measured.</summary>
+        public Place? Place { get; set; }
 
         /// <summary>Whether <see cref="Stored"/> includes what an earlier attempt has left.</summary>
         public bool IsCounted { get; set; }

@@ -30,7 +30,7 @@ internal static partial class FileRename
         }
         if (link(path, newPath) == 0)
         {
-            File.Delete(path);
+            TryDelete(path);
             return true;
         }
 
@@ -58,6 +58,18 @@ internal static partial class FileRename
         {
             File.Delete(newPath);
             throw;
+        }
+    }
+
+    // The file has its new name, so the result is a success. The owner of the old one removes that, too.
+    private static void TryDelete(string path)
+    {
+        try
+        {
+            File.Delete(path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
         }
     }
 

@@ -8,15 +8,21 @@ internal sealed class ExistingFile(string path) : StreamTarget
     public static StreamRefusedException Refusal() =>
         new(StreamRefusal.NameExists, "the receiver already has another file with this name; files are never replaced");
 
-    public override Stream OpenStored() => File.OpenRead(path);
+    public override Stream OpenStored()
+    {
+        // Whoever stored it may have ended before it was durable.
+        using (var file = File.OpenHandle(path, FileMode.Open, DiskSync.Access, FileShare.ReadWrite))
+        {
+            DiskSync.Flush(file);
+            DiskSync.DropCache(file);
+        }
+        return File.OpenRead(path);
+    }
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) => throw Refusal();
 
     public override ValueTask CompleteAsync(ReadOnlyMemory<byte> sha256, CancellationToken cancellationToken)
     {
-        // Whoever stored it may have ended before it was durable.
-        using (var file = File.OpenHandle(path))
-            RandomAccess.FlushToDisk(file);
         DiskSync.FlushFolder(Path.GetDirectoryName(path)!);
         return ValueTask.CompletedTask;
     }
@@ -34,9 +40,16 @@ internal sealed class IncompleteFile(Part part, string finalPath, Action<SafeFil
     private readonly FileWriter _file = new(part.Path, FileMode.OpenOrCreate);
     private bool _isStored;
 
-    public override Stream? OpenStored() => _file.Length == 0
-        ? null
-        : new FileStream(new SafeFileHandle(_file.Handle.DangerousGetHandle(), ownsHandle: false), FileAccess.Read, bufferSize: 0);
+    public override Stream? OpenStored()
+    {
+        if (_file.Length == 0)
+            return null;
+
+        // The hash must be that of the bytes on the disk.
+        Flush();
+        DiskSync.DropCache(_file.Handle);
+        return new FileStream(new SafeFileHandle(_file.Handle.DangerousGetHandle(), ownsHandle: false), FileAccess.Read, bufferSize: 0);
+    }
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
@@ -47,14 +60,14 @@ internal sealed class IncompleteFile(Part part, string finalPath, Action<SafeFil
 
     public override ValueTask CompleteAsync(ReadOnlyMemory<byte> sha256, CancellationToken cancellationToken)
     {
-        flushToDisk(_file.Handle);
+        Flush();
 
         // Windows can't move or delete open files.
         _file.Dispose();
         if (!FileRename.TryRename(part.Path, finalPath))
             throw ExistingFile.Refusal();
-        DiskSync.FlushFolder(Path.GetDirectoryName(finalPath)!);
         part.Discard();
+        FlushName();
         _isStored = true;
         return ValueTask.CompletedTask;
     }
@@ -74,5 +87,34 @@ internal sealed class IncompleteFile(Part part, string finalPath, Action<SafeFil
         if (_isStored)
             onStored();
         return base.DisposeAsync();
+    }
+
+    private void Flush()
+    {
+        ObjectDisposedException.ThrowIf(_file.Handle.IsClosed, this);
+        try
+        {
+            flushToDisk(_file.Handle);
+        }
+        catch
+        {
+            _file.Dispose();
+            part.Discard();
+            throw;
+        }
+    }
+
+    private void FlushName()
+    {
+        try
+        {
+            DiskSync.FlushFolder(Path.GetDirectoryName(finalPath)!);
+        }
+        catch
+        {
+            // Otherwise, the next attempt would find the file, and flush the folder a second time.
+            File.Delete(finalPath);
+            throw;
+        }
     }
 }

@@ -21,6 +21,9 @@ internal sealed class IdleParts(PartRules rules, TimeProvider time, DiskRoom roo
     // Held while parts are removed, so that their space is either seen as free, or as that of an idle part.
     private readonly Lock _removing = new();
     private readonly Dictionary<string, Idle> _parts = [];
+
+    // Parts that couldn't be removed. Their flush may have failed, so nobody may continue them.
+    private readonly HashSet<string> _discarded = [];
     private DateTimeOffset _scanned = DateTimeOffset.MinValue;
 
     public DiskRoom Room => room;
@@ -49,6 +52,33 @@ internal sealed class IdleParts(PartRules rules, TimeProvider time, DiskRoom roo
             Directory.Delete(part, recursive: true);
         else if (File.Exists(part))
             File.OpenHandle(part, FileMode.Open, FileAccess.Read, FileShare.None, FileOptions.DeleteOnClose).Dispose();
+
+        // .NET ignores the errors of that removal.
+        if (File.Exists(part))
+            throw new IOException($"{part} can't be removed.");
+    }
+
+    /// <summary>Removes a part that the caller has taken. If that fails, it is never continued.</summary>
+    /// <inheritdoc cref="Delete" path="/exception"/>
+    public void Discard(string part)
+    {
+        lock (_lock)
+            _discarded.Add(part);
+        Delete(part);
+        lock (_lock)
+            _discarded.Remove(part);
+    }
+
+    /// <summary>Repeats a <see cref="Discard"/> that has failed.</summary>
+    /// <inheritdoc cref="Delete" path="/exception"/>
+    public void DeleteIfDiscarded(string part)
+    {
+        lock (_lock)
+        {
+            if (!_discarded.Contains(part))
+                return;
+        }
+        Discard(part);
     }
 
     public string PathOf(string name, Guid id) => Path.Combine(rules.Folder, FileName.Partial(name, id));
@@ -180,6 +210,8 @@ internal sealed class IdleParts(PartRules rules, TimeProvider time, DiskRoom roo
         try
         {
             Delete(part);
+            lock (_lock)
+                _discarded.Remove(part);
             return true;
         }
         catch (Exception e) when (IsOfDisk(e))

@@ -15,12 +15,19 @@ internal static partial class LinkedFile
             return file;
         if (OperatingSystem.IsWindows())
             return file.ResolveLinkTarget(returnFinalTarget: true) as FileInfo ?? file;
+        return new FileInfo(RealPathOf(path));
+    }
+
+    /// <summary>The same for a file or a folder on Unix, also if only one of its parents is a link.</summary>
+    /// <inheritdoc cref="At" path="/exception"/>
+    public static string RealPathOf(string path)
+    {
         var resolved = realpath(path, 0);
         if (resolved == 0)
             throw new IOException($"{path}: {Marshal.GetLastPInvokeErrorMessage()}");
         var target = Marshal.PtrToStringUTF8(resolved)!;
         free(resolved);
-        return new FileInfo(target);
+        return target;
     }
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]

@@ -41,6 +41,7 @@ internal sealed class Part : IDisposable
         try
         {
             idle.Forget(part.Path);
+            idle.DeleteIfDiscarded(part.Path);
             var stored = IdleParts.SizeOf(part.Path);
             part._hasContent = stored > 0;
             idle.Room.OnStored(part.Path, stored);
@@ -71,7 +72,8 @@ internal sealed class Part : IDisposable
             var answer = _idle.Room.TryPromise(Path, bytes);
             if (answer.Missing == 0)
                 return;
-            if (_idle.TryGiveWay(answer.Missing, out var idleBytes))
+            var idleBytes = 0L;
+            if (answer.SurelyMissing > 0 && _idle.TryGiveWay(answer.SurelyMissing, out idleBytes))
                 continue;
 
             // A part that was taken meanwhile has counted neither as idle nor as in use.
@@ -105,7 +107,7 @@ internal sealed class Part : IDisposable
             if (_hasContent && !_idle.IsStored(_name))
                 _idle.Add(Path, _name, _lifetime);
             else
-                IdleParts.Delete(Path);
+                _idle.Discard(Path);
         }
         finally
         {

@@ -25,7 +25,7 @@ public sealed class StreamFolder : StreamStore
 
     internal StreamFolder(string path, TimeProvider time, DiskRoom? room = null)
     {
-        Path = Directory.CreateDirectory(path).FullName;
+        Path = DiskSync.CreateFolder(path);
         Parts = new IdleParts(new PartRules(Path, AreFolders: false, _keepIncomplete), time, room ?? DiskRoom.OfProcess);
         Parts.RemoveUseless();
     }
@@ -34,7 +34,7 @@ public sealed class StreamFolder : StreamStore
     public string Path { get; }
 
     /// <summary>Makes the written content of a file durable. Specs replace it.</summary>
-    internal Action<SafeFileHandle> Flush { get; init; } = RandomAccess.FlushToDisk;
+    internal Action<SafeFileHandle> Flush { get; init; } = DiskSync.Flush;
 
     internal override IdleParts Parts { get; }
 
