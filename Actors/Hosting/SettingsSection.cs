@@ -1,11 +1,10 @@
-using System.Globalization;
-using System.Text.Json;
 using System.Text.RegularExpressions;
 using ActorUdp.Configuration;
 using ActorUdp.Remote.Settings;
 using ActorUdp.Security;
 using Akka.Configuration;
 using Microsoft.Extensions.Configuration;
+using static ActorUdp.Configuration.DotNetSpelling;
 
 namespace ActorUdp.Hosting;
 
@@ -62,7 +61,7 @@ internal sealed partial class SettingsSection
         : (() => string.Join('\n', [item.Value, .. item.GetChildren().Select(line => line.Value)]), item.Path);
 
     /// <summary>What the section contains, as HOCON.</summary>
-    public string ToHocon() => string.Join('\n', _found.Keys.Select(key => $"{key.FullName} = {key.Kind.Format(key.ValueIn(Settings))}"));
+    public string ToHocon() => string.Join('\n', _found.Keys.Select(key => $"{key.FullName} = {ValueOf(key)}"));
 
     /// <summary>The certificates for UDP and TCP. Null: the section doesn't turn TLS on.</summary>
     /// <exception cref="ConfigurationException">The section doesn't name a folder with them.</exception>
@@ -83,14 +82,9 @@ internal sealed partial class SettingsSection
         new(ProblemSeverity.Error, item.Path, value is null ? null : SecretText.Mask(value), message,
             ProblemKind.WrongValue);
 
-    private static string Simplify(string name) =>
-        name.Replace("-", "", StringComparison.Ordinal).Replace("_", "", StringComparison.Ordinal).ToLowerInvariant();
-
     /// <summary>The usual spelling in .NET.</summary>
     private static string ToPascalCase(string name) => string.Join(':', name.Split('.').Select(
         part => string.Concat(part.Split('-').Select(word => $"{char.ToUpperInvariant(word[0])}{word[1..]}"))));
-
-    private static string ToKebabCase(string text) => JsonNamingPolicy.KebabCaseLower.ConvertName(text);
 
     /// <param name="item">The value or section.</param>
     /// <param name="name">Its path below section <c>actor-udp</c>, as it is written.</param>
@@ -109,7 +103,7 @@ internal sealed partial class SettingsSection
             // Remoting has the address. Users look for it here.
             if (TransportSections.IsAddress(key.Name))
                 _problems.Add(Error(item, item.Value, "is not allowed, because ActorUdp uses the address of WithRemoting. Remove the setting."));
-            else if (!_found.TryAdd(key, (item.Path, ToHocon(key.Kind, item))))
+            else if (!_found.TryAdd(key, (item.Path, HoconOf(key.Kind, item))))
                 _problems.Add(Error(item, key.Kind.Masked(item.Value ?? ""), $"is also set as {_found[key].Path}. Use one spelling."));
             else if (MissingUnits.Check(key, item.Path, item.Value) is { } unit)
                 _warnings.Add(unit);
@@ -133,24 +127,18 @@ internal sealed partial class SettingsSection
         }
     }
 
-    private static string ToHocon(SettingKind kind, IConfigurationSection item)
+    private static string HoconOf(SettingKind kind, IConfigurationSection item)
     {
         IConfigurationSection[] children = [.. item.GetChildren()];
-        return children.Length > 0
-            ? children.All(child => child.Value is not null && int.TryParse(child.Key, out _))
-                ? $"[{string.Join(", ", children.Select(child => SettingKind.Quote(child.Value!)))}]"
-                : "{ is-section = on }"
-            : string.IsNullOrEmpty(item.Value) && kind.IsList ? "[]"
-            : item.Value is { } text ? SettingKind.Quote(ToHocon(kind, text))
-            : "null";
+        if (children.Length == 0)
+            return item.Value is null && !kind.IsList ? "null" : DotNetSpelling.ToHocon(kind, item.Value ?? "");
+        var isList = children.All(child => child.Value is not null && int.TryParse(child.Key, out _));
+        return isList ? DotNetSpelling.ToHocon(children.Select(child => child.Value!)) : "{ is-section = on }";
     }
 
-    /// <summary>Also accepts what .NET writes: <c>True</c>, <c>CurrentUser</c> and <c>00:00:00.5</c>.</summary>
-    private static string ToHocon(SettingKind kind, string text)
-    {
-        var duration = TimeSpan.TryParseExact(text, "c", CultureInfo.InvariantCulture, out var time) ? SettingUnits.Format(time) : text;
-        return new[] { text, duration, ToKebabCase(text) }.FirstOrDefault(candidate => kind.Parse(candidate) is not null) ?? text;
-    }
+    // The node may have another default than this class knows.
+    private string ValueOf(UdpSettingKey key) =>
+        _found[key].Hocon == SettingKind.Auto ? SettingKind.Auto : key.Kind.Format(key.ValueIn(Settings));
 
     /// <summary>Replaces the names of HOCON.</summary>
     private ConfigurationProblem Translate(ConfigurationProblem problem) => problem with

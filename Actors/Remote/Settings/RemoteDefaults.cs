@@ -119,7 +119,7 @@ internal static class RemoteDefaults
     public static Patience PatienceOf(Config config, RemoteSettings settings, RaisedLimits limits)
     {
         // An application may have set it for ActorUdp alone.
-        var answer = config.HasPath(HandshakeTimeout) ? config.GetTimeSpan(HandshakeTimeout) : limits.FirstAnswer;
+        var answer = OwnSection.Sets(config, HandshakeTimeout) ? config.GetTimeSpan(HandshakeTimeout) : limits.FirstAnswer;
         return new Patience(
             MonotonicNanos.ToNanos(answer),
             MonotonicNanos.ToNanos(settings.RetryGateClosedFor),

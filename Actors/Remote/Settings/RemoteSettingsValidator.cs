@@ -34,7 +34,7 @@ internal static class RemoteSettingsValidator
             yield return Wrong(QuarantineAfterSilence, config.GetString(QuarantineAfterSilence), Problem);
         }
         var section = transports[0];
-        foreach (var key in AddressKeys.Where(config.HasPath))
+        foreach (var key in AddressKeys.Where(key => config.HasPath(key) && !OwnSection.HasCopiedAddress(OwnSection.In(config))))
         {
             var problem = $"is not allowed with Akka.Remote, which uses the address of {section}. Remove the setting.";
             yield return Wrong(key, config.GetString(key), problem);
@@ -48,7 +48,7 @@ internal static class RemoteSettingsValidator
         var transport = config.GetConfig(section);
         var isEnabled = transport.GetBoolean("enable-ssl", false);
         if (RemoteDefaults.IsTcp(transport)
-            && config.HasPath(TlsEnabled)
+            && OwnSection.Sets(config, TlsEnabled)
             && SettingsReader.Read(SettingKeys.SectionOf(config), []) is { TlsMode: TlsMode.Auto, TlsSecretFile: "" } own
             && own.TlsEnabled != isEnabled)
         {

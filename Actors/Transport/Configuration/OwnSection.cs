@@ -5,6 +5,23 @@ internal static class OwnSection
 {
     public const string Name = "actor-udp";
 
+    /// <summary>The keys of the address, with their values in akka.hocon.</summary>
+    private static readonly (string Key, string Default)[] _address =
+        [("hostname", "127.0.0.1"), ("port", "0"), ("public-hostname", ""), ("public-port", "0")];
+
+    public static IEnumerable<string> AddressKeys => _address.Select(part => part.Key);
+
+    /// <summary>
+    /// Whether a section chooses a value for a key that isn't a text. <c>auto</c> is the same as no value, so that a copy of akka.hocon
+    /// changes no default.
+    /// </summary>
+    public static bool Sets(Config section, string key) => section.HasPath(key) && TextOf(section, key) != SettingKind.Auto;
+
+    /// <summary>Whether a section has the whole address as akka.hocon has it. That is no choice either.</summary>
+    public static bool HasCopiedAddress(Config section) => Array.TrueForAll(_address, part => TextOf(section, part.Key) == part.Default);
+
+    public static bool IsAddress(string key) => Array.Exists(_address, part => part.Key == key);
+
     /// <summary>Section <c>actor-udp</c> of a whole configuration, with the keys at its root. Empty if there is none.</summary>
     public static Config In(Config root)
     {
@@ -21,4 +38,6 @@ internal static class OwnSection
         }
         return section;
     }
+
+    private static string? TextOf(Config section, string key) => section.GetValue(key) is { } value && value.IsString() ? value.GetString() : null;
 }

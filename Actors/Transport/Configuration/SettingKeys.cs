@@ -56,6 +56,7 @@ internal static class SettingKeys
                 {
                     Names.Add(name);
                     All.Add(keys[name]);
+                    keys[name].HasNoFixedDefault = value.IsString() && value.GetString() == SettingKind.Auto;
                 }
             }
         }

@@ -33,6 +33,9 @@ internal sealed record SettingKind(
     /// <summary>The largest value, if values have a unit.</summary>
     public string? Largest { get; init; }
 
+    /// <summary>Whether <see cref="Auto"/> can be an ordinary value, such as a name.</summary>
+    public bool IsText { get; private init; }
+
     /// <summary>The kind that a property's type and attribute describe.</summary>
     public static SettingKind Of(Type type, SettingAttribute setting) => setting switch
     {
@@ -106,7 +109,7 @@ internal sealed record SettingKind(
 
     /// <summary>Any text that passes a check.</summary>
     public static SettingKind Text(string allowed, Func<string, bool> isAllowed, bool isSecret = false) =>
-        new(allowed, text => text, value => isAllowed((string)value), value => Quote((string)value), isSecret);
+        new(allowed, text => text, value => isAllowed((string)value), value => Quote((string)value), isSecret) { IsText = true };
 
     /// <summary>Writes a text as a quoted HOCON string.</summary>
     public static string Quote(string text)

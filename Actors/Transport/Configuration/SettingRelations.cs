@@ -132,7 +132,8 @@ internal static class SettingRelations
     /// </summary>
     /// <param name="settings">The settings, which no other code uses yet.</param>
     /// <param name="isSet">Whether a value isn't a default.</param>
-    public static void AdaptDefaults(UdpSettings settings, Func<UdpSettingKey, bool> isSet)
+    /// <returns>The keys that have changed.</returns>
+    public static HashSet<UdpSettingKey> AdaptDefaults(UdpSettings settings, Func<UdpSettingKey, bool> isSet)
     {
         // A changed default may conflict with others, which follow it.
         HashSet<UdpSettingKey> changed = [];
@@ -142,5 +143,6 @@ internal static class SettingRelations
         {
             changed.Add(next);
         }
+        return changed;
     }
 }

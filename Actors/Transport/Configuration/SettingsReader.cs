@@ -42,12 +42,14 @@ internal static class SettingsReader
         HashSet<UdpSettingKey> found = [];
         foreach (var key in SettingKeys.All)
         {
-            if (key.Read(section, problems) is not { } value)
+            if (key.IsLeftOpen(section) || key.Read(section, problems) is not { } value)
                 continue;
             key.Set(settings, value);
             found.Add(key);
         }
-        SettingRelations.AdaptDefaults(settings, found.Contains);
+        var adapted = SettingRelations.AdaptDefaults(settings, found.Contains);
+        HashSet<string> chosen = [.. found.Where(key => key.HasNoFixedDefault).Select(key => key.Name)];
+        settings = settings with { Origins = new(chosen, adapted.ToDictionary(key => key.Name, key => key.ValueIn(settings))) };
         problems.AddRange([.. MisspeltSecrets.InSection(section, settings).ExceptBy(problems.Select(KeyOf), KeyOf)]);
         AddRelations(settings, problems);
         return settings;

@@ -26,7 +26,18 @@ internal sealed class UdpSettingKey : SettingKey
 
     public PropertyInfo Property { get; }
 
+    /// <summary>Whether the default depends on the node, so that akka.hocon says <c>auto</c>.</summary>
+    public bool HasNoFixedDefault { get; set; }
+
     private bool MayBeAuto => Nullable.GetUnderlyingType(_field.FieldType) is not null;
+
+    /// <summary>Whether a section has the key, but leaves the choice to the node.</summary>
+    public bool IsLeftOpen(Config section)
+    {
+        if (OwnSection.IsAddress(Name) && OwnSection.HasCopiedAddress(section))
+            return true;
+        return !Kind.IsText && section.HasPath(Name) && !OwnSection.Sets(section, Name);
+    }
 
     /// <summary>The value in settings. Integers are <see cref="long"/>.</summary>
     public object ValueIn(UdpSettings settings)

@@ -248,6 +248,8 @@ public sealed record UdpSettings : ProtocolSettings
     /// <summary>Decides the <see cref="GracePeriod"/> unless that is set.</summary>
     internal Platform Platform { get; init; } = Platform.Machine;
 
+    internal SettingOrigins Origins { get; init; } = SettingOrigins.OfCode;
+
     internal bool IsGracePeriodSet => _gracePeriod is not null;
 
     /// <summary>Whether <see cref="HoldMessages"/> is set, and true.</summary>
@@ -280,6 +282,26 @@ public sealed record UdpSettings : ProtocolSettings
         ArgumentNullException.ThrowIfNull(section);
         var settings = Read(section, new());
         warnings = UnknownKeys.InSection(section);
+        return settings;
+    }
+
+    /// <summary>
+    /// Reads settings from appsettings.json and other sources of .NET:
+    /// <c>UdpSettings.Bind(section.AsEnumerable(makePathsRelative: true))</c>. Use it instead of .NET's <c>Get</c> and <c>Bind</c>.
+    /// Those set every property, which turns the defaults of <see cref="HoldMessages"/> and <see cref="GracePeriod"/> into choices.
+    /// </summary>
+    /// <param name="values">
+    /// Names and values. A name is that of a property or of a key, such as <c>OverflowQueue</c> or <c>SendQueue:Overflow</c>. A value
+    /// is written as in .NET or as in akka.hocon, also <c>auto</c>.
+    /// </param>
+    /// <exception cref="ConfigurationException">Names are unknown, or values are invalid. The message lists each one.</exception>
+    public static UdpSettings Bind(IEnumerable<KeyValuePair<string, string?>> values)
+    {
+        ArgumentNullException.ThrowIfNull(values);
+        var bound = new BoundValues(SettingKeys.All.ToDictionary(key => key.Property.Name, SettingKey (key) => key));
+        List<ConfigurationProblem> problems = [];
+        var settings = SettingsReader.Read(bound.ToSection(values, problems), problems);
+        ThrowIfAny(problems);
         return settings;
     }
 
@@ -327,7 +349,8 @@ public sealed record UdpSettings : ProtocolSettings
     }
 
     /// <summary>
-    /// Returns a configuration with the settings that differ from the defaults. It is meant to override that of an application:
+    /// Returns a configuration with the settings that differ from the defaults. Settings that were read keep their meaning, also for a
+    /// node with other defaults. The result is meant to override the configuration of an application:
     /// <c>new UdpSettings { Port = 9000 }.ToConfig().WithFallback(config)</c>. It contains <see cref="ResetSecret"/>
     /// and <see cref="TlsCertificatePassword"/> in plain text.
     /// </summary>
@@ -357,7 +380,7 @@ public sealed record UdpSettings : ProtocolSettings
         SettingRelations.AdaptDefaults(settings, key => !key.ValueIn(this).Equals(key.ValueIn(others)));
         settings.EnsureValid();
         return ConfigurationFactory.ParseString(string.Join('\n', SettingKeys.All
-            .Where(key => !key.ValueIn(settings).Equals(key.ValueIn(others)))
+            .Where(key => Origins.MustWrite(key.Name, key.ValueIn(settings), key.ValueIn(others)))
             .Select(key => $"{key.FullName} = {key.Kind.Format(key.ValueIn(settings))}")));
     }
 

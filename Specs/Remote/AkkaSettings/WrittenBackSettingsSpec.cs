@@ -1,0 +1,128 @@
+using System.Globalization;
+using ActorUdp.Configuration;
+using ActorUdp.Remote;
+using ActorUdp.Remote.Settings;
+
+namespace ActorUdp.Specs.Remote.AkkaSettings;
+
+/// <summary>Reading settings and writing them back changes nothing, whatever defaults the node has.</summary>
+public sealed class WrittenBackSettingsSpec
+{
+    private const string RaisedLimits = """
+        akka.remote.dot-netty.tcp { maximum-frame-size = 100 MiB, send-buffer-size = 8 MiB, receive-buffer-size = 8 MiB }
+        akka.remote.system-message-buffer-size = 20000
+        """;
+
+    public static TheoryData<string> Keys => [.. SettingKeys.All.Select(key => key.Name)];
+
+    // Akka's address, its limits and its TLS settings change defaults.
+    private static UdpSettings[] Defaults { get; } =
+    [
+        new(),
+        new RaisedLimits(RaisedLimits).Apply(RemoteDefaults.Settings) with
+        {
+            Hostname = "10.0.0.7",
+            Port = 9000,
+            PublicHostname = "shop",
+            PublicPort = 9001,
+            TlsEnabled = true,
+            TlsSuppressValidation = true,
+            TlsRequireMutualAuthentication = false,
+            TlsValidateCertificateHostname = true,
+        },
+    ];
+
+    [Fact]
+    public void A_copy_of_the_reference_changes_no_default()
+    {
+        var copy = UdpSettings.DefaultConfig();
+
+        AssertSameMeaning(Config.Empty, copy);
+        AssertSameMeaning(Config.Empty, UdpSettings.CreateFromRoot(copy, out _).ToConfig());
+    }
+
+    [Fact]
+    public async Task A_node_starts_with_a_copy_of_the_reference_and_keeps_its_patience()
+    {
+        var config = ConfigurationFactory.ParseString($"""
+            akka.actor.provider = "{typeof(UdpRemoteActorRefProvider).AssemblyQualifiedName}"
+            akka.loglevel = OFF
+            akka.remote.dot-netty.tcp.hostname = 127.0.0.1
+            akka.remote.dot-netty.tcp.port = {Ports.Reserve()}
+            """).WithFallback(UdpSettings.DefaultConfig());
+        var system = ActorSystem.Create("copy", config);
+        var settings = UdpTransport.Get(system).Settings;
+        var remoting = ((UdpRemoteActorRefProvider)((ExtendedActorSystem)system).Provider).RemoteSettings;
+        await system.Terminate();
+
+        Assert.Equal((TimeSpan.FromMinutes(2), 16), (settings.GiveUpTimeout, settings.OrdinaryLanes));
+        Assert.Equal(15 * MonotonicNanos.PerSecond, RemoteDefaults.PatienceOf(config, remoting, new(system.Settings.Config)).Answer);
+    }
+
+    [Theory]
+    [MemberData(nameof(Keys))]
+    public void A_setting_keeps_its_meaning_also_with_the_value_of_a_default(string name)
+    {
+        var key = SettingKeys.All.Single(one => one.Name == name);
+
+        // An Akka node refuses an address, so only the defaults of channels count for it.
+        var nodes = OwnSection.IsAddress(name) ? Defaults[..1] : Defaults;
+        foreach (var node in Defaults)
+        {
+            var value = key.ValueIn(node);
+            Config written = $"{key.FullName} = {key.Kind.Format(value)}";
+            var read = UdpSettings.CreateFromRoot(written, out _);
+
+            AssertSameMeaning(written, (read with { }).ToConfig(), nodes);
+            foreach (var spelling in (string[])[key.Property.Name, name.Replace('.', ':')])
+                AssertSameMeaning(written, UdpSettings.Bind([new(spelling, AsInDotNet(value))]).ToConfig(), nodes);
+        }
+    }
+
+    [Fact]
+    public void A_default_that_has_followed_a_setting_stays_a_default()
+    {
+        Config written = "actor-udp.unreachable-timeout = 40 s";
+
+        AssertSameMeaning(written, UdpSettings.CreateFromRoot(written, out _).ToConfig());
+    }
+
+    [Fact]
+    public void Only_a_long_wait_that_is_chosen_is_on_and_in_the_log()
+    {
+        var bound = UdpSettings.Bind([new("Port", "9000"), new("SendQueue", null), new("FastMessages:1", "b"), new("FastMessages:0", "a")]);
+        var chosen = UdpSettings.Bind([new("HoldMessages", "True"), new("GracePeriod", "00:00:30")]) with { Platform = Platform.Container };
+
+        Assert.Equal(new UdpSettings { Port = 9000, FastMessages = ["a", "b"] }, bound);
+        Assert.Empty(LongWaits.Of(bound));
+        Assert.Equal(["actor-udp.hold-messages", "actor-udp.grace-period"], LongWaits.Of(chosen).Select(line => line.Split(' ')[0]));
+    }
+
+    [Theory]
+    [InlineData("ActorUdp:Port", "9000", "ActorUdp:Port: is no setting")]
+    [InlineData("Port", "70000", "port = 70000")]
+    [InlineData("Threads:0", "1", "threads")]
+    [InlineData("cluster-id", "other", "is also set as")]
+    public void Bind_refuses_what_it_cant_use(string name, string value, string expected)
+    {
+        var thrown = Assert.Throws<ConfigurationException>(() => UdpSettings.Bind([new("ClusterId", "shop"), new(name, value)]));
+
+        Assert.Contains(expected, thrown.Message, StringComparison.Ordinal);
+    }
+
+    private static string AsInDotNet(object value) => value is TextList ? "" : Convert.ToString(value, CultureInfo.InvariantCulture)!;
+
+    private static void AssertSameMeaning(Config expected, Config actual, UdpSettings[]? nodes = null)
+    {
+        foreach (var defaults in nodes ?? Defaults)
+            Assert.Equal(MeaningOf(expected, defaults), MeaningOf(actual, defaults));
+    }
+
+    // A value that suits one node may conflict with the defaults of another.
+    private static string MeaningOf(Config config, UdpSettings defaults)
+    {
+        List<ConfigurationProblem> problems = [];
+        var settings = SettingsReader.ReadRoot(config, problems, defaults, out _);
+        return $"{settings}\n{string.Join('\n', problems)}";
+    }
+}
