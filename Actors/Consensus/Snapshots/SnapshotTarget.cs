@@ -26,7 +26,7 @@ internal sealed class SnapshotTarget(SnapshotMetadata metadata, StreamOffer offe
     {
         try
         {
-            if (Directory.Exists(part.Path))
+            if (IdleParts.AttributesOf(part.Path) is not null)
                 Resume();
         }
         catch (StreamRefusedException)

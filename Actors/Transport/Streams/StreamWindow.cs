@@ -89,11 +89,11 @@ internal sealed class StreamWindow(Guid id, StreamContent content, int chunkLeng
         }
     }
 
-    private bool TryRewind(long position)
+    private T Ask<T>(Func<T> question)
     {
         try
         {
-            return content.TryRewind(position);
+            return question();
         }
         catch (Exception e)
         {
@@ -110,7 +110,7 @@ internal sealed class StreamWindow(Guid id, StreamContent content, int chunkLeng
 
     private void Rewind(long position)
     {
-        if (!TryRewind(position))
+        if (!Ask(() => content.TryRewind(position)))
         {
             throw new StreamContentException(
                 "the receiver has lost bytes that it had stored, and this content can't be read twice; use a file or a seekable stream");
@@ -130,7 +130,7 @@ internal sealed class StreamWindow(Guid id, StreamContent content, int chunkLeng
 
     private void End()
     {
-        var change = content.FindChange();
+        var change = Ask(content.FindChange);
         if (content.Length >= 0 && content.Length != _read)
             change ??= $"the content has {_read} bytes, but had {content.Length} at the beginning";
         if (change is not null || (Length ?? _read) != _read)

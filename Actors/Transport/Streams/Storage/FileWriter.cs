@@ -15,7 +15,16 @@ internal sealed class FileWriter : IDisposable
     public FileWriter(string path, FileMode mode)
     {
         Handle = File.OpenHandle(path, mode, FileAccess.ReadWrite, FileShare.None);
-        Length = mode == FileMode.CreateNew ? 0 : RandomAccess.GetLength(Handle);
+        try
+        {
+            Length = mode == FileMode.CreateNew ? 0 : RandomAccess.GetLength(Handle);
+        }
+        catch
+        {
+            // Its lock would fail the next attempt.
+            Handle.Dispose();
+            throw;
+        }
         _flushed = Length;
     }
 

@@ -34,8 +34,8 @@ internal sealed class ExistingFile(string path) : StreamTarget
 /// <param name="part">The hidden file. This object disposes it.</param>
 /// <param name="finalPath">The path of the complete file.</param>
 /// <param name="flushToDisk">Makes the written content durable.</param>
-/// <param name="onStored">Called when the file has its name.</param>
-internal sealed class IncompleteFile(Part part, string finalPath, Action<SafeFileHandle> flushToDisk, Action onStored) : StreamTarget
+/// <param name="idle">The other parts of the folder.</param>
+internal sealed class IncompleteFile(Part part, string finalPath, Action<SafeFileHandle> flushToDisk, IdleParts idle) : StreamTarget
 {
     private readonly FileWriter _file = new(part.Path, FileMode.OpenOrCreate);
     private bool _isStored;
@@ -85,7 +85,7 @@ internal sealed class IncompleteFile(Part part, string finalPath, Action<SafeFil
         _file.Dispose();
         part.Dispose();
         if (_isStored)
-            onStored();
+            idle.RemoveAllOf(Path.GetFileName(finalPath));
         return base.DisposeAsync();
     }
 
@@ -113,7 +113,7 @@ internal sealed class IncompleteFile(Part part, string finalPath, Action<SafeFil
         catch
         {
             // Otherwise, the next attempt would find the file, and flush the folder a second time.
-            File.Delete(finalPath);
+            idle.Discard(finalPath);
             throw;
         }
     }

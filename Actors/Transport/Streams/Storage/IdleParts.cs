@@ -22,7 +22,7 @@ internal sealed class IdleParts(PartRules rules, TimeProvider time, DiskRoom roo
     private readonly Lock _removing = new();
     private readonly Dictionary<string, Idle> _parts = [];
 
-    // Parts that couldn't be removed. Their flush may have failed, so nobody may continue them.
+    // What couldn't be removed. Its flush may have failed, so nobody may continue or confirm it.
     private readonly HashSet<string> _discarded = [];
     private DateTimeOffset _scanned = DateTimeOffset.MinValue;
 
@@ -48,14 +48,30 @@ internal sealed class IdleParts(PartRules rules, TimeProvider time, DiskRoom roo
     /// <exception cref="IOException">Another process uses it, for example.</exception>
     public static void Delete(string part)
     {
-        if (Directory.Exists(part))
+        if (AttributesOf(part) is not { } attributes)
+            return;
+        if (attributes.HasFlag(FileAttributes.Directory))
             Directory.Delete(part, recursive: true);
-        else if (File.Exists(part))
+        else
             File.OpenHandle(part, FileMode.Open, FileAccess.Read, FileShare.None, FileOptions.DeleteOnClose).Dispose();
 
-        // .NET ignores the errors of that removal.
-        if (File.Exists(part))
+        // .NET ignores the errors of the second kind of removal.
+        if (AttributesOf(part) is not null)
             throw new IOException($"{part} can't be removed.");
+    }
+
+    /// <summary>Null if nothing has the path. <see cref="Path.Exists"/> also says that after an error of the disk.</summary>
+    /// <exception cref="IOException">The disk doesn't tell.</exception>
+    public static FileAttributes? AttributesOf(string path)
+    {
+        try
+        {
+            return File.GetAttributes(path);
+        }
+        catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
     }
 
     /// <summary>Removes a part that the caller has taken. If that fails, it is never continued.</summary>
@@ -69,16 +85,19 @@ internal sealed class IdleParts(PartRules rules, TimeProvider time, DiskRoom roo
             _discarded.Remove(part);
     }
 
-    /// <summary>Repeats a <see cref="Discard"/> that has failed.</summary>
-    /// <inheritdoc cref="Delete" path="/exception"/>
-    public void DeleteIfDiscarded(string part)
+    /// <summary>Whether <see cref="Discard"/> has failed, and the file or folder is still there.</summary>
+    public bool IsDiscarded(string path)
     {
         lock (_lock)
         {
-            if (!_discarded.Contains(part))
-                return;
+            if (!_discarded.Contains(path))
+                return false;
         }
-        Discard(part);
+        if (AttributesOf(path) is not null)
+            return true;
+        lock (_lock)
+            _discarded.Remove(path);
+        return false;
     }
 
     public string PathOf(string name, Guid id) => Path.Combine(rules.Folder, FileName.Partial(name, id));

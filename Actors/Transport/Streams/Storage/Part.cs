@@ -41,7 +41,8 @@ internal sealed class Part : IDisposable
         try
         {
             idle.Forget(part.Path);
-            idle.DeleteIfDiscarded(part.Path);
+            if (idle.IsDiscarded(part.Path))
+                idle.Discard(part.Path);
             var stored = IdleParts.SizeOf(part.Path);
             part._hasContent = stored > 0;
             idle.Room.OnStored(part.Path, stored);

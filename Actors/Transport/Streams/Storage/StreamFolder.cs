@@ -48,6 +48,8 @@ public sealed class StreamFolder : StreamStore
             throw new StreamRefusedException(StreamRefusal.BadName, fault);
         Parts.RemoveUseless();
         var path = System.IO.Path.Combine(Path, offer.Name);
+        if (Parts.IsDiscarded(path))
+            throw new StreamRefusedException(StreamRefusal.StorageFailed, "the receiver has a file with this name whose flush has failed; remove it");
         if (Parts.IsStored(offer.Name))
         {
             Parts.RemoveAllOf(offer.Name);
@@ -58,7 +60,7 @@ public sealed class StreamFolder : StreamStore
         var part = await Part.OpenAsync(Parts, offer.Name, offer, offer.Length ?? 0, wait, cancellationToken).ConfigureAwait(true);
         try
         {
-            return new IncompleteFile(part, path, Flush, () => Parts.RemoveAllOf(offer.Name));
+            return new IncompleteFile(part, path, Flush, Parts);
         }
         catch
         {
