@@ -56,7 +56,6 @@ internal static class SettingKeys
                 {
                     Names.Add(name);
                     All.Add(keys[name]);
-                    keys[name].HasNoFixedDefault = value.IsString() && value.GetString() == SettingKind.Auto;
                 }
             }
         }

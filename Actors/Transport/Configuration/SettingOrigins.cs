@@ -4,7 +4,7 @@ namespace ActorUdp.Configuration;
 /// Remembers which values a configuration has chosen, so that writing the settings back changes nothing. A value alone doesn't tell,
 /// because defaults depend on the node. Immutable.
 /// </summary>
-/// <param name="chosen">The keys that the configuration has set, and that have no fixed default.</param>
+/// <param name="chosen">The keys that the configuration has set.</param>
 /// <param name="adapted">The defaults that had to follow them.</param>
 internal sealed class SettingOrigins(HashSet<string> chosen, Dictionary<string, object> adapted)
 {

@@ -48,7 +48,7 @@ internal static class SettingsReader
             found.Add(key);
         }
         var adapted = SettingRelations.AdaptDefaults(settings, found.Contains);
-        HashSet<string> chosen = [.. found.Where(key => key.HasNoFixedDefault).Select(key => key.Name)];
+        HashSet<string> chosen = [.. found.Select(key => key.Name)];
         settings = settings with { Origins = new(chosen, adapted.ToDictionary(key => key.Name, key => key.ValueIn(settings))) };
         problems.AddRange([.. MisspeltSecrets.InSection(section, settings).ExceptBy(problems.Select(KeyOf), KeyOf)]);
         AddRelations(settings, problems);

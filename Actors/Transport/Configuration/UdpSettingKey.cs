@@ -26,9 +26,6 @@ internal sealed class UdpSettingKey : SettingKey
 
     public PropertyInfo Property { get; }
 
-    /// <summary>Whether the default depends on the node, so that akka.hocon says <c>auto</c>.</summary>
-    public bool HasNoFixedDefault { get; set; }
-
     private bool MayBeAuto => Nullable.GetUnderlyingType(_field.FieldType) is not null;
 
     /// <summary>Whether a section has the key, but leaves the choice to the node.</summary>

@@ -349,15 +349,15 @@ public sealed record UdpSettings : ProtocolSettings
     }
 
     /// <summary>
-    /// Returns a configuration with the settings that differ from the defaults. Settings that were read keep their meaning, also for a
-    /// node with other defaults. The result is meant to override the configuration of an application:
+    /// Returns a configuration with the settings that differ from the defaults, and those that <c>Create</c> or <see cref="Bind"/> has
+    /// read. It is meant to override the configuration of an application:
     /// <c>new UdpSettings { Port = 9000 }.ToConfig().WithFallback(config)</c>. It contains <see cref="ResetSecret"/>
     /// and <see cref="TlsCertificatePassword"/> in plain text.
     /// </summary>
     /// <exception cref="ConfigurationException">
     /// Values are invalid. The message lists each one with its key and what is allowed.
     /// </exception>
-    public Config ToConfig() => ToConfig(new UdpSettings());
+    public Config ToConfig() => ToConfig(new UdpSettings(), Origins);
 
     /// <summary>Lists all keys and values. Secrets are masked.</summary>
     public override string ToString() =>
@@ -374,13 +374,14 @@ public sealed record UdpSettings : ProtocolSettings
     }
 
     /// <summary>Returns a configuration with the settings that differ from others.</summary>
-    internal Config ToConfig(UdpSettings others)
+    internal Config ToConfig(UdpSettings others, SettingOrigins? origins = null)
     {
+        origins ??= SettingOrigins.OfCode;
         var settings = this with { };
         SettingRelations.AdaptDefaults(settings, key => !key.ValueIn(this).Equals(key.ValueIn(others)));
         settings.EnsureValid();
         return ConfigurationFactory.ParseString(string.Join('\n', SettingKeys.All
-            .Where(key => Origins.MustWrite(key.Name, key.ValueIn(settings), key.ValueIn(others)))
+            .Where(key => origins.MustWrite(key.Name, key.ValueIn(settings), key.ValueIn(others)))
             .Select(key => $"{key.FullName} = {key.Kind.Format(key.ValueIn(settings))}")));
     }
 
