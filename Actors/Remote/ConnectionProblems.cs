@@ -46,7 +46,7 @@ internal sealed class ConnectionProblems(
         if (ClosedPort() is { } port)
             return [Problem.Warning(NodeProblemKind.PortClosed, $"Messages use TCP. {port}")];
         return known.Where(peer => peer.Path == RemotePath.Tcp && WantsUdp)
-            .GroupBy(peer => peers.Find(peer.Address)?.Snapshot.Link?.SecondPath.OnlyProbesPass == true)
+            .GroupBy(peer => peers.Find(peer.Address)?.Snapshot.Link?.OnlyProbesPass == true)
             .Select(alike => Problem.Warning(NodeProblemKind.UsesTcp, ReasonText.OfTcp(Names(alike)!, onlyProbesPass: alike.Key)));
     }
 

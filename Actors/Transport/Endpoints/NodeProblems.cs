@@ -44,7 +44,7 @@ internal static class NodeProblems
         if (NodeNames.Of(missing.Select(link => link.Name.HostAndPort)) is { } unreachable)
             yield return new(NodeProblemKind.NodeMissing, $"Channels can't reach {unreachable}.", IsBad: true, ProblemHealth.Healthy);
         var detours = links[true].Where(link => link.UsesTcp && link.Peer.WebSocketUri is null && settings.Path != PathKind.Tcp);
-        foreach (var alike in detours.GroupBy(link => link.SecondPath.OnlyProbesPass, link => link.Name.HostAndPort))
+        foreach (var alike in detours.GroupBy(link => link.OnlyProbesPass, link => link.Name.HostAndPort))
             yield return Problem.Note(NodeProblemKind.UsesTcp, ReasonText.OfTcp(NodeNames.Of(alike)!, onlyProbesPass: alike.Key));
     }
 }

@@ -182,7 +182,7 @@ internal sealed class PeerDialing(PeerRoute route, ISecondPath second, bool isNa
     /// <inheritdoc cref="PeerRoute.OnFlowFound"/>
     public bool OnFlowFound(OutboundConnection connection, bool isTcp, MonotonicNanos now)
     {
-        if (!route.OnFlowFound(now))
+        if (!route.OnFlowFound(isTcp, now))
             return false;
         connection.Verify(now);
         UseSecondPath(connection, isTcp, now);

@@ -138,6 +138,9 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     private bool _wasBackingOff;
     private bool _wasProving;
 
+    // Whether the second path was last a flow over UDP.
+    private bool _isUdpFlow;
+
     /// <summary>Whether this node can send over UDP.</summary>
     public bool AllowsUdp { get; set; } = true;
 
@@ -178,6 +181,9 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     /// <summary>Whether datagrams use the second path.</summary>
     public bool UsesSecondPath => _state is RouteState.AskedOnSecondPath or RouteState.SecondPath or RouteState.SecondPathSilent;
 
+    /// <summary>Whether datagrams use a flow over UDP that doesn't deliver. It may have the fault of the address, so TCP is tried beside it.</summary>
+    public bool IsOnSilentFlow => _isUdpFlow && UsesSecondPath && !Responds;
+
     /// <summary>Whether an attempt to find the second path has failed since the peer last answered.</summary>
     public bool WasMissing => _wasMissing;
 
@@ -196,13 +202,16 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         RouteState.Udp => Math.Max(_silence.UnansweredSince + Grace, AttemptAt),
         _ when _isLastChance && !_isTrying && Facts.AllowsSecondPath => _silence.Since + Grace,
         RouteState.SecondPath => AllowsUdp ? _probedAt + ProbeInterval : Deadline.Never,
-        RouteState.AskedOnSecondPath or RouteState.SecondPathSilent => _silence.Since + SecondPathPatience,
+        _ when IsOnSilentFlow => Math.Min(SecondPathFailsAt, Math.Max(_silence.Since + SilenceGrace, AttemptAt)),
+        RouteState.AskedOnSecondPath or RouteState.SecondPathSilent => SecondPathFailsAt,
         RouteState.Asked when _checksSoon && !_isTrying && Facts.AllowsSecondPath =>
             Math.Max(_triedAt + CheckInterval, _tlsFailedAt + TlsPause),
         RouteState.Asked when Facts.PreparesSecondPath && _triedAt == Never && !_wasProving && !_defersRefusal =>
             Math.Max(_silence.Since + Math.Min(Grace, CheckInterval), AttemptAt),
         _ => Math.Max(_defersRefusal ? Never : _silence.Since + Grace, AttemptAt),
     };
+
+    private long SecondPathFailsAt => _silence.Since + SecondPathPatience;
 
     private long AttemptAt => Facts.AllowsSecondPath
         ? Math.Max(Math.Max(_triedAt + AttemptInterval, _tlsFailedAt + TlsPause), Facts.PausedUntil ?? Never)
@@ -294,7 +303,9 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         var isSilent = _state switch
         {
             RouteState.UdpSilent => now.Value >= overdueAt,
-            RouteState.Udp => !IsWell(now) && now.Value - _silence.UnansweredSince >= DialGrace,
+            RouteState.SecondPathSilent when _isUdpFlow => now.Value >= overdueAt,
+            RouteState.Udp => IsLongOverdue(now),
+            RouteState.SecondPath when _isUdpFlow => IsLongOverdue(now),
             _ => false,
         };
         Observe(connection.IsPathValidated && !connection.IsSearching && !isSilent, now);
@@ -334,6 +345,13 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     /// <summary>The peer can be reached on the second path.</summary>
     public SecondPathUse OnSecondPathFound(MonotonicNanos now)
     {
+        if (IsOnSilentFlow)
+        {
+            EndAttempt();
+            _isUdpFlow = false;
+            _silence.Restart(now);
+            return SecondPathUse.Now;
+        }
         var isOverdue = OnHeardElsewhere(now);
         var wasRefused = _defersRefusal;
         var isNeeded = isOverdue || wasRefused || now.Value - _silence.Since >= Grace;
@@ -357,6 +375,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
             return SecondPathUse.AfterUdp;
         }
         Fire(SecondPathFound, now);
+        _isUdpFlow = false;
         return SecondPathUse.Now;
     }
 
@@ -373,11 +392,14 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
 
     /// <summary>The peer is heard on a flow that it has opened. That serves as the second path.</summary>
     /// <returns>Whether datagrams must use it from now on.</returns>
-    public bool OnFlowFound(MonotonicNanos now)
+    public bool OnFlowFound(bool isTcp, MonotonicNanos now)
     {
         OnHeardElsewhere(now);
         OnSecondPathNotNeeded();
-        return Fire(SecondPathFound, now);
+        if (!Fire(SecondPathFound, now))
+            return false;
+        _isUdpFlow = !isTcp;
+        return true;
     }
 
     /// <summary>The attempt to find the second path ends without a result, because the peer has answered over UDP.</summary>
@@ -472,7 +494,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
             _probedAt = now.Value;
             return RouteWork.ProbeUdp;
         }
-        if (UsesSecondPath && now.Value >= PathAt)
+        if (UsesSecondPath && !Responds && now.Value >= SecondPathFailsAt)
             Fire(SecondPathFailed, now);
         var work = RouteWork.None;
         if (now.Value >= PathAt)
@@ -488,6 +510,8 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     /// <summary>The peer runs. If its answer over UDP is overdue, it counts as silent without a further wait.</summary>
     /// <returns>Whether it has become silent.</returns>
     private bool OnHeardElsewhere(MonotonicNanos now) => _state == RouteState.Udp && !IsWell(now) && Fire(Silent, now);
+
+    private bool IsLongOverdue(MonotonicNanos now) => now.Value >= _silence.OverdueAt && now.Value - _silence.UnansweredSince >= DialGrace;
 
     private void EndAttempt()
     {

@@ -149,6 +149,23 @@ public sealed class FaultyUdpSpec
         await talk.AssertAnswered(S(2) + (20 * Ms(300)));
     }
 
+    // TCP is late, as on a busy machine, so node a first takes the flow of node b.
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task TCP_replaces_a_flow_that_has_the_same_fault(bool usesTls)
+    {
+        await using var talk = new Conversation(Seed, Ms(1), usesTls);
+        await talk.Talk(seconds: 2, size: 100);
+        talk.Network.DropUdp(UdpFault.Above(1_000).Drops);
+        talk.Network.NameServer.Delay = S(1);
+
+        await talk.Talk(seconds: 5, size: 5_000);
+
+        await talk.AssertAnswered(S(4));
+    }
+
     [Fact]
     public async Task A_refusal_says_nothing_about_a_message_just_before_the_end_of_the_wait()
     {

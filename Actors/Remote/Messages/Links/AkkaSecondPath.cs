@@ -211,7 +211,8 @@ internal sealed class AkkaSecondPath(
         RefusedAt = result.IsClosed ? began : null;
 
         // The question would open a connection of Akka, which stays until one of the nodes ends.
-        if (Flow is not null || (result.Runs && HasAnsweredSince(began, now)))
+        var mayReplaceFlow = result.Runs && Link.Route.IsOnSilentFlow;
+        if ((Flow is not null && !mayReplaceFlow) || (result.Runs && HasAnsweredSince(began, now)))
         {
             Link.Route.OnSecondPathNotNeeded();
             OnNotNeeded();

@@ -125,6 +125,9 @@ internal sealed class OutboundLink : EndpointLink
     /// <summary>Whether datagrams to the peer travel over TCP now.</summary>
     public bool UsesTcp => (Peer.IsUnadvertised ? _inbound.PathTo(Peer) : _secondPath.Path)?.IsTcp == true;
 
+    /// <inheritdoc cref="SecondPath.OnlyProbesPass"/>
+    public bool OnlyProbesPass => _secondPath.OnlyProbesPass;
+
     public bool UsesUnixSocket =>
         Peer.IsUnadvertised ? _inbound.PathTo(Peer)?.Source.Family == AddressFamily.Unix : Peer.UnixPath is not null;
 

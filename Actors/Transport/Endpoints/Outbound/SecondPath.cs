@@ -113,6 +113,7 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
         }
         if (!link.Dialing.OnFound(link.Connection, now))
             return false;
+        Flow = null;
         Path = path;
         _isRelapseReported &= link.Route.IsRelapse;
         return true;
