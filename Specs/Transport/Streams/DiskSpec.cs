@@ -57,6 +57,27 @@ public sealed class DiskSpec : IDisposable
         Assert.Equal((missing, surelyMissing), (answer.Missing, answer.SurelyMissing));
     }
 
+    [Fact]
+    public void A_write_to_another_disk_during_the_measurement_causes_no_refusal()
+    {
+        string[] parts = [_folder["first/part"], _folder["second/part"]];
+        var write = () => { };
+        var room = new DiskRoom(Measure, identify: folder => folder);
+        Array.ForEach(parts, part => room.TryTake(part));
+        room.TryPromise(parts[0], 60);
+        write = () => room.OnStored(parts[0], 60);
+
+        var answer = room.TryPromise(parts[1], 25);
+
+        Assert.True(answer is { MayFitLater: true, SurelyMissing: <= 0 }, $"{answer}");
+
+        DiskSpace? Measure(string folder)
+        {
+            write();
+            return new(Size: 100, Free: 70);
+        }
+    }
+
     [Theory]
     [InlineData("/database", "8:1")]
     [InlineData("/data", "0:31")]

@@ -121,16 +121,16 @@ public sealed class FaultyUdpSpec
         List<Task> answers = [await talk.Ask()];
         await talk.Network.Until(() => talk.Received > 0, S(5));
         talk.Network.Pause("a");
-        await talk.Network.Advance(S(2.5));
-        talk.Network.Resume("a");
 
-        for (var request = 0; request < 150; request++)
+        for (var request = 0; request < 300; request++)
         {
+            if (request == 125)
+                talk.Network.Resume("a");
             answers.Add(await talk.Ask());
             await talk.Network.Advance(Ms(20));
         }
 
-        Assert.Equal(0, answers[..100].Count(answer => !answer.IsCompletedSuccessfully));
+        Assert.Equal(0, answers[..250].Count(answer => !answer.IsCompletedSuccessfully));
     }
 
     // The fault begins after so many half round trips. It stops a handshake, or leads to a flow with the same fault.

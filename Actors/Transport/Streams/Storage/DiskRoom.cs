@@ -100,7 +100,11 @@ internal sealed class DiskRoom(Func<string, DiskSpace?> measure, Func<string, st
             }
 
             // If all others wait, too, one that takes up space must give up, so that they get it.
-            use.IsWaiting = Array.Exists(others, other => !other.IsWaiting || (other.Stored > 0 && use.Stored == 0));
+            var othersWillEnd = Array.Exists(others, other => !other.IsWaiting || (other.Stored > 0 && use.Stored == 0));
+
+            // Unseen bytes may be on another disk, or already counted. The next measurement tells.
+            var onlyLacksUnseen = bytes <= free + unseen;
+            use.IsWaiting = othersWillEnd || onlyLacksUnseen;
 
             // What is promised may be on the disk already, in whole blocks.
             var held = others.Sum(other => other.IsCounted ? IdleParts.SpaceFor(other.Stored + other.Promised) : disk.Size);
