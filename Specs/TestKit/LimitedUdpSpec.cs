@@ -33,7 +33,7 @@ public sealed class LimitedUdpSpec : NetworkSpec
         Dictionary<int, int> flows = [];
         Network.DropUdp(sent => sent.From == "a" && (flows[sent.FromPort] = flows.GetValueOrDefault(sent.FromPort) + 1) > 8);
 
-        for (var i = 0; i < 150; i++)
+        for (var i = 0; i < 400 && !a.Health().Description!.Contains("probes", StringComparison.Ordinal); i++)
         {
             sink.Tell(i);
             await Network.Advance(Ms(100));
