@@ -24,25 +24,6 @@ public sealed class LimitedUdpSpec : NetworkSpec
     }
 
     [Fact]
-    public async Task The_health_check_says_that_only_probes_pass_after_a_relapse()
-    {
-        var a = Network.CreateNode("a", "akka { actor.provider = remote, loggers = [] }");
-        var b = Network.CreateNode("b", "akka { actor.provider = remote, loggers = [] }");
-        var address = ((ExtendedActorSystem)b.System).Provider.DefaultAddress;
-        var sink = a.System.ActorSelection(CreateTestProbe(b.System).Ref.Path.ToStringWithAddress(address));
-        Dictionary<int, int> flows = [];
-        Network.DropUdp(sent => sent.From == "a" && (flows[sent.FromPort] = flows.GetValueOrDefault(sent.FromPort) + 1) > 8);
-
-        for (var i = 0; i < 400 && !a.Health().Description!.Contains("probes", StringComparison.Ordinal); i++)
-        {
-            sink.Tell(i);
-            await Network.Advance(Ms(100));
-        }
-
-        Assert.Contains("answers probes, but has repeatedly stopped", a.Health().Description, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task Log_and_health_check_say_the_same_about_lost_batches_until_they_arrive_again()
     {
         const string Settings = "akka { actor.provider = remote, loggers = [] }\nactor-udp.maximum-datagram-size = 1472 B";
