@@ -40,9 +40,9 @@ internal interface ISecondPath
 /// <item><b>Handshake.</b> The connection sends Hellos over UDP until the peer answers.</item>
 /// <item><b>Silence.</b> <see cref="PeerSilence"/> counts the time without an answer. Pauses of this node don't count.</item>
 /// <item>
-/// <b>The second path is tried</b> beside UDP: after 1 s without a first answer (200 ms for Akka's messages), or when data for a
-/// connected peer hasn't arrived for 0.5 s (<see cref="PathLadder"/>). It is tried at once if this node has no UDP, if the peer has just dialed
-/// over TCP, or if the UDP port of a peer that isn't on UDP yet is closed. <see cref="PeerRoute"/> has these times.
+/// <b>The second path is tried</b> beside UDP after 1 s without a first answer (200 ms for Akka's messages). A connected peer gets
+/// 0.5 s for data that doesn't arrive (<see cref="PathLadder"/>). The path is tried at once if this node has no UDP, or if the peer has
+/// just dialed over TCP. The same holds if the UDP port of a peer that isn't on UDP yet is closed. <see cref="PeerRoute"/> has these times.
 /// </item>
 /// <item>
 /// <b>The peer changes to TCP</b> if it answers there, and still not over UDP. One that has answered over UDP before may only have

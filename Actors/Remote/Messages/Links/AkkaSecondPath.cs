@@ -212,7 +212,8 @@ internal sealed class AkkaSecondPath(
 
         // The question would open a connection of Akka, which stays until one of the nodes ends.
         var mayReplaceFlow = result.Runs && Link.Route.IsOnSilentFlow;
-        if ((Flow is not null && !mayReplaceFlow) || (result.Runs && HasAnsweredSince(began, now)))
+        var keepsFlow = Flow is not null && !mayReplaceFlow;
+        if (keepsFlow || (result.Runs && HasAnsweredSince(began, now)))
         {
             Link.Route.OnSecondPathNotNeeded();
             OnNotNeeded();
