@@ -20,6 +20,9 @@ internal sealed class FlowRule
     /// </summary>
     public bool MayRun { get; private set; }
 
+    /// <summary>Whether the process has just been heard for the first time. An outage may have ended, so its address is asked again.</summary>
+    public bool IsNewlyHeard { get; private set; }
+
     /// <summary>Call it in each turn.</summary>
     /// <param name="heardAt">When the flow's last datagram arrived. Null: there is no flow, or the address answers.</param>
     /// <param name="isPortOpen">Whether the TCP port has accepted a connection. It may be a proxy's, so that only doubles the time.</param>
@@ -31,10 +34,11 @@ internal sealed class FlowRule
         _since = heardAt is null ? null : _since ?? now;
         var isHeard = heardAt > _since + InFlight;
         MayRun = isHeard || now - _since < PeerRoute.DialGrace + InFlight;
+        IsNewlyHeard = isHeard && _firstHeardAt is null;
         _firstHeardAt = isHeard ? _firstHeardAt ?? heardAt : null;
 
         // After a pause of the process, its flow may be heard just before its address answers.
-        var hasHadTime = now - _firstHeardAt >= ClaimRule.Grace;
+        var hasHadTime = now - _firstHeardAt >= ClaimRule.Grace + rtt;
         var grace = isConnected ? PeerRoute.SilenceGrace : PeerRoute.DialGrace;
         var wait = isPortOpen ? (2 * grace) + (TcpRoundTrips * rtt) : grace + (2 * rtt);
         return hasHadTime && now - _since >= wait;

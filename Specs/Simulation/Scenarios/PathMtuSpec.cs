@@ -73,12 +73,12 @@ public class PathMtuSpec
     }
 
     [Fact]
-    public void An_increased_path_MTU_is_discovered_after_ten_minutes()
+    public void An_increased_path_MTU_is_discovered_after_four_minutes()
     {
         var nodes = new TwoNodes(LinkConditions.Perfect with { Mtu = 1_472 }).Connected();
         Transfer(nodes, 1_000);
         nodes.Conditions = LinkConditions.Perfect;
-        nodes.Run(FromMinutes(9));
+        nodes.Run(FromMinutes(3));
         Assert.Equal(1_472, nodes.Stats.PathDatagramSize);
         nodes.Run(FromMinutes(2));
         Assert.Equal(Datagram.MaximumSize, nodes.Stats.PathDatagramSize);

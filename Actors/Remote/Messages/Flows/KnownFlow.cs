@@ -36,6 +36,8 @@ internal sealed class KnownFlow(LocalNode local, IMembers? members, IPortChecker
         var rtt = Math.Max(link.Connection.MinimumRtt, link.Route.Facts.CheckTime);
         var hasShortGrace = link.Route.IsConnected && !link.SecondPath.StartsLate;
         var isDue = _rule.IsDue(heardAt, link.SecondPath.IsPortOpen, now.Value, hasShortGrace, rtt);
+        if (_rule.IsNewlyHeard)
+            link.Connection.AskAgain(now);
         if (isDue && flow!.HasOwnFlow)
             link.SecondPath.UseFlow(flow.Alias!, now);
         ProbeIfSilent();
