@@ -30,6 +30,13 @@ public sealed class Node : IAsyncDisposable
     /// <summary>A node that listens on UDP, or on a unix socket where the system has them.</summary>
     public static Node Start(string name, bool isUnix, string settings = "") => Start(name, settings, NewAddress(isUnix));
 
+    /// <summary>The same, at an address that no other socket takes before a successor starts there.</summary>
+    public static Node StartReplaceable(string name, bool isUnix, string settings = "")
+    {
+        var address = NewAddress(isUnix);
+        return Start(name, settings, address.UnixPath is null ? new PeerAddress(address.Host, Ports.Reserve()) : address);
+    }
+
     /// <summary>An address to listen on. The node removes the file of a unix socket.</summary>
     public static PeerAddress NewAddress(bool isUnix) => isUnix && OperatingSystem.IsLinux()
         ? PeerAddress.Parse($"unix:{Path.Combine(Path.GetTempPath(), $"spec-{Guid.NewGuid():N}")}")

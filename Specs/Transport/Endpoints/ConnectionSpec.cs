@@ -113,7 +113,7 @@ public sealed class ConnectionSpec
         var events = a.Events<TransportEvent>();
         PeerAddress address;
         ulong oldUid;
-        await using (var old = Node.Start("b", isUnix))
+        await using (var old = Node.StartReplaceable("b", isUnix))
         {
             address = old.Address;
             oldUid = old.Udp.Uid;

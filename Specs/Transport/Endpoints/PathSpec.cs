@@ -172,7 +172,7 @@ public sealed class PathSpec
     [Fact]
     public async Task A_peer_that_starts_again_is_reached_over_UDP()
     {
-        await using Node a = Node.Start("a"), b = Node.Start("b");
+        await using Node a = Node.Start("a"), b = Node.StartReplaceable("b", isUnix: false);
         await a.Udp.ConnectAsync(b.Address);
         await b.System.Terminate();
         await Has(OutboundState.BackingOff);

@@ -47,7 +47,7 @@ public abstract class RefusedIncarnationSpec(bool isUnix)
         var inboxOfA = a.Named("inbox");
         PeerAddress address;
         ulong refused;
-        await using (var old = Node.Start("b", isUnix))
+        await using (var old = Node.StartReplaceable("b", isUnix))
         {
             address = old.Address;
             refused = old.Udp.Uid;

@@ -80,7 +80,7 @@ public sealed class ReturningPeerSpec
         _names.Names = _ => Task.FromResult<IPAddress[]>([IPAddress.Loopback]);
         await using var node = Node.Start("node", _names);
         var connected = node.Events<PeerConnected>();
-        var old = Node.Start("old");
+        var old = Node.StartReplaceable("old", isUnix: false);
         await node.Udp.ConnectAsync(new PeerAddress(Name, old.Address.Port));
         await connected.Next();
 

@@ -80,7 +80,7 @@ public abstract class TlsConnectionSpec(bool isUnix) : IDisposable
     {
         await using var a = Node.Start("a", isUnix, Folder.Settings);
         var restarted = a.Events<PeerRestarted>();
-        var b = Node.Start("b", isUnix, Folder.Settings);
+        var b = Node.StartReplaceable("b", isUnix, Folder.Settings);
         await a.Udp.ConnectAsync(b.Address);
         b.Udp.Core.Listener.Close();
         await b.DisposeAsync();
@@ -106,7 +106,7 @@ public abstract class TlsConnectionSpec(bool isUnix) : IDisposable
         using var other = new CertificateAuthority("other");
         using var foreign = new NodeFolder(other, other, _authority);
         await using var a = Node.Start("a", isUnix, $"{Folder.Settings}\n{Node.ShortShutdown}");
-        var b = Node.Start("b", isUnix, Folder.Settings);
+        var b = Node.StartReplaceable("b", isUnix, Folder.Settings);
         await a.Udp.ConnectAsync(b.Address);
         b.Udp.Core.Listener.Close();
         await b.DisposeAsync();

@@ -19,7 +19,7 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _sender = Node.Start("sender", isUnix, Settings);
-        _receiver = Node.Start("receiver", isUnix, Settings);
+        _receiver = Node.StartReplaceable("receiver", isUnix, Settings);
         await _receiver.Udp.Bound;
         _receiver.Udp.ReceiveStreams(new StreamFolder(_folder.Path));
     }
