@@ -180,7 +180,7 @@ internal sealed class InboundConnection
         ResetToken = _resetToken,
         NodeName = _nodeName,
         Fields = Peer.Version < HandshakeFields.FirstVersion ? default
-            : new() { Version = Peer.Version, Address = _names.Address, System = _names.System },
+            : new() { Version = Peer.Version, Address = _names.Address, System = _names.System, Features = _features },
     }.Write(target, Peer.ConnectionId);
 
     /// <summary>Processes a Data datagram. Any bytes are allowed.</summary>

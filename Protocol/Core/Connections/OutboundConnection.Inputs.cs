@@ -146,7 +146,7 @@ internal sealed partial class OutboundConnection
             welcome.InitialWindow,
             welcome.MaximumAckDelayMicroseconds * MonotonicNanos.PerMicrosecond,
             rttSample,
-            welcome.Features | (isCompressed ? Features.Compression : Features.None),
+            welcome.Features | welcome.Fields.Features | (isCompressed ? Features.Compression : Features.None),
             IsSameMachine,
             protection,
             KnowsPatience: welcome.Version >= HandshakeFields.FirstVersion);

@@ -1,8 +1,8 @@
 namespace ActorUdp.Protocol.Wire;
 
 /// <summary>
-/// What a listener understands beyond version 1 of the wire. Its Welcome has the lowest eight bits (docs/internals/wire.md), and
-/// dialers use a feature only on connections that have it. Further features get a <see cref="HandshakeField"/>.
+/// What a node understands beyond version 1 of the wire. A Welcome has a byte for the lowest eight bits, and
+/// <see cref="HandshakeField.Features"/> has the others (docs/internals/wire.md). A feature is only used on connections that have it.
 /// </summary>
 [Flags]
 internal enum Features
@@ -37,6 +37,18 @@ internal enum Features
     /// Payloads may be compressed. The dialer sets it if the Welcome names the same compression as its own settings.
     /// </summary>
     Compression = 0x100,
+
+    /// <summary>In a Hello: the dialer obeys the BUDGET frame.</summary>
+    SocketBudget = 0x200,
+
+    /// <summary>Fast failover may ask the listener's node about several suspects in one message.</summary>
+    SuspectLists = 0x400,
+
+    /// <summary>The listener's node opens its second path when it is asked to.</summary>
+    SecondPathRequest = 0x800,
+
+    /// <summary>The bits that <see cref="HandshakeField.Features"/> carries.</summary>
+    Further = ~0x1FF,
 
     /// <summary>What every node of this version has.</summary>
     Always = Traces | Siblings,

@@ -14,6 +14,9 @@ internal enum HandshakeField : byte
 
     /// <summary>Text, in a Retry or Welcome. The listener's actor system, if it takes Akka's messages.</summary>
     System = 4,
+
+    /// <summary>u32, in a Hello or Welcome. The writer's <see cref="Wire.Features.Further"/> features.</summary>
+    Features = 5,
 }
 
 /// <summary>
@@ -44,6 +47,9 @@ internal readonly ref struct HandshakeFields
     /// <summary>UTF-8, at most 255 bytes; empty if it is missing.</summary>
     public ReadOnlySpan<byte> System { get; init; }
 
+    /// <summary>Only the bits of <see cref="Features.Further"/> are kept.</summary>
+    public Features Features { get; init => field = value & Features.Further; }
+
     public bool IsPresent => Version != 0;
 
     /// <summary>The size on the wire in bytes.</summary>
@@ -51,7 +57,8 @@ internal readonly ref struct HandshakeFields
         + (Address.IsEmpty ? 0 : FieldHeader + Address.Length)
         + (Series == 0 ? 0 : FieldHeader + sizeof(ulong))
         + (IsOverFlow ? FieldHeader : 0)
-        + (System.IsEmpty ? 0 : FieldHeader + System.Length);
+        + (System.IsEmpty ? 0 : FieldHeader + System.Length)
+        + (Features == Features.None ? 0 : FieldHeader + sizeof(uint));
 
     /// <summary>Reads the rest of a body. Any bytes are allowed.</summary>
     /// <param name="rest">The bytes after the last field of version 1.</param>
@@ -72,17 +79,15 @@ internal readonly ref struct HandshakeFields
         {
             var field = (HandshakeField)reader.ReadByte();
             var value = reader.ReadShortBytes();
-            if (reader.Failed || field <= last
-                || (field, value.Length) is (HandshakeField.Series, not sizeof(ulong)) or (HandshakeField.OverFlow, not 0))
-            {
+            if (reader.Failed || field <= last || !HasValidLength(field, value.Length))
                 return Verdict.BadHandshake;
-            }
             read = (last = field) switch
             {
                 HandshakeField.Address => read with { Address = value },
                 HandshakeField.Series => read with { Series = new SpanReader(value).ReadUInt64() },
                 HandshakeField.OverFlow => read with { IsOverFlow = true },
                 HandshakeField.System => read with { System = value },
+                HandshakeField.Features => read with { Features = (Features)new SpanReader(value).ReadUInt32() },
                 _ => read,
             };
         }
@@ -117,5 +122,18 @@ internal readonly ref struct HandshakeFields
             writer.WriteByte((byte)HandshakeField.System);
             writer.WriteShortBytes(System);
         }
+        if (Features != Features.None)
+        {
+            writer.WriteBytes([(byte)HandshakeField.Features, sizeof(uint)]);
+            writer.WriteUInt32((uint)Features);
+        }
     }
+
+    private static bool HasValidLength(HandshakeField field, int length) => field switch
+    {
+        HandshakeField.Series => length == sizeof(ulong),
+        HandshakeField.OverFlow => length == 0,
+        HandshakeField.Features => length == sizeof(uint),
+        _ => true,
+    };
 }
