@@ -58,6 +58,9 @@ internal sealed class ByteLog
     private LogReader _reader;
     private RecordCursor _cursor;
 
+    // The end of the log at the last call of ReleaseUnused. Used by the owner only.
+    private long _endAtRelease;
+
     /// <summary>Creates an empty log.</summary>
     /// <param name="capacity">The limit in bytes, including headers. The last accepted message may exceed it.</param>
     /// <param name="highWatermark">The high watermark as a share of the capacity.</param>
@@ -314,17 +317,20 @@ internal sealed class ByteLog
         }
     }
 
-    /// <summary>Bytes of memory that are kept for reuse. Owner only.</summary>
+    /// <summary>Bytes of memory that are kept for reuse: free segments, and the last one of an empty log. Owner only.</summary>
     public long SpareBytes
     {
         get
         {
             lock (_lock)
-                return _spares.Sum(segment => (long)segment.Buffer.Length);
+                return _spares.Sum(segment => (long)segment.Buffer.Length) + (IsEmpty ? _tail.Buffer.Length : 0);
         }
     }
 
-    /// <summary>Releases the memory for reuse that was never used since the last call. Owner only.</summary>
+    /// <summary>
+    /// Releases the memory for reuse that was never used since the last call. If the log has got no message since then, that
+    /// includes its last segment. Owner only.
+    /// </summary>
     public void ReleaseUnused()
     {
         lock (_lock)
@@ -333,9 +339,13 @@ internal sealed class ByteLog
                 _spares.Pop().ReleaseMemory();
             _unused = _spares.Count;
         }
+        var end = ReservedEnd.Offset;
+        if (end == _endAtRelease)
+            Trim();
+        _endAtRelease = end;
     }
 
-    /// <summary>Releases the memory that an empty log keeps for reuse. Owner only; call it when the connection is idle.</summary>
+    /// <summary>Releases the memory that an empty log keeps for reuse. Owner only; call it when the log rests.</summary>
     public void Trim()
     {
         lock (_lock)
