@@ -101,7 +101,7 @@ internal sealed partial class SettingsSection
         else if (_keys.TryGetValue(Simplify(name), out var key))
         {
             // Remoting has the address. Users look for it here.
-            if (TransportSections.IsAddress(key.Name))
+            if (OwnSection.IsAddress(key.Name))
                 _problems.Add(Error(item, item.Value, "is not allowed, because ActorUdp uses the address of WithRemoting. Remove the setting."));
             else if (!_found.TryAdd(key, (item.Path, HoconOf(key.Kind, item))))
                 _problems.Add(Error(item, key.Kind.Masked(item.Value ?? ""), $"is also set as {_found[key].Path}. Use one spelling."));

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using ActorUdp.Configuration;
 using ActorUdp.Remote.Settings;
 using Akka.Actor.Setup;
 
@@ -61,6 +62,6 @@ public sealed class LocalModeSpec
     {
         akka.WithActorUdp().AddHocon($"{Warnings.Settings}\nakka.remote.dot-netty.tcp.port = 0", HoconAddMode.Prepend);
         Assert.Equal(1, akka.Setups.RemoveWhere(setup => setup is LocalMode));
-        akka.AddSetup(new LocalMode { AddressKeys = TransportSections.AddressKeys.Except(["port"]) });
+        akka.AddSetup(new LocalMode { AddressKeys = OwnSection.AddressKeys.Except(["port"]) });
     });
 }

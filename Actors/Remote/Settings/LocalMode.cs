@@ -1,3 +1,4 @@
+using ActorUdp.Configuration;
 using Akka.Actor.Setup;
 
 namespace ActorUdp.Remote.Settings;
@@ -8,13 +9,13 @@ namespace ActorUdp.Remote.Settings;
 /// </summary>
 internal sealed class LocalMode : Setup
 {
-    private static readonly string[] _sections = [TransportSections.Default, TransportSections.Legacy, "actor-udp"];
+    private static readonly string[] _sections = [TransportSections.Default, TransportSections.Legacy];
 
     /// <summary>The settings of Akka's TCP transport in that mode. The node's address stays the same.</summary>
     private static Config Confinement => ConfigurationFactory.ParseString("hostname = 127.0.0.1, public-hostname = 0.0.0.0");
 
     /// <summary>The keys that give a node an address. Specs leave out the port, which they must set.</summary>
-    public IEnumerable<string> AddressKeys { get; init; } = TransportSections.AddressKeys;
+    public IEnumerable<string> AddressKeys { get; init; } = OwnSection.AddressKeys;
 
     public static bool Applies(ActorSystemSetup setup)
     {
@@ -34,6 +35,8 @@ internal sealed class LocalMode : Setup
     private bool ConfiguresRemoting(Config written)
     {
         if (written.HasPath(TransportSections.Enabled) || written.GetStringList(RemoteSettingsValidator.SeedNodes, []).Count > 0)
+            return true;
+        if (OwnSection.ChosenAddressKeys(written).Length > 0)
             return true;
         return _sections.Any(section => AddressKeys.Any(key => written.HasPath($"{section}.{key}")));
     }

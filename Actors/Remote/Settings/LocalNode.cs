@@ -32,7 +32,7 @@ internal sealed class LocalNode
         {
             // Releases up to 0.5.0 didn't read the section, and their configurations must still start.
             Tls?.Dispose();
-            Configure(TransportSections.Resolve(config, TransportSections.IsAddress));
+            Configure(TransportSections.Resolve(config, OwnSection.IsAddress));
             _legacyProblem = $"ActorUdp only takes the address from {TransportSections.Legacy}, and no settings of TLS, because "
                 + $"of this problem: {TransportSections.AsWritten(config, e.Message)}";
         }

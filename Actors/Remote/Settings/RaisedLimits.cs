@@ -63,7 +63,7 @@ internal sealed class RaisedLimits(Config config)
         var giveUp = Min(Max(LongestSilence().Time, FirstAnswer), _longestGiveUp);
 
         // A default must not conflict with a setting.
-        if (SettingKeys.SectionOf(config) is { IsEmpty: false } own && AkkaReference.DurationOf(own.GetValue("idle-timeout")) is { } idle)
+        if (ChosenIdleTimeout() is { } idle)
             giveUp = Min(giveUp, idle - TimeSpan.FromSeconds(1));
         return defaults with
         {
@@ -125,6 +125,13 @@ internal sealed class RaisedLimits(Config config)
 
     private static TimeSpan DefaultOf(string key) =>
         AkkaReference.DurationOf(AkkaReference.Core.Defaults.GetValueOrDefault(key)) ?? TimeSpan.Zero;
+
+    private TimeSpan? ChosenIdleTimeout()
+    {
+        const string Key = "idle-timeout";
+        var own = SettingKeys.SectionOf(config);
+        return !own.IsEmpty && OwnSection.Sets(own, Key) ? AkkaReference.DurationOf(own.GetValue(Key)) : null;
+    }
 
     private TimeSpan TimeOf(string key) => AkkaReference.DurationOf(config.GetValue(key)) ?? DefaultOf(key);
 

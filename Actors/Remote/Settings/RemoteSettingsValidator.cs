@@ -9,9 +9,6 @@ internal static class RemoteSettingsValidator
     private const string TlsEnabled = "actor-udp.tls.enabled";
     public const string SeedNodes = "akka.cluster.seed-nodes";
 
-    public static readonly string[] AddressKeys =
-        ["actor-udp.hostname", "actor-udp.port", "actor-udp.public-hostname", "actor-udp.public-port"];
-
     /// <summary>Checks everything that is known before Akka's transport has started.</summary>
     /// <param name="config">The configuration with the defaults of Akka.Remote.</param>
     /// <param name="transports">The names of Akka's transports.</param>
@@ -34,7 +31,7 @@ internal static class RemoteSettingsValidator
             yield return Wrong(QuarantineAfterSilence, config.GetString(QuarantineAfterSilence), Problem);
         }
         var section = transports[0];
-        foreach (var key in AddressKeys.Where(key => config.HasPath(key) && !OwnSection.HasCopiedAddress(OwnSection.In(config))))
+        foreach (var key in OwnSection.ChosenAddressKeys(config))
         {
             var problem = $"is not allowed with Akka.Remote, which uses the address of {section}. Remove the setting.";
             yield return Wrong(key, config.GetString(key), problem);

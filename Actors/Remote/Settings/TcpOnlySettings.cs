@@ -102,7 +102,7 @@ internal static class TcpOnlySettings
     private static ConfigurationProblem? OfDisabled(Config config, string section, string name, HoconValue value)
     {
         var text = AkkaReference.TextOf(value);
-        var isKept = section is TransportSections.Default or TransportSections.Legacy && (TransportSections.IsAddress(name)
+        var isKept = section is TransportSections.Default or TransportSections.Legacy && (OwnSection.IsAddress(name)
             ? text == (AkkaReference.TextOf(config.GetValue($"{TransportSections.Names(config)[0]}.{name}")) ?? "0")
             : name is "maximum-frame-size" or "send-buffer-size" or "receive-buffer-size" or "connection-timeout" or "dns-use-ipv6");
         return isKept

@@ -13,8 +13,6 @@ internal static class TransportSections
     public const string Legacy = "akka.remote.helios.tcp";
     public const string Enabled = "akka.remote.enabled-transports";
 
-    public static IReadOnlyList<string> AddressKeys { get; } = [.. OwnSection.AddressKeys];
-
     /// <summary>The paths of the enabled transports. The first one has the address of the node.</summary>
     public static IList<string> Names(Config root) => root.HasPath(Enabled) ? root.GetStringList(Enabled, []) : [Default];
 
@@ -31,8 +29,6 @@ internal static class TransportSections
 
     /// <summary>Whether DotNetty reads a key of the legacy section. Akka reads the others before it creates the transport.</summary>
     public static bool IsOverridden(string key) => key is not ("transport-class" or "applied-adapters");
-
-    public static bool IsAddress(string key) => OwnSection.IsAddress(key);
 
     /// <summary>Returns a configuration in which the section of each transport has the values in force.</summary>
     /// <param name="root">The whole configuration.</param>

@@ -9,16 +9,26 @@ internal static class OwnSection
     private static readonly (string Key, string Default)[] _address =
         [("hostname", "127.0.0.1"), ("port", "0"), ("public-hostname", ""), ("public-port", "0")];
 
+    /// <summary>The keys of the address. Akka's transports have the same ones.</summary>
     public static IEnumerable<string> AddressKeys => _address.Select(part => part.Key);
 
     /// <summary>
     /// Whether a section chooses a value for a key that isn't a text. <c>auto</c> is the same as no value, so that a copy of akka.hocon
     /// changes no default.
     /// </summary>
-    public static bool Sets(Config section, string key) => section.HasPath(key) && TextOf(section, key) != SettingKind.Auto;
+    public static bool Sets(Config section, string key) => section.GetValue(key) is { } value && !AutoValue.Is(value);
 
     /// <summary>Whether a section has the whole address as akka.hocon has it. That is no choice either.</summary>
     public static bool HasCopiedAddress(Config section) => Array.TrueForAll(_address, part => TextOf(section, part.Key) == part.Default);
+
+    /// <summary>The full names of the keys with which a whole configuration chooses an address for ActorUdp.</summary>
+    public static string[] ChosenAddressKeys(Config root)
+    {
+        var section = In(root);
+        if (section.IsEmpty || !section.Root.IsObject() || HasCopiedAddress(section))
+            return [];
+        return [.. AddressKeys.Where(section.HasPath).Select(key => $"{Name}.{key}")];
+    }
 
     public static bool IsAddress(string key) => Array.Exists(_address, part => part.Key == key);
 

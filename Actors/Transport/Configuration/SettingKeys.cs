@@ -39,7 +39,7 @@ internal static class SettingKeys
                 if (property.GetCustomAttribute<SettingAttribute>(inherit: false) is { } setting)
                     keys.Add(setting.Key, new(setting, property));
             }
-            Add(UdpSettings.DefaultConfig().GetValue(Section), "", keys);
+            Add(ReferenceFile.Parse().GetValue(Section), "", keys);
         }
 
         private static void Add(HoconValue section, string prefix, Dictionary<string, UdpSettingKey> keys)

@@ -13,7 +13,8 @@ internal sealed class SettingOrigins(HashSet<string> chosen, Dictionary<string, 
     /// <summary>Whether a configuration needs a value to have the same meaning.</summary>
     public bool MustWrite(string key, object value, object standard)
     {
-        if (chosen.Contains(key))
+        // An Akka node refuses an address. So its default has only one meaning, and writing it could only prevent a start.
+        if (chosen.Contains(key) && !OwnSection.IsAddress(key))
             return true;
         return !value.Equals(standard) && !value.Equals(adapted.GetValueOrDefault(key));
     }

@@ -8,8 +8,6 @@ namespace ActorUdp.Configuration;
 /// </summary>
 public sealed record UdpSettings : ProtocolSettings
 {
-    private const string ReferenceResource = "ActorUdp.akka.hocon";
-
     // Null stands for the value "auto".
     private readonly TimeSpan? _gracePeriod;
     private readonly bool? _holdMessages;
@@ -255,14 +253,11 @@ public sealed record UdpSettings : ProtocolSettings
     /// <summary>Whether <see cref="HoldMessages"/> is set, and true.</summary>
     internal bool HoldsMessagesLong => _holdMessages == true;
 
-    /// <summary>The reference configuration, akka.hocon, with section <c>actor-udp</c> at its root.</summary>
-    public static Config DefaultConfig()
-    {
-        // Most of the file consists of comments, which Akka's parser skips slowly.
-        using StreamReader reader = new(typeof(UdpSettings).Assembly.GetManifestResourceStream(ReferenceResource)!);
-        var lines = reader.ReadToEnd().Split('\n', StringSplitOptions.TrimEntries);
-        return ConfigurationFactory.ParseString(string.Join('\n', lines.Where(line => !line.StartsWith('#'))));
-    }
+    /// <summary>
+    /// The reference configuration, akka.hocon, with section <c>actor-udp</c> at its root. Where a default depends on the node, the file
+    /// says <c>auto</c>. Reading such a key returns the default without Akka.Remote, but a node still chooses its own.
+    /// </summary>
+    public static Config DefaultConfig() => ReferenceFile.WithReadableDefaults();
 
     /// <summary>Reads a section <c>actor-udp</c>. Missing keys have their defaults.</summary>
     /// <param name="section">The section, with the keys at its root.</param>
@@ -350,7 +345,7 @@ public sealed record UdpSettings : ProtocolSettings
 
     /// <summary>
     /// Returns a configuration with the settings that differ from the defaults, and those that <c>Create</c> or <see cref="Bind"/> has
-    /// read. It is meant to override the configuration of an application:
+    /// read. The address is only included where it differs. The result is meant to override the configuration of an application:
     /// <c>new UdpSettings { Port = 9000 }.ToConfig().WithFallback(config)</c>. It contains <see cref="ResetSecret"/>
     /// and <see cref="TlsCertificatePassword"/> in plain text.
     /// </summary>

@@ -42,7 +42,7 @@ internal static class NodeFile
     /// </summary>
     public static bool UsesActorUdp(Config file) => !file.IsEmpty && (file.GetString(Provider, "") is { Length: > 0 } provider && !IsOfAkka(provider)
         ? provider.Contains("Udp", StringComparison.Ordinal)
-        : (file.HasPath(Provider) || file.HasPath("akka.remote") || file.HasPath("akka.cluster")) && !AddressKeys.Any(file.HasPath));
+        : (file.HasPath(Provider) || file.HasPath("akka.remote") || file.HasPath("akka.cluster")) && !HasOwnAddress(file));
 
     /// <summary>Without a provider in the file, Akka.Hosting sets one that has Akka.Cluster.</summary>
     public static bool HasCluster(Config file) =>
@@ -56,12 +56,14 @@ internal static class NodeFile
     /// <summary>A provider as the value of <c>akka.actor.provider</c>.</summary>
     public static string NameOf(Type provider) => $"\"{provider.FullName}, {provider.Assembly.GetName().Name}\"";
 
+    private static bool HasOwnAddress(Config file) => OwnSection.ChosenAddressKeys(file).Length > 0;
+
     private static bool IsOfAkka(string provider) =>
         provider is "cluster" or "remote" || provider.StartsWith("Akka.Cluster.", StringComparison.Ordinal) || provider.StartsWith("Akka.Remote.", StringComparison.Ordinal);
 
     /// <summary>With Akka.Hosting, code may add remoting, so the serializers still matter.</summary>
     private static IEnumerable<ConfigurationProblem> CheckOther(Config file) => SettingsValidator.CheckNode(file).Concat(
-        file.IsEmpty || file.HasPath(Provider) || AddressKeys.Any(file.HasPath) ? [] : RiskySettings.OfSerializers(file));
+        file.IsEmpty || file.HasPath(Provider) || HasOwnAddress(file) ? [] : RiskySettings.OfSerializers(file));
 
     private static IReadOnlyList<ConfigurationProblem> CheckNode(Config file, string path)
     {
@@ -141,7 +143,7 @@ internal static class NodeFile
         var resolved = TransportSections.Resolve(file);
         var hasSsl = TransportSections.Names(file).All(section => TransportSections.HasSsl(resolved, section));
         var unprotected = hasSsl ? null : Oversights.FindTlsBesideAkka(file);
-        if (AddressKeys.Any(file.HasPath))
+        if (HasOwnAddress(file))
         {
             // Such a program only wants ActorUdp for its channels.
             if (unprotected is not null)

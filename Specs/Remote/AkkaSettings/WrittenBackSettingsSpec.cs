@@ -1,7 +1,9 @@
 using System.Globalization;
+using ActorUdp.Cli.Checks;
 using ActorUdp.Configuration;
 using ActorUdp.Remote;
 using ActorUdp.Remote.Settings;
+using Akka.Actor.Setup;
 
 namespace ActorUdp.Specs.Remote.AkkaSettings;
 
@@ -37,6 +39,7 @@ public sealed class WrittenBackSettingsSpec
     {
         var copy = UdpSettings.DefaultConfig();
 
+        AssertSameMeaning(Config.Empty, ReferenceFile.Parse());
         AssertSameMeaning(Config.Empty, copy);
         AssertSameMeaning(Config.Empty, UdpSettings.CreateFromRoot(copy, out _).ToConfig());
     }
@@ -57,6 +60,56 @@ public sealed class WrittenBackSettingsSpec
 
         Assert.Equal((TimeSpan.FromMinutes(2), 16), (settings.GiveUpTimeout, settings.OrdinaryLanes));
         Assert.Equal(15 * MonotonicNanos.PerSecond, RemoteDefaults.PatienceOf(config, remoting, new(system.Settings.Config)).Answer);
+    }
+
+    [Fact]
+    public void A_value_above_the_reference_stays_a_choice()
+    {
+        Config written = "actor-udp { give-up-timeout = 30 s, send-queue.ordinary = 16 MiB, tls.enabled = off }";
+
+        AssertSameMeaning(written, written.WithFallback(UdpSettings.DefaultConfig()));
+    }
+
+    [Fact]
+    public void A_copy_of_the_reference_lets_the_patience_rise_with_that_of_Akka()
+    {
+        Config patient = "akka.remote.initial-system-message-delivery-timeout = 10 m";
+
+        var settings = new RaisedLimits(patient.WithFallback(UdpSettings.DefaultConfig())).Apply(RemoteDefaults.Settings);
+
+        Assert.Equal(TimeSpan.FromMinutes(10), settings.GiveUpTimeout);
+    }
+
+    [Theory]
+    [InlineData("hostname = 127.0.0.1")]
+    [InlineData("port = 0")]
+    [InlineData("public-hostname = \"\", public-port = 0")]
+    public async Task A_node_starts_with_settings_that_have_read_a_default_of_the_address(string section)
+    {
+        var config = UdpSettings.Create(section).ToConfig().WithFallback($"""
+            akka.actor.provider = "{typeof(UdpRemoteActorRefProvider).AssemblyQualifiedName}"
+            akka.loglevel = OFF
+            akka.remote.dot-netty.tcp.hostname = 127.0.0.1
+            akka.remote.dot-netty.tcp.port = {Ports.Reserve()}
+            """);
+
+        Assert.Null(await Record.ExceptionAsync(() => ActorSystem.Create("read", config).Terminate()));
+    }
+
+    [Fact]
+    public void A_copy_of_the_reference_keeps_a_node_without_an_address_on_loopback()
+    {
+        var bootstrap = BootstrapSetup.Create().WithConfig(UdpSettings.DefaultConfig());
+
+        Assert.True(LocalMode.Applies(ActorSystemSetup.Create(bootstrap, new LocalMode())));
+    }
+
+    [Fact]
+    public void The_check_takes_a_cluster_with_a_copy_of_the_reference_for_a_cluster()
+    {
+        Config cluster = "akka.actor.provider = cluster";
+
+        Assert.True(NodeFile.UsesActorUdp(cluster.WithFallback(UdpSettings.DefaultConfig())));
     }
 
     [Theory]
