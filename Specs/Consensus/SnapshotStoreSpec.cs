@@ -5,6 +5,8 @@ namespace ActorUdp.Specs.Consensus;
 /// <summary>The folder for received snapshots, without a network.</summary>
 public sealed class SnapshotStoreSpec : IDisposable
 {
+    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
+
     private readonly TempFolder _folder = new();
     private readonly Replica _replica = new();
     private readonly SnapshotStore _store;
@@ -80,6 +82,74 @@ public sealed class SnapshotStoreSpec : IDisposable
 
         await processed.DisposeAsync();
         await (await newer).DisposeAsync();
+    }
+
+    [Fact]
+    public async Task The_files_of_a_folder_wait_for_the_disk_together()
+    {
+        using var flushing = new CountdownEvent(FileFlushes.MaximumRunning);
+        _store.Flush = _ =>
+        {
+            flushing.Signal();
+            Assert.True(flushing.Wait(_patience), "the flushes take turns");
+        };
+        var (offer, content) = OfferOfFolder(FileFlushes.MaximumRunning);
+
+        await using var target = await _store.OpenAsync(offer, default);
+        await target.WriteAsync(content, default);
+        await target.CompleteAsync(default, default);
+
+        Assert.Equal(FileFlushes.MaximumRunning, _replica.Content.Count);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(20)]
+    [InlineData(40)]
+    public async Task The_engine_gets_no_snapshot_if_the_flush_of_one_file_fails(int failing)
+    {
+        var flushes = 0;
+        _store.Flush = handle => _ = Interlocked.Increment(ref flushes) == failing ? throw new IOException() : handle;
+        var (offer, content) = OfferOfFolder(40);
+
+        await Assert.ThrowsAsync<IOException>(async () =>
+        {
+            await using var target = await _store.OpenAsync(offer, default);
+            await target.WriteAsync(content, default);
+            await target.CompleteAsync(default, default);
+        });
+
+        Assert.Empty(_replica.Content);
+        Assert.Empty(Directory.GetFileSystemEntries(_folder.Path));
+    }
+
+    [Fact]
+    public async Task A_snapshot_whose_flush_fails_after_an_interruption_is_not_continued()
+    {
+        using var interrupted = new ManualResetEventSlim();
+        _store.Flush = _ =>
+        {
+            interrupted.Wait(_patience);
+            throw new IOException();
+        };
+        var (offer, content) = OfferOfFolder(2);
+        var target = await _store.OpenAsync(offer, default);
+        await target.WriteAsync(content.AsMemory(..^1), default);
+
+        interrupted.Set();
+        await target.DisposeAsync();
+
+        Assert.Empty(Directory.GetFileSystemEntries(_folder.Path));
+    }
+
+    // Each file has one byte.
+    private static (StreamOffer Offer, byte[] Content) OfferOfFolder(int count)
+    {
+        SnapshotFile[] files = [.. Enumerable.Range(0, count).Select(i => new SnapshotFile($"tables/{i:00}", 1))];
+        var list = FileList.Write(files);
+        var metadata = SnapshotFormat.WriteForList(new Snapshot(1, 1, 2, 1, 1), files, list.Length);
+        byte[] content = [.. list, .. new byte[count]];
+        return (new StreamOffer(Guid.NewGuid(), new PeerAddress("sender", 1), "snapshot", content.Length, metadata), content);
     }
 
     private static StreamOffer Offer(ulong index, params SnapshotFile[] files)

@@ -9,7 +9,8 @@ namespace ActorUdp.Consensus;
 /// The ID in the hidden name that a file has until it is complete, as earlier releases need it to continue. Null if they can't continue
 /// the snapshot anyway: each file then has its name at once.
 /// </param>
-internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? hiddenId) : IDisposable
+/// <param name="flushes">Flushes single files. After <see cref="Dispose"/>, some may still run.</param>
+internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? hiddenId, FileFlushes flushes) : IDisposable
 {
     // Null if each file is flushed. Each flush waits for the device, but that of the whole disk also waits for the files of others.
     private readonly WholeDisk? _disk = files.Length > SnapshotFormat.FewFiles ? WholeDisk.TryOpen(Path.GetDirectoryName(folder)!) : null;
@@ -70,6 +71,7 @@ internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? h
                 throw new StreamRefusedException(StreamRefusal.ProtocolViolation, "the content is shorter than the files");
             CloseFile();
         }
+        flushes.Finish();
         if (_disk is null)
             FlushFolders(cancellationToken);
         else
@@ -128,13 +130,20 @@ internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? h
 
     private void CloseFile()
     {
-        // Only the handle that has written a file is sure to learn of its errors.
-        if (_file is not null && _disk is null)
-            DiskSync.Flush(_file.Handle);
-        _file?.Dispose();
+        var written = _file;
         _file = null;
+
+        // Only the handle that has written a file is sure to learn of its errors.
+        if (written is not null && _disk is null)
+            flushes.Add(written.Handle);
+        else
+            written?.Dispose();
         if (hiddenId is not null)
+        {
+            // Windows can't move open files.
+            flushes.Finish();
             File.Move(IncompletePathOf(files[_complete]), PathOf(files[_complete]), overwrite: true);
+        }
         _isBegun = false;
         _complete++;
     }
@@ -142,12 +151,14 @@ internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? h
     /// <summary>The hash of what an earlier attempt has stored must be that of the bytes on the disk.</summary>
     private void FlushAndDropCache(List<SourceFile> stored)
     {
-        _disk?.Flush();
+        if (_disk is null)
+            stored.ForEach(file => flushes.Add(File.OpenHandle(file.Path, FileMode.Open, DiskSync.Access)));
+        else
+            _disk.Flush();
+        flushes.Finish();
         foreach (var file in stored)
         {
-            using var handle = File.OpenHandle(file.Path, FileMode.Open, DiskSync.Access);
-            if (_disk is null)
-                DiskSync.Flush(handle);
+            using var handle = File.OpenHandle(file.Path);
             DiskSync.DropCache(handle);
         }
     }

@@ -1,5 +1,6 @@
 using ActorUdp.Diagnostics;
 using ActorUdp.Streams;
+using Microsoft.Win32.SafeHandles;
 
 namespace ActorUdp.Consensus;
 
@@ -27,6 +28,9 @@ internal sealed class SnapshotStore : StreamStore
 
     /// <summary>Cancels the stream of an older snapshot.</summary>
     public Action<StreamOffer> Cancel { get; set; } = _ => { };
+
+    /// <summary>Makes the written content of a file durable. Specs replace it.</summary>
+    public Action<SafeFileHandle> Flush { get; set; } = DiskSync.Flush;
 
     internal override IdleParts? Parts { get; }
 
@@ -66,7 +70,7 @@ internal sealed class SnapshotStore : StreamStore
             parts.RemoveAllOf(name, except: path);
             DiskSync.CreateFolder(_folder);
             part = await Part.OpenAsync(parts, name, offer, Math.Max(offer.Length ?? 0, metadata.Space), wait, cancellationToken).ConfigureAwait(true);
-            var target = new SnapshotTarget(metadata, offer, part, _handler, () => End(replica, turn));
+            var target = new SnapshotTarget(metadata, offer, part, new FileFlushes(Flush), _handler, () => End(replica, turn));
             target.Begin();
             return target;
         }

@@ -9,13 +9,15 @@ namespace ActorUdp.Consensus;
 /// <param name="metadata">The snapshot.</param>
 /// <param name="offer">Its stream.</param>
 /// <param name="part">The hidden folder. It may have files of an earlier attempt. This object disposes it.</param>
+/// <param name="flushes">Flushes its files.</param>
 /// <param name="handler">The engine.</param>
 /// <param name="onClosed">Called when nothing uses the files any more.</param>
-internal sealed class SnapshotTarget(SnapshotMetadata metadata, StreamOffer offer, Part part, IConsensusHandler handler, Action onClosed)
+internal sealed class SnapshotTarget(
+    SnapshotMetadata metadata, StreamOffer offer, Part part, FileFlushes flushes, IConsensusHandler handler, Action onClosed)
     : StreamTarget
 {
     // Null until the list is complete.
-    private ReceivedFiles? _files = metadata.Files is { } named ? new(part.Path, named, offer.ContentId) : null;
+    private ReceivedFiles? _files = metadata.Files is { } named ? new(part.Path, named, offer.ContentId, flushes) : null;
     private FileWriter? _list;
     private List<SourceFile> _stored = [];
 
@@ -126,12 +128,16 @@ internal sealed class SnapshotTarget(SnapshotMetadata metadata, StreamOffer offe
     private ReceivedFiles ReadList()
     {
         var files = FileList.Read(File.ReadAllBytes(ListPath), offer.Length!.Value - metadata.ListLength);
-        return new ReceivedFiles(Path.Combine(part.Path, "files"), files, hiddenId: null);
+        return new ReceivedFiles(Path.Combine(part.Path, "files"), files, hiddenId: null, flushes);
     }
 
     private void CloseFiles()
     {
         _list?.Dispose();
         _files?.Dispose();
+
+        // A flush may fail after the transfer was interrupted. The next attempt wouldn't learn of that.
+        if (!flushes.TryFinish())
+            part.Discard();
     }
 }

@@ -20,7 +20,8 @@ internal sealed partial class WholeDisk : IDisposable
     /// <exception cref="IOException">The folder can't be opened.</exception>
     public static WholeDisk? TryOpen(string folder)
     {
-        // Earlier kernels report no errors. Other file systems, such as FUSE and overlays, may hide them, or ignore the call.
+        // Earlier kernels report no errors. An overlay reports success although the disk below it has lost data, and FUSE may
+        // ignore the call. Nothing tells whether a file system reports its errors, so only known ones count.
         var isTrusted = Environment.OSVersion.Version >= new Version(5, 8)
             && Mount.Of(folder)?.Type is "ext4" or "xfs" or "btrfs" or "tmpfs";
         return isTrusted && IsCallAllowed() ? new(DiskSync.OpenFolder(folder)) : null;
