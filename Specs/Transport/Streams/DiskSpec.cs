@@ -1,3 +1,4 @@
+using System.IO.Pipes;
 using ActorUdp.Streams;
 using Microsoft.Win32.SafeHandles;
 
@@ -22,6 +23,41 @@ public sealed class DiskSpec : IDisposable
     [UnixFact]
     public void A_file_system_that_cant_flush_folders_is_no_error() =>
         Assert.Null(Record.Exception(() => DiskSync.FlushFolder(OperatingSystem.IsLinux() ? "/proc" : "/dev")));
+
+    [UnixFact]
+    public void A_file_system_that_cant_flush_files_confirms_nothing()
+    {
+        using var pipe = new AnonymousPipeServerStream();
+        using var unflushable = new SafeFileHandle(pipe.SafePipeHandle.DangerousGetHandle(), ownsHandle: false);
+
+        var thrown = Assert.Throws<IOException>(() => DiskSync.Flush(unflushable));
+
+        Assert.Contains("can't flush files", thrown.Message, StringComparison.Ordinal);
+    }
+
+    // Only Windows needs write access for a flush.
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_stored_file_is_confirmed_again_if_it_is_read_only_or_being_read(bool isReadOnly)
+    {
+        var offer = new StreamOffer(Guid.NewGuid(), PeerAddress.Parse("127.0.0.1:1"), "name", 3, default);
+        await File.WriteAllBytesAsync(_folder["name"], new byte[3]);
+        var file = new FileInfo(_folder["name"]) { IsReadOnly = isReadOnly };
+        try
+        {
+            await using var reader = isReadOnly ? null : file.OpenRead();
+            await using var target = await new StreamFolder(_folder.Path).OpenAsync(offer, default);
+            await using var stored = target.OpenStored();
+            await target.CompleteAsync(default, default);
+
+            Assert.Equal(3, stored?.Length);
+        }
+        finally
+        {
+            file.IsReadOnly = false;
+        }
+    }
 
     [Fact]
     public async Task Content_whose_flush_has_failed_is_neither_flushed_again_nor_continued()

@@ -29,14 +29,19 @@ internal static partial class DiskSync
     /// <summary>What a handle needs for <see cref="Flush"/>. On Windows, .NET silently skips one that can't write.</summary>
     public static FileAccess Access => OperatingSystem.IsWindows() ? FileAccess.ReadWrite : FileAccess.Read;
 
-    /// <summary>Makes the content of a file durable.</summary>
+    /// <summary>Makes the content of a file durable. A file system that can't do that confirms nothing, so this fails there.</summary>
     public static void Flush(SafeFileHandle file)
     {
         // Elsewhere, this method of .NET 10 misses all errors.
         if (OperatingSystem.IsWindows())
+        {
             RandomAccess.FlushToDisk(file);
-        else
-            ThrowIfFailed(FlushOnUnix(file));
+            return;
+        }
+        var error = FlushOnUnix(file);
+        if (IsUnsupported(error))
+            throw new IOException("The file system can't flush files, so it can't confirm a transfer. Use a folder on another one.", error);
+        ThrowIfFailed(error);
     }
 
     /// <summary>Makes the names in a folder durable. Some file systems have no such call, because they write names at once.</summary>
@@ -156,7 +161,7 @@ internal static partial class DiskSync
         }
         catch (UnauthorizedAccessException)
         {
-            // Network shares refuse the call in this way.
+            // An account may create files without having all write access to their folder. It can't flush that folder.
         }
         catch (IOException e) when ((e.HResult & 0xFFFF) is InvalidFunction or NotSupported or InvalidParameter)
         {

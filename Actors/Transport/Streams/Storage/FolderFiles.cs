@@ -11,10 +11,13 @@ internal sealed class ExistingFile(string path) : StreamTarget
     public override Stream OpenStored()
     {
         // Whoever stored it may have ended before it was durable.
-        using (var file = File.OpenHandle(path, FileMode.Open, DiskSync.Access, FileShare.ReadWrite))
+        using (var file = TryOpenForFlush())
         {
-            DiskSync.Flush(file);
-            DiskSync.DropCache(file);
+            if (file is not null)
+            {
+                DiskSync.Flush(file);
+                DiskSync.DropCache(file);
+            }
         }
         return File.OpenRead(path);
     }
@@ -28,6 +31,27 @@ internal sealed class ExistingFile(string path) : StreamTarget
     }
 
     public override ValueTask DiscardAsync() => throw Refusal();
+
+    /// <returns>
+    /// Null if Windows refuses the write access that a flush needs: the file is read-only, or a program reads it. If a transfer has stored
+    /// the file, it was flushed before it got its name.
+    /// </returns>
+    private SafeFileHandle? TryOpenForFlush()
+    {
+        const int WriteProtected = 19, SharingViolation = 32;
+        try
+        {
+            return File.OpenHandle(path, FileMode.Open, DiskSync.Access, FileShare.ReadWrite);
+        }
+        catch (UnauthorizedAccessException) when (OperatingSystem.IsWindows())
+        {
+            return null;
+        }
+        catch (IOException e) when (OperatingSystem.IsWindows() && (e.HResult & 0xFFFF) is WriteProtected or SharingViolation)
+        {
+            return null;
+        }
+    }
 }
 
 /// <summary>A hidden file that receives content, and gets its name when it is complete.</summary>
