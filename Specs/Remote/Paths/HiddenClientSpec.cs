@@ -69,7 +69,16 @@ public sealed class HiddenClientSpec : SecretsSpec
         var server = Start("server", Remoting.Udp, "akka.remote { retry-gate-closed-for = 10 m, dot-netty.tcp.connection-timeout = 10 m }");
         server.Echo("echo");
         var first = await Start("client", Remoting.DotNetty, hidden).Resolve(server, "echo");
-        var second = await Start("client", Remoting.Udp, hidden + "\nactor-udp.path = udp").Resolve(server, "echo");
+
+        // With TCP, it would connect there if UDP is late, also with path = udp. Akka keeps only one connection for an address.
+        var withoutTcp = $$"""
+            akka.remote.enabled-transports = [akka.remote.actor-udp]
+            akka.remote.actor-udp.transport-class = "ActorUdp.Remote.UdpAddressTransport, ActorUdp.Remote"
+            akka.remote.actor-udp { hostname = 127.0.0.1, port = 0, public-port = {{port}} }
+            """;
+        var other = Start("client", Remoting.Udp, withoutTcp);
+        Assert.Equal(new Address("akka.tcp", "client", "127.0.0.1", port), other.Address);
+        var second = await other.Resolve(server, "echo");
 
         Assert.Equal("first", await first.Ask<string>("first", Patience));
         Assert.Equal("second", await second.Ask<string>("second", Patience));
