@@ -44,7 +44,7 @@ internal sealed class PeerStatuses(
             _ => peers.Find(address) switch
             {
                 null or { Snapshot.IsPlain: true } => isUnreachable ? RemotePeerState.Silent : RemotePeerState.Responsive,
-                { Snapshot: { IsConnected: true, IsSilent: false } } => RemotePeerState.Responsive,
+                { Snapshot.Answers: true } => RemotePeerState.Responsive,
                 { } peer when departed.LeftAt(peer.Name) is not null => RemotePeerState.Ended,
                 { Snapshot.Link.HasEnded: true } => RemotePeerState.Ended,
                 { Snapshot: { IsSilent: false, Link: null or { Waits.Unavailable: null } } } => RemotePeerState.Responsive,
@@ -57,7 +57,7 @@ internal sealed class PeerStatuses(
         var path = peer.Snapshot switch
         {
             { IsPlain: true } => RemotePath.AkkaRemote,
-            { IsConnected: false } or { IsSilent: true } => RemotePath.None,
+            { Answers: false } => RemotePath.None,
             { Link.UsesTcp: true } => RemotePath.Tcp,
             _ => RemotePath.Udp,
         };

@@ -43,6 +43,16 @@ internal sealed record PeerSnapshot
 
     public bool Responds => State.Responds();
 
+    /// <summary>Whether it is connected and hasn't stopped answering, whether or not messages wait for it.</summary>
+    public bool Answers
+    {
+        get
+        {
+            var isSuspended = IsSilent || Link?.Connection.State == OutboundState.Suspended;
+            return IsConnected && !isSuspended;
+        }
+    }
+
     /// <summary>Whether Akka's own remoting carries the messages.</summary>
     public bool IsPlain => State == RouteState.Plain;
 
