@@ -31,6 +31,7 @@ internal sealed class InboundConnection
     private bool _isCloseDue;
     private bool _isClosedByPeer;
     private bool _sendsAllWindows;
+    private bool _isFlowStuck;
     private bool _isEnded;
     private long _endsAt = Deadline.Never;
     private long _lastReceivedAt;
@@ -240,6 +241,19 @@ internal sealed class InboundConnection
     /// <param name="now">The current time.</param>
     public void FlushAcknowledgements(MonotonicNanos now) => _acks.Flush();
 
+    /// <summary>
+    /// Says whether this node's own datagrams fail to arrive over the flow of this connection. The dialer hears of a change at once.
+    /// Each acknowledgement repeats the state, because any of them may be lost.
+    /// </summary>
+    public void ReportFlow(bool isStuck)
+    {
+        Owner?.Check();
+        if (isStuck == _isFlowStuck || !Peer.Features.HasFlag(Features.SecondPathRequest))
+            return;
+        _isFlowStuck = isStuck;
+        _acks.RequestNow();
+    }
+
     /// <summary>Writes the next datagram. Also call it after polling messages, which raises flow control limits.</summary>
     /// <param name="target">At least <see cref="Datagram.HelloMinimumSize"/> bytes.</param>
     /// <param name="now">The current time.</param>
@@ -260,6 +274,8 @@ internal sealed class InboundConnection
             var delay = Math.Max(0, now.Value - _largestReceivedAt) / MonotonicNanos.PerMicrosecond;
             writer.TryAck((ulong)delay, _received.ToRanges());
         }
+        if (_isFlowStuck)
+            writer.TryFlowStuck();
         WriteWindows(ref writer);
         if (_isCloseDue)
             writer.TryClose(_closeReason.GetValueOrDefault());

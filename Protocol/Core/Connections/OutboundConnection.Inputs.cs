@@ -211,15 +211,19 @@ internal sealed partial class OutboundConnection
         _refusals.Reset();
         Fire(OutboundInput.DataReceived, now);
         CloseReason? close = null;
+        var isFlowStuck = false;
         var isAsked = session.AwaitsIncarnation;
         var frames = new FrameReader(body);
         while (frames.TryNext(out var frame, out _))
         {
             if (frame.Type == FrameType.Close)
                 close = frame.CloseReason;
+            else if (frame.Type == FrameType.FlowStuck)
+                isFlowStuck = true;
             else
                 session.Apply(frame, now);
         }
+        _flowStuckSince = isFlowStuck ? Math.Min(_flowStuckSince, now) : Deadline.Never;
         if (isAsked && !session.AwaitsIncarnation)
         {
             // It is still the same one.

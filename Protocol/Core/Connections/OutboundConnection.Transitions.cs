@@ -269,6 +269,7 @@ internal sealed partial class OutboundConnection
         if (_session is { } session)
             _counters.Absorb(session.Loss, session.Mtu);
         _session = null;
+        _flowStuckSince = Deadline.Never;
         Renewal?.Dispose();
         Renewal = null;
         _lanes.Unreliable.Drop();

@@ -28,6 +28,7 @@ internal sealed partial class OutboundConnection
     private long _expectedUntil = long.MinValue;
     private long _heardAt = long.MinValue / 2;
     private ulong _heardUid;
+    private long _flowStuckSince = Deadline.Never;
     private volatile ConnectionTerms _terms = ConnectionTerms.None;
 
     /// <summary>Creates a connection. It dials after <see cref="Open"/>.</summary>
@@ -349,6 +350,7 @@ internal sealed partial class OutboundConnection
         _knownDatagramSize = datagramSize;
         if (_session is not { } session)
             return;
+        _flowStuckSince = Deadline.Never;
         session.OnPathChanged(datagramSize, now.Value);
         _dialer.VerifyPath(now.Value);
     }
@@ -397,8 +399,23 @@ internal sealed partial class OutboundConnection
     public bool IsOverdue(MonotonicNanos now) => _session is not { } session || _refusals.HasRefused || now.Value >= session.OverdueAt;
 
     /// <summary>Since when data doesn't arrive, and when it is long overdue; <see cref="Deadline.Never"/>: it does arrive.</summary>
-    public (long Since, long OverdueAt) Undelivered =>
-        _session is { } session ? (session.UndeliveredSince, session.DeliveryOverdueAt) : (Deadline.Never, Deadline.Never);
+    /// <remarks>The peer's data counts, too, if it uses the flow of this connection. Only this end can move that flow.</remarks>
+    public (long Since, long OverdueAt) Undelivered
+    {
+        get
+        {
+            if (_session is not { } session)
+                return (Deadline.Never, Deadline.Never);
+
+            // The peer has already waited. If it was wrong, it says so within a round trip.
+            if (_flowStuckSince < session.UndeliveredSince)
+                return (_flowStuckSince, _flowStuckSince + ProbeTimeout);
+            return (session.UndeliveredSince, session.DeliveryOverdueAt);
+        }
+    }
+
+    /// <summary>Whether the peer says that its own datagrams don't arrive over the flow of this connection. Any thread.</summary>
+    public bool IsFlowStuck => Volatile.Read(ref _flowStuckSince) != Deadline.Never;
 
     /// <summary>Somebody waits until the messages are acknowledged. Call it before each transmission while that lasts.</summary>
     public void Hurry() => _session?.Hurry();

@@ -286,6 +286,14 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     /// <summary>Whether the peer answers, and no answer over UDP is overdue.</summary>
     public bool IsWell(MonotonicNanos now) => Responds && (_state != RouteState.Udp || now.Value < _silence.OverdueAt);
 
+    /// <summary>Whether the path in use doesn't deliver, or the next step of a handshake is late.</summary>
+    public bool IsStuck(MonotonicNanos now)
+    {
+        if (IsConnected)
+            return !Responds || now.Value >= _silence.OverdueAt;
+        return IsUndecided && now.Value - _silence.Since >= HeadStart;
+    }
+
     /// <summary>The connection responds or doesn't.</summary>
     public void Observe(bool responds, MonotonicNanos now) => Fire(responds ? Answered : Silent, now);
 

@@ -247,6 +247,7 @@ internal sealed class Dialer
                 Address = WireText.Truncate(Encoding.UTF8.GetBytes(Addressee.Address ?? ""), WireText.MaximumShortLength),
                 Series = _identity.SeriesWith(CookieUid),
                 IsOverFlow = Addressee.IsOverFlow,
+                Features = _identity.Features,
             },
         };
     }

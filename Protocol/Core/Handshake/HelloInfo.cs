@@ -37,6 +37,9 @@ internal sealed record HelloInfo(
     /// <summary>Whether the dialer uses a flow that this node has opened.</summary>
     public bool IsOverFlow { get; init; }
 
+    /// <summary>The dialer's <see cref="Features.Further"/> features.</summary>
+    public Features Features { get; init; }
+
     /// <summary>The lowest and the highest version that the dialer supports.</summary>
     internal (byte Lowest, byte Highest) Versions { get; init; }
 

@@ -184,6 +184,7 @@ internal sealed class ListenerHandshake
         WantedAddress = Encoding.UTF8.GetString(message.Fields.Address),
         Series = message.Fields.Series,
         IsOverFlow = message.Fields.IsOverFlow,
+        Features = message.Fields.Features,
         WantsTls = message.IsSecure,
         Versions = (message.MinimumVersion, message.MaximumVersion),
     };

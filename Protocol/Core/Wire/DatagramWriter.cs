@@ -79,6 +79,10 @@ internal ref struct DatagramWriter
     /// <returns>False if it doesn't fit.</returns>
     public bool TryPing() => TryReserve(FrameType.Ping, sizeof(FrameType), out _);
 
+    /// <summary>Appends a FLOW_STUCK.</summary>
+    /// <returns>False if it doesn't fit.</returns>
+    public bool TryFlowStuck() => TryReserve(FrameType.FlowStuck, sizeof(FrameType), out _);
+
     /// <summary>Appends padding.</summary>
     /// <param name="length">The number of bytes.</param>
     /// <returns>False if they don't fit.</returns>

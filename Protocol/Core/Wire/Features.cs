@@ -44,12 +44,12 @@ internal enum Features
     /// <summary>Fast failover may ask the listener's node about several suspects in one message.</summary>
     SuspectLists = 0x400,
 
-    /// <summary>The listener's node opens its second path when it is asked to.</summary>
+    /// <summary>In a Hello: the dialer tries its second path while it gets the FLOW_STUCK frame.</summary>
     SecondPathRequest = 0x800,
 
     /// <summary>The bits that <see cref="HandshakeField.Features"/> carries.</summary>
     Further = ~0x1FF,
 
     /// <summary>What every node of this version has.</summary>
-    Always = Traces | Siblings,
+    Always = Traces | Siblings | SecondPathRequest,
 }

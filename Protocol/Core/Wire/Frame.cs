@@ -36,7 +36,7 @@ internal readonly ref struct Frame
     /// <summary>Whether frames of this type are ack-eliciting.</summary>
     /// <param name="type">The type.</param>
     public static bool Elicits(FrameType type) =>
-        type is not (FrameType.Padding or FrameType.Ack or FrameType.Window or FrameType.PathChallenge);
+        type is not (FrameType.Padding or FrameType.Ack or FrameType.Window or FrameType.PathChallenge or FrameType.FlowStuck);
 
     /// <summary>Whether an end of a connection may send frames of this type.</summary>
     /// <param name="type">The type.</param>
@@ -44,7 +44,7 @@ internal readonly ref struct Frame
     public static bool IsSentBy(FrameType type, ConnectionSide sender) => type switch
     {
         FrameType.Padding or FrameType.Close => true,
-        FrameType.Ack or FrameType.Window or FrameType.PathChallenge => sender == ConnectionSide.Listener,
+        FrameType.Ack or FrameType.Window or FrameType.PathChallenge or FrameType.FlowStuck => sender == ConnectionSide.Listener,
         _ => sender == ConnectionSide.Dialer,
     };
 }

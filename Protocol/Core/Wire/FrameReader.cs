@@ -66,6 +66,7 @@ internal ref struct FrameReader(ReadOnlySpan<byte> body)
         switch (type)
         {
             case FrameType.Ping:
+            case FrameType.FlowStuck:
                 frame = new Frame { Type = type };
                 return Verdict.Ok;
             case FrameType.Ack:

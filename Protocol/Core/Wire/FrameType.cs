@@ -27,6 +27,9 @@ internal enum FrameType : byte
     /// <summary>Bytes of a lane.</summary>
     Stream = 0x08,
 
+    /// <summary>What the listener's node sends back over the flow of this connection doesn't arrive.</summary>
+    FlowStuck = 0x09,
+
     /// <summary>One unreliable message.</summary>
     Datagram = 0x0A,
 

@@ -35,6 +35,30 @@ public class InboundConnectionSpec
     }
 
     [Fact]
+    public void A_stuck_flow_is_reported_at_once_and_so_is_its_end()
+    {
+        Inbound.ReportFlow(isStuck: true);
+        Assert.True(ReportsStuckFlow(Inbound));
+
+        Inbound.ReportFlow(isStuck: true);
+        Assert.Empty(_wired.Answers());
+
+        Inbound.ReportFlow(isStuck: false);
+        Assert.False(ReportsStuckFlow(Inbound));
+    }
+
+    [Fact]
+    public void A_dialer_of_an_earlier_release_gets_no_such_report()
+    {
+        var peer = new HelloInfo(11, 7, "c", "dialer", "", 4, 2);
+        var inbound = new InboundConnection(ProtocolSettings.Default, new(22, "c", "n", ""), peer, 8, default, _wired.Now);
+
+        inbound.ReportFlow(isStuck: true);
+
+        Assert.Equal(0, inbound.PollTransmit(_buffer, _wired.Now));
+    }
+
+    [Fact]
     public void A_gap_is_acknowledged_immediately()
     {
         Warm();
@@ -225,6 +249,19 @@ public class InboundConnectionSpec
             Assert.True(inbound.PollTransmit(_buffer, _wired.Now) > 0);
             return inbound.Destination;
         }
+    }
+
+    private bool ReportsStuckFlow(InboundConnection inbound)
+    {
+        var length = inbound.PollTransmit(_buffer, _wired.Now);
+        Assert.NotEqual(0, length);
+        var frames = new FrameReader(_buffer.AsSpan()[PacketHeader.Size..(length - Datagram.TrailerSize)]);
+        while (frames.TryNext(out var frame, out _))
+        {
+            if (frame.Type == FrameType.FlowStuck)
+                return true;
+        }
+        return false;
     }
 
     // The first packet creates a gap, which is acknowledged immediately.

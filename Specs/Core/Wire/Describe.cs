@@ -45,6 +45,7 @@ internal static class Describe
     private static string Frame(in Frame frame) => frame.Type switch
     {
         FrameType.Ping => "PING",
+        FrameType.FlowStuck => "FLOW_STUCK",
         FrameType.Ack => $"ACK delay={frame.Ack.DelayMicroseconds}us {Ranges(frame.Ack)}",
         FrameType.Window => $"WINDOW channel={frame.Lane} offset={frame.Offset}",
         FrameType.Blocked => $"BLOCKED channel={frame.Lane} offset={frame.Offset}",

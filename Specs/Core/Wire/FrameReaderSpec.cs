@@ -92,6 +92,7 @@ public class FrameReaderSpec
     [InlineData(FrameType.Window, "030005", ConnectionSide.Listener, false)]
     [InlineData(FrameType.Blocked, "040005", ConnectionSide.Dialer, true)]
     [InlineData(FrameType.Stream, "08000001ff", ConnectionSide.Dialer, true)]
+    [InlineData(FrameType.FlowStuck, "09", ConnectionSide.Listener, false)]
     [InlineData(FrameType.Datagram, "0a00", ConnectionSide.Dialer, true)]
     public void A_frame_is_sent_by_one_side_only(Enum type, string hex, Enum side, bool elicits)
     {

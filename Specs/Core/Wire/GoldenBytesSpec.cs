@@ -22,6 +22,7 @@ public class GoldenBytesSpec
     {
         ["frame-padding"] = () => Frames.Body((ref w) => w.TryPadding(3)),
         ["frame-ping"] = () => FirstBytes(1, (ref w) => w.TryPing()),
+        ["frame-flow-stuck"] = () => FirstBytes(1, (ref w) => w.TryFlowStuck()),
         ["frame-ack"] = () => Frames.Body((ref w) => w.TryAck(250, [new AckRange(98, 100)])),
         ["frame-ack-ranges"] = () => Frames.Body((ref w) =>
             w.TryAck(0, [new AckRange(1000000, 1000009), new AckRange(999998, 999998), new AckRange(7, 9)])),

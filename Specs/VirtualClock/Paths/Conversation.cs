@@ -81,13 +81,20 @@ internal sealed class Conversation : IAsyncDisposable
     public async Task RestartB() => StartEcho(await Network.Restart("b"));
 
     /// <summary>Each request must be answered once, in order, and within a time.</summary>
-    public async Task AssertAnswered(TimeSpan limit, string story = "")
+    /// <param name="limit">The time.</param>
+    /// <param name="story">Describes the case.</param>
+    /// <param name="firstExtra">How much longer the requests from before the first answer may wait.</param>
+    public async Task AssertAnswered(TimeSpan limit, string story = "", TimeSpan firstExtra = default)
     {
         await Network.Advance(limit);
         Assert.True(_answers.Count == _sentAt.Count, $"{_answers.Count} of {_sentAt.Count} requests were answered. {story}");
         Assert.Equal(Enumerable.Range(0, _sentAt.Count), Answered);
-        var (number, wait) = Waits.Index().MaxBy(one => one.Item);
-        Assert.True(wait <= limit, $"The request at {_sentAt[number]} has waited {wait}, more than {limit}. {story}");
+        var firstAnswerAt = _answers.First().At;
+        foreach (var (number, wait) in Waits.Index())
+        {
+            var allowed = _sentAt[number] < firstAnswerAt ? limit + firstExtra : limit;
+            Assert.True(wait <= allowed, $"The request at {_sentAt[number]} has waited {wait}, more than {allowed}. {story}");
+        }
     }
 
     public ValueTask DisposeAsync() => Network.DisposeAsync();

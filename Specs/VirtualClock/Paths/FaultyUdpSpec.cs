@@ -69,9 +69,14 @@ public sealed class FaultyUdpSpec
     [InlineData("full link", 100)]
     [InlineData("pauses", 1)]
     [InlineData("pauses", 100)]
-    public async Task Loss_congestion_and_pauses_are_no_faulty_path(string trouble, int rtt)
+    [InlineData("loss", 100, true)]
+    [InlineData("full link", 1, true)]
+    [InlineData("pauses", 1, true)]
+    public async Task Loss_congestion_and_pauses_are_no_faulty_path(string trouble, int rtt, bool isCallerHidden = false)
     {
         await using var talk = new Conversation(Seed, Ms(rtt));
+        if (isCallerHidden)
+            talk.Network.CreateNat("a");
         await talk.Talk(seconds: 2, size: 100);
         if (trouble == "loss")
             talk.Network.Everywhere().Lose(0.05);
@@ -101,17 +106,23 @@ public sealed class FaultyUdpSpec
         talk.Network.Resume("b");
         await talk.AssertAnswered(S(5));
 
-        // An open connection would carry Akka's heartbeats.
-        var overUdp = 0;
-        talk.Network.DropUdp(sent =>
-        {
-            overUdp += sent.From == "a" ? 1 : 0;
-            return false;
-        });
-        var before = talk.Network.Traffic("a", "b").Offered;
-        await talk.Network.Advance(S(20));
+        await AssertHasNoTcp(talk);
+    }
 
-        Assert.Equal(overUdp, talk.Network.Traffic("a", "b").Offered - before);
+    [Fact]
+    public async Task Nor_does_the_pause_of_a_client_without_an_open_port()
+    {
+        await using var talk = new Conversation(Seed, Ms(1));
+        talk.Network.CreateNat("a");
+        await talk.Talk(seconds: 1, size: 100);
+        await talk.Send(size: 5_000);
+        await talk.Network.Until(() => talk.Received == 11, S(1));
+        talk.Network.Pause("a");
+        await talk.Network.Advance(S(3));
+        talk.Network.Resume("a");
+        await talk.AssertAnswered(S(5));
+
+        await AssertHasNoTcp(talk);
     }
 
     [Fact]
@@ -166,6 +177,56 @@ public sealed class FaultyUdpSpec
         await talk.AssertAnswered(S(4));
     }
 
+    // From the start, the Hello over the flow is too large. Later, only answers are.
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(false, 3)]
+    [InlineData(true, 3)]
+    public async Task A_client_without_an_open_port_opens_TCP_if_only_its_answers_are_dropped(bool usesTls, int begins)
+    {
+        await using var talk = new Conversation(Seed, Ms(1), usesTls);
+        talk.Network.CreateNat("a");
+        await talk.Talk(begins, size: 100);
+        talk.Network.DropUdp(sent => sent is { To: "a", Size: > 1_000 });
+
+        await talk.Talk(seconds: 3, size: 5_000);
+
+        Assert.Equal(RemotePath.Tcp, talk.Path);
+        await talk.AssertAnswered(S(2));
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task The_same_holds_for_a_node_whose_port_has_closed()
+    {
+        await using var talk = new Conversation(Seed, Ms(1));
+        await talk.Talk(seconds: 1, size: 100);
+        talk.Network.CreateNat("a");
+        await talk.Talk(seconds: 12, size: 100);
+        talk.Network.DropUdp(sent => sent is { To: "a", Size: > 1_000 });
+
+        await talk.Talk(seconds: 20, size: 5_000);
+
+        Assert.Equal(330, talk.Received);
+        await talk.AssertAnswered(S(6));
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task A_client_that_may_not_use_TCP_still_sends_while_its_answers_are_dropped()
+    {
+        await using var talk = new Conversation(Seed, Ms(1), settings: "actor-udp.path = udp");
+        talk.Network.CreateNat("a");
+        await talk.Talk(seconds: 1, size: 100);
+        talk.Network.DropUdp(sent => sent is { To: "a", Size: > 1_000 });
+
+        await talk.Talk(seconds: 10, size: 5_000);
+
+        Assert.Equal(110, talk.Received);
+        talk.Network.DropUdp(null);
+        await talk.AssertAnswered(S(15));
+    }
+
     [Fact]
     public async Task A_refusal_says_nothing_about_a_message_just_before_the_end_of_the_wait()
     {
@@ -199,6 +260,21 @@ public sealed class FaultyUdpSpec
 
         await talk.Network.Advance(S(10));
         Assert.Equal(Enumerable.Range(11, 200), talk.Answered.Where(number => number > 10));
+    }
+
+    // An open connection would carry Akka's heartbeats.
+    private static async Task AssertHasNoTcp(Conversation talk)
+    {
+        var overUdp = 0;
+        talk.Network.DropUdp(sent =>
+        {
+            overUdp += sent.From == "a" ? 1 : 0;
+            return false;
+        });
+        var before = talk.Network.Traffic("a", "b").Offered;
+        await talk.Network.Advance(S(20));
+
+        Assert.Equal(overUdp, talk.Network.Traffic("a", "b").Offered - before);
     }
 
     private static async Task AssertUsesBatches(Conversation talk)

@@ -33,6 +33,15 @@ internal sealed record UdpFault(string Name, Func<SentDatagram, bool> Drops)
         return new($"{fault.Name}, except from {spared}", sent => fault.Drops(sent) && sent.From != spared);
     }
 
+    /// <summary>Often one that node a doesn't notice with its own data, because the acknowledgements are small.</summary>
+    public static UdpFault DrawForClient(Random random, SimulatedNetwork network)
+    {
+        if (random.Next(3) != 0)
+            return Draw(random, network);
+        var fault = Above(random.Next(100, 1_200));
+        return new($"{fault.Name}, except from a", sent => fault.Drops(sent) && sent.From != "a");
+    }
+
     /// <summary>Each order of magnitude is equally likely.</summary>
     public static double Spread(Random random, double least, double most) => least * Math.Pow(most / least, random.NextDouble());
 

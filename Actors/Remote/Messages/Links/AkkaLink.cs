@@ -35,11 +35,23 @@ internal sealed class AkkaLink(
     /// <inheritdoc cref="LinkFlows.IsSearching"/>
     public bool IsSearching => flows.IsSearching;
 
-    /// <summary>
-    /// Whether the node needs another path if its address doesn't answer. TCP is also tried before a flow is taken, because that may
-    /// have the same fault as the address.
-    /// </summary>
-    public bool NeedsPath => IsAwaited || IsSearching || Link.CarriesAnswers || flows.HasKnownFlow;
+    /// <summary>Whether the node needs another path if its address doesn't answer.</summary>
+    public bool NeedsPath
+    {
+        get
+        {
+            // Messages wait for the address, or would return to it from a flow.
+            if (IsAwaited || IsSearching)
+                return true;
+
+            // The node can't dial this one, so its messages depend on this link.
+            if (Link.CarriesAnswers || Link.Connection.IsFlowStuck)
+                return true;
+
+            // TCP is tried before a flow is taken, because that may have the same fault as the address.
+            return flows.HasKnownFlow;
+        }
+    }
 
     public bool IsExpected => IsSearching || Array.Exists(Peers, IsNeeded);
 

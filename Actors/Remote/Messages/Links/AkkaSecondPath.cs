@@ -40,7 +40,7 @@ internal sealed class AkkaSecondPath(
 
     public override RouteFacts Facts => Node is not { Peers: [_, ..] } node ? default : new()
     {
-        AllowsSecondPath = node.NeedsPath && _local.HasTcp && !Link.Peer.IsUnadvertised && !IsTooEarlyForTls,
+        AllowsSecondPath = node.NeedsPath && MayDialTcp,
         PausedUntil = departed.PausedUntil(Link.Peer),
         IsRefused = Link.Waits.Unavailable?.IsRefusal == true && !MayAnswer,
         IsUnknown = Link.Connection.RemoteUid == 0,
@@ -67,7 +67,27 @@ internal sealed class AkkaSecondPath(
             ? dialer.Path
             : null;
 
-    private bool IsTooEarlyForTls => StartsLate && Link.Route.State == RouteState.Udp && PathOfDialer is null;
+    private bool MayDialTcp
+    {
+        get
+        {
+            var hasPortToDial = _local.HasTcp && !Link.Peer.IsUnadvertised;
+            return hasPortToDial && !IsTooEarlyForTls;
+        }
+    }
+
+    private bool IsTooEarlyForTls
+    {
+        get
+        {
+            var isOnlyOverdue = Link.Route.State == RouteState.Udp;
+            if (!StartsLate || !isOnlyOverdue)
+                return false;
+
+            // A connection that the node has opened needs no further handshake.
+            return PathOfDialer is null;
+        }
+    }
 
     private AkkaLink Node => AkkaLink.Of(Link);
 

@@ -55,6 +55,7 @@ internal sealed class PeerReceiver(
         if (connection.NextTimeout <= now)
             connection.OnTimeout(now);
         connection.FlushAcknowledgements(now);
+        connection.ReportFlow(_link.IsFlowStuck);
         Transmit(connection, now);
 
         // 6. Continue on the thread pool if a message needs code of the application.

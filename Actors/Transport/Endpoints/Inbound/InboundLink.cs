@@ -15,6 +15,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     private ArrivalPath? _welcomeRequest;
     private InboundEvent? _nextEvent;
     private long _heardAt = long.MinValue / 2;
+    private int _stuckSenders;
 
     public InboundLink(
         NodeServices services, EndpointThreads threads, EndpointThread? thread, InboundLinks links, InboundConnection connection)
@@ -56,6 +57,9 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
 
     /// <summary>Whether it arrives on a flow that the peer has opened. One that began on a flow of this node may have moved.</summary>
     public bool HasOwnFlow => Alias is not null && (!Connection.Peer.IsOverFlow || Path.Socket is ListenerSocket);
+
+    /// <summary>Whether a sender uses the flow over UDP, and its datagrams don't arrive. Only the dialer can open TCP instead.</summary>
+    public bool IsFlowStuck => Volatile.Read(ref _stuckSenders) > 0 && !Path.IsTcp;
 
     /// <summary>Whether datagrams still arrive. A peer that crashes or dials again leaves a silent connection.</summary>
     public bool IsActive =>
@@ -121,6 +125,13 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
 
     /// <summary>Returns the destination of the requested Welcome and clears the request; null if there is none.</summary>
     public ArrivalPath? TakeWelcomeRequest() => Interlocked.Exchange(ref _welcomeRequest, null);
+
+    /// <summary>A sender begins (1) or stops (-1) being stuck on the flow. The link to an address and that to an alias may both use it.</summary>
+    public void CountStuckSender(int change)
+    {
+        Interlocked.Add(ref _stuckSenders, change);
+        Wake();
+    }
 
     /// <summary>A message for the application has arrived. Called by the receiver actor.</summary>
     public void OnHeard() => Volatile.Write(ref _heardAt, Services.Clock.Now.Value);

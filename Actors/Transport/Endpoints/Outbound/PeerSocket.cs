@@ -25,6 +25,9 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
     private ArrivalPath? _secondPath;
     private ArrivalPath? _flow;
 
+    // The connection whose dialer is told that this sender's datagrams don't arrive over its flow.
+    private InboundLink? _stuckFlow;
+
     // The last socket of a working connection, if another one has replaced it. Until either is answered, both send the Hellos.
     private OwnSocket? _spare;
     private bool _usesSpare;
@@ -70,6 +73,7 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
         connection.HasBatches = _socket?.SendsBatches == true;
         if (IsOpening)
             link.Dialing.OnSocketDelayed();
+        ReportStuck(FindStuckFlow(connection, now));
         return isReady;
     }
 
@@ -163,6 +167,7 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
     public void Close()
     {
         CloseOwn();
+        ReportStuck(null);
         _socket = null;
         _secondPath = null;
         _flow = null;
@@ -210,6 +215,23 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
         var isReady = _socket is not null && !IsOpening && !Search.MustWait(now);
         RetryAt = isReady ? Deadline.Never : Search.NextTimeout(now);
         return isReady;
+    }
+
+    private InboundLink? FindStuckFlow(OutboundConnection connection, MonotonicNanos now)
+    {
+        var name = link.Peer.IsUnadvertised ? link.Peer : link.SecondPath.Flow;
+        if (name is null || !connection.NeedsSocket)
+            return null;
+        return link.Route.IsStuck(now) ? inbound.FlowOf(name) : null;
+    }
+
+    private void ReportStuck(InboundLink? flow)
+    {
+        if (flow == _stuckFlow)
+            return;
+        _stuckFlow?.CountStuckSender(-1);
+        _stuckFlow = flow;
+        flow?.CountStuckSender(1);
     }
 
     private void CloseOwn()
@@ -495,6 +517,7 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
         {
             // The peer has changed between UDP and TCP, which carry datagrams of different sizes.
             connection.OnPathChanged(now, path.Socket.DatagramSize);
+            connection.OnPathFound(now);
         }
         _flow = path;
         _socket = path.Socket;

@@ -96,6 +96,8 @@ internal sealed class FrameForge(Random random, ConnectionSide sender)
             return (FrameType)random.Byte();
         if (random.OneIn(32))
             return sender == ConnectionSide.Dialer ? FrameType.PathResponse : FrameType.PathChallenge;
+        if (sender == ConnectionSide.Listener && random.OneIn(32))
+            return FrameType.FlowStuck;
         return random.Pick(sender == ConnectionSide.Dialer || random.OneIn(64) ? _ofDialer : _ofListener);
     }
 

@@ -28,7 +28,7 @@ internal sealed class FrameMap
     // b: a byte; n: a number; d: a length and data; r: the number of ranges of an ACK, and the ranges.
     private static string? FieldsOf(FrameType type) => type switch
     {
-        FrameType.Padding or FrameType.Ping => "",
+        FrameType.Padding or FrameType.Ping or FrameType.FlowStuck => "",
         FrameType.Ack => "nnr",
         FrameType.Window or FrameType.Blocked => "bn",
         FrameType.PathChallenge or FrameType.PathResponse => "bbbbbbbb",

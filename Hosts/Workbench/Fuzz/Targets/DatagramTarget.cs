@@ -89,6 +89,7 @@ internal static class DatagramTarget
     private static bool Rewrite(ref DatagramWriter writer, in Frame frame) => frame.Type switch
     {
         FrameType.Ping => writer.TryPing(),
+        FrameType.FlowStuck => writer.TryFlowStuck(),
         FrameType.Ack =>
             writer.TryAck(frame.Ack.DelayMicroseconds, RangesOf(frame.Ack, stackalloc AckRange[AckFrame.MaximumRanges])),
         FrameType.Window => writer.TryWindow(frame.Lane, frame.Offset),
