@@ -118,10 +118,21 @@ internal static class PingCommand
 
     private static CommandException TooLarge() => new("--size is above actor-udp.control-maximum-message-size");
 
-    private static string WhyUnanswered(HostSystem host, PeerAddress peer) =>
-        host.Transport.Peers().FirstOrDefault(status => status.Peer == peer) is { State: OutboundState.Established } status
-            ? $"{peer} is connected, with a round-trip time of {Human.Duration(status.Statistics.Rtt)}, but doesn't answer pings. Applications with version 0.1 don't."
-            : ReasonText.Of(UnavailableReason.Silent, peer.ToString());
+    private static string WhyUnanswered(HostSystem host, PeerAddress peer)
+    {
+        if (host.Transport.Core.Outbound.Find(peer)?.Connection is not { State: OutboundState.Established } connection)
+            return ReasonText.Of(UnavailableReason.Silent, peer.ToString());
+        var connected = $"{peer} is connected, with a round-trip time of {Human.Duration(connection.Stats.Rtt)}";
+        if (connection.IsFlowStuck)
+        {
+            return $"{connected}, but says that its answers don't arrive over UDP. "
+                + "Check that datagrams of 1,200 bytes can reach this machine.";
+        }
+
+        // Only later releases report that their answers are lost.
+        return $"{connected}, but no ping was answered. "
+            + "Either the network drops larger datagrams, or the application has version 0.1, which doesn't answer pings.";
+    }
 
     private static string PathTo(HostSystem host, PeerAddress peer) =>
         host.Transport.Peers().Any(status => status.Peer == peer && status.UsesTcp) ? "tcp" : "udp";
