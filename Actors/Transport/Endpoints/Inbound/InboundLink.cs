@@ -126,7 +126,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     /// <summary>Returns the destination of the requested Welcome and clears the request; null if there is none.</summary>
     public ArrivalPath? TakeWelcomeRequest() => Interlocked.Exchange(ref _welcomeRequest, null);
 
-    /// <summary>A sender begins (1) or stops (-1) being stuck on the flow. The link to an address and that to an alias may both use it.</summary>
+    /// <summary>A sender begins (1) or stops (-1) being stuck on the flow. Several senders may use it.</summary>
     public void CountStuckSender(int change)
     {
         Interlocked.Add(ref _stuckSenders, change);
