@@ -16,9 +16,10 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     public const string Name = "actor-udp-failover";
     public const string Path = $"/system/{Name}";
 
-    // How often questions are repeated: while a suspicion is new, and later.
-    private const long Soon = 20 * MonotonicNanos.PerMillisecond;
-    private const long Later = 200 * MonotonicNanos.PerMillisecond;
+    // The time between two ticks: while a suspicion is new, and later.
+    public const long Soon = 20 * MonotonicNanos.PerMillisecond;
+    public const long Later = 200 * MonotonicNanos.PerMillisecond;
+
     private const long NewFor = 2 * MonotonicNanos.PerSecond;
 
     private readonly FailoverContext _context;
@@ -31,6 +32,8 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     private readonly FailoverLog _log;
     private readonly Removal _removal;
     private readonly Succession _succession;
+    private readonly Voting _voting;
+    private bool _isPollQueued;
     private long _tickAt = Deadline.Never;
     private long _beatAt;
     private int _beats;
@@ -43,6 +46,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
         _log = new FailoverLog(context, _hosts);
         _removal = new Removal(context.Local, _cluster, _known.Values, _hosts, _log);
         _succession = new Succession(context, _cluster, _known.Values, _hosts, _log);
+        _voting = new Voting(Me.Uid, _known.Values, _hosts, _succession);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -116,7 +120,9 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
             case byte[] bytes when FailoverMessage.Read(bytes) is { } received
                 && Members.FirstOrDefault(other => other.Id.Uid == received.From) is { } from:
                 OnMessage(received, from, now);
-                break;
+                _voting.Flush();
+                QueuePoll();
+                return;
             case Input input:
                 input.Apply(now);
                 break;
@@ -140,6 +146,9 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
             case Tick:
                 _tickAt = Deadline.Never;
                 break;
+            case QueuedPoll:
+                _isPollQueued = false;
+                break;
         }
 
         // After the end of the cluster, no shard or singleton can start here.
@@ -147,6 +156,14 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
             Poll(isTick: message is Tick, now);
         else if (_hosts.IsEmpty)
             _port.SayStopped();
+    }
+
+    // All members answer at about the same time. The votes are counted once for all answers that are in the mailbox.
+    private void QueuePoll()
+    {
+        if (!_isPollQueued)
+            Self.Tell(new QueuedPoll());
+        _isPollQueued = true;
     }
 
     private KnownMember? LatestAt(Address address) =>
@@ -164,35 +181,16 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
                 from.Watch.OnOffer(offer);
                 break;
             case FailoverMessage.Question question:
-                from.Watch.Send(AnswerTo(question, now));
+                _voting.OnQuestion(question, from, now);
                 break;
-            case FailoverMessage.Answer answer when answer.Secret == from.Watch.Secret
-                && Find(answer.Suspect) is { Ballot: { } ballot } suspect && ballot.Number == answer.Ballot:
-                ballot.Open.Remove(from.Id);
-                suspect.Watch.Suspicion!.OnVote(from.Id, answer.Vote, now);
-                var milliseconds = Math.Min(answer.DoubtMilliseconds, _hosts.Margin / MonotonicNanos.PerMillisecond);
-                ballot.Answers[from] = new(
-                    now, answer.HasSeenRemoval, now.Value + (milliseconds * MonotonicNanos.PerMillisecond));
+            case FailoverMessage.Answer answer:
+                _voting.OnAnswer(answer, from, now);
+                break;
+            case FailoverMessage.SuspectList list:
+                foreach (var entry in list.Entries)
+                    OnMessage(entry, from, now);
                 break;
         }
-    }
-
-    private KnownMember? Find(AkkaUid uid) => _known.Values.FirstOrDefault(other => other.Id.Uid == uid);
-
-    private FailoverMessage.Answer AnswerTo(FailoverMessage.Question question, MonotonicNanos now)
-    {
-        var suspect = Find(question.Suspect);
-        if (question.HasProof && suspect is { RemovedAt: null } or { MayRun: true })
-        {
-            suspect.Watch.Suspect(now);
-            suspect.Ballot!.IsReported = true;
-        }
-        suspect?.Watch.Observe(now);
-        var isMember = suspect is { RemovedAt: null };
-        var vote = question.Suspect == Me.Uid ? Vote.Alive
-            : suspect?.Watch.Suspicion?.VoteAt(now) ?? (isMember ? Vote.Listening : Vote.Unknown);
-        var doubt = _succession.DoubtLeft(except: suspect, now) / MonotonicNanos.PerMillisecond;
-        return new(Me.Uid, question.Secret, question.Suspect, question.Ballot, vote, HasSeenRemoval: !isMember, doubt);
     }
 
     /// <param name="isTick">Whether questions are repeated.</param>
@@ -208,6 +206,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
             _removals.Publish(other);
             if (watch.Suspicion is { } suspicion && (!other.Ballot!.IsCompleted || other.Successors.Count > 0))
             {
+                isUrgent |= _voting.Ask(other, isTick, now);
                 Examine(other, suspicion, other.Ballot, isTick, now);
                 isUrgent |= now.Value - (other.RemovedAt ?? other.End?.At ?? suspicion.Began).Value < NewFor;
             }
@@ -230,7 +229,9 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
         {
             _hosts.OnTick(now);
             Beat(now);
+            _voting.TellChanges(now);
         }
+        _voting.Flush();
         var next = isUrgent || _hosts.IsRetrying ? Soon : Later;
         if (_known.Count > 0 && now.Value + next < _tickAt)
         {
@@ -255,22 +256,11 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     {
         if (suspicion.IsContradicted)
             return;
-        KnownMember[] voters = [.. Members.Where(other => other is { Watch.HasFeature: true, MayRun: true })];
-        if ((suspicion.HasProof || ballot.IsReported) && (isTick || !ballot.HasAsked))
-        {
-            // The suspect is asked, too: it contradicts if it runs. After the removal, the answers say whether singletons may
-            // start.
-            ballot.HasAsked = true;
-            var question = new FailoverMessage.Question(Me.Uid, Secret: 0, suspect.Id.Uid, ballot.Number, suspicion.HasProof);
-            var asked = voters.Where(voter => suspicion.Result is null || IsOutdated(voter));
-            foreach (var voter in asked.Where(voter => ballot.Open.Add(voter.Id)))
-                voter.Watch.Send(question with { Secret = voter.Watch.Secret });
-        }
         if (suspicion.Result is null)
         {
             if (isTick)
                 suspect.Watch.Confirm();
-            var awaited = voters.Where(voter =>
+            var awaited = _voting.Voters.Where(voter =>
                 voter is { IsUnreachable: false, Watch: { IsBusy: false, Suspicion: not { HasProof: true } } });
             suspicion.Decide(Counted, awaited.Select(voter => voter.Id), now);
         }
@@ -282,13 +272,6 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
         _removal.Continue(suspect, now);
         if (suspect.RemovedAt is not null)
             _succession.Continue(suspect, now);
-
-        bool IsOutdated(KnownMember voter)
-        {
-            var answer = ballot.Answers.GetValueOrDefault(voter);
-            var isOld = now.Value - answer.At.Value >= Later - Soon;
-            return suspect.RemovedAt is null ? isOld && answer.DoubtEnds > now.Value : isOld || !answer.HasSeenRemoval;
-        }
     }
 
     /// <summary>Runs in the actor, with the current time.</summary>
@@ -317,6 +300,8 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     /// <summary>See <see cref="Succession.TakesHandOver"/>.</summary>
     public sealed record HandOverAsked(object Message, UdpActorRef Previous, IActorRef Manager)
         : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+
+    private sealed record QueuedPoll : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
     private sealed record Tick : INoSerializationVerificationNeeded;
 }

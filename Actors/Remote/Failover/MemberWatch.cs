@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
+using ActorUdp.Protocol.Wire;
 using ActorUdp.Sockets;
 using Akka.Cluster;
 using Deadline = ActorUdp.Protocol.Deadline;
@@ -46,6 +47,9 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
 
     /// <summary>Whether the member has the setting; null while that isn't known.</summary>
     public bool? HasFeature { get; private set; }
+
+    /// <summary>Whether the member reads lists, and says by itself when its vote changes. False while that isn't known.</summary>
+    public bool HasLists { get; private set; }
 
     public Suspicion<UniqueAddress>? Suspicion { get; private set; }
 
@@ -186,6 +190,8 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
     private void Attempt(MonotonicNanos now)
     {
         var known = Known;
+        if (known?.Incarnation is { } process && IsMember(process.Uid))
+            HasLists = process.Features.HasFlag(Features.SuspectLists);
         if (known is { IsPlain: true })
         {
             OnIdentified(hasFeature: false);

@@ -128,6 +128,34 @@ public sealed class SuspicionSpec
         Assert.Null(FailoverMessage.Read(bytes.AsSpan(1)));
     }
 
+    [Fact]
+    public void A_list_has_whole_messages_after_its_header()
+    {
+        var question = new FailoverMessage.Question(From: 2, Secret: 3, Suspect: 4, Ballot: 5, HasProof: true);
+        var answer = new FailoverMessage.Answer(2, 6, 7, 8, Vote.Refused, HasSeenRemoval: false, DoubtMilliseconds: 9);
+        var header = Convert.FromHexString("0600" + "02000000" + new string('0', 24) + "02000000" + new string('0', 32));
+        byte[] bytes = [.. header, .. question.ToBytes(), .. answer.ToBytes()];
+
+        Assert.Equal(bytes, new FailoverMessage.SuspectList(From: 2, [question, answer]).ToBytes());
+        Assert.Equal([question, answer], Assert.IsType<FailoverMessage.SuspectList>(FailoverMessage.Read([.. bytes, 7])).Entries);
+        Assert.Null(FailoverMessage.Read(bytes.AsSpan(..^1)));
+    }
+
+    [Fact]
+    public void A_list_only_has_a_limited_number_of_its_senders_questions_and_answers()
+    {
+        var question = new FailoverMessage.Question(From: 2, Secret: 3, Suspect: 4, Ballot: 5, HasProof: true);
+
+        Assert.NotNull(Read([.. Enumerable.Repeat(question, FailoverMessage.MaximumEntries)]));
+        Assert.Null(Read([.. Enumerable.Repeat(question, FailoverMessage.MaximumEntries + 1)]));
+        Assert.Null(Read([]));
+        Assert.Null(Read([question, question with { From = 3 }]));
+        Assert.Null(Read([question, new FailoverMessage.Request(From: 2, Secret: 3, Address: 0)]));
+
+        static FailoverMessage? Read(FailoverMessage[] entries) =>
+            FailoverMessage.Read(new FailoverMessage.SuspectList(From: 2, entries).ToBytes());
+    }
+
     private static MonotonicNanos At(int milliseconds) => new(milliseconds * MonotonicNanos.PerMillisecond);
 
     // FIN, TCP refused, UDP refused, replaced, alive.

@@ -12,6 +12,9 @@ internal abstract record FailoverMessage(AkkaUid From, ulong Secret)
 {
     public const int Size = 38;
 
+    /// <summary>The most entries of a <see cref="SuspectList"/>. It then fits into the smallest frame that Akka allows.</summary>
+    public const int MaximumEntries = 256;
+
     private const byte RemovedBit = 0x80;
 
     private enum Kind : byte
@@ -21,10 +24,11 @@ internal abstract record FailoverMessage(AkkaUid From, ulong Secret)
         Question = 3,
         Answer = 4,
         Beat = 5,
+        List = 6,
     }
 
     /// <summary>Accepts any bytes. Later versions may append fields, and add kinds.</summary>
-    /// <returns>Null if there are too few, or the kind is unknown.</returns>
+    /// <returns>Null if there are too few, the kind is unknown, or a list is invalid.</returns>
     public static FailoverMessage? Read(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < Size)
@@ -44,6 +48,7 @@ internal abstract record FailoverMessage(AkkaUid From, ulong Secret)
                 from, secret, subject, Ballot: number, (Vote)(value & ~RemovedBit), (value & RemovedBit) != 0,
                 DoubtMilliseconds: (long)UInt128.Min(data, long.MaxValue)),
             Kind.Beat => new Beat(from),
+            Kind.List => ReadList(from, count: number, bytes[Size..]),
             _ => null,
         };
     }
@@ -56,8 +61,33 @@ internal abstract record FailoverMessage(AkkaUid From, ulong Secret)
         Answer answer => Write(
             Kind.Answer, (byte)((byte)answer.Vote | (answer.HasSeenRemoval ? RemovedBit : 0)), answer.Suspect, answer.Ballot,
             (ulong)answer.DoubtMilliseconds),
+        SuspectList list => WriteList(list.Entries),
         _ => Write(Kind.Beat),
     };
+
+    private static SuspectList? ReadList(AkkaUid from, int count, ReadOnlySpan<byte> bytes)
+    {
+        if (count is < 1 or > MaximumEntries || bytes.Length < count * Size)
+            return null;
+        var entries = new FailoverMessage[count];
+        for (var i = 0; i < count; i++)
+        {
+            var entry = Read(bytes.Slice(i * Size, Size));
+            if (entry is not (Question or Answer) || entry.From != from)
+                return null;
+            entries[i] = entry;
+        }
+        return new(from, entries);
+    }
+
+    private byte[] WriteList(IReadOnlyList<FailoverMessage> entries)
+    {
+        var bytes = new byte[(1 + entries.Count) * Size];
+        Write(Kind.List, number: entries.Count).CopyTo(bytes, 0);
+        for (var i = 0; i < entries.Count; i++)
+            entries[i].ToBytes().CopyTo(bytes, (1 + i) * Size);
+        return bytes;
+    }
 
     private byte[] Write(Kind kind, byte value = 0, AkkaUid subject = default, int number = 0, UInt128 data = default)
     {
@@ -90,6 +120,9 @@ internal abstract record FailoverMessage(AkkaUid From, ulong Secret)
     public sealed record Answer(
         AkkaUid From, ulong Secret, AkkaUid Suspect, int Ballot, Vote Vote, bool HasSeenRemoval, long DoubtMilliseconds)
         : FailoverMessage(From, Secret);
+
+    /// <summary>Questions and answers about several suspects, for a member that has <c>Features.SuspectLists</c>.</summary>
+    public sealed record SuspectList(AkkaUid From, IReadOnlyList<FailoverMessage> Entries) : FailoverMessage(From, Secret: 0);
 
     /// <summary>Only makes the receiver hear the sender.</summary>
     public sealed record Beat(AkkaUid From) : FailoverMessage(From, Secret: 0);
