@@ -2,6 +2,7 @@ using System.CommandLine;
 using ActorUdp.Workbench.Bench.Deploy;
 using ActorUdp.Workbench.Bench.Failover;
 using ActorUdp.Workbench.Bench.Flood;
+using ActorUdp.Workbench.Bench.ManyPeers;
 using ActorUdp.Workbench.Bench.Nodes;
 using ActorUdp.Workbench.Bench.Remote;
 using ActorUdp.Workbench.Bench.Report;
@@ -35,6 +36,7 @@ internal static class BenchCommand
         Failover(),
         DeployVerb.Create(),
         NodesVerb.Create(),
+        ClusterVerb.Create(),
     };
 
     private static BenchVerb Throughput()

@@ -6,6 +6,7 @@ using ActorUdp.Cli.Node;
 using ActorUdp.Cli.Processes;
 using ActorUdp.Workbench.Bench.Figures;
 using ActorUdp.Workbench.Bench.Flood;
+using ActorUdp.Workbench.Bench.ManyPeers;
 using ActorUdp.Workbench.Bench.Rates;
 using ActorUdp.Workbench.Bench.Records;
 using ActorUdp.Workbench.Bench.Remote;
@@ -52,6 +53,7 @@ internal sealed class BenchNode
             .On("expect", Timetable.ExpectAsync)
             .On("pace", command => ((RemoteSender)_sending!).PaceAsync(command))
             .On("pace-requests", command => ((RemoteSender)_sending!).PaceRequestsAsync(command))
+            .On("pace-peers", command => ((MeasuredNode)_sending!).PaceAsync(command))
             .On("exchange", command => ((RemoteSender)_sending!).ExchangeAsync(command))
             .On("runtime", command => new JsonObject { ["text"] = WebSettings.Describe() })
             .On("end", command => EndRun())
@@ -93,6 +95,7 @@ internal sealed class BenchNode
                 new UdpReceiver(await HostSystem.StartAsync(options.GetHostOptions(isSender: false)), options),
             Subject.Raw => new RawReceiver(options),
             Subject.Tcp or Subject.TcpTls => new TcpReceiver(options),
+            _ when options.Kind == BenchKind.Cluster => new PeerNodes(options),
             _ => await RemoteReceiver.StartAsync(options, new NodePlace()),
         };
         return new JsonObject { ["address"] = _receiving.Address };
@@ -104,6 +107,7 @@ internal sealed class BenchNode
         Subject.ActorUdp or Subject.Unix or Subject.Plain => await UdpSender.ConnectAsync(address, options, _commands.Ended),
         Subject.Raw => new RawSender(address, options),
         Subject.Tcp or Subject.TcpTls => new TcpSender(address, options),
+        _ when options.Kind == BenchKind.Cluster => await MeasuredNode.ConnectAsync(address, options),
         _ => await RemoteSender.ConnectAsync(address, options),
     };
 

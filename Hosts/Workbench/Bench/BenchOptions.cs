@@ -34,6 +34,9 @@ internal enum BenchKind
 
     /// <summary>One-way messages between replicas of a consensus engine.</summary>
     Replicas,
+
+    /// <summary>Messages between one node and many peers.</summary>
+    Cluster,
 }
 
 /// <summary>
@@ -118,6 +121,9 @@ internal sealed record BenchOptions
 
     /// <summary>Whether each of the <see cref="Recipients"/> has a parent of its own.</summary>
     public bool HaveOwnParents { get; init; }
+
+    /// <summary>With <see cref="BenchKind.Cluster"/>: the number of peers.</summary>
+    public int Peers { get; init; }
 
     /// <summary>The number of sharded entities that are asked in turn. 0: none.</summary>
     public int Entities { get; init; }

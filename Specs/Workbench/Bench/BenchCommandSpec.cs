@@ -21,6 +21,7 @@ public class BenchCommandSpec
     [InlineData("replicas --batches --vs tcp --runs 3 --json")]
     [InlineData("replicas --tls --vs plain,tcp-tls")]
     [InlineData("stream --replicas")]
+    [InlineData("cluster --peers 3,30 --rest 1s --runs 2 --tls --json")]
     [InlineData("flood --rate 500 --seconds 10 --runs 3")]
     public void What_is_right_is_taken(string line) => Assert.Empty(Parse(line).Errors);
 
@@ -38,6 +39,7 @@ public class BenchCommandSpec
     [InlineData("hol --ping-size 7", "for --ping-size; write a number from 8 to")]
     [InlineData("peers --count 1", "for --count; write a number from 2 to")]
     [InlineData("peers --count 100000", "for --count; write a number from 2 to")]
+    [InlineData("cluster --peers 0", "invalid value '0' for --peers; write one or more of 2, 3")]
     [InlineData("connected --size 1401", "for --size; write a number from 1 to 1400")]
     [InlineData("connected --count 9", "for --count; write a number from 10 to")]
     [InlineData("bulk --vs tcp-tls", "--vs tcp-tls needs --tls")]
