@@ -12,9 +12,16 @@ namespace ActorUdp.Specs.TestKit.Failover;
 internal sealed class RandomFaults
 {
     /// <summary>
-    /// From this seed on, the story is about a blocked thread pool, and some nodes lack <c>busy-node-patience</c>.
+    /// From this seed until <see cref="FirstWithManyMembers"/>, the story is about a blocked thread pool, and some nodes lack
+    /// <c>busy-node-patience</c>.
     /// </summary>
     public const int FirstWithBlockedPools = 10_000;
+
+    /// <summary>From this seed on, the cluster has 15 members, and the story may be about several crashes at once.</summary>
+    public const int FirstWithManyMembers = 20_000;
+
+    // "j" is the node that joins.
+    private const string ManyNames = "abcdefghiklmnop";
 
     // Seconds: between two faults, and for which actors that should stop continue.
     private static readonly int[] _longestGaps = [0, 1, 8, 25, 50];
@@ -29,17 +36,22 @@ internal sealed class RandomFaults
     private readonly List<TimeSpan> _heals = [];
     private readonly TimeSpan _margin;
     private readonly bool _hasBlockedPools;
+    private readonly bool _hasManyMembers;
 
     private RandomFaults(int seed, int variant, string settings, Action<string> log)
     {
-        (_random, _log, _hasBlockedPools) = (new Random(seed), log, seed >= FirstWithBlockedPools);
+        _random = new Random(seed);
+        _log = log;
+        _hasBlockedPools = seed is >= FirstWithBlockedPools and < FirstWithManyMembers;
+        _hasManyMembers = seed >= FirstWithManyMembers;
         var hasOtherTimes = _random.Next(3) == 0;
         var own = (_random.Next(3) == 0 ? "akka.cluster.sharding.remember-entities = on\n" : "") + (hasOtherTimes
             ? "akka.cluster.split-brain-resolver.stable-after = 10 s\n"
                 + "akka.coordinated-shutdown.phases.cluster-exiting.timeout = 60 s\n"
             : "");
         _margin = TimeSpan.FromSeconds(hasOtherTimes ? 10 : 20);
-        _names = [.. "abcdef"[.._random.Next(3, 7)].Select(letter => $"{letter}")];
+        var count = _hasManyMembers ? ManyNames.Length : _random.Next(3, 7);
+        _names = [.. ManyNames[..count].Select(letter => $"{letter}")];
         _shop = new ShopCluster(seed + (variant * 1_000_000), AkkasTimes.Settings + own + settings, RandomOrder.Applies(variant));
         log($"{_names.Count} nodes, variant {variant}\n{own}{settings}".Trim());
     }
@@ -58,7 +70,7 @@ internal sealed class RandomFaults
     private async Task<Outcome> Run()
     {
         var impatient = _hasBlockedPools && _random.Next(3) == 0 ? Pick([.. _names]) : null;
-        await _shop.Start(_names.Count, name => name == impatient ? "actor-udp.busy-node-patience = off" : "");
+        await _shop.Start(_names.Count, name => name == impatient ? "actor-udp.busy-node-patience = off" : "", ManyNames);
         Network.Everywhere().Delay(TimeSpan.FromMilliseconds(_random.Next(1, 10))).Lose(_random.Next(3) * 0.01);
         foreach (var name in _names)
             LongJob.Of(Network[name]).Duration = Seconds(_longestJobs);
@@ -66,7 +78,12 @@ internal sealed class RandomFaults
         _log($"long jobs: {string.Join(", ", jobs)}");
         await _shop.Pass(TimeSpan.FromSeconds(_random.NextDouble()));
 
-        await (_hasBlockedPools ? TellOfBlockedPools() : TellStory());
+        if (_hasBlockedPools)
+            await TellOfBlockedPools();
+        else if (_hasManyMembers && _random.Next(3) > 0)
+            await TellOfManyCrashes();
+        else
+            await TellStory();
         for (var faults = _random.Next(4); faults > 0; faults--)
         {
             await _shop.Pass(Seconds(_longestGaps));
@@ -130,6 +147,19 @@ internal sealed class RandomFaults
             default:
                 await Cause(Pick(Fault.Crash, Fault.Restart), node);
                 break;
+        }
+    }
+
+    // Up to a third of the members crash within moments, so the votes about them share messages.
+    private async Task TellOfManyCrashes()
+    {
+        if (_random.Next(2) == 0)
+            await Cause(Pick(Fault.Leave, Fault.Pause, Fault.CutOff, Fault.Forge), Victim());
+        var longestGap = Pick(0, 0.03, 0.3);
+        for (var crashes = _random.Next(2, (_names.Count / 3) + 1); crashes > 0; crashes--)
+        {
+            await Cause(Pick(Fault.Crash, Fault.Crash, Fault.Restart), Victim());
+            await _shop.Pass(TimeSpan.FromSeconds(longestGap * _random.NextDouble()));
         }
     }
 
