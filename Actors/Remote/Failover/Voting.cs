@@ -44,12 +44,13 @@ internal sealed class Voting(AkkaUid self, IReadOnlyCollection<KnownMember> know
             _firstQuestionsAt = now.Value + FastFailover.Soon;
         }
         ballot.HasAsked = true;
+        var question = new FailoverMessage.Question(self, Secret: 0, suspect.Id.Uid, ballot.Number, suspicion.HasProof);
         foreach (var voter in Voters)
         {
             if (ballot.Open.Contains(voter.Id) || !NeedsAnswer(voter, suspect, now))
                 continue;
             ballot.Open.Add(voter.Id);
-            Queue(voter, new FailoverMessage.Question(self, voter.Watch.Secret, suspect.Id.Uid, ballot.Number, suspicion.HasProof));
+            Queue(voter, question with { Secret = voter.Watch.Secret });
         }
         return false;
     }
