@@ -17,7 +17,8 @@ public class ClusterBenchSpec(BenchProcesses processes)
 
         JsonNode[] results = [.. ((JsonArray)json["results"]!).OfType<JsonNode>()];
         Assert.Equal(
-            ["thin traffic", "request to all", "broadcast", "memory"], results.Select(result => (string)result["part"]!).Distinct());
+            ["thin traffic", "request to all", "broadcast", "memory"],
+            results.Select(result => (string)result["part"]!).Distinct());
         Assert.All(results.Where(result => (string)result["figure"]! is "p50 ms" or "heap MiB"), result =>
         {
             Assert.True((double)result["actorUdp"]! > 0, json.ToString());
