@@ -17,7 +17,8 @@ public sealed class RandomFaultsSpec(ITestOutputHelper output)
     private const int Pairs = 7;
 
     // Seed 3 finds more retries of a hand-over, 13 and 15 an exit that is taken as a proof, and 31 and 69 faster gossip.
-    private const string Usual = "3,13,15,31,69,10001,10002";
+    // In 20002, four of 15 members crash within half a second.
+    private const string Usual = "3,13,15,31,69,10001,10002,20002";
 
     private const string On = ShopCluster.On + ShopCluster.Patient;
 
