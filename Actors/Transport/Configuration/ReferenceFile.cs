@@ -13,18 +13,4 @@ internal static class ReferenceFile
         var lines = reader.ReadToEnd().Split('\n', StringSplitOptions.TrimEntries);
         return ConfigurationFactory.ParseString(string.Join('\n', lines.Where(line => !line.StartsWith('#'))));
     }
-
-    /// <summary>The file, in which programs can also read the keys that say <c>auto</c> as numbers, durations and switches.</summary>
-    public static Config WithReadableDefaults()
-    {
-        var root = Parse();
-        UdpSettings defaults = new();
-        foreach (var key in SettingKeys.All.Where(key => AutoValue.Is(root.GetValue(key.FullName))))
-        {
-            var dot = key.FullName.LastIndexOf('.');
-            var section = root.GetValue(key.FullName[..dot]).GetObject();
-            section.Items[key.FullName[(dot + 1)..]] = new AutoValue(key.TextIn(defaults));
-        }
-        return root;
-    }
 }

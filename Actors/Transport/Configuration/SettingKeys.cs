@@ -25,6 +25,20 @@ internal static class SettingKeys
     /// <summary>The key of a property of <see cref="UdpSettings"/>.</summary>
     public static UdpSettingKey Of(string property) => All.Single(key => key.Property.Name == property);
 
+    /// <summary>akka.hocon, in which programs can also read the keys that say <c>auto</c> as numbers, durations and switches.</summary>
+    public static Config ReadableDefaults()
+    {
+        var root = ReferenceFile.Parse();
+        UdpSettings defaults = new();
+        foreach (var key in All.Where(key => AutoValue.Is(root.GetValue(key.FullName))))
+        {
+            var dot = key.FullName.LastIndexOf('.');
+            var section = root.GetValue(key.FullName[..dot]).GetObject();
+            section.Items[key.FullName[(dot + 1)..]] = new AutoValue(key.TextIn(defaults));
+        }
+        return root;
+    }
+
     private static class Table
     {
         public static readonly List<UdpSettingKey> All = [];

@@ -257,7 +257,7 @@ public sealed record UdpSettings : ProtocolSettings
     /// The reference configuration, akka.hocon, with section <c>actor-udp</c> at its root. Where a default depends on the node, the file
     /// says <c>auto</c>. Reading such a key returns the default without Akka.Remote, but a node still chooses its own.
     /// </summary>
-    public static Config DefaultConfig() => ReferenceFile.WithReadableDefaults();
+    public static Config DefaultConfig() => SettingKeys.ReadableDefaults();
 
     /// <summary>Reads a section <c>actor-udp</c>. Missing keys have their defaults.</summary>
     /// <param name="section">The section, with the keys at its root.</param>
