@@ -108,7 +108,7 @@ public record ProtocolSettings
     /// <summary>The maximum congestion window. Also limits the memory for sent packets.</summary>
     public int MaximumCongestionWindow { get; init; } = 16 << 20;
 
-    /// <summary>The receive buffer that this machine grants to a socket. Peers probably have the same.</summary>
+    /// <summary>The receive buffer that this machine grants to a socket. Peers that send no budget probably have the same.</summary>
     internal long GrantedReceiveBuffer { get; init; } = long.MaxValue;
 
     /// <summary>The round-trip time to assume until one is measured.</summary>

@@ -26,6 +26,9 @@ internal interface IDatagramSocket : IDisposable
     /// <summary>Whether a train stays one packet on a part of its way, where it may be dropped as such.</summary>
     bool SendsBatches => false;
 
+    /// <summary>Whether it calls <see cref="SocketBuffers.Overflowed"/>.</summary>
+    bool CountsOverflows => false;
+
     /// <summary>Why the socket must be replaced, although it reports no error. Null if it works.</summary>
     string? Problem => null;
 

@@ -1,40 +1,67 @@
 namespace ActorUdp.Protocol;
 
 /// <summary>
-/// Lets a flow that others have pushed down to its least rate ignore losses, until its window is no longer small. Behind a policer on
-/// a short path, TCP bears a loss that would keep the flow there for ever. Only delivered packets pay for the ignored losses. So they
-/// stay few where a comeback can't succeed. Datagrams. A name in parentheses is the scenario of the scoreboard that needs a constant.
+/// Lets a flow that others have pushed down try what TCP does after a timeout: send the minimum window in each round trip. Behind a
+/// policer on a short path, TCP bears a loss that would otherwise keep the flow down for ever. As with TCP, each failure doubles the
+/// time until the next try (RFC 6298 section 5.5). Datagrams and nanoseconds. A name in parentheses is the scenario of the scoreboard
+/// that needs a constant.
 /// </summary>
-internal sealed class Comeback
+internal struct Comeback()
 {
-    /// <summary>The losses that may be unpaid. A comeback begins if at least half of them are left (pol-fast-tcp).</summary>
-    private const double Credit = 300;
+    /// <summary>A try fails if so many losses are unpaid. With fewer, TCP never has to yield (pol-lan-tcp).</summary>
+    private const double Credit = 24;
 
-    /// <summary>What a delivered packet pays: about the loss of CUBIC behind a policer. More wastes packets (pol-slow).</summary>
-    private const double Payment = 0.1;
+    /// <summary>What a delivered packet pays, so that a try fails if it loses a fifth. More starves equals (pol-lan-senders).</summary>
+    private const double Payment = 0.25;
+
+    /// <summary>A try has succeeded when so many packets have arrived.</summary>
+    private const double Goal = 200;
+
+    /// <summary>Linux's shortest retransmission timeout.</summary>
+    private const long FirstWait = 200 * MonotonicNanos.PerMillisecond;
+    private const long LongestWait = 64 * FirstWait;
 
     private double _debt;
-    private bool _isRunning;
+    private double _delivered;
+    private long _wait = FirstWait;
+    private long _nextAt = long.MinValue;
 
-    /// <param name="packets">The packets that have arrived.</param>
-    /// <param name="window">The flow's window.</param>
-    public void OnDelivered(double packets, double window)
+    public bool IsRunning { get; private set; }
+
+    /// <summary>The window before the last try. The flow returns to it if the try fails.</summary>
+    public double Before { get; private set; }
+
+    /// <summary>Begins a try if one is due.</summary>
+    public bool TryBegin(double window, long now)
     {
-        _debt = Math.Max(0, _debt - Payment * packets);
-        if (window >= LossAllowance.SmallWindow)
-            _isRunning = false;
+        if (IsRunning || now < _nextAt)
+            return false;
+        IsRunning = true;
+        Before = window;
+        _debt = 0;
+        _delivered = 0;
+        return true;
     }
 
-    /// <summary>Counts a loss, and returns whether it is ignored.</summary>
-    /// <param name="isPushedDown">Whether the flow has reason to begin a comeback.</param>
-    public bool Covers(bool isPushedDown)
+    /// <summary>Packets have arrived during a try.</summary>
+    public void OnDelivered(double packets)
     {
-        if (isPushedDown && _debt <= Credit / 2)
-            _isRunning = true;
-        if (_debt + 1 > Credit)
-            _isRunning = false;
-        if (_isRunning)
-            _debt++;
-        return _isRunning;
+        _debt = Math.Max(0, _debt - Payment * packets);
+        _delivered += packets;
+        if (_delivered < Goal)
+            return;
+        IsRunning = false;
+        _wait = FirstWait;
+    }
+
+    /// <summary>A packet was lost during a try. That may end it.</summary>
+    public void OnLost(long now)
+    {
+        _debt++;
+        if (_debt < Credit)
+            return;
+        IsRunning = false;
+        _nextAt = now + _wait;
+        _wait = Math.Min(2 * _wait, LongestWait);
     }
 }

@@ -15,6 +15,12 @@ internal sealed class Pacer(int datagramSize)
 
     private const int MinimumBurstDatagrams = 2;
 
+    /// <summary>
+    /// A flow that lasting loss has slowed down sends single datagrams, because a policer would drop the rest of a burst. One of so
+    /// many has a follower, which shows if the loss is random (<see cref="LossAllowance"/>).
+    /// </summary>
+    private const int PairInterval = 8;
+
     /// <summary>The longest lateness that counts. Timers of Windows fire every 15.6 ms.</summary>
     private const long MaximumLateness = 16 * MonotonicNanos.PerMillisecond;
 
@@ -26,6 +32,8 @@ internal sealed class Pacer(int datagramSize)
     private double _burst;
     private long _filledAt;
     private bool _isEmpty;
+    private bool _isSlow;
+    private long _sent;
 
     // How late the owner usually is after NextTime.
     private double _lateness;
@@ -40,6 +48,7 @@ internal sealed class Pacer(int datagramSize)
     public bool MaySend(long now, ICongestionController congestion, RttEstimator rtt)
     {
         var lateness = _isEmpty ? now - NextTime : -1;
+        _isSlow = congestion.Slowness > 0;
         Refill(now, congestion.PacingRate(rtt), rtt.Smoothed, congestion.CatchUp);
 
         // Afterwards, because a single late wake-up may come from a pause, and not from coarse timers.
@@ -61,7 +70,9 @@ internal sealed class Pacer(int datagramSize)
     public void OnSent(int bytes)
     {
         _tokens -= bytes;
-        _isEmpty |= _tokens <= 0;
+        _sent++;
+        var mayOverdraw = !_isSlow || _sent % PairInterval == 0;
+        _isEmpty |= _tokens <= (mayOverdraw ? 0 : DatagramSize);
     }
 
     private void Refill(long now, double rate, long rtt, long? catchUp)
@@ -75,7 +86,8 @@ internal sealed class Pacer(int datagramSize)
         var capacity = Math.Max(2 * _burst, _rate * lateness);
         if (catchUp is { } longest)
         {
-            _burst = Math.Max(MinimumBurstDatagrams * (double)DatagramSize, _rate * Quantum / 4);
+            var least = _isSlow ? 1 : MinimumBurstDatagrams;
+            _burst = Math.Max(least * (double)DatagramSize, _rate * Quantum / 4);
             // A late wake-up must not cause a burst, unless the timers are so coarse that the rate would suffer.
             capacity = _burst + Math.Max(_burst, Math.Max(longest, 2 * _lateness) * _rate);
             _tokens = Math.Min(_tokens, capacity);

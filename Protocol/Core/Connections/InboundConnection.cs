@@ -15,6 +15,9 @@ internal sealed class InboundConnection
     /// <summary>An idle timeout that is handled later than this means that the process was suspended.</summary>
     private const long SuspensionThreshold = MonotonicNanos.PerSecond;
 
+    /// <summary>The full datagrams of a transfer differ in length by less than this.</summary>
+    private const int FullTolerance = 64;
+
     private readonly ProtocolSettings _settings;
     private readonly byte[] _nodeName;
     private readonly (byte[] Address, byte[] System) _names;
@@ -38,6 +41,7 @@ internal sealed class InboundConnection
     private long _now;
     private long _largestReceivedAt;
     private ulong _nextNumber = 1;
+    private int _lastLength;
     private long _packetsReceived;
     private long _bytesReceived;
     private long _packetsDuplicate;
@@ -140,6 +144,12 @@ internal sealed class InboundConnection
         set => _lanes.HeadLength = value;
     }
 
+    /// <summary>Whether the last datagram was full, so that more are about to follow.</summary>
+    public bool IsTransferring { get; private set; }
+
+    /// <summary>What acknowledgements say about the socket; null: nothing. See <see cref="SocketBudget"/>.</summary>
+    public Budget? Budget { get; set; }
+
     /// <summary>Whether any byte of a message has arrived. Any thread.</summary>
     public bool HasReceivedMessages { get; private set; }
 
@@ -208,6 +218,8 @@ internal sealed class InboundConnection
         {
             _packetsReceived++;
             _bytesReceived += datagram.Bytes.Length;
+            IsTransferring = datagram.Bytes.Length + FullTolerance >= Math.Max(_lastLength, Datagram.HelloMinimumSize);
+            _lastLength = datagram.Bytes.Length;
             Apply(header, body, datagram.Path);
         }
         return verdict;
@@ -269,6 +281,10 @@ internal sealed class InboundConnection
             return 0;
         var writer = new DatagramWriter(
             target[..Math.Min(target.Length, Datagram.HelloMinimumSize)], null, Peer.ConnectionId, _nextNumber, Peer.Protection);
+
+        // The dialer must know of an overflow before the ACK shows it the losses.
+        if (Budget is { } budget && Peer.Features.HasFlag(Features.SocketBudget))
+            writer.TryBudget(budget);
         if (!_received.IsEmpty)
         {
             var delay = Math.Max(0, now.Value - _largestReceivedAt) / MonotonicNanos.PerMicrosecond;

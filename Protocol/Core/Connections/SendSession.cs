@@ -194,6 +194,10 @@ internal sealed class SendSession
             ChooseAckThreshold();
             _patience.OnAcknowledged();
         }
+        else if (frame.Type == FrameType.Budget)
+        {
+            _congestion.OnBudget(frame.Budget, now);
+        }
         else if (frame.Type == FrameType.PathChallenge)
         {
             _pathToken = frame.Token;

@@ -146,6 +146,19 @@ internal ref struct DatagramWriter
     /// <returns>False if it doesn't fit.</returns>
     public bool TryBlocked(byte lane, ulong limit) => TryLimit(FrameType.Blocked, lane, limit);
 
+    /// <summary>Appends a BUDGET.</summary>
+    /// <param name="budget">The dialer's share of the socket.</param>
+    /// <returns>False if it doesn't fit.</returns>
+    public bool TryBudget(Budget budget)
+    {
+        var size = sizeof(FrameType) + VarInt.Length((ulong)budget.Bytes) + VarInt.Length((ulong)budget.Overflows);
+        if (!TryReserve(FrameType.Budget, size, out var writer))
+            return false;
+        writer.WriteVarInt((ulong)budget.Bytes);
+        writer.WriteVarInt((ulong)budget.Overflows);
+        return true;
+    }
+
     /// <summary>Appends a PATH_CHALLENGE.</summary>
     /// <param name="token">The token that the dialer must return.</param>
     /// <returns>False if it doesn't fit.</returns>

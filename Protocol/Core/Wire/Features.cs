@@ -51,5 +51,5 @@ internal enum Features
     Further = ~0x1FF,
 
     /// <summary>What every node of this version has.</summary>
-    Always = Traces | Siblings | SecondPathRequest,
+    Always = Traces | Siblings | SecondPathRequest | SocketBudget,
 }

@@ -27,6 +27,9 @@ internal readonly ref struct Frame
     /// <summary>ACK: the acknowledged packet numbers.</summary>
     public AckFrame Ack { get; internal init; }
 
+    /// <summary>BUDGET: the dialer's share of the listener's socket.</summary>
+    public Budget Budget { get; internal init; }
+
     /// <summary>CLOSE: the reason.</summary>
     public CloseReason CloseReason { get; internal init; }
 
@@ -36,7 +39,7 @@ internal readonly ref struct Frame
     /// <summary>Whether frames of this type are ack-eliciting.</summary>
     /// <param name="type">The type.</param>
     public static bool Elicits(FrameType type) =>
-        type is not (FrameType.Padding or FrameType.Ack or FrameType.Window or FrameType.PathChallenge or FrameType.FlowStuck);
+        type != FrameType.Padding && !IsOnlyOfListener(type);
 
     /// <summary>Whether an end of a connection may send frames of this type.</summary>
     /// <param name="type">The type.</param>
@@ -44,7 +47,9 @@ internal readonly ref struct Frame
     public static bool IsSentBy(FrameType type, ConnectionSide sender) => type switch
     {
         FrameType.Padding or FrameType.Close => true,
-        FrameType.Ack or FrameType.Window or FrameType.PathChallenge or FrameType.FlowStuck => sender == ConnectionSide.Listener,
-        _ => sender == ConnectionSide.Dialer,
+        _ => sender == (IsOnlyOfListener(type) ? ConnectionSide.Listener : ConnectionSide.Dialer),
     };
+
+    private static bool IsOnlyOfListener(FrameType type) =>
+        type is FrameType.Ack or FrameType.Window or FrameType.Budget or FrameType.PathChallenge or FrameType.FlowStuck;
 }

@@ -80,6 +80,9 @@ internal ref struct FrameReader(ReadOnlySpan<byte> body)
             case FrameType.PathResponse:
                 frame = new Frame { Type = type, Token = _rest.ReadUInt64() };
                 return _rest.Failed ? Verdict.TruncatedFrame : Verdict.Ok;
+            case FrameType.Budget:
+                frame = new Frame { Type = type, Budget = new((long)_rest.ReadVarInt(), (long)_rest.ReadVarInt()) };
+                return _rest.Failed ? Verdict.TruncatedFrame : Verdict.Ok;
             case FrameType.Stream:
                 return ReadStream(out frame);
             case FrameType.Datagram:

@@ -7,6 +7,8 @@ internal sealed record Figure(string Name, bool IsCost = false)
 
     public static Figure Dropped { get; } = new("dropped, %", IsCost: true);
 
+    public static Figure ClientDropped { get; } = new("client's dropped, %", IsCost: true);
+
     public static Figure Wait { get; } = new("wait, ms", IsCost: true);
 
     public static Figure Share { get; } = new("share");

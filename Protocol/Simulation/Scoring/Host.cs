@@ -1,3 +1,4 @@
+using ActorUdp.Protocol;
 using static ActorUdp.Simulation.Scoring.SharedPath;
 
 namespace ActorUdp.Simulation.Scoring;
@@ -10,6 +11,9 @@ internal sealed class Host(Func<(double Run, double Pause)>? next = null)
 
     /// <summary>The size of the socket's receive buffer in bytes.</summary>
     public long Buffer { get; set; } = 4 << 20;
+
+    /// <summary>Shares that buffer. Its size must not change after the first use.</summary>
+    public SocketBudget Budget => field ??= new(Buffer);
 
     public long Buffered { get; set; }
 

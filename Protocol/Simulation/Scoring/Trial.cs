@@ -110,6 +110,24 @@ internal sealed class Trial(CongestionControl control, int seed)
         Figures.Add((Figure.Slowest, period.Own.Min() / period.Own.Max()));
     }
 
+    /// <summary>Many transfers, and four TCP connections beside them.</summary>
+    public void Crowd(int senders)
+    {
+        const int Neighbours = 4;
+        for (var i = 0; i < senders; i++)
+            AddOwn().AskInterval = Ms(500);
+        for (var i = 0; i < Neighbours; i++)
+            Path.Flows.Add(new KernelFlow(Path));
+        var client = new ThinFlow(Path);
+        Path.Flows.Add(client);
+        var period = Measure(8, 12);
+        Figures.Add((Figure.ClientDropped, 100.0 * client.Dropped / client.Offered));
+        Figures.Add((Figure.Rate, period.Own.Sum() + period.Others));
+        Figures.Add((Figure.Dropped, Dropped()));
+        Figures.Add((Figure.TcpShare, period.Others / Neighbours * (senders + Neighbours)));
+        Figures.Add((Figure.Slowest, (double)_own.Min(flow => flow.Offered) / _own.Max(flow => flow.Offered)));
+    }
+
     /// <summary>After a pause in seconds, all senders send their large messages at once. That happens six times.</summary>
     public void Bursts(int senders, int messages, double pause)
     {
@@ -119,16 +137,28 @@ internal sealed class Trial(CongestionControl control, int seed)
         var ideal = 1e9 * senders * messages * ConnectionFlow.Large / ConnectionFlow.Payload / Path.Rate + Path.Rtt / 2;
         var times = new long[6];
         for (var i = 0; i < times.Length; i++)
-        {
-            Path.Run(pause);
-            var start = Path.Now;
-            _own.ForEach(flow => flow.Add(messages));
-            while (_own.Exists(flow => flow.Arrived < flow.Wanted) && Path.Now - start < Ms(20_000))
-                Path.Run(0.0002);
-            times[i] = Path.Now - start;
-        }
+            times[i] = TimeOfBurst(messages, pause);
         Figures.AddRange(
             (Figure.First, ideal / times[0]), (Figure.Later, ideal / times.Skip(1).Average()), (Figure.Dropped, Dropped()));
+    }
+
+    /// <summary>All senders answer at once, again and again. The receiver has a small socket, and little processor time.</summary>
+    public void Gather(int senders)
+    {
+        Path.Receiver = new Host(() => (0.2, 0.8)) { Buffer = 2 * SmallSocket };
+        for (var i = 0; i < senders; i++)
+        {
+            var flow = AddOwn();
+            flow.Wanted = 0;
+            flow.AskInterval = Ms(500);
+        }
+        const int Times = 20;
+        TimeOfBursts(Times);
+        Path.Flows.ForEach(flow => (flow.Offered, flow.Dropped) = (0, 0));
+        Figures.Add((Figure.Wait, TimeOfBursts(Times) / 1e6));
+        Figures.Add((Figure.Dropped, Dropped()));
+
+        double TimeOfBursts(int count) => Enumerable.Range(0, count).Average(_ => TimeOfBurst(messages: 1, pause: 0.02));
     }
 
     /// <summary>The receiver pauses for so many of each 100 ms, as in a container with a processor limit.</summary>
@@ -160,6 +190,16 @@ internal sealed class Trial(CongestionControl control, int seed)
         _own.Add(new ConnectionFlow(Path, control, NewHost(), asks: _own.Count == 0));
         Path.Flows.Add(_own[^1]);
         return _own[^1];
+    }
+
+    private long TimeOfBurst(int messages, double pause)
+    {
+        Path.Run(pause);
+        var start = Path.Now;
+        _own.ForEach(flow => flow.Add(messages));
+        while (_own.Exists(flow => flow.Arrived < flow.Wanted) && Path.Now - start < Ms(20_000))
+            Path.Run(0.0002);
+        return Path.Now - start;
     }
 
     // A busy host waits for a processor every 20 ms on average: for up to 2 ms, and one time in ten for up to 12 ms.

@@ -133,6 +133,9 @@ internal static class DatagramText
             case FrameType.Blocked:
                 text.Append(Trace.Culture, $" {NameOf(frame.Type)} {frame.Lane}@{frame.Offset}");
                 break;
+            case FrameType.Budget:
+                text.Append(Trace.Culture, $" BUDGET {frame.Budget.Bytes}, {frame.Budget.Overflows} overflows");
+                break;
             case FrameType.Datagram:
                 text.Append(Trace.Culture, $" DATAGRAM {frame.Data.Length}");
                 break;

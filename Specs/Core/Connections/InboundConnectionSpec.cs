@@ -58,6 +58,27 @@ public class InboundConnectionSpec
         Assert.Equal(0, inbound.PollTransmit(_buffer, _wired.Now));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Only_a_dialer_that_knows_budgets_gets_one_before_the_acknowledgement(bool knowsBudgets)
+    {
+        var peer = new HelloInfo(11, 7, "c", "dialer", "", 4, 2) { Features = knowsBudgets ? Features.Always : Features.None };
+        var inbound = new InboundConnection(ProtocolSettings.Default, new(22, "c", "n", ""), peer, 8, default, _wired.Now)
+        {
+            Budget = new Budget(14_000, Overflows: 1),
+        };
+        var writer = new DatagramWriter(_buffer, inbound.LocalConnectionId, 1);
+        writer.TryPing();
+        inbound.OnDatagram(new(_buffer.AsSpan(0, writer.Finish()), _wired.Now));
+
+        var length = inbound.PollTransmit(_buffer, _wired.Now);
+
+        var frames = new FrameReader(_buffer.AsSpan()[PacketHeader.Size..(length - Datagram.TrailerSize)]);
+        Assert.True(frames.TryNext(out var first, out _));
+        Assert.Equal(knowsBudgets ? FrameType.Budget : FrameType.Ack, first.Type);
+    }
+
     [Fact]
     public void A_gap_is_acknowledged_immediately()
     {

@@ -47,6 +47,7 @@ internal static class Describe
         FrameType.Ping => "PING",
         FrameType.FlowStuck => "FLOW_STUCK",
         FrameType.Ack => $"ACK delay={frame.Ack.DelayMicroseconds}us {Ranges(frame.Ack)}",
+        FrameType.Budget => $"BUDGET bytes={frame.Budget.Bytes} overflows={frame.Budget.Overflows}",
         FrameType.Window => $"WINDOW channel={frame.Lane} offset={frame.Offset}",
         FrameType.Blocked => $"BLOCKED channel={frame.Lane} offset={frame.Offset}",
         FrameType.PathChallenge => $"PATH_CHALLENGE token={frame.Token:x16}",

@@ -90,6 +90,7 @@ public class FrameReaderSpec
     [InlineData(FrameType.Ping, "01", ConnectionSide.Dialer, true)]
     [InlineData(FrameType.Ack, "0205000005", ConnectionSide.Listener, false)]
     [InlineData(FrameType.Window, "030005", ConnectionSide.Listener, false)]
+    [InlineData(FrameType.Budget, "070500", ConnectionSide.Listener, false)]
     [InlineData(FrameType.Blocked, "040005", ConnectionSide.Dialer, true)]
     [InlineData(FrameType.Stream, "08000001ff", ConnectionSide.Dialer, true)]
     [InlineData(FrameType.FlowStuck, "09", ConnectionSide.Listener, false)]

@@ -26,6 +26,7 @@ public class GoldenBytesSpec
         ["frame-ack"] = () => Frames.Body((ref w) => w.TryAck(250, [new AckRange(98, 100)])),
         ["frame-ack-ranges"] = () => Frames.Body((ref w) =>
             w.TryAck(0, [new AckRange(1000000, 1000009), new AckRange(999998, 999998), new AckRange(7, 9)])),
+        ["frame-budget"] = () => Frames.Body((ref w) => w.TryBudget(new(Bytes: 14_000, Overflows: 3))),
         ["frame-window"] = () => Frames.Body((ref w) => w.TryWindow(LaneIds.Bulk, 16 << 20)),
         ["frame-blocked"] = () => FirstBytes(6, (ref w) => w.TryBlocked(LaneIds.FirstOrdinary, 256 << 10)),
         ["frame-path-challenge"] = () => Frames.Body((ref w) => w.TryPathChallenge(0x0102030405060708)),

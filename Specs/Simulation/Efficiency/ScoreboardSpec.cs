@@ -11,6 +11,8 @@ public class ScoreboardSpec
     [InlineData("jitter")]
     [InlineData("ack-bunches")]
     [InlineData("incast")]
+    [InlineData("gather")]
+    [InlineData("pol-crowd-24")]
     [InlineData("pol-senders")]
     [InlineData("pol-lan-senders")]
     [InlineData("pol-deep-tcp")]
@@ -22,6 +24,13 @@ public class ScoreboardSpec
         Assert.All(
             Scoreboard.Named(scenario).Run(ProtocolSettings.Default.CongestionControl, firstSeed: 0, seeds: 12, jobs: 1),
             score => Assert.True(score.Holds, $"{score}"));
+
+    [Theory]
+    [Trait("Runs", "Audit")]
+    [InlineData("crowd-24")]
+    [InlineData("crowd-100")]
+    [InlineData("pol-crowd-100")]
+    public void Many_flows_leave_room_for_TCP(string scenario) => The_default_controller_meets_its_targets(scenario);
 
     [Theory]
     [InlineData("wakes", 100)]

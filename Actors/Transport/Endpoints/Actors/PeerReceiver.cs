@@ -54,6 +54,7 @@ internal sealed class PeerReceiver(
         // 5. Do what is due, and send the acknowledgements.
         if (connection.NextTimeout <= now)
             connection.OnTimeout(now);
+        _link.UpdateBudget(now);
         connection.FlushAcknowledgements(now);
         connection.ReportFlow(_link.IsFlowStuck);
         Transmit(connection, now);

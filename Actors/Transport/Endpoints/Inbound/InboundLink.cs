@@ -14,6 +14,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     private readonly InboundLinks _links;
     private ArrivalPath? _welcomeRequest;
     private InboundEvent? _nextEvent;
+    private SocketBudget.Seat _seat;
     private long _heardAt = long.MinValue / 2;
     private int _stuckSenders;
 
@@ -145,6 +146,17 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
             return false;
         Path = (ArrivalPath)Connection.ValidatedPath!;
         return true;
+    }
+
+    /// <summary>Finds what the next acknowledgement says about the socket. Called by the receiver actor.</summary>
+    public void UpdateBudget(MonotonicNanos now)
+    {
+        var budget = (Path.Socket as ListenerSocket)?.ShareOf(ref _seat, Connection.IsTransferring, now);
+
+        // The connection may have moved to a socket of its own, or to TCP. Its last share then ends.
+        if (budget is null && Connection.Budget is { } last)
+            budget = last with { Bytes = Budget.NoLimit };
+        Connection.Budget = budget;
     }
 
     /// <summary>The next event of the connection, which stays until <see cref="TakeEvent"/>. Called by the receiver actor.</summary>

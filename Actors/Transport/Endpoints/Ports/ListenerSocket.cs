@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
 using ActorUdp.Sockets;
 
@@ -13,6 +14,8 @@ namespace ActorUdp.Endpoints;
 /// <param name="listener">The link of the listener actor.</param>
 internal sealed class ListenerSocket(NodeServices services, SocketBuffers buffers, EndpointLink listener) : IDatagramSocket
 {
+    // Linux grants twice the size that it is asked for, because it also counts its own data. Used under its own lock.
+    private readonly SocketBudget _budget = new(2 * Math.Min(services.Protocol.GrantedReceiveBuffer, int.MaxValue));
     private volatile IDatagramSocket? _current;
     private IPEndPoint? _bound;
     private volatile string? _networkUse;
@@ -75,7 +78,7 @@ internal sealed class ListenerSocket(NodeServices services, SocketBuffers buffer
         var local = _bound ?? Configured();
         try
         {
-            _current = services.Environment.Network.Bind(local, buffers, Datagram.MaximumSize);
+            _current = services.Environment.Network.Bind(local, buffers with { Overflowed = OnOverflowed }, Datagram.MaximumSize);
         }
         catch (SocketException) when (allowsOther)
         {
@@ -119,6 +122,16 @@ internal sealed class ListenerSocket(NodeServices services, SocketBuffers buffer
             ? new IPEndPoint(peer.Address.MapToIPv6(), peer.Port).Serialize()
             : peer.Serialize();
 
+    /// <summary>A connection's share of the receive buffer. Any thread.</summary>
+    /// <returns>Null if the socket doesn't know its overflows.</returns>
+    public Budget? ShareOf(ref SocketBudget.Seat seat, bool isTransferring, MonotonicNanos now)
+    {
+        if (_current?.CountsOverflows != true)
+            return null;
+        lock (_budget)
+            return _budget.ShareOf(ref seat, isTransferring, now.Value);
+    }
+
     public void Start(IDatagramHandler handler) => _current?.Start(handler);
 
     public SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to) =>
@@ -143,6 +156,13 @@ internal sealed class ListenerSocket(NodeServices services, SocketBuffers buffer
     public void Dispose() => Close();
 
     private static string NameOf(IPEndPoint local) => local is UnixEndPoint ? local.ToString() : $"udp://{local}";
+
+    private void OnOverflowed(long datagrams)
+    {
+        buffers.Overflowed?.Invoke(datagrams);
+        lock (_budget)
+            _budget.OnOverflow(services.Clock.Now.Value);
+    }
 
     private IPEndPoint Configured()
     {

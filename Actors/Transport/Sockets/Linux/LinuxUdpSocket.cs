@@ -62,7 +62,7 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
             return;
         }
         buffers.Options.TrySetRaw(socket, SolUdp, UdpGro, 1);
-        buffers.Options.TrySetRaw(socket, SolSocket, ReceiveOverflow, 1);
+        CountsOverflows = buffers.Options.TrySetRaw(socket, SolSocket, ReceiveOverflow, 1);
     }
 
     /// <summary>Whether the system supports the required options and structures.</summary>
@@ -71,6 +71,8 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
     public SafeHandle Handle => Socket.SafeHandle;
 
     public bool SendsBatches => _segmentationLimit > 0;
+
+    public bool CountsOverflows { get; }
 
     public override SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to)
     {

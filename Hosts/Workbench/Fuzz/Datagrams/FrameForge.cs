@@ -12,7 +12,8 @@ internal sealed class FrameForge(Random random, ConnectionSide sender)
     private static readonly FrameType[] _ofDialer =
         [FrameType.Stream, FrameType.Stream, FrameType.Stream, FrameType.Stream, FrameType.Blocked, FrameType.Datagram, FrameType.Ping];
 
-    private static readonly FrameType[] _ofListener = [FrameType.Ack, FrameType.Ack, FrameType.Ack, FrameType.Window];
+    private static readonly FrameType[] _ofListener =
+        [FrameType.Ack, FrameType.Ack, FrameType.Ack, FrameType.Ack, FrameType.Window, FrameType.Budget];
 
     // The next offset of each channel.
     private readonly Dictionary<byte, ulong> _offsets = [];
@@ -70,6 +71,7 @@ internal sealed class FrameForge(Random random, ConnectionSide sender)
     {
         FrameType.Ack => [(byte)type, .. Ack()],
         FrameType.Window or FrameType.Blocked => [(byte)type, Lane(), .. Number(random.Around(Window * 2))],
+        FrameType.Budget => [(byte)type, .. Number(random.Around(Window)), .. Number(random.Around(4))],
         FrameType.Stream => [(byte)type, .. Stream()],
 
         // Targets use the tokens 1, 2, 3 and so on.

@@ -32,6 +32,7 @@ internal sealed class FrameMap
         FrameType.Ack => "nnr",
         FrameType.Window or FrameType.Blocked => "bn",
         FrameType.PathChallenge or FrameType.PathResponse => "bbbbbbbb",
+        FrameType.Budget => "nn",
         FrameType.Stream => "bnd",
         FrameType.Datagram => "d",
         FrameType.Close => "b",

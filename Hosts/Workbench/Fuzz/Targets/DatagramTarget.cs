@@ -94,6 +94,7 @@ internal static class DatagramTarget
             writer.TryAck(frame.Ack.DelayMicroseconds, RangesOf(frame.Ack, stackalloc AckRange[AckFrame.MaximumRanges])),
         FrameType.Window => writer.TryWindow(frame.Lane, frame.Offset),
         FrameType.Blocked => writer.TryBlocked(frame.Lane, frame.Offset),
+        FrameType.Budget => writer.TryBudget(frame.Budget),
         FrameType.PathChallenge => writer.TryPathChallenge(frame.Token),
         FrameType.PathResponse => writer.TryPathResponse(frame.Token),
         FrameType.Stream =>

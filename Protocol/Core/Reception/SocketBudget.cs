@@ -1,0 +1,103 @@
+namespace ActorUdp.Protocol;
+
+/// <summary>What a listener tells a dialer about its socket, in the frame BUDGET.</summary>
+/// <param name="Bytes">How much the dialer may have in that socket; <see cref="NoLimit"/> if that doesn't matter.</param>
+/// <param name="Overflows">How often the socket has overflowed.</param>
+internal readonly record struct Budget(long Bytes, long Overflows)
+{
+    public const long NoLimit = 0;
+}
+
+/// <summary>
+/// Shares the receive buffer of a socket among the connections that transfer data to it. What a byte costs in that buffer depends
+/// on the network card and on batches, and the receiver empties the buffer meanwhile. So only overflows show how much the senders
+/// may have together: each lowers that total, and time raises it. One thread at a time may use it. Bytes and nanoseconds.
+/// </summary>
+/// <param name="buffer">The size of the buffer, as the system counts it.</param>
+internal sealed class SocketBudget(long buffer)
+{
+    /// <summary>Connections that transfer within this time meet in the buffer, if the receiver waits for a processor.</summary>
+    private const long Period = 10 * MonotonicNanos.PerMillisecond;
+
+    /// <summary>Without an overflow, the total doubles in this time. A crowd of senders is remembered for as long.</summary>
+    private const long Memory = 10 * MonotonicNanos.PerSecond;
+
+    /// <summary>After so many doublings, the total limits nobody.</summary>
+    private const int LastDoubling = 8;
+
+    private const double Reduction = 0.85;
+
+    /// <summary>A single datagram of Ethernet costs up to twice its size. Further overflows have causes that a budget can't end.</summary>
+    private const double LeastPart = 0.5;
+
+    private long _overflows;
+    private long _overflowedAt;
+    private double _total;
+
+    private long _period = long.MinValue;
+    private int _senders;
+    private int _previousSenders;
+    private int _crowd = 1;
+    private long _crowdAt;
+
+    /// <summary>The system has dropped datagrams, because the buffer was full.</summary>
+    public void OnOverflow(long now)
+    {
+        // The senders learn of an overflow a moment later. Until then, further ones are no news.
+        if (_overflows == 0 || now - _overflowedAt >= Period)
+        {
+            _total = Math.Clamp(Reduction * TotalAt(now), LeastPart * buffer, buffer);
+            _overflowedAt = now;
+        }
+        _overflows++;
+    }
+
+    /// <summary>Finds the share of a connection that has just received datagrams.</summary>
+    /// <param name="seat">Belongs to that connection.</param>
+    /// <param name="isTransferring">Whether more of its datagrams are about to follow.</param>
+    /// <param name="now">The current time.</param>
+    public Budget ShareOf(ref Seat seat, bool isTransferring, long now)
+    {
+        if (isTransferring)
+            Count(ref seat, now);
+        var total = TotalAt(now);
+        if (double.IsPositiveInfinity(total))
+            return new Budget(Budget.NoLimit, _overflows);
+
+        // A connection that rests begins its next transfer without asking. The whole crowd may do that at the same moment.
+        var senders = isTransferring ? Math.Max(_senders, _previousSenders) : _crowd;
+        return new Budget(Math.Max(1, (long)(total / senders)), _overflows);
+    }
+
+    private double TotalAt(long now)
+    {
+        var doublings = (double)(now - _overflowedAt) / Memory;
+        return _overflows == 0 || doublings > LastDoubling ? double.PositiveInfinity : _total * Math.Pow(2, doublings);
+    }
+
+    private void Count(ref Seat seat, long now)
+    {
+        // The threads of the connections read the clock at different moments.
+        var period = Math.Max(_period, now / Period);
+        if (period > _period)
+        {
+            _previousSenders = period == _period + 1 ? _senders : 0;
+            _senders = 0;
+            _period = period;
+        }
+        if (seat.Period != period)
+            _senders++;
+        seat.Period = period;
+        if (_senders >= _crowd || now - _crowdAt > Memory)
+        {
+            _crowd = Math.Max(_senders, _previousSenders);
+            _crowdAt = now;
+        }
+    }
+
+    /// <summary>Remembers when a connection was last counted.</summary>
+    internal struct Seat
+    {
+        public long? Period;
+    }
+}
