@@ -232,7 +232,8 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
             _voting.TellChanges(now);
         }
         _voting.Flush();
-        var next = isUrgent || _hosts.IsRetrying ? Soon : Later;
+        var isBusy = _hosts.IsRetrying || _voting.IsAsked;
+        var next = isUrgent || isBusy ? Soon : Later;
         if (_known.Count > 0 && now.Value + next < _tickAt)
         {
             _tickAt = now.Value + next;

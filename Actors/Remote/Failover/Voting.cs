@@ -24,6 +24,9 @@ internal sealed class Voting(AkkaUid self, IReadOnlyCollection<KnownMember> know
     public IEnumerable<KnownMember> Voters =>
         known.Where(other => other is { RemovedAt: null, Watch.HasFeature: true, MayRun: true });
 
+    /// <summary>Whether a member relies on this node to tell it soon when a vote changes.</summary>
+    public bool IsAsked => _told.Count > 0;
+
     /// <summary>Queues the questions about a suspect that are due.</summary>
     /// <returns>Whether its first questions wait for the next tick.</returns>
     public bool Ask(KnownMember suspect, bool isTick, MonotonicNanos now)
@@ -85,7 +88,7 @@ internal sealed class Voting(AkkaUid self, IReadOnlyCollection<KnownMember> know
         ballot.Answers[voter] = new(now, answer.HasSeenRemoval, now.Value + (milliseconds * MonotonicNanos.PerMillisecond));
     }
 
-    /// <summary>Answers recent questions again if the vote has changed, or a doubt has begun.</summary>
+    /// <summary>Answers recent questions again if the vote has changed, or a doubt has begun, ended, or lasts longer.</summary>
     public void TellChanges(MonotonicNanos now)
     {
         if (_told.Count == 0)
@@ -100,7 +103,7 @@ internal sealed class Voting(AkkaUid self, IReadOnlyCollection<KnownMember> know
             }
             if (!opinions.TryGetValue(key.Suspect, out var opinion))
                 opinion = opinions[key.Suspect] = OpinionOf(key.Suspect, now);
-            if (opinion.Vote == told.Opinion.Vote && opinion.HasDoubt == told.Opinion.HasDoubt)
+            if (!IsNews(opinion, told.Opinion, now))
                 continue;
             Answer(key.Asker, told.Question, opinion);
             told.Opinion = opinion;
@@ -121,6 +124,16 @@ internal sealed class Voting(AkkaUid self, IReadOnlyCollection<KnownMember> know
                 member.Watch.Send(new FailoverMessage.SuspectList(self, entries));
         }
         _unsent.Clear();
+    }
+
+    private static bool IsNews(Opinion opinion, Opinion told, MonotonicNanos now)
+    {
+        if (opinion.Vote != told.Vote || opinion.HasDoubt != told.HasDoubt)
+            return true;
+
+        // The asker acts when the doubt that it knows has ended. If that is still far, it asks again before.
+        var lastsLonger = opinion.HasDoubt && opinion.DoubtEnds > told.DoubtEnds + MonotonicNanos.PerMillisecond;
+        return lastsLonger && told.DoubtEnds - now.Value <= 2 * FastFailover.Later;
     }
 
     private static bool NeedsAnswer(KnownMember voter, KnownMember suspect, MonotonicNanos now)
@@ -155,7 +168,7 @@ internal sealed class Voting(AkkaUid self, IReadOnlyCollection<KnownMember> know
         var isMember = suspect is { RemovedAt: null };
         var vote = suspect?.Watch.Suspicion?.VoteAt(now) ?? (isMember ? Vote.Listening : Vote.Unknown);
         var doubt = succession.DoubtLeft(except: suspect, now) / MonotonicNanos.PerMillisecond;
-        return new(vote, HasSeenRemoval: !isMember, doubt);
+        return new(vote, HasSeenRemoval: !isMember, doubt, now);
     }
 
     private void Answer(KnownMember asker, FailoverMessage.Question question, Opinion opinion) => Queue(
@@ -172,8 +185,10 @@ internal sealed class Voting(AkkaUid self, IReadOnlyCollection<KnownMember> know
     }
 
     /// <summary>What this node answers about a suspect, whoever asks. See <see cref="FailoverMessage.Answer"/>.</summary>
-    private readonly record struct Opinion(Vote Vote, bool HasSeenRemoval, long DoubtMilliseconds)
+    private readonly record struct Opinion(Vote Vote, bool HasSeenRemoval, long DoubtMilliseconds, MonotonicNanos At)
     {
+        public long DoubtEnds => At.Value + (DoubtMilliseconds * MonotonicNanos.PerMillisecond);
+
         public bool HasDoubt => DoubtMilliseconds > 0;
     }
 
