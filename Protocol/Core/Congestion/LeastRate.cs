@@ -14,7 +14,7 @@ internal struct LeastRate()
     public const double Period = 20 * MonotonicNanos.PerMillisecond;
 
     /// <summary>Lost packets per delivered one that may last. With more, small requests over TCP spend most time in timeouts.</summary>
-    private const double BearableLoss = 0.08;
+    private const double BearableLoss = 0.075;
 
     /// <summary>A slower flow bears a little more loss, so that flows which began at different times meet (pol-crowd).</summary>
     private const double Convergence = 0.1;
@@ -22,14 +22,21 @@ internal struct LeastRate()
     /// <summary>What one loss adds to the stretch. Larger steps let equal flows drift apart (pol-lan-senders).</summary>
     private const double Step = 0.04;
 
-    /// <summary>This leaves two datagrams in a second.</summary>
-    private const double LongestStretch = 100;
+    /// <summary>On every path, the flow may send the minimum window in this time.</summary>
+    private const double LongestPeriod = 2 * MonotonicNanos.PerSecond;
+    private const double LongestStretch = LongestPeriod / Period;
 
     /// <summary>The factor by which lasting loss has slowed the flow down; 1: not at all.</summary>
     public double Stretch { get; private set; } = 1;
 
     /// <summary>The least rate as the window of a round. On a short path, it is less than the minimum window.</summary>
-    public readonly double WindowOf(double round) => CongestionWindow.MinimumDatagrams * Math.Min(1, round / Period) / Stretch;
+    public readonly double WindowOf(double round) => Math.Max(UsualWindowOf(round) / Stretch, SmallestWindowOf(round));
+
+    /// <summary>The same without lasting loss.</summary>
+    public static double UsualWindowOf(double round) => CongestionWindow.MinimumDatagrams * Math.Min(1, round / Period);
+
+    /// <summary>The same after any loss.</summary>
+    public static double SmallestWindowOf(double round) => CongestionWindow.MinimumDatagrams * Math.Min(1, round / LongestPeriod);
 
     public void OnLost(double packets) => Stretch = Math.Min(LongestStretch, Stretch * Math.Exp(Step * packets));
 

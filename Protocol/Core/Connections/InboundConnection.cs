@@ -173,7 +173,7 @@ internal sealed class InboundConnection
         _isEnded ? null : new MonotonicNanos(Deadline.Earliest(_acks.Deadline, _endsAt, _lastReceivedAt + _idleTimeout));
 
     /// <summary>Writes the Welcome, also in response to a repeated Hello.</summary>
-    /// <param name="target">At least 600 bytes.</param>
+    /// <param name="target">At least <see cref="Datagram.HelloMinimumSize"/> bytes.</param>
     /// <returns>Its length.</returns>
     public int WriteWelcome(Span<byte> target) => new WelcomeMessage
     {

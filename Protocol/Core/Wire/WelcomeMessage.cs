@@ -124,7 +124,7 @@ internal readonly ref struct WelcomeMessage
         return verdict;
     }
 
-    /// <summary>Writes the whole datagram, at most 586 bytes.</summary>
+    /// <summary>Writes the whole datagram. It is never longer than a Hello.</summary>
     /// <param name="target">The buffer to write to.</param>
     /// <param name="dialerConnectionId">The dialer's connection ID.</param>
     /// <returns>The size of the datagram in bytes; 0 if it doesn't fit.</returns>
