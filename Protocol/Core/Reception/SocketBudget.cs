@@ -30,6 +30,12 @@ internal sealed class SocketBudget(long buffer)
     /// <summary>A single datagram of Ethernet costs up to twice its size. Further overflows have causes that a budget can't end.</summary>
     private const double LeastPart = 0.5;
 
+    /// <summary>What one system call sends at most.</summary>
+    private const long Batch = 1 << 16;
+
+    /// <summary>All loans together, as a multiple of the buffer. More causes overflows, and saves no time (gather).</summary>
+    private const double LentBuffers = 1.5;
+
     private long _overflows;
     private long _overflowedAt;
     private double _total;
@@ -37,6 +43,7 @@ internal sealed class SocketBudget(long buffer)
     private long _period = long.MinValue;
     private int _senders;
     private int _previousSenders;
+    private long _lent;
     private int _crowd = 1;
     private long _crowdAt;
 
@@ -58,6 +65,7 @@ internal sealed class SocketBudget(long buffer)
     /// <param name="now">The current time.</param>
     public Budget ShareOf(ref Seat seat, bool isTransferring, long now)
     {
+        Repay(ref seat);
         if (isTransferring)
             Count(ref seat, now);
         var total = TotalAt(now);
@@ -66,7 +74,30 @@ internal sealed class SocketBudget(long buffer)
 
         // A connection that rests begins its next transfer without asking. The whole crowd may do that at the same moment.
         var senders = isTransferring ? Math.Max(_senders, _previousSenders) : _crowd;
-        return new Budget(Math.Max(1, (long)(total / senders)), _overflows);
+        var share = Math.Max(1, (long)(total / senders));
+        if (isTransferring)
+            Lend(ref seat, Math.Min(Batch, (long)total) - share);
+        return new Budget(share + seat.Loan, _overflows);
+    }
+
+    /// <summary>
+    /// A small flight costs both nodes nearly as much as a whole batch. So some of a crowd may fill their shares up to a batch.
+    /// They begin one after the other, while the receiver runs and empties the buffer.
+    /// </summary>
+    private void Lend(ref Seat seat, long missing)
+    {
+        if (missing <= 0 || _lent + missing > LentBuffers * buffer)
+            return;
+        seat.Loan = missing;
+        _lent += missing;
+    }
+
+    // Loans also end with their period, because a connection may never be heard again.
+    private void Repay(ref Seat seat)
+    {
+        if (seat.Period == _period)
+            _lent -= seat.Loan;
+        seat.Loan = 0;
     }
 
     private double TotalAt(long now)
@@ -83,6 +114,7 @@ internal sealed class SocketBudget(long buffer)
         {
             _previousSenders = period == _period + 1 ? _senders : 0;
             _senders = 0;
+            _lent = 0;
             _period = period;
         }
         if (seat.Period != period)
@@ -95,9 +127,10 @@ internal sealed class SocketBudget(long buffer)
         }
     }
 
-    /// <summary>Remembers when a connection was last counted.</summary>
+    /// <summary>Remembers when a connection was last counted, and what it got beyond its share.</summary>
     internal struct Seat
     {
         public long? Period;
+        public long Loan;
     }
 }

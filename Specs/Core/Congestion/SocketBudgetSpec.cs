@@ -26,7 +26,30 @@ public class SocketBudgetSpec
         AllTransfer();
         AllTransfer();
 
-        Assert.Equal(new Budget(Buffer / _seats.Length, Overflows: 1), ShareOf(0, isTransferring: true));
+        Assert.Equal(new Budget(Buffer / _seats.Length, Overflows: 1), ShareOf(_seats.Length - 1, isTransferring: true));
+    }
+
+    [Fact]
+    public void Some_of_a_crowd_may_send_a_whole_batch_and_the_next_one_when_they_have_finished()
+    {
+        AllTransfer();
+        _socket.OnOverflow(_now);
+
+        var shares = Enumerable.Range(0, _seats.Length).Select(sender => ShareOf(sender, isTransferring: true).Bytes).ToArray();
+
+        Assert.Equal([.. Enumerable.Repeat(65_536L, 8), .. Enumerable.Repeat(10_000L, 22)], shares);
+        Assert.Equal(10_000, ShareOf(0, isTransferring: false).Bytes);
+        Assert.Equal(65_536, ShareOf(20, isTransferring: true).Bytes);
+    }
+
+    [Fact]
+    public void Senders_that_have_vanished_keep_no_loan()
+    {
+        _socket.OnOverflow(_now);
+        AllTransfer();
+        _now += 10 * Millisecond;
+
+        Assert.Equal(65_536, ShareOf(29, isTransferring: true).Bytes);
     }
 
     [Fact]
