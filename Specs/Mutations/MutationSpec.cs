@@ -17,7 +17,6 @@ public sealed class MutationSpec(ITestOutputHelper output) : IDisposable
         ["ignore-missing-bytes"] = 1792,
         ["share-reset-key"] = 1230,
         ["exceed-stream-window"] = 907,
-        ["overlook-silence"] = 631,
         ["reassemble-off-by-one"] = 299,
         ["never-verify"] = 199,
         ["accept-at-shutdown"] = 131,

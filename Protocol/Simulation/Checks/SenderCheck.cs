@@ -33,6 +33,13 @@ internal sealed class SenderCheck(SenderLink link)
         }
     }
 
+    /// <summary>Call when a turn has chosen its path.</summary>
+    public void OnPathChosen()
+    {
+        if (link.Connection is { State: OutboundState.Suspended, IsSearching: true } && link.Turn.Dialing.Route.Responds)
+            throw new SimulationException($"{link} searches its silent peer, but its route is {link.Turn.Dialing.Route.State}");
+    }
+
     public void OnEvent(in ConnectionEvent e)
     {
         switch (e.Kind)

@@ -179,6 +179,7 @@ internal sealed class SenderLink : EndpointLink, ISender
 
     public bool Transmit(RouteWork work, MonotonicNanos now)
     {
+        _check.OnPathChosen();
         Resolve();
         for (var i = 0; i < MaximumBurst; i++)
         {

@@ -17,6 +17,9 @@ internal sealed class SimulationRun
     /// <summary>The most probes that one path MTU search sends: three of each size.</summary>
     private const int MaximumPathProbes = 60;
 
+    /// <summary>A sender falls back twice at most: to the configured size, and to that of the handshake.</summary>
+    private const int MaximumLostBursts = 2 * PathMtuDiscovery.BlackHoleLosses;
+
     private static readonly TimeSpan _turnTime = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan _reconnectLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan _pathLimit = TimeSpan.FromSeconds(20);
@@ -90,6 +93,7 @@ internal sealed class SimulationRun
         _world.Run(scenario.FaultTime);
         Heal();
         CheckUsable();
+        CheckDatagramSize();
         CheckTailLoss();
         _world.Ledger.CheckSettled();
         CheckIdle();
@@ -164,6 +168,33 @@ internal sealed class SimulationRun
         var stuck = links.First(l => !l.Connection.IsDrained || !IsConnected(l));
         throw new SimulationException(
             $"{stuck} does not deliver a few messages in {bound.TotalSeconds:f1} s without any fault: {stuck.Connection.Stats}");
+    }
+
+    /// <summary>Data that is lost again and again gets through in small datagrams. But a sender must not need that for ever.</summary>
+    private void CheckDatagramSize()
+    {
+        foreach (var link in _world.RunningSenders.Where(l => l.Connection.Stats.PathDatagramSize > MtuOf(l)).ToArray())
+        {
+            var bursts = 0;
+            while (IsConnected(link) && LosesBurstBySize(link))
+            {
+                bursts++;
+                if (bursts > MaximumLostBursts)
+                    throw new SimulationException($"{link} keeps sending datagrams above {MtuOf(link)} bytes: {link.Connection.Stats}");
+            }
+        }
+    }
+
+    private int MtuOf(SenderLink link) => _world.Network.MtuOf(link.Node.Place.Address.Machine, link.Target.Machine);
+
+    private bool LosesBurstBySize(SenderLink link)
+    {
+        var before = link.Connection.Stats.BytesRetransmitted;
+        for (var lane = 0; lane < link.Node.Settings.LaneCount; lane++)
+            link.Send(lane, 1_000);
+        AwaitRecovery();
+        var after = link.Connection.Stats;
+        return after.BytesRetransmitted > before && after.PathDatagramSize > MtuOf(link);
     }
 
     /// <summary>A lost last packet is repaired by a probe timeout, because no later packet reveals the loss.</summary>

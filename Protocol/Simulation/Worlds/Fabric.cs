@@ -111,6 +111,8 @@ internal sealed class Fabric
         Apply(from, to);
     }
 
+    public int MtuOf(int from, int to) => _links[from, to].Conditions.Mtu;
+
     /// <summary>Ends all faults of the network. Datagrams in transit still arrive.</summary>
     /// <param name="drawConditions">Returns the new conditions of one link.</param>
     public void Heal(Func<LinkConditions> drawConditions)
