@@ -90,6 +90,9 @@ public sealed partial class ActorUdpOptions
     /// <inheritdoc cref="UdpSettings.HoldMessages"/>
     public bool? HoldMessages { get; set; }
 
+    /// <inheritdoc cref="UdpSettings.ClusterFeatures"/>
+    public bool? ClusterFeatures { get; set; }
+
     /// <inheritdoc cref="UdpSettings.Traces"/>
     public bool? Traces { get; set; }
 

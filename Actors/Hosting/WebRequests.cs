@@ -24,7 +24,7 @@ internal static class WebRequests
     public static void FinishFirst(AkkaConfigurationBuilder builder, ActorSystem system)
     {
         if ((builder.Configuration.HasValue && builder.Configuration.Value.HasPath(Hook))
-            || NodeWiring.Of(system) is not { Local.Settings.LosslessHandOff: true } wiring
+            || NodeWiring.Of(system) is not { Local.Settings: { LosslessHandOff: true, ClusterFeatures: true } } wiring
             || Type.GetType(Server) is not { } type)
         {
             return;

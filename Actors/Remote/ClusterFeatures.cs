@@ -26,14 +26,14 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
     private volatile bool _usesShardsOrSingletons;
     private IActorRef? _members;
 
-    // Null if this version of Akka lacks something.
+    // Null if cluster-features is off, or this version of Akka lacks something.
     private SeedCheck? _seeds;
 
     // Null without that setting.
     private IActorRef? _failover;
 
     // Null if lossless-hand-off is off, or can't work.
-    private HandOffContext? _handOff;
+    private LosslessHandOff? _handOff;
 
     // Null without that, and if this node holds no messages.
     private MessageHolding? _holding;
@@ -98,6 +98,8 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
     /// <summary>The transport is about to start. Returns what other nodes must know about the features.</summary>
     public Features Prepare(UdpSettings settings)
     {
+        if (!settings.ClusterFeatures)
+            return Features.None;
         if (node.Local.Checks.Works(JoinInternals.Feature(), "A first seed node that is refused starts a second cluster."))
             _seeds = new SeedCheck(node.Local, node.Ports, IsConnectedPlain);
 
@@ -112,12 +114,12 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
             return Features.None;
         if (MessageHolding.IsOn(settings))
             _holding = new MessageHolding(node.Local, this, node.Shards, node.Traces, node.Quarantines.Removed, node.Encoder);
-        _handOff = new HandOffContext(node.Local, node.Peers, node.Traces)
+        _handOff = new LosslessHandOff(node.Local, settings, node.Peers, node.Traces)
         {
             BeforeFilter = _holding is null ? null : _holding.Wrap,
             IsRemovalNear = _removals.Any,
         };
-        return Features.HandOff;
+        return Features.HandOff | Features.LateHold;
     }
 
     /// <summary>Called once, when the cluster has started.</summary>
@@ -125,14 +127,15 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
     {
         var cluster = _cluster = Cluster.Get(node.Local.System);
         _membership = new(node.Local, cluster);
-        node.Liveness.Start(new(cluster.FailureDetector, cluster.Settings.FailureDetectorConfig, IsOfCluster: true));
+        var isOn = node.Local.Settings.ClusterFeatures;
+        node.Liveness.Start(isOn ? new(cluster.FailureDetector, cluster.Settings.FailureDetectorConfig, IsOfCluster: true) : null);
         var failed = _failed = new(node.Local, cluster, HasEnded) { UsesShardsOrSingletons = () => _usesShardsOrSingletons };
         var members = AkkaProps.Create(
             () => new ClusterPeers(node.Local.Log, node.Peers, node.Quarantines, node.TestLinks, failed));
         _members = node.Local.System.SystemActorOf(OrdinaryDispatcher.For(members), "actor-udp-cluster");
         if (_handOff is not null)
         {
-            node.Local.System.SystemActorOf(OrdinaryDispatcher.For(AkkaProps.Create<NodeFilter.Actor>()), NodeFilter.Name);
+            node.Local.System.SystemActorOf(OrdinaryDispatcher.For(AkkaProps.Create<NodeFilter.Actor>()), LeaveQuestions.Recipient);
             if (GracePeriodNote.For(node.Local.Settings) is { } note)
                 node.Local.Log.Info(note);
             foreach (var wait in LongWaits.Of(node.Local.Settings))
@@ -157,14 +160,14 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
     {
         if (FailoverInternals.IsHost(props) || HandOffInternals.IsSingletonProxy(props))
             _usesShardsOrSingletons = true;
-        if (FailoverInternals.IsRegion(props))
+        if (FailoverInternals.IsRegion(props) && node.Local.Settings.ClusterFeatures)
             CoordinatorCheck.OnRegionCreated(node.Local, actor, props);
         if (_failover is not null && FailoverInternals.IsHost(props))
             _failover.Tell(new FastFailover.HostStarted(actor, props), ActorRefs.NoSender);
     }
 
     /// <summary>Waits for a task during a shutdown, as long as the hand-off's budget allows.</summary>
-    public Task WithinBudget(Task work) => _handOff?.Budget.UntilAsync(() => work.IsCompleted) ?? work;
+    public Task WithinBudget(Task work) => _handOff?.WithinBudget(work) ?? work;
 
     /// <summary>Whether a path, without an address, is that of a feature's actor.</summary>
     public bool Owns(string path) => path == FastFailover.Path && node.Local.Settings.FastFailover;

@@ -84,7 +84,7 @@ public sealed class KubernetesSpec(ITestOutputHelper output)
 
         // ActorUdp's waits, and the phases of Akka's shutdown.
         Assert.True(afterSigterm > (afterSigterm / 3.0) + 50);
-        Assert.Equal($"{afterSigterm} s", Container.Env.Single(variable => variable.Name == "ActorUdp__GracePeriod").Value);
+        Assert.DoesNotContain(Container.Env, variable => variable.Name == "ActorUdp__GracePeriod");
         Assert.Contains("50 s for `akka.coordinated-shutdown`", _document, StringComparison.Ordinal);
     }
 

@@ -1,10 +1,14 @@
+using ActorUdp.Protocol;
+
 namespace ActorUdp.Remote.HandOff;
 
 /// <summary>
 /// A coordinator whose node leaves begins no moves. Its successor wouldn't know about a shard that is half moved.
 /// Nor does a coordinator hear twice that a shard has stopped.
 /// </summary>
-internal sealed class CoordinatorFilter(HandOffContext context, IActorRef coordinator) : MailboxFilter(context, coordinator)
+internal sealed class CoordinatorFilter(
+    Filters filters, IActorRef coordinator, Leave<IActorRef> leave, Membership members, Func<MonotonicNanos, bool> isRemovalNear)
+    : MailboxFilter(filters, coordinator)
 {
     // The shards whose last move was completed.
     private readonly HashSet<string> _moved = [];
@@ -13,13 +17,13 @@ internal sealed class CoordinatorFilter(HandOffContext context, IActorRef coordi
     public bool IsBusy => ActorInternals.LoadOf(Self).Work > 0 || Cell.GetChildren().Any(HandOffInternals.MovesShard);
 
     // Until then, each write of its state would wait for the crashed member.
-    protected override bool MustPause => Context.IsRemovalNear(Context.Now);
+    protected override bool MustPause => isRemovalNear(Now);
 
     protected override bool Passes(in Envelope envelope)
     {
         var message = envelope.Message;
         if (HandOffInternals.IsRebalanceTick(message))
-            return !Context.Membership.Leaves;
+            return !members.Leaves;
         switch (HandOffInternals.KindOf(message.GetType()))
         {
             case ShardingMessage.RebalanceDone when HandOffInternals.IsCompleted(message):
@@ -36,8 +40,8 @@ internal sealed class CoordinatorFilter(HandOffContext context, IActorRef coordi
 
             // Such a request has no sender if its region can wait for the next coordinator.
             case ShardingMessage.GracefulShutdownRequest:
-                return !(Context.Departure.HasStoppedRegions || Context.Membership.HasLeft)
-                    || TracedSender.Remove(envelope.Sender)?.Path.Depth > 1;
+                var isAboutToMove = leave.Step >= LeaveStep.FinishMoves || members.HasLeft;
+                return !isAboutToMove || TracedSender.Remove(envelope.Sender)?.Path.Depth > 1;
             default:
                 return true;
         }

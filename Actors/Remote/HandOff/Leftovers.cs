@@ -7,7 +7,7 @@ namespace ActorUdp.Remote.HandOff;
 /// Reports each entity, singleton or descendant that a hand-off stops with work left. Akka calls it after an actor's
 /// <c>PostStop</c>, before the mailbox becomes dead letters. Thread-safe.
 /// </summary>
-internal sealed class Leftovers(HandOffContext handOff) : ActorProducerPluginBase
+internal sealed class Leftovers(LocalSingletons singletons, Membership members, LossReports reports) : ActorProducerPluginBase
 {
     private readonly ConditionalWeakTable<IActorRef, Leftovers> _passivated = [];
 
@@ -23,19 +23,19 @@ internal sealed class Leftovers(HandOffContext handOff) : ActorProducerPluginBas
             return;
         var family = ActorInternals.AncestorsOf(own.Self).Prepend(own.Self);
         var shard = family.Select(MailboxFilter.Of).OfType<ShardFilter>().FirstOrDefault();
-        if ((shard?.Self.Path.Parent ?? handOff.Singletons.ManagerOf(own.Self)?.Path) is not { } host)
+        if ((shard?.Self.Path.Parent ?? singletons.ManagerOf(own.Self)?.Path) is not { } host)
             return;
-        var moves = shard?.IsStopping == true || handOff.Membership.Leaves;
+        var moves = shard?.IsStopping == true || members.Leaves;
         var wasAwaited = family.Any(one => _passivated.TryGetValue(one, out _)) && ActorInternals.DelaysPassivation(own.Self);
         if (!moves && !wasAwaited)
             return;
-        var familyEnds = shard?.IsStopping == true || handOff.Membership.HasLeft || wasAwaited;
+        var familyEnds = shard?.IsStopping == true || members.HasLeft || wasAwaited;
         var isInterrupted = ActorInternals.IsInterrupted(own, familyEnds);
         var (messages, writes) = ActorInternals.DropMessages(own, actor);
         if (messages + writes == 0 && !isInterrupted)
             return;
         var when = isInterrupted ? "in the middle of a handler" : "before it had finished";
         var problem = $"{own.Self.Path.ToStringWithoutAddress()} was stopped {when} (unread messages: {messages}, open writes: {writes})";
-        handOff.Report(HandOffWait.Drain, host, shard?.Id, problem);
+        reports.Report(HandOffWait.Drain, host, shard?.Id, problem, moves: moves);
     }
 }

@@ -4,12 +4,12 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Remote.HandOff;
 
 /// <summary>Connects a shard region or proxy with its <see cref="RegionHandOff{TMessage, TRegion}"/>.</summary>
-internal sealed class RegionFilter : MailboxFilter, IShardRegion<Envelope, IActorRef>
+internal sealed class RegionFilter(
+    Filters filters, IActorRef region, Relay relay, Leave<IActorRef> leave, Membership members, Neighbours neighbours, RemotePeers peers,
+    LossReports reports) : MailboxFilter(filters, region), IShardRegion<Envelope, IActorRef>
 {
     // The part of Akka's times that a region may use up.
     private const double Share = 0.9;
-
-    private readonly RegionHandOff<Envelope, IActorRef> _handOff;
 
     // That of the last message of the application. Most regions get few types.
     private Type? _ordinary;
@@ -18,10 +18,7 @@ internal sealed class RegionFilter : MailboxFilter, IShardRegion<Envelope, IActo
     private bool _wasRegistered, _cannotWait;
     private long? _shutdownAt, _moveTime;
 
-    public RegionFilter(HandOffContext context, IActorRef region, Relay relay)
-        : base(context, region) => (_handOff, Relay) = (new(this), relay);
-
-    public Relay Relay { get; }
+    public Relay Relay => relay;
 
     /// <summary>Any thread.</summary>
     public IEnumerable<IActorRef> ShardActors => Cell.GetChildren();
@@ -29,14 +26,17 @@ internal sealed class RegionFilter : MailboxFilter, IShardRegion<Envelope, IActo
     public IEnumerable<ShardFilter> ShardFilters => ShardActors.Select(Of).OfType<ShardFilter>();
 
     /// <summary>The shards whose entities haven't got their stop message. Any thread.</summary>
-    public IEnumerable<ShardFilter> Unmoved => ShardFilters.Where(shard => !shard.IsStopping);
+    public IEnumerable<ShardFilter> Unmoved => ShardFilters.Where(shard => shard is { IsStopping: false, IsAside: false });
 
     /// <summary>Whether all entities have got their stop message, and no shard will follow. Any thread.</summary>
     public bool HasMovedShards => _hasEnded || (_isLeaveKnown && !Unmoved.Any());
 
+    /// <summary>Whether a shard waits for its entities. Any thread.</summary>
+    public bool IsDraining => Unmoved.Any(shard => shard.IsDraining);
+
     public bool CanRelay => Relay.IsArmed;
 
-    public bool KeepsCoordinator => Context.Membership is { HasLeft: true, MayWait: true }
+    public bool KeepsCoordinator => members is { HasLeft: true, MayWait: true }
         && Coordinator is { } coordinator && Of(coordinator) is CoordinatorFilter { IsBusy: true };
 
     public IEnumerable<IActorRef> Homes => State.Homes.Values.Distinct();
@@ -52,15 +52,17 @@ internal sealed class RegionFilter : MailboxFilter, IShardRegion<Envelope, IActo
     public long MoveTime =>
         _moveTime ??= (long)(MonotonicNanos.ToNanos(HandOffInternals.HandOffTimeoutOf(Cell.Props)) * Share);
 
-    public long LatestEnd => Context.Membership.MayWait && _shutdownAt is { } since
-        ? since + (long)(Context.Departure.RegionTime * Share)
+    public long LatestEnd => members.MayWait && _shutdownAt is { } since
+        ? since + (long)(members.Times.Regions * Share)
         : long.MinValue;
 
-    protected override bool IsWaiting => _handOff.IsWaiting || _movesShards;
+    protected override bool IsWaiting => Moves.IsWaiting || _movesShards;
 
     // Akka would stop a shard that starts now together with its messages.
     private bool IsAboutToStop => Relay.IsOn || (CanRelay
-        && Context.Now.Value - _shutdownAt > Math.Max(Context.Departure.RegionTime * Share, MonotonicNanos.PerSecond));
+        && Now.Value - _shutdownAt > Math.Max(members.Times.Regions * Share, MonotonicNanos.PerSecond));
+
+    private RegionHandOff<Envelope, IActorRef> Moves => field ??= new(this);
 
     private HandOffInternals.RegionState State => new(ActorInternals.ActorOf(Cell)!);
 
@@ -71,7 +73,7 @@ internal sealed class RegionFilter : MailboxFilter, IShardRegion<Envelope, IActo
         PollSoon();
     }
 
-    public bool MayDelayEnd() => !Context.Membership.Leaves || Context.Budget.AllowsFences;
+    public bool MayDelayEnd() => !members.Leaves || leave.Budget.AllowsFences(Now.Value);
 
     public void BeginRelay()
     {
@@ -79,7 +81,7 @@ internal sealed class RegionFilter : MailboxFilter, IShardRegion<Envelope, IActo
             Relay.Begin(State.TakeBuffers());
     }
 
-    public override void End(IEnumerable<Envelope> unread, Action<Envelope> drop)
+    protected override void End(IEnumerable<Envelope> unread, Action<Envelope> drop)
     {
         _hasEnded = true;
         var relays = CanRelay && ActorInternals.ActorOf(Cell) is not null;
@@ -107,7 +109,7 @@ internal sealed class RegionFilter : MailboxFilter, IShardRegion<Envelope, IActo
     {
         // A local region already has the messages. One without the feature drops them, and for longer if this one waits.
         // A node that hasn't answered yet must be asked, because the messages to it still wait here.
-        if (Context.Peers.Find(home.Path.Address)?.Snapshot is not { IsPlain: false } node
+        if (peers.Find(home.Path.Address)?.Snapshot is not { IsPlain: false } node
             || (node.IsConnected && node.Incarnation?.Features.HasFlag(Features.HandOff) == false))
         {
             return false;
@@ -117,7 +119,7 @@ internal sealed class RegionFilter : MailboxFilter, IShardRegion<Envelope, IActo
     }
 
     public bool MakesProgress(IActorRef home, long since) =>
-        Context.Peers.Find(home.Path.Address) is { Snapshot: { Responds: true, Link: { } link } } peer
+        peers.Find(home.Path.Address) is { Snapshot: { Responds: true, Link: { } link } } peer
         && (link.Connection.Heard.At.Value > since || (link.Connection.IsDrained && !peer.Forwarded.IsEmpty));
 
     public bool TryAnnounceLeave()
@@ -126,14 +128,14 @@ internal sealed class RegionFilter : MailboxFilter, IShardRegion<Envelope, IActo
             return false;
 
         // See CoordinatorFilter. Only a member that is Up can register with the next coordinator.
-        var canWait = !_cannotWait && Unmoved.Any() && Context.Membership.IsUp;
+        var canWait = !_cannotWait && Unmoved.Any() && members.IsUp;
         coordinator.Tell(HandOffInternals.GracefulShutdownRequest(Self), canWait ? ActorRefs.NoSender : Self);
         return true;
     }
 
     public void Ask(IActorRef coordinator) => coordinator.Tell(HandOffInternals.GetCurrentRegions(), Self);
 
-    public void OnTimeout(HandOffWait wait, string? shard, long waited) => Context.Report(
+    public void OnTimeout(HandOffWait wait, string? shard, long waited) => reports.Report(
         wait, Self.Path, shard,
         wait switch
         {
@@ -150,39 +152,39 @@ internal sealed class RegionFilter : MailboxFilter, IShardRegion<Envelope, IActo
             return true;
         if (Relay.TryTake(envelope) || Relay.TryAnswer(envelope))
             return false;
-        var now = Context.Now;
+        var now = Now;
         _wasRegistered = _wasRegistered || Coordinator is not null;
         switch (HandOffInternals.KindOf(message.GetType()))
         {
             case ShardingMessage.BeginHandOff:
-                return _handOff.OnBeginHandOff(HandOffInternals.ShardOf(message), envelope, now);
+                return Moves.OnBeginHandOff(HandOffInternals.ShardOf(message), envelope, now);
             case ShardingMessage.HandOff:
-                return _handOff.OnHandOff(HandOffInternals.ShardOf(message), envelope, now);
+                return Moves.OnHandOff(HandOffInternals.ShardOf(message), envelope, now);
             case ShardingMessage.HostShard when IsAboutToStop:
             case ShardingMessage.ShardHome when IsAboutToStop && Self.Equals(HandOffInternals.HomeOf(message)):
                 return false;
             case ShardingMessage.HostShard:
-                return _handOff.OnHostShard(HandOffInternals.ShardOf(message), envelope, TracedSender.Remove(envelope.Sender));
+                return Moves.OnHostShard(HandOffInternals.ShardOf(message), envelope, TracedSender.Remove(envelope.Sender));
             case ShardingMessage.ShardHome:
-                return _handOff.OnShardHome(HandOffInternals.ShardOf(message), HandOffInternals.HomeOf(message), envelope);
+                return Moves.OnShardHome(HandOffInternals.ShardOf(message), HandOffInternals.HomeOf(message), envelope);
             case ShardingMessage.GracefulShutdown:
                 OnGracefulShutdown(now);
-                return _handOff.OnLast(envelope, beginsLeave: true, endsShard: false, now);
+                return Moves.OnLast(envelope, beginsLeave: true, endsShard: false, now);
             case ShardingMessage.Timer when HandOffInternals.IsShutdownTimeout(message):
                 OnForcedStop(now);
                 return true;
             case ShardingMessage.Timer when HandOffInternals.OfApplication(message) is not null:
                 return true;
             case ShardingMessage.Timer:
-                return _handOff.OnLast(envelope, beginsLeave: false, endsShard: false, now);
+                return Moves.OnLast(envelope, beginsLeave: false, endsShard: false, now);
             case ShardingMessage.CurrentRegions:
-                _handOff.OnAnswer(TracedSender.Remove(envelope.Sender), now);
+                Moves.OnAnswer(TracedSender.Remove(envelope.Sender), now);
                 return false;
         }
         switch (message)
         {
             case ActorIdentity when Fence.NumberOf(message) is { } number:
-                _handOff.OnFenced(number, now);
+                Moves.OnFenced(number, now);
                 return false;
             case Terminated { ActorRef.Path.Parent: var parent }:
                 if (!parent.Equals(Self.Path))
@@ -190,7 +192,7 @@ internal sealed class RegionFilter : MailboxFilter, IShardRegion<Envelope, IActo
 
                 // The shard may come back, and that is only believed after the answer to a question.
                 PollSoon();
-                return _handOff.OnLast(envelope, beginsLeave: false, endsShard: true, now);
+                return Moves.OnLast(envelope, beginsLeave: false, endsShard: true, now);
             case not (ActorIdentity or Identify):
                 _ordinary = message.GetType();
                 break;
@@ -200,37 +202,47 @@ internal sealed class RegionFilter : MailboxFilter, IShardRegion<Envelope, IActo
 
     protected override void Poll()
     {
-        var (now, state) = (Context.Now, State);
+        var (now, state) = (Now, State);
         if (_movesShards)
         {
-            _handOff.AnnounceLeave();
-            _isLeaveKnown = state.IsProxy || _handOff.IsLeaveKnown
-                || (state.Coordinator is null && !(_wasRegistered && Context.Departure.Neighbours.AnyStays(Relay.Role)));
+            Moves.AnnounceLeave();
+            _isLeaveKnown = state.IsProxy || Moves.IsLeaveKnown
+                || (state.Coordinator is null && !(_wasRegistered && neighbours.AnyStays(Relay.Role)));
         }
-        if (Context.Departure.IsOverdue)
+        if (leave.IsOverdue(now.Value))
         {
             OnForcedStop(now);
             _movesShards = false;
             Cell.Stop();
         }
-        _handOff.Poll(now);
+        Moves.Poll(now);
     }
+
+    protected override void GiveUp()
+    {
+        _hasEnded = true;
+        Moves.GiveUp();
+    }
+
+    // The application's extractor must not get the answers to this filter's questions.
+    protected override bool PassesAside(in Envelope envelope) =>
+        Fence.NumberOf(envelope.Message) is null && HandOffInternals.KindOf(envelope.Message.GetType()) != ShardingMessage.CurrentRegions;
 
     private void OnGracefulShutdown(MonotonicNanos now)
     {
         // After Cluster.Leave, the coordinator may send it before the shutdown does.
-        if (Context.Membership.HasLeft)
-            Context.Departure.Arm(Relay);
+        if (members.HasLeft)
+            Relay.Arm();
         (_cannotWait, _shutdownAt) = (true, now.Value);
         if (_movesShards && State.Stopping.Count == 0 && Shards > 0)
-            _handOff.AnnounceLeave(again: true);
+            Moves.AnnounceLeave(again: true);
     }
 
     private void OnForcedStop(MonotonicNanos now)
     {
         if (Shards > 0 && !Relay.IsOn)
         {
-            Context.Report(
+            reports.Report(
                 HandOffWait.Farewell, Self.Path, shard: null, $"This region stops, but {Shards} of its shards haven't moved",
                 now.Value - (_shutdownAt ?? now.Value));
         }

@@ -7,11 +7,12 @@ namespace ActorUdp.Remote.HandOff;
 /// overtake what an entity has stashed, and the shard would forget its own buffers. An entity that passivates gets its
 /// <c>PoisonPill</c> in the same way.
 /// </summary>
-internal sealed class ShardFilter(HandOffContext context, IActorRef shard) : MailboxFilter(context, shard)
+internal sealed class ShardFilter(
+    Filters filters, IActorRef shard, Leave<IActorRef> leave, Membership members, Neighbours neighbours, Leftovers leftovers,
+    LossReports reports) : MailboxFilter(filters, shard)
 {
     private const string Question = "actor-udp-passivation";
 
-    private readonly List<Envelope> _handOffs = [];
     private readonly List<Passivation> _passivating = [];
 
     // Null: the entity has finished. Timers and replies may keep it busy later, but those aren't requests.
@@ -32,10 +33,10 @@ internal sealed class ShardFilter(HandOffContext context, IActorRef shard) : Mai
 
     /// <summary>Whether its callers have waited for the whole limit, and a stop message is still behind a backlog. Any thread.</summary>
     public bool IsStalled => _isStopping
-        && Context.Now.Value - _since >= HandOffLimits.Close
+        && Now.Value - _since >= HandOffLimits.Close
         && ActorInternals.ChildrenOf(Self).Any(entity => ActorInternals.LoadOf(entity) is { IsPlain: true, Queued: > 1 });
 
-    protected override bool IsWaiting => _handOffs.Count + _passivating.Count > 0;
+    protected override bool IsWaiting => Held.Count + _passivating.Count > 0;
 
     protected override bool Passes(in Envelope envelope)
     {
@@ -46,8 +47,8 @@ internal sealed class ShardFilter(HandOffContext context, IActorRef shard) : Mai
         {
             case ShardingMessage.HandOff:
                 // A shard that has stashed it gets it here a second time. The limit still runs from the first.
-                (_since, _isDraining) = (_since ?? Context.Now.Value, true);
-                _handOffs.Add(envelope);
+                (_since, _isDraining) = (_since ?? Now.Value, true);
+                Hold(envelope);
                 break;
             case ShardingMessage.Passivate:
                 if (HandOffInternals.StopMessageOf(envelope.Message) is not PoisonPill
@@ -63,7 +64,7 @@ internal sealed class ShardFilter(HandOffContext context, IActorRef shard) : Mai
                 if (identity is not { MessageId: Question, Subject: var entity })
                     return true;
                 if (Self.Path.Equals(entity?.Path.Parent))
-                    _passivating.Add(new(entity!, Context.Now.Value));
+                    _passivating.Add(new(entity!, Now.Value));
                 break;
             default:
                 _ordinary = type;
@@ -75,46 +76,63 @@ internal sealed class ShardFilter(HandOffContext context, IActorRef shard) : Mai
 
     protected override void Poll()
     {
-        var now = Context.Now.Value;
+        var now = Now.Value;
         _passivating.RemoveAll(one =>
         {
             if (!one.IsOver(now))
                 return false;
-            Context.Leftovers.Expect(one.Entity);
+            leftovers.Expect(one.Entity);
             one.Entity.Tell(PoisonPill.Instance, Self);
             return true;
         });
-        if (_handOffs.Count == 0)
+        if (Held.Count == 0)
             return;
         var kept = HandOffInternals.KeptBy(Cell);
         var waited = now - _since!.Value;
-        var mayWait = waited < HandOffLimits.Close && Context.Departure.MayDrain(HandOffInternals.RoleOf(Cell.Props));
+        var mayWait = waited < leave.DrainTime && MayDrain();
         if (mayWait && Waits(kept - KeptBehindEndlessBacklogs(), now))
             return;
         _hasTimedOut = kept > 0;
         var problem = $"Shard {Id} must move, but hasn't passed all messages to its entities";
         if (_hasTimedOut)
-            Context.Report(HandOffWait.Drain, Self.Path.Parent, Id, problem, waited);
-        _handOffs.ForEach(Release);
-        _handOffs.Clear();
+            reports.Report(HandOffWait.Drain, Self.Path.Parent, Id, problem, waited);
+        ReleaseHeld();
         (_isStopping, _isDraining) = (true, false);
     }
 
+    protected override void GiveUp() => _passivating.ForEach(one => one.Entity.Tell(PoisonPill.Instance, Self));
+
+    protected override bool PassesAside(in Envelope envelope)
+    {
+        if (envelope.Message is not ActorIdentity { MessageId: Question, Subject: var entity })
+            return true;
+        if (Self.Path.Equals(entity?.Path.Parent))
+            entity!.Tell(PoisonPill.Instance, Self);
+        return false;
+    }
+
+    private bool MayDrain() => members.MayWait && leave.Step switch
+    {
+        LeaveStep.NotBegun => true,
+        < LeaveStep.AkkaStopsRegions => neighbours.AnyStays(HandOffInternals.RoleOf(Cell.Props)),
+        _ => false,
+    };
+
     // No wait can save these messages.
     private int KeptBehindEndlessBacklogs() =>
-        Context.Departure.Unfinished.Where(entity => Self.Path.Equals(entity.Path.Parent))
+        leave.Unfinished.Where(entity => Self.Path.Equals(entity.Path.Parent))
             .Sum(entity => HandOffInternals.KeptFor(Cell, entity));
 
     /// <param name="kept">The messages that the shard itself still has, for entities that start or passivate.</param>
     /// <param name="now">The current time.</param>
     private bool Waits(int kept, long now)
     {
-        _families ??= Context.Departure.Families ?? ActorInternals.Watch();
+        _families ??= leave.Families ?? ActorInternals.Watch();
         var waits = kept > 0;
         foreach (var entity in Cell.GetChildren())
         {
             if (!_drains.TryGetValue(entity, out var drain) || (drain is null && kept > 0))
-                _drains[entity] = drain = new(now) { IsEndless = Context.Departure.Unfinished.Contains(entity) };
+                _drains[entity] = drain = new(now) { IsEndless = leave.Unfinished.Contains(entity) };
             if (drain?.IsOver(_families.Look([entity], now), now) == false)
                 waits = true;
             else if (kept == 0)

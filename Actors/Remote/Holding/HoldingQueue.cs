@@ -38,6 +38,7 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
     // Whether there is work before the next message of the inner queue: a poll, or released messages.
     private volatile bool _hasWork;
     private bool _stops;
+    private bool _isAside;
     private bool _isPassingOn;
 
     /// <param name="holding">The feature.</param>
@@ -85,15 +86,33 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
 
     public bool TryDequeue(out Envelope envelope)
     {
-        do
+        while (!_isAside)
         {
-            if ((_hasWork || _timer is not null) && TryTakeReleased(out envelope))
-                return true;
+            envelope = default;
+            try
+            {
+                if ((_hasWork || _timer is not null) && TryTakeReleased(out envelope))
+                    return true;
+            }
+            catch (Exception fault)
+            {
+                StepAside(fault);
+                return envelope.Message is not null || TryTakeAside(out envelope);
+            }
             if (!Inner.TryDequeue(out envelope))
                 return false;
+            try
+            {
+                if (Passes(envelope))
+                    return true;
+            }
+            catch (Exception fault)
+            {
+                _released.Enqueue((envelope, Shard: null));
+                StepAside(fault);
+            }
         }
-        while (!Passes(envelope));
-        return true;
+        return TryTakeAside(out envelope);
     }
 
     public void CleanUp(IActorRef owner, IMessageQueue deadletters)
@@ -129,6 +148,11 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
 
     void IHoldingActor<Envelope, IActorRef>.Release(List<HeldMessage> messages)
     {
+        if (_isAside)
+        {
+            messages.ForEach(held => _released.Enqueue((held.Message, Shard: null)));
+            return;
+        }
         var hasEnded = messages.Select(held => held.Home).Distinct().ToDictionary(home => home, HasEnded);
         foreach (var held in messages)
         {
@@ -192,6 +216,29 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
         return _hasWork;
     }
 
+    /// <summary>No supervisor would see the fault, so it would end the process. The actor gets all held messages instead.</summary>
+    private void StepAside(Exception fault)
+    {
+        _isAside = true;
+        _stops = true;
+        _hasWork = true;
+        _holding.Local.Checks.OnFault("actor-udp.hold-messages", _self.Path, fault);
+        ReleaseFirst(_homes.ReleaseAll);
+    }
+
+    private bool TryTakeAside(out Envelope envelope)
+    {
+        do
+        {
+            _hasWork = _released.TryDequeue(out var next);
+            envelope = next.Envelope;
+            if (!_hasWork && !Inner.TryDequeue(out envelope))
+                return false;
+        }
+        while (envelope.Message is Tick or ActorIdentity { MessageId: Question });
+        return true;
+    }
+
     private void Poll()
     {
         if (_borrowed.Exists && Region is { } region)
@@ -204,8 +251,14 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
     {
         var later = _released.ToArray();
         _released.Clear();
-        release();
-        Array.ForEach(later, _released.Enqueue);
+        try
+        {
+            release();
+        }
+        finally
+        {
+            Array.ForEach(later, _released.Enqueue);
+        }
         FollowHomes();
     }
 

@@ -72,7 +72,10 @@ internal static class FailoverInternals
 
     /// <summary>Whether the next host of a singleton asks the previous one to stop it.</summary>
     public static bool IsHandOverToMe(object message) =>
-        message is ActorSelectionMessage { Message: { } inner } && inner.GetType().FullName == HandOverToMe;
+        message is ActorSelectionMessage { Message: { } inner } && IsHandOverRequest(inner);
+
+    /// <summary>The same, as the previous host gets it.</summary>
+    public static bool IsHandOverRequest(object message) => message.GetType().FullName == HandOverToMe;
 
     /// <summary>Whether such an actor is a shard region, or its proxy.</summary>
     public static bool IsRegion(Props props) => props.Type.FullName == Region;

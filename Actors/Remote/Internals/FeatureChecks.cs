@@ -3,7 +3,7 @@ using ActorUdp.Diagnostics;
 
 namespace ActorUdp.Remote.Internals;
 
-/// <summary>Checks the features that a node can do without, and remembers those that its version of Akka turns off. Thread-safe.</summary>
+/// <summary>Checks the features that a node can do without, and remembers those that are off against its will. Thread-safe.</summary>
 internal sealed class FeatureChecks(ILoggingAdapter log)
 {
     private readonly ConcurrentDictionary<string, Problem> _off = [];
@@ -20,6 +20,15 @@ internal sealed class FeatureChecks(ILoggingAdapter log)
         if (_off.TryAdd(feature.Name, Problem.Warning(NodeProblemKind.FeatureOff, $"{lack} {consequence} Upgrade ActorUdp.")))
             log.Warning("{Problem} {Effect} Upgrade ActorUdp.", lack, consequence);
         return false;
+    }
+
+    /// <summary>A feature has thrown an exception in the mailbox of one of Akka's actors, and leaves that actor alone from now on.</summary>
+    public void OnFault(string feature, ActorPath actor, Exception fault)
+    {
+        var text = $"{feature} has failed at {actor.ToStringWithoutAddress()} ({fault.GetType().Name}). "
+            + "That actor continues as with Akka alone.";
+        _off.TryAdd(feature, Problem.Warning(NodeProblemKind.FeatureOff, text));
+        log.Error(fault, "{Problem} Please report this (docs/troubleshooting.md#a-feature-is-off).", text);
     }
 
     /// <summary>Says if Akka is newer than the one that this assembly was built with, which is the one of the specs.</summary>

@@ -17,6 +17,7 @@ internal sealed class FirstSeedQueue(LocalNode local, SeedCheck check, WatchedSe
     private long? _deadline;
     private long _warnedAt = long.MinValue / 2;
     private bool _hasPassedTick;
+    private bool _isAside;
 
     public bool HasMessages => _queue.HasMessages;
 
@@ -44,14 +45,29 @@ internal sealed class FirstSeedQueue(LocalNode local, SeedCheck check, WatchedSe
     {
         while (_queue.TryDequeue(out envelope))
         {
-            if (JoinInternals.IsNack(envelope.Message) && AkkaAddresses.TryToPeer(envelope.Sender.Path.Address, out var name))
-                Array.Find(seeds, seed => seed.Name == name)?.OnAnswered();
-            var isTick = JoinInternals.IsTick(envelope.Message);
-            _hasPassedTick = isTick && !TakesTick();
-            if (!isTick || _hasPassedTick)
+            try
+            {
+                if (_isAside || Passes(envelope))
+                    return true;
+            }
+            catch (Exception fault)
+            {
+                // No supervisor would see it, so it would end the process.
+                _isAside = true;
+                local.Checks.OnFault("The check of seed nodes", actor.Path, fault);
                 return true;
+            }
         }
         return false;
+    }
+
+    private bool Passes(in Envelope envelope)
+    {
+        if (JoinInternals.IsNack(envelope.Message) && AkkaAddresses.TryToPeer(envelope.Sender.Path.Address, out var name))
+            Array.Find(seeds, seed => seed.Name == name)?.OnAnswered();
+        var isTick = JoinInternals.IsTick(envelope.Message);
+        _hasPassedTick = isTick && !TakesTick();
+        return !isTick || _hasPassedTick;
     }
 
     private bool TakesTick()

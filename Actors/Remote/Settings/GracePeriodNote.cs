@@ -8,6 +8,9 @@ internal static class GracePeriodNote
     /// <summary>The line for the log; null: none.</summary>
     public static string? For(UdpSettings settings)
     {
+        // Whoever followed the advice would turn the long waits on.
+        if (!settings.WaitsForBacklogs)
+            return null;
         if (settings.IsGracePeriodSet || settings.Platform == Platform.Machine)
             return null;
         return $"This node runs {settings.Platform.Place}, so it assumes that it may live for "

@@ -15,10 +15,10 @@ internal static class LongWaits
             yield return "actor-udp.hold-messages = on: messages for entities and singletons wait for up to "
                 + $"{SettingUnits.Format(settings.GiveUpTimeout)} while their node is silent. {Binder}";
         }
-        if (settings.GracePeriod > settings.Platform.GracePeriod)
+        if (settings.IsGracePeriodSet)
         {
-            yield return $"actor-udp.grace-period = {SettingUnits.Format(settings.GracePeriod)}: this node may wait so long after SIGTERM, "
-                + $"instead of {SettingUnits.Format(settings.Platform.GracePeriod)}. {Binder}";
+            yield return $"actor-udp.grace-period = {SettingUnits.Format(settings.GracePeriod)}: after SIGTERM, this node waits for the "
+                + $"backlogs of its actors within that time. {Binder}";
         }
     }
 }

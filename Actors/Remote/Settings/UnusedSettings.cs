@@ -42,13 +42,14 @@ internal static class UnusedSettings
             "path" when !hasTcp && settings.Path == PathKind.Tcp => "without Akka's TCP transport. Messages use UDP",
             "control-maximum-message-size" => "with Akka.Remote. actor-udp.maximum-message-size applies to all lanes",
             "shutdown-flush-timeout" => "on the shutdown of an Akka node. Set akka.remote.flush-wait-on-shutdown",
-            "fast-failover" or "lossless-hand-off" or "hold-messages" when !hasCluster => "without Akka.Cluster",
+            "fast-failover" or "lossless-hand-off" or "hold-messages" or "cluster-features" when !hasCluster => "without Akka.Cluster",
             "fast-failover" when isTcp => "with actor-udp.path = tcp, because the proof of a crash needs UDP. Akka's times apply",
             "fast-failover-port" when !settings.FastFailover || !hasCluster || isTcp => "without fast failover",
             "busy-node-patience" when isTcp => "on a blocked thread pool with actor-udp.path = tcp, because TCP needs that pool",
             "send-socket" or "batch-io" or "socket-receive-buffer" or "socket-send-buffer" when isTcp =>
                 "with actor-udp.path = tcp, because this node has no UDP socket",
             "grace-period" or "hold-messages" when !settings.LosslessHandOff => "with actor-udp.lossless-hand-off = off",
+            "grace-period" when !settings.ClusterFeatures => "with actor-udp.cluster-features = off",
             "trace-message-types" when !settings.Traces => "without actor-udp.traces = on",
             "fixed-window" when settings.CongestionControl != CongestionControl.Fixed =>
                 "without actor-udp.congestion-control = fixed",

@@ -11,7 +11,7 @@ internal sealed class ShardRouting(LocalNode local) : IShards
     private readonly ConditionalWeakTable<ActorCell, ObservedRegion> _regions = [];
 
     // True only after the first region, because the check loads the package.
-    private readonly Lazy<bool> _works = new(() => Works(local));
+    private readonly Lazy<bool> _works = new(() => local.Settings.ClusterFeatures && Works(local));
 
     public static bool Works(LocalNode local) =>
         local.Checks.Works(ExtractorInternals.Feature(), "A large message delays all shards of a region.");

@@ -29,7 +29,9 @@ internal static class SettingKeys
     public static Config ReadableDefaults()
     {
         var root = ReferenceFile.Parse();
-        UdpSettings defaults = new();
+
+        // Programs of 0.8.0 read this key as a switch.
+        UdpSettings defaults = new() { LosslessHandOff = true };
         foreach (var key in All.Where(key => AutoValue.Is(root.GetValue(key.FullName))))
         {
             var dot = key.FullName.LastIndexOf('.');

@@ -126,7 +126,12 @@ internal static class SettingRelations
             s => s.TlsThumbprint.Length > 0 || !s.TlsUseThumbprintOverFile, nameof(UdpSettings.TlsThumbprint), nameof(UdpSettings.TlsUseThumbprintOverFile)),
         new("must be [] if tls.suppress-validation is on; otherwise, anyone can create a certificate with these names",
             s => s.TlsPeerNames.Count == 0 || !s.TlsSuppressValidation, nameof(UdpSettings.TlsPeerNames), nameof(UdpSettings.TlsSuppressValidation)),
+        NeedsClusterFeatures(nameof(UdpSettings.FastFailover), "off", s => s.FastFailover),
+        NeedsClusterFeatures(nameof(UdpSettings.BusyNodePatience), "off", s => s.BusyNodePatience > TimeSpan.Zero),
+        NeedsClusterFeatures(nameof(UdpSettings.LosslessHandOff), "auto or off", s => s.IsHandOffChosen),
+        NeedsClusterFeatures(nameof(UdpSettings.HoldMessages), "auto or off", s => s.HoldsMessagesLong),
     ];
+
     /// <summary>
     /// Changes defaults that conflict with settings, so that each setting can be changed alone. Conflicts between settings remain.
     /// </summary>
@@ -145,4 +150,8 @@ internal static class SettingRelations
         }
         return changed;
     }
+
+    private static SettingRelation NeedsClusterFeatures(string property, string allowed, Func<UdpSettings, bool> isOn) => new(
+        $"must be {allowed} without cluster-features, because it changes how Akka.Cluster works",
+        s => s.ClusterFeatures || !isOn(s), property, nameof(UdpSettings.ClusterFeatures));
 }

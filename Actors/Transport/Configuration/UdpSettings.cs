@@ -10,6 +10,7 @@ public sealed record UdpSettings : ProtocolSettings
 {
     // Null stands for the value "auto".
     private readonly TimeSpan? _gracePeriod;
+    private readonly bool? _losslessHandOff;
     private readonly bool? _holdMessages;
 
     /// <summary>The address or host name that the listener binds to.</summary>
@@ -139,14 +140,17 @@ public sealed record UdpSettings : ProtocolSettings
     /// <summary>
     /// How long the platform lets a node live after SIGTERM. <see cref="LosslessHandOff"/> only waits while the rest of it is
     /// enough for Akka's own steps. Unless it is set, an Akka node assumes 10 s in a container outside Kubernetes, and 30 s
-    /// elsewhere.
+    /// elsewhere. Setting it also makes a leaving node wait for backlogs.
     /// </summary>
     [Setting("grace-period", "1 s", "1 h")]
     public TimeSpan GracePeriod { get => _gracePeriod ?? Platform.GracePeriod; init => _gracePeriod = value; }
 
-    /// <summary>Whether Akka.Cluster.Sharding loses no message when a shard moves.</summary>
+    /// <summary>
+    /// Whether shards and singletons move without losing the messages that are on their way. If you set it to true, or set
+    /// <see cref="GracePeriod"/>, a leaving node also waits for backlogs. Otherwise, a moving actor gets 500 ms.
+    /// </summary>
     [Setting("lossless-hand-off")]
-    public bool LosslessHandOff { get; init; } = true;
+    public bool LosslessHandOff { get => _losslessHandOff ?? true; init => _losslessHandOff = value; }
 
     /// <summary>
     /// Whether messages for entities and singletons wait while their node doesn't respond. If you set it to true, they wait until
@@ -154,6 +158,13 @@ public sealed record UdpSettings : ProtocolSettings
     /// </summary>
     [Setting("hold-messages")]
     public bool HoldMessages { get => _holdMessages ?? true; init => _holdMessages = value; }
+
+    /// <summary>
+    /// Whether ActorUdp adds anything to Akka.Cluster, such as the lossless hand-off. False: it only carries the messages, and
+    /// the features that need more must not be turned on.
+    /// </summary>
+    [Setting("cluster-features")]
+    public bool ClusterFeatures { get; init; } = true;
 
     /// <summary>Whether messages between Akka's actors continue the trace of their sender. Only for Akka.Remote.</summary>
     [Setting("traces")]
@@ -250,6 +261,12 @@ public sealed record UdpSettings : ProtocolSettings
 
     internal bool IsGracePeriodSet => _gracePeriod is not null;
 
+    /// <summary>Whether <see cref="LosslessHandOff"/> is set, and true.</summary>
+    internal bool IsHandOffChosen => _losslessHandOff == true;
+
+    /// <summary>Whether the hand-off has its long waits.</summary>
+    internal bool WaitsForBacklogs => _losslessHandOff ?? IsGracePeriodSet;
+
     /// <summary>Whether <see cref="HoldMessages"/> is set, and true.</summary>
     internal bool HoldsMessagesLong => _holdMessages == true;
 
@@ -283,7 +300,8 @@ public sealed record UdpSettings : ProtocolSettings
     /// <summary>
     /// Reads settings from appsettings.json and other sources of .NET:
     /// <c>UdpSettings.Bind(section.AsEnumerable(makePathsRelative: true))</c>. Use it instead of .NET's <c>Get</c> and <c>Bind</c>.
-    /// Those set every property, which turns the defaults of <see cref="HoldMessages"/> and <see cref="GracePeriod"/> into choices.
+    /// Those set every property, which turns the defaults of <see cref="HoldMessages"/>, <see cref="LosslessHandOff"/> and
+    /// <see cref="GracePeriod"/> into choices.
     /// </summary>
     /// <param name="values">
     /// Names and values. A name is that of a property or of a key, such as <c>OverflowQueue</c> or <c>SendQueue:Overflow</c>. A value

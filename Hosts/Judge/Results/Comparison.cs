@@ -72,6 +72,10 @@ internal sealed class Comparison(IReadOnlyList<Figures> ours, IReadOnlyList<Figu
         if (outcome.IsStrict() && Akka[outcome] == 0)
             return Ours[outcome] > 0;
 
+        // Akka's second cluster loses the jobs that ours begins late.
+        if (outcome == Outcome.Useless && Akka[Outcome.SecondCluster] > Ours[Outcome.SecondCluster])
+            return Tolerance.IsExceeded(outcome, Ours[outcome] + Ours[Outcome.Lost], Akka[outcome] + Akka[Outcome.Lost]);
+
         // The one trade: our waits may cost time, as long as no further request times out, and no node is killed.
         var hasHarm = Ours[Outcome.Timeouts] > Akka[Outcome.Timeouts] || Ours[Outcome.Killed] > Akka[Outcome.Killed];
         if (outcome.IsTime() && !hasHarm)

@@ -25,7 +25,14 @@ internal sealed partial class Table(Circumstance? choice)
 {
     private readonly Dictionary<string, string> _lines = Read(NameOf(choice));
 
-    public IEnumerable<Cell> Cells => choice is null ? Cell.Grid.UnionBy(Files.Faults(), cell => cell.Name) : Cell.GridOf(choice);
+    public IEnumerable<Cell> Cells => choice switch
+    {
+        null => OfDefaults,
+        _ when choice == Circumstance.Waiting => OfDefaults.Where(MovesActors).Select(cell => cell.With(choice)),
+        _ => Cell.GridOf(choice),
+    };
+
+    private static IEnumerable<Cell> OfDefaults => Cell.Grid.UnionBy(Files.Faults(), cell => cell.Name);
 
     public static string Format(Cell cell, Figures ours, Figures akka)
     {
@@ -61,6 +68,9 @@ internal sealed partial class Table(Circumstance? choice)
         File.WriteAllLines(Files.PathOf(NameOf(choice)), lines.Prepend(head));
         Console.WriteLine($"{NameOf(choice)} now has these figures, also the worse ones.");
     }
+
+    private static bool MovesActors(Cell cell) =>
+        cell.Events.Any(one => one.Name is "deployment" or "rebalance" or "slow-journal" or "scale-down" or "shutdown");
 
     /// <exception cref="FormatException">The file is damaged, for example by a merge.</exception>
     private static Dictionary<string, string> Read(string name)

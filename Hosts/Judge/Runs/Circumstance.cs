@@ -49,11 +49,15 @@ internal sealed record Circumstance(string Name, string Settings = "", bool MayL
     /// <summary>Each request to the service's singleton has 100 KB.</summary>
     public static Circumstance Documents { get; } = OfService("documents");
 
+    /// <summary>A leaving node waits for backlogs.</summary>
+    public static Circumstance Waiting { get; } = new("waiting", "actor-udp.lossless-hand-off = on");
+
     /// <summary>Settings that help some applications and hurt others. Each is off by default, and has a table of its own.</summary>
     public static Circumstance[] Choices { get; } =
     [
         new("failover", "actor-udp.fast-failover = on"),
         new("holding", "actor-udp.hold-messages = on"),
+        Waiting,
     ];
 
     /// <summary>With these, ActorUdp must not be worse than Akka alone.</summary>

@@ -14,7 +14,8 @@ internal sealed class ProblemCheck(SimulatedNetwork network, Recorder recorder)
     public void Look(IEnumerable<SimulatedNode> all)
     {
         var nodes = all.Where(node => node.IsRunning).ToLookup(node => node.IsAkkaAlone);
-        var problems = nodes[false].SelectMany(node => node.Udp.Core.Problems().Select(problem => (node.Name, Problem: problem))).ToList();
+        var problems = nodes[false].Where(node => !HasShutDown(node))
+            .SelectMany(node => node.Udp.Core.Problems().Select(problem => (node.Name, Problem: problem))).ToList();
         if (problems.Find(one => one.Problem.IsBad) is ({ } name, var red))
             _firstRed ??= $"{name} is red at {Outcomes.Format(network.Elapsed.TotalSeconds)} s: {red.Text}";
 
@@ -37,4 +38,7 @@ internal sealed class ProblemCheck(SimulatedNetwork network, Recorder recorder)
         if (isHarmless && _firstRed is not null)
             recorder.Count(Outcome.WrongColor, $"nothing does harm, but {_firstRed}");
     }
+
+    // Its process may still run for a moment, but nobody asks it any more.
+    private static bool HasShutDown(SimulatedNode node) => node.Udp.Core.Problems().Contains(Endpoints.NodeProblems.ShutDown);
 }

@@ -124,8 +124,6 @@ spec:
                   fieldPath: metadata.name
             - name: ActorUdp__Tls__SecretFile
               value: /etc/actorudp/secret
-            - name: ActorUdp__GracePeriod # terminationGracePeriodSeconds without the preStop hook.
-              value: 85 s
             - name: Akka__Remote__PublicHostName
               value: $(POD_NAME).shop
             - name: Akka__Remote__Port

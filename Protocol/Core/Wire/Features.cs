@@ -47,6 +47,9 @@ internal enum Features
     /// <summary>In a Hello: the dialer tries its second path while it gets the FLOW_STUCK frame.</summary>
     SecondPathRequest = 0x800,
 
+    /// <summary>The listener's node asks the proxies of a singleton to hold their messages just before it stops that singleton.</summary>
+    LateHold = 0x1000,
+
     /// <summary>The bits that <see cref="HandshakeField.Features"/> carries.</summary>
     Further = ~0x1FF,
 

@@ -13,22 +13,6 @@ public sealed class FamilyDrainSpec
     [Fact]
     public void An_idle_entity_is_not_awaited() => Assert.Equal((0, 0), Leave(_ => default));
 
-    [Theory]
-    [InlineData(80, 4_000_000_000)]
-    [InlineData(100, long.MaxValue)]
-    public void The_pace_of_a_backlog_says_how_long_it_will_last(int afterASecond, long nanoseconds)
-    {
-        var queued = 100;
-        var families = new Families<bool>(_ => [], _ => new(100 - queued, IsRunning: true, queued));
-        var backlogs = new Backlogs<bool>(families, () => [false]);
-        Assert.False(backlogs.AreWorkedOff(0));
-
-        queued = afterASecond;
-
-        Assert.False(backlogs.AreWorkedOff(MonotonicNanos.PerSecond));
-        Assert.Equal(nanoseconds, backlogs.TimeLeft);
-    }
-
     [Fact]
     public void The_answer_of_a_child_is_new_work() =>
         Assert.Equal(2_000, Drain(at => new(at / 400, Kept: at is >= 400 and < 2_000 ? 1 : 0), at => new(0, at < 400)));

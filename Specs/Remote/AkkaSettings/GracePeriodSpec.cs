@@ -18,7 +18,7 @@ public sealed class GracePeriodSpec
     {
         var found = signs.Split(' ').Select(sign => sign.Split('=')).ToDictionary(sign => sign[0], sign => sign[^1]);
 
-        var settings = Read("grace-period = auto", Platform.Detect(found.GetValueOrDefault, found.ContainsKey));
+        var settings = Read("grace-period = auto, lossless-hand-off = on", Platform.Detect(found.GetValueOrDefault, found.ContainsKey));
 
         Assert.Equal(seconds, settings.GracePeriod.TotalSeconds);
         if (note is null)

@@ -28,7 +28,7 @@ public sealed class LaterAkkaSpec
         Assert.Collection(
             warnings,
             line => Assert.Matches(
-                @"^actor-udp.lossless-hand-off = on .* lacks the collection \S+_pendingInvocations. The feature is off", line),
+                @"^actor-udp.lossless-hand-off .* lacks the collection \S+_pendingInvocations. The feature is off", line),
             line => Assert.Matches("^The priority of heartbeats .* lacks the actor /system/remote-watcher. Heartbeats", line),
             line => Assert.Matches("^The report of quarantines .* lacks the actor /system/endpointManager. Quarantined", line),
             line => Assert.Matches("lacks the field <HasCluster>k__BackingField. Settings.HasCluster is false", line),

@@ -66,6 +66,8 @@ public sealed class RandomLeavesSpec(ITestOutputHelper output)
         var settings = Maybe("akka.cluster.sharding.state-store-mode = persistence") + Maybe("actor-udp.traces = on")
             + Maybe("akka.cluster.sharding.remember-entities = on") + Maybe("actor-udp.fast-failover = on")
             + Maybe("akka.cluster.sharding.rebalance-interval = 1 s");
+        var waitsLong = network.Seed % 2 == 0;
+        settings += waitsLong ? "actor-udp.lossless-hand-off = on\n" : "";
         var service = new SimulatedService(network, settings);
         try
         {
@@ -77,7 +79,7 @@ public sealed class RandomLeavesSpec(ITestOutputHelper output)
             [
                 .. from kind in kinds
                    from one in kind.Value.Harms
-                   where one.Entries.Count > 0 && !(kind.Key.HasRule() && one.Entries == kind.Value.Lost)
+                   where one.Entries.Count > 0 && !(MayLose(kind.Key) && one.Entries == kind.Value.Lost)
                    let first = one.Entries[0]
                    select $"{kind.Key}: {one.Entries.Count} {one.Name}, first at {(double)first.At / Stopwatch.Frequency:0.00} s on "
                        + $"{first.Node}, from {first.Request?.Node} to {first.Request?.To ?? first.Actor}",
@@ -89,6 +91,12 @@ public sealed class RandomLeavesSpec(ITestOutputHelper output)
         {
             output.WriteLine(settings + string.Join('\n', service.Log));
         }
+
+        // The carts' children are nearly always busy, so they can have more work than the default waits for. A warning must say so.
+        bool MayLose(Traffic kind) => kind.HasRule() || (kind == Traffic.Children && service.Log.Any(NamesBacklog));
+
+        static bool NamesBacklog(string line) => line.Contains("/cart-Children-", StringComparison.Ordinal)
+            && line.Contains("A moving actor gets at most 0.5 s", StringComparison.Ordinal);
 
         string Maybe(string setting) => random.Next(4) == 0 ? $"{setting}\n" : "";
     }

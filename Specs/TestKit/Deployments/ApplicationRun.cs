@@ -55,10 +55,13 @@ internal sealed class ApplicationRun : SimulatedCluster
 
     private int Finished => Count(_application.Stages.Length - 1, OrderStep.Passed);
 
-    public static async Task<ApplicationRun> Of(Application application, bool isOn = true)
+    public static Task<ApplicationRun> Of(Application application, bool isOn = true) =>
+        Of(application, $"lossless-hand-off = {(isOn ? "on" : "off")}, grace-period = {application.GracePeriod} s");
+
+    public static async Task<ApplicationRun> Of(Application application, string settings)
     {
         await using var run = new ApplicationRun(application);
-        await run.Deploy($"lossless-hand-off = {(isOn ? "on" : "off")}, grace-period = {application.GracePeriod} s");
+        await run.Deploy(settings);
         return run;
     }
 
@@ -155,7 +158,7 @@ internal sealed class ApplicationRun : SimulatedCluster
     private void Leave(int node, ActorSystem system)
     {
         var shutdown = CoordinatedShutdown.Get(system);
-        var hasPhases = system.Settings.Config.GetBoolean("actor-udp.lossless-hand-off") && _application.Nodes[node] != "";
+        var hasPhases = system.Settings.Config.GetString("actor-udp.lossless-hand-off") != "off" && _application.Nodes[node] != "";
         foreach (var phase in _phases.Where(_ => hasPhases).SelectMany(phase => (string[])[phase.Own, phase.Next]))
         {
             shutdown.AddTask(phase, "note", () =>

@@ -10,6 +10,7 @@ namespace ActorUdp.Specs.TestKit.Deployments;
 /// </summary>
 public sealed class HandOffSpec
 {
+    private const string LongWaits = "actor-udp.lossless-hand-off = on\n";
     private const string Off = "actor-udp.lossless-hand-off = off\n";
     private const string Remembers = "akka.cluster.sharding { remember-entities = on, remember-entities-store = eventsourced }\n";
 
@@ -68,7 +69,7 @@ public sealed class HandOffSpec
     [Trait("Category", "Slow")]
     [Trait("Runs", "Audit")]
     [MemberData(nameof(BusyEntities))]
-    public Task An_entity_has_not_finished(bool isOn, EntityKind kind) => Check(isOn, "", async cluster =>
+    public Task An_entity_has_not_finished(bool isOn, EntityKind kind) => Check(isOn, LongWaits, async cluster =>
     {
         cluster.Database.Delay = _slow;
         cluster.Send("p", 0, kind);
@@ -83,7 +84,7 @@ public sealed class HandOffSpec
     [Trait("Category", "Slow")]
     [Trait("Runs", "Audit")]
     [MemberData(nameof(Settings))]
-    public Task An_entity_recovers_from_a_journal_that_is_just_starting(bool isOn) => Check(isOn, "", async cluster =>
+    public Task An_entity_recovers_from_a_journal_that_is_just_starting(bool isOn) => Check(isOn, LongWaits, async cluster =>
     {
         cluster.Database.Delay = TimeSpan.FromSeconds(6);
         cluster.Send("p", 1, EntityKind.Persistent, count: 5);
@@ -226,7 +227,7 @@ public sealed class HandOffSpec
 
         // Metrics only tell nodes apart by their addresses, and other specs run at the same time.
         _placement.MoveTo(_owner = "unfinished");
-        await using var cluster = await Start("");
+        await using var cluster = await Start(LongWaits);
         cluster.Database.Delay = TimeSpan.FromMinutes(1);
         cluster.Send("p", 0, EntityKind.Stashing, count: 2);
         var start = cluster.Network.Elapsed;
@@ -373,7 +374,7 @@ public sealed class HandOffSpec
 
     private async Task Check(bool isOn, string settings, Func<DeployedCluster, Task> scenario)
     {
-        await using var cluster = await Start((isOn ? "" : Off) + settings);
+        await using var cluster = await Start(isOn ? settings : $"{settings}\n{Off}");
 
         await scenario(cluster);
 

@@ -2,13 +2,13 @@ using System.Collections.Concurrent;
 using Akka;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
-using Akka.Cluster.Tools.Singleton;
 
 namespace ActorUdp.Specs.TestKit.Deployments;
 
 /// <summary>What a node sends and runs while it leaves. The coordinators, the singleton and all shards begin on a.</summary>
 public sealed class LeavingNodeSpec
 {
+    private const string LongWaits = "actor-udp.lossless-hand-off = on";
     private const string Savers = "savers";
 
     // Commands to the singleton have this shard, so their order is judged separately.
@@ -21,7 +21,8 @@ public sealed class LeavingNodeSpec
     public static IEnumerable<object[]> Cuts =>
         from byOther in (bool[])[false, true]
         from seconds in (double[])[0, 1, 2.2, 3, 4.5]
-        select (object[])[byOther, seconds];
+        from settings in (string[])["", LongWaits]
+        select (object[])[byOther, seconds, settings];
 
     [Theory]
     [Trait("Category", "Slow")]
@@ -90,7 +91,7 @@ public sealed class LeavingNodeSpec
     [Trait("Category", "Slow")]
     public async Task Entities_keep_their_time_to_stop_after_a_long_drain()
     {
-        await using var cluster = await Start();
+        await using var cluster = await Start(LongWaits);
         ClusterSharding.Get(cluster.Network["b"].System).ShardRegion(Savers).Tell(new ShardingEnvelope("saver", "work"));
         cluster.Database.Delay = TimeSpan.FromMilliseconds(100);
         cluster.Send("p", 0, EntityKind.Persistent, count: 50);
@@ -106,7 +107,7 @@ public sealed class LeavingNodeSpec
     [Fact]
     public async Task A_persistent_singleton_finishes_its_backlog_and_the_next_one_gets_more_than_Akkas_buffer()
     {
-        await using var cluster = await Start();
+        await using var cluster = await Start(LongWaits);
         cluster.Database.Delay = TimeSpan.FromMilliseconds(1);
         TellSingleton("p", count: 1_500);
         cluster.Leave("a");
@@ -124,15 +125,15 @@ public sealed class LeavingNodeSpec
     [InlineData(true)]
     public async Task A_singleton_may_wait_for_another_one(bool throughOtherNode)
     {
-        await using var cluster = await Start();
+        await using var cluster = await Start(LongWaits);
         var (inner, outer) = (new Dictionary<string, IActorRef>(), new Dictionary<string, IActorRef>());
         foreach (var node in cluster.Staying.Select(name => cluster.Network[name]))
         {
             var around = cluster.Surroundings;
             var proxy = () => inner[throughOtherNode ? "p" : node.Name];
-            inner[node.Name] = StartSingleton(node, "inner", Props.Create<Akka.TestKit.TestActors.SimpleEchoActor>());
+            inner[node.Name] = SingletonCluster.Start(node, "inner", Props.Create<Akka.TestKit.TestActors.SimpleEchoActor>());
             outer[node.Name] =
-                StartSingleton(node, "outer", Props.Create(() => new Asking(proxy, around, cluster.Network.Clock)));
+                SingletonCluster.Start(node, "outer", Props.Create(() => new Asking(proxy, around, cluster.Network.Clock)));
         }
         await cluster.Pass(TimeSpan.FromSeconds(3));
         cluster.Send("p", OfSingleton, EntityKind.Plain, count: 5, outer["p"]);
@@ -216,9 +217,9 @@ public sealed class LeavingNodeSpec
     [Trait("Category", "Slow")]
     [Trait("Runs", "Audit")]
     [MemberData(nameof(Cuts))]
-    public async Task No_actor_exists_twice_if_it_is_cut_off_during_a_wait(bool byOther, double seconds)
+    public async Task No_actor_exists_twice_if_it_is_cut_off_during_a_wait(bool byOther, double seconds, string settings)
     {
-        await using var cluster = await Start("akka.cluster.sharding.remember-entities = on");
+        await using var cluster = await Start($"akka.cluster.sharding.remember-entities = on\n{settings}");
         var own = Cluster.Get(cluster.Network["a"].System);
         if (byOther)
         {
@@ -239,16 +240,6 @@ public sealed class LeavingNodeSpec
             () => both().Intersect(["singleton", "0-Persistent"]).Count() == 2 && !cluster.Network["a"].IsRunning));
 
         Assert.Empty(cluster.Network.Lives.Duplicates);
-    }
-
-    private static IActorRef StartSingleton(SimulatedNode node, string name, Props props)
-    {
-        var system = node.System;
-        var settings = ClusterSingletonManagerSettings.Create(system).WithRole("worker");
-        if (node.Name != "p")
-            system.ActorOf(ClusterSingletonManager.Props(props, settings), name);
-        var proxy = ClusterSingletonProxy.Props($"/user/{name}", ClusterSingletonProxySettings.Create(system).WithRole("worker"));
-        return system.ActorOf(proxy, $"{name}-proxy");
     }
 
     private void TellSingleton(string from, int count = 1) =>
@@ -279,7 +270,7 @@ public sealed class LeavingNodeSpec
     {
         var system = node.System;
         var singleton = Entities.PropsOf("one-Persistent", _cluster.Surroundings);
-        _proxies[node.Name] = StartSingleton(node, "one", singleton);
+        _proxies[node.Name] = SingletonCluster.Start(node, "one", singleton);
         if (node.Name == "p")
             return;
         ClusterSharding.Get(system).Start(

@@ -31,10 +31,14 @@ public sealed class RandomDeploymentsSpec(ITestOutputHelper output)
             "akka.cluster.sharding.state-store-mode = persistence\nakka.cluster.sharding.remember-entities-store = eventsourced")
             + Maybe("akka.cluster.sharding.remember-entities = on") + Maybe("actor-udp.traces = on")
                 + Maybe("actor-udp.fast-failover = on");
+
+        // Only a quick journal causes no backlogs.
+        var writeTime = random.Next(1, 120);
+        settings += writeTime > 30 ? "actor-udp.lossless-hand-off = on\n" : "";
         output.WriteLine(settings);
         var cluster = new DeployedCluster(network, settings);
         await cluster.Start("a", "b", "c", "p");
-        cluster.Database.Delay = TimeSpan.FromMilliseconds(random.Next(1, 120));
+        cluster.Database.Delay = TimeSpan.FromMilliseconds(writeTime);
         var (load, kinds) = (new Random(random.Next()), Enum.GetValues<EntityKind>());
         cluster.OnStep = () => cluster.Send(
             cluster.Staying[load.Next(cluster.Staying.Count)], load.Next(Shards), kinds[load.Next(kinds.Length)],

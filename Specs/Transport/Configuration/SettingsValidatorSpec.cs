@@ -98,6 +98,11 @@ public sealed class SettingsValidatorSpec : IDisposable
             TlsUseThumbprintOverFile = true,
             TlsSuppressValidation = true,
             TlsPeerNames = ["a"],
+            ClusterFeatures = false,
+            FastFailover = true,
+            BusyNodePatience = TimeSpan.FromSeconds(1),
+            LosslessHandOff = true,
+            HoldMessages = true,
         };
 
         Assert.All(SettingRelations.All, relation => Assert.NotNull(relation.Check(broken)));

@@ -4,10 +4,10 @@ using Akka.Cluster;
 namespace ActorUdp.Remote.HandOff;
 
 /// <summary>What a leaving node needs to know about the cluster. Akka's view may be a moment late. Thread-safe.</summary>
-internal sealed class Membership(LocalNode local)
+internal sealed class Membership(LocalNode local) : IOwnMember
 {
     private volatile Member[] _last = [];
-    private long _unhurriedExit = long.MinValue;
+    private volatile bool _hasHurried;
 
     public Cluster Cluster => field ??= Cluster.Get(local.System);
 
@@ -21,7 +21,6 @@ internal sealed class Membership(LocalNode local)
 
     public bool AreAllReachable => Cluster.State.Unreachable.Count == 0;
 
-    /// <summary>Whether an unreachable member keeps the leader from making others Exiting.</summary>
     public bool IsStuck =>
         Cluster.State.Unreachable.Any(member => member.Status is not (MemberStatus.Down or MemberStatus.Exiting));
 
@@ -31,8 +30,38 @@ internal sealed class Membership(LocalNode local)
     /// </summary>
     public bool MayWait => IsUp || (!Cluster.IsTerminated && HasLeft && AreAllReachable);
 
-    /// <summary>When this node would have exited without <see cref="Gossip"/>, in nanoseconds. It is an estimate.</summary>
-    public long UnhurriedExit => Volatile.Read(ref _unhurriedExit);
+    public bool IsExiting => Cluster.SelfMember.Status == MemberStatus.Exiting;
+
+    public bool HasHurried => _hasHurried;
+
+    public bool LeavesInOrder => IsUp || (HasLeft && !Cluster.IsTerminated);
+
+    public bool IsExitSeen => Others().All(other => other.Status != MemberStatus.Up || Cluster.State.SeenBy.Contains(other.Address));
+
+    public AkkasLeaveTimes Times
+    {
+        get
+        {
+            var gossip = MonotonicNanos.ToNanos(Cluster.Settings.GossipInterval);
+            var leader = MonotonicNanos.ToNanos(Cluster.Settings.LeaderActionsInterval);
+
+            // Each round of gossip doubles the members that know. Then the leader must take its turn.
+            var rounds = (long)Math.Ceiling(Math.Log2(Math.Max(Cluster.State.Members.Count, 1)));
+
+            // The first gossip leaves at once. Only among a few members, no slow one uses up that gain.
+            var gain = rounds == 2 ? gossip / 2 : 0;
+            return new(
+                Regions: TimeOf(CoordinatedShutdown.PhaseClusterShardingShutdownRegion),
+                Singletons: TimeOf(CoordinatedShutdown.PhaseClusterExiting),
+                Exit: (rounds * gossip) + leader - gain,
+                Removal: leader + (3 * gossip));
+        }
+    }
+
+    /// <param name="role">Null or empty: any.</param>
+    public IEnumerable<Member> WithRole(string? role) => Cluster.State.Members.Where(member => HasRole(member, role));
+
+    public bool IsMember(Address address) => Cluster.State.Members.Any(member => member.Address == address);
 
     /// <summary>The other members that haven't left, the oldest first. After this node's exit: the last known ones.</summary>
     /// <param name="role">Null or empty: any.</param>
@@ -43,7 +72,7 @@ internal sealed class Membership(LocalNode local)
             _last = [.. members.Order(Member.AgeOrdering).Where(member => member.Address != Cluster.SelfAddress
                 && member.Status is MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up)];
         }
-        return _last.Where(member => string.IsNullOrEmpty(role) || member.HasRole(role));
+        return _last.Where(member => HasRole(member, role));
     }
 
     /// <summary>The member at an address, unless it is exiting or down.</summary>
@@ -56,20 +85,27 @@ internal sealed class Membership(LocalNode local)
     public ActorSelection Select(Address member, IEnumerable<string> path) =>
         local.System.ActorSelection(new RootActorPath(member) / path);
 
-    /// <summary>Sends this node's gossip to the members that haven't seen it, and then to the leader.</summary>
-    public void Gossip()
+    /// <summary>Sends this node's gossip to the members that haven't seen it, and to the leader. Each answers if it knows more.</summary>
+    /// <param name="withNews">Members that are about to change their own status.</param>
+    public void Gossip(IEnumerable<Member> withNews)
     {
+        _hasHurried |= !IsExiting;
         var state = Cluster.State;
-
-        // Each round of Akka's gossip doubles the members that know. Then the leader must take its turn.
-        var rounds = Math.Ceiling(Math.Log2(Math.Max(state.Members.Count, 1)));
-        var time = MonotonicNanos.ToNanos((rounds * Cluster.Settings.GossipInterval) + Cluster.Settings.LeaderActionsInterval);
-        Interlocked.CompareExchange(ref _unhurriedExit, local.Clock.Now.Value + time, long.MinValue);
         var daemon = local.System.ActorSelection(FailoverInternals.ClusterDaemon);
-        foreach (var other in state.Members.Select(member => member.Address).Where(other => other != Cluster.SelfAddress))
+        var changing = withNews.ToHashSet();
+        foreach (var other in state.Members.Where(member => member.Address != Cluster.SelfAddress))
         {
-            if (!state.SeenBy.Contains(other) || other == state.Leader)
-                daemon.Tell(FailoverInternals.GossipTo(other), ActorRefs.NoSender);
+            var mayKnowMore = other.Address == state.Leader || (other.Status == MemberStatus.Up && changing.Contains(other));
+
+            // An exiting member never says that it has seen gossip, and may have ended.
+            var knowsLess = other.Status != MemberStatus.Exiting && !state.SeenBy.Contains(other.Address);
+            if (mayKnowMore || knowsLess)
+                daemon.Tell(FailoverInternals.GossipTo(other.Address), ActorRefs.NoSender);
         }
     }
+
+    private static bool HasRole(Member member, string? role) => string.IsNullOrEmpty(role) || member.HasRole(role);
+
+    private long TimeOf(string phase) =>
+        MonotonicNanos.ToNanos(CoordinatedShutdown.Get(local.System).Timeout(phase)) - MonotonicNanos.PerSecond;
 }

@@ -5,40 +5,53 @@ using Akka.Cluster;
 namespace ActorUdp.Remote.HandOff;
 
 /// <summary>
-/// Asks the <see cref="NodeFilter"/> of other members. A member stays Up while it moves its shards, so only its answer shows that
+/// Asks other members the <see cref="LeaveQuestions"/>. A member stays Up while it moves its shards, so only its answer shows that
 /// it leaves, too. Thread-safe.
 /// </summary>
-internal sealed class Neighbours(HandOffContext context)
+internal sealed class Neighbours(LocalNode local, Membership members)
 {
-    public const long Interval = 250 * MonotonicNanos.PerMillisecond;
-
     private readonly ConcurrentDictionary<Member, Task<object>> _answers = [];
     private long _askAt = long.MinValue;
 
     public bool HaveAnswered => _answers.Values.All(answer => answer.IsCompleted);
 
+    /// <summary>The members that have said that they leave, also if they have ended since.</summary>
+    public IEnumerable<Member> Leavers => _answers.Keys.Where(member => !Stays(member));
+
     /// <summary>Whether a member hasn't said that it leaves.</summary>
     public bool Stays(Member member) => _answers.GetValueOrDefault(member) is not
-    { IsCompletedSuccessfully: true, Result: ActorIdentity { MessageId: NodeFilter.Leaves } };
+    { IsCompletedSuccessfully: true, Result: ActorIdentity { MessageId: LeaveQuestions.Leaves } };
 
     /// <param name="role">Null or empty: any.</param>
-    public bool AnyStays(string? role = null) => context.Membership.Others(role).Any(Stays);
+    public bool AnyStays(string? role = null) => members.Others(role).Any(Stays);
 
     /// <summary>Repeats the question from time to time. One thread at a time.</summary>
     public void Refresh()
     {
-        if (context.Now.Value < _askAt)
+        if (local.Clock.Now.Value < _askAt)
             return;
-        _askAt = context.Now.Value + Interval;
-        foreach (var member in context.Membership.Others())
+        _askAt = local.Clock.Now.Value + HandOffLimits.QuestionInterval;
+        foreach (var member in members.Others())
         {
             if (_answers.GetValueOrDefault(member) is null or { IsCompleted: true } && Stays(member))
-                _answers[member] = Ask(member.Address, NodeFilter.Stays);
+                _answers[member] = Ask(member.Address, LeaveQuestions.Stays);
         }
     }
 
+    /// <summary>Asks all members, this one included.</summary>
+    /// <returns>Those that owe their answer at the time of each enumeration. Others that are exiting may have ended.</returns>
+    public IEnumerable<Address> AskAll(Func<Address, Task> ask)
+    {
+        var questions = members.Cluster.State.Members.Where(member => member.Status != MemberStatus.Down)
+            .Select(member => (member.Address, Answer: ask(member.Address))).ToArray();
+        return from question in questions
+               where !question.Answer.IsCompleted
+               where question.Address == members.Cluster.SelfAddress || members.Find(question.Address) is not null
+               select question.Address;
+    }
+
     // Callers have their own limits, which also apply in virtual time.
-    public Task<object> Ask(Address member, string question) => context.Membership
-        .Select(member, (context.Local.Provider.SystemGuardian.Path / NodeFilter.Name).Elements)
+    public Task<object> Ask(Address member, string question) => members
+        .Select(member, (local.Provider.SystemGuardian.Path / LeaveQuestions.Recipient).Elements)
         .Ask<object>(new Identify(question), Timeout.InfiniteTimeSpan);
 }

@@ -1,67 +1,94 @@
 using System.Collections.Immutable;
+using ActorUdp.Protocol;
 using Akka.Cluster;
 
 namespace ActorUdp.Remote.HandOff;
 
-/// <summary>
-/// Answers the questions of leaving nodes. They are <c>Identify</c>, so Akka answers for a node without this filter.
-/// </summary>
-internal sealed class NodeFilter(HandOffContext context, IActorRef self) : MailboxFilter(context, self)
+/// <summary>Answers the <see cref="LeaveQuestions"/>.</summary>
+internal sealed class NodeFilter(Filters filters, IActorRef self, Leave<IActorRef> leave, Membership members, LocalSingletons singletons)
+    : MailboxFilter(filters, self)
 {
-    public const string Name = "actor-udp-leave";
-
-    /// <summary>The answer has the ID <see cref="Leaves"/> if this node doesn't stay.</summary>
-    public const string Stays = "stays", Leaves = "leaves";
-
-    /// <summary>The answer comes when this node's proxies send no more messages to the singletons of the sender's node.</summary>
-    public const string Hold = "hold";
-
-    private readonly Dictionary<Address, (IActorRef Sender, Task Held)> _open = [];
+    // The singleton is null for the announcement of an exit.
+    private readonly Dictionary<(Address Host, string? Singleton), (IActorRef Sender, Task Held)> _open = [];
     private volatile ImmutableList<Member> _hosts = [];
+    private volatile ImmutableList<Member> _lateHosts = [];
 
-    /// <summary>The members that have sent <see cref="Hold"/>, and aren't exiting yet. Any thread.</summary>
-    public IEnumerable<Member> Hosts => _hosts.Where(host => host.Equals(Context.Membership.Find(host.Address)));
+    /// <summary>The members that have announced their exit, and aren't exiting yet. Any thread.</summary>
+    public IEnumerable<Member> Hosts => _hosts.Where(host => host.Equals(members.Find(host.Address)));
 
     protected override bool IsWaiting => _open.Count > 0;
 
+    // If both became Exiting together, the next manager might ask this node for the singleton, and wait for the margin.
+    private bool ExitsFirst => leave.IsReadyToExit && singletons.Managers.Any() && members.Find(members.Cluster.SelfAddress) is not null;
+
+    /// <summary>Whether a member will say when each of its singletons stops. Any thread.</summary>
+    public bool AsksLate(Member host) => _lateHosts.Contains(host);
+
     protected override bool Passes(in Envelope envelope)
     {
-        var members = Context.Membership;
-        switch (envelope)
+        if (envelope is not { Message: Identify { MessageId: string question }, Sender: { } sender })
+            return true;
+        if (question == LeaveQuestions.Stays)
         {
-            case { Message: Identify { MessageId: Stays }, Sender: { } sender }:
-                sender.Tell(new ActorIdentity(members.Leaves ? Leaves : Stays, Self), Self);
-                return false;
-            case { Message: Identify { MessageId: Hold }, Sender: { } sender }
-                when members.Find(members.AddressOf(sender)) is { } host && !_hosts.Contains(host):
-                _hosts = [.. Hosts, host];
-                _open[host.Address] = (sender, Task.WhenAll(Context.Filters<ProxyFilter>().Select(proxy =>
-                {
-                    var request = new ProxyFilter.HostLeaves(host.Address, new());
-                    proxy.Self.Tell(request, ActorRefs.NoSender);
-                    return request.Done.Task;
-                })));
-                return false;
-            default:
-                return true;
+            sender.Tell(new ActorIdentity(members.Leaves ? LeaveQuestions.Leaves : question, Self), Self);
+            return false;
         }
+        var isTaken = question is LeaveQuestions.Exits or LeaveQuestions.Hold ? TryNoteExit(question, sender) : TryHoldNow(question, sender);
+        return !isTaken;
     }
 
     protected override void Poll()
     {
-        var members = Context.Membership;
-        foreach (var (host, (sender, held)) in _open.ToArray())
+        foreach (var (question, (sender, held)) in _open.ToArray())
         {
-            // If both became Exiting together, the next manager might ask this node for the singleton, and wait for the margin.
-            var exitsFirst = Context.Departure.IsReadyToExit && Context.Singletons.Managers.Any()
-                && members.Find(members.Cluster.SelfAddress) is not null;
-            if (members.Find(host) is null || (held.IsCompleted && !exitsFirst))
-            {
-                _open.Remove(host);
-                sender.Tell(new ActorIdentity(Hold, Self), Self);
-            }
+            var isAnnouncement = question.Singleton is null;
+            var isOutdated = isAnnouncement ? members.Find(question.Host) is null : !members.IsMember(question.Host);
+            var waits = !held.IsCompleted || (isAnnouncement && ExitsFirst);
+            if (waits && !isOutdated)
+                continue;
+            _open.Remove(question);
+            Answer(sender);
         }
     }
+
+    protected override void GiveUp()
+    {
+        foreach (var (sender, _) in _open.Values)
+            Answer(sender);
+    }
+
+    private void Answer(IActorRef sender) => sender.Tell(new ActorIdentity(LeaveQuestions.Hold, Self), Self);
+
+    private bool TryNoteExit(string question, IActorRef sender)
+    {
+        if (members.Find(members.AddressOf(sender)) is not { } host || _hosts.Contains(host))
+            return false;
+        var asksLate = question == LeaveQuestions.Exits;
+        _hosts = [.. Hosts, host];
+        if (asksLate)
+            _lateHosts = [.. _lateHosts.Intersect(_hosts), host];
+        _open[(host.Address, null)] = (sender, asksLate ? Task.CompletedTask : HoldProxies(host.Address, singleton: null));
+        return true;
+    }
+
+    private bool TryHoldNow(string question, IActorRef sender)
+    {
+        var host = members.AddressOf(sender);
+        if (!question.StartsWith(LeaveQuestions.HoldNow, StringComparison.Ordinal) || !members.IsMember(host))
+            return false;
+        var singleton = question[LeaveQuestions.HoldNow.Length..];
+        if (_open.ContainsKey((host, singleton)))
+            return false;
+        _open[(host, singleton)] = (sender, HoldProxies(host, singleton));
+        return true;
+    }
+
+    private Task HoldProxies(Address host, string? singleton) => Task.WhenAll(Filters.All<ProxyFilter>().Select(proxy =>
+    {
+        var request = new ProxyFilter.HostLeaves(host, singleton, new());
+        proxy.Self.Tell(request, ActorRefs.NoSender);
+        return request.Done.Task;
+    }));
 
     /// <summary>The owner of the mailbox.</summary>
     public sealed class Actor : UntypedActor

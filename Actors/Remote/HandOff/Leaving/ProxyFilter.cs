@@ -1,19 +1,20 @@
 using ActorUdp.Protocol;
+using ActorUdp.Protocol.Wire;
 using Akka.Cluster;
 
 namespace ActorUdp.Remote.HandOff;
 
 /// <summary>
-/// Connects a singleton's proxy with its <see cref="ProxyHold"/>, and looks for the next singleton while it holds messages. No
-/// manager is involved, so no hand-over waits for it.
+/// Connects a singleton's proxy with its <see cref="ProxyHold"/>, and looks for the next singleton while it holds messages.
 /// </summary>
-internal sealed class ProxyFilter(HandOffContext context, IActorRef proxy, Relay relay) : MailboxFilter(context, proxy)
+internal sealed class ProxyFilter(
+    Filters filters, IActorRef proxy, Relay relay, Leave<IActorRef> leave, Membership members, LocalSingletons singletons,
+    RemotePeers peers, LossReports reports) : MailboxFilter(filters, proxy)
 {
     private const string Search = "actor-udp-successor", Fence = "actor-udp-singleton";
     private const long SearchInterval = 50 * MonotonicNanos.PerMillisecond, GossipInterval = 6 * SearchInterval;
 
     private readonly ProxyHold _hold = new();
-    private readonly List<Envelope> _held = [];
     private readonly List<HostLeaves> _requests = [];
 
     // For each node that leaves: whether it still waits for this proxy.
@@ -36,14 +37,15 @@ internal sealed class ProxyFilter(HandOffContext context, IActorRef proxy, Relay
 
     private HandOffInternals.ProxyState State => new(ActorInternals.ActorOf(Cell));
 
-    public override void End(IEnumerable<Envelope> unread, Action<Envelope> drop)
+    protected override void End(IEnumerable<Envelope> unread, Action<Envelope> drop)
     {
         _requests.ForEach(request => request.Done.TrySetResult());
-        if (relay.IsArmed && Context.Membership.Cluster.IsTerminated)
+        if (relay.IsArmed && members.Cluster.IsTerminated)
             BeginRelay();
 
         // Without this filter, the proxy would have forwarded them.
-        _held.ForEach(_last is { } singleton ? held => singleton.Tell(held.Message, TracedSender.Remove(held.Sender)) : drop);
+        Held.ForEach(_last is { } singleton ? held => singleton.Tell(held.Message, TracedSender.Remove(held.Sender)) : drop);
+        Held.Clear();
         base.End(unread.Where(envelope => !relay.TryTake(envelope)), drop);
         if (relay.IsOn)
             relay.Start(_last is null ? [] : [_last], fallback: _last);
@@ -65,7 +67,7 @@ internal sealed class ProxyFilter(HandOffContext context, IActorRef proxy, Relay
         if (message is OfSingleton)
         {
             // The singletons of this node finish together, so they must reach each other.
-            _holdsForSingleton |= !isFree && (State.Singleton is null or RemoteActorRef || !Context.Membership.IsUp);
+            _holdsForSingleton |= !isFree && (State.Singleton is null or RemoteActorRef || !members.IsUp);
             if (!_holdsForSingleton)
             {
                 Release(new(content, envelope.Sender));
@@ -76,8 +78,8 @@ internal sealed class ProxyFilter(HandOffContext context, IActorRef proxy, Relay
         {
             return true;
         }
-        _held.Add(new(content, envelope.Sender));
-        if (_isStale || _held.Count >= HandOffLimits.Held)
+        Hold(new(content, envelope.Sender));
+        if (_isStale || Held.Count >= HandOffLimits.Held)
             Poll();
         return false;
     }
@@ -86,24 +88,29 @@ internal sealed class ProxyFilter(HandOffContext context, IActorRef proxy, Relay
     {
         if (relay.IsOn)
             return;
-        var (now, members, singleton) = (Context.Now, Context.Membership, State.Singleton);
+        var now = Now;
+        var singleton = State.Singleton;
         var host = singleton is null ? null : members.AddressOf(singleton);
         var next = Successor();
         var state = host is null ? SingletonHost.Unknown
             : !_leaving.ContainsKey(host) ? SingletonHost.Stays
             : next is not null && !members.IsStuck && !WaitsForMargin(host) ? SingletonHost.Leaves : SingletonHost.IsStuck;
-        _hold.Update(state, _held.Count, isNeeded: state == SingletonHost.Leaves && _leaving[host!] && Context.IsDraining, now);
+        var hostWaits = state == SingletonHost.Leaves && _leaving[host!];
+        _hold.Update(state, Held.Count, isNeeded: hostWaits && Filters.All<RegionFilter>().Any(region => region.IsDraining), now);
         (_isStale, _last) = (false, singleton ?? _last);
         var holds = _hold.IsHolding && next is not null;
         if (!holds)
-            ReleaseHeld(hasSingleton: singleton is not null);
+            EndHold(hasSingleton: singleton is not null);
         _isHolding = holds;
 
-        _requests.RemoveAll(request => (state != SingletonHost.Leaves || request.Host != host) && request.Done.TrySetResult());
+        // A proxy forgets the singleton of an exiting node, but its last messages may still be on their way.
+        var mustFence = state == SingletonHost.Leaves || holds;
+        var fenced = mustFence && _last is not null ? members.AddressOf(_last) : null;
+        _requests.RemoveAll(request => request.Host != fenced && request.Done.TrySetResult());
         if (_isHolding && _requests.Count > 0 && !_isFencing)
         {
             _isFencing = true;
-            singleton!.Tell(new Identify(Fence), Self);
+            _last!.Tell(new Identify(Fence), Self);
         }
         if (_isHolding && now.Value >= _searchAt)
         {
@@ -113,11 +120,47 @@ internal sealed class ProxyFilter(HandOffContext context, IActorRef proxy, Relay
 
         // After Cluster.Leave, the shutdown only begins when all members know. Until then, their proxies wait.
         if (_isHolding && now.Value >= _gossipAt && host == members.Cluster.SelfAddress
-            && !Context.Singletons.Running.Any(one => ActorInternals.HasWorkOutsideMailbox(one.Singleton)))
+            && !singletons.Running.Any(one => ActorInternals.HasWorkOutsideMailbox(one.Singleton)))
         {
             _gossipAt = now.Value + GossipInterval;
-            members.Gossip();
+            members.Gossip(withNews: []);
         }
+    }
+
+    protected override void GiveUp()
+    {
+        _isHolding = false;
+        _requests.ForEach(request => request.Done.TrySetResult());
+    }
+
+    protected override bool PassesAside(in Envelope envelope)
+    {
+        switch (envelope.Message)
+        {
+            case HostLeaves request:
+                request.Done.TrySetResult();
+                return false;
+            case OfSingleton marked:
+                Release(new(marked.Message, envelope.Sender));
+                return false;
+            default:
+                return envelope.Message is not ActorIdentity { MessageId: Fence or Search };
+        }
+    }
+
+    private bool MaySendTo(string singleton) => _last is null || _last.Path.ToStringWithoutAddress() == singleton;
+
+    /// <summary>Callers would wait for seconds of gossip. So the host must have asked for that, or this node must have the long waits.</summary>
+    private bool HoldsWhileLeaving(Member host)
+    {
+        if (_leaving.ContainsKey(host.Address))
+            return true;
+
+        // After Cluster.Leave, a release before 0.9.0 counts on it without asking.
+        var features = peers.Find(host.Address)?.Snapshot.Incarnation?.Features ?? Features.None;
+        if (features.HasFlag(Features.HandOff) && !features.HasFlag(Features.LateHold))
+            return true;
+        return leave.WaitsLong && !Filters.All<NodeFilter>().Any(node => node.AsksLate(host));
     }
 
     private bool OnControl(object message)
@@ -126,24 +169,29 @@ internal sealed class ProxyFilter(HandOffContext context, IActorRef proxy, Relay
         _isStale |= _leaving.Count > 0;
         switch (message)
         {
+            case HostLeaves { Singleton: { } path } request when !MaySendTo(path):
+                request.Done.TrySetResult();
+                return false;
             case HostLeaves request:
                 _requests.Add(request);
-                OnStep(request.Host, waits: true);
+                OnStep(request.Host, waits: request.Singleton is null);
                 return false;
             case ActorIdentity { MessageId: Fence }:
                 _isFencing = false;
                 _requests.RemoveAll(request => request.Done.TrySetResult());
                 return false;
             case ActorIdentity { MessageId: Search, Subject: var found }:
-                _searchAt = Context.Now.Value + SearchInterval;
+                _searchAt = Now.Value + SearchInterval;
                 return found is not null && !found.Equals(State.Singleton);
+            case ClusterEvent.MemberLeft left when !HoldsWhileLeaving(left.Member):
+                break;
             case ClusterEvent.IMemberEvent { Member: { Status: MemberStatus.Leaving or MemberStatus.Exiting } member }:
-                var isSelf = member.Address == Context.Membership.Cluster.SelfAddress;
+                var isSelf = member.Address == members.Cluster.SelfAddress;
                 if (isSelf && member.Status == MemberStatus.Leaving && !relay.IsArmed)
-                    _gossipAt = Context.Now.Value + GossipInterval;
+                    _gossipAt = Now.Value + GossipInterval;
                 OnStep(member.Address, waits: false);
                 break;
-            case ClusterEvent.MemberRemoved when relay.IsArmed && Context.Membership.Cluster.IsTerminated:
+            case ClusterEvent.MemberRemoved when relay.IsArmed && members.Cluster.IsTerminated:
                 BeginRelay();
                 break;
             case ClusterEvent.MemberRemoved removed:
@@ -163,50 +211,43 @@ internal sealed class ProxyFilter(HandOffContext context, IActorRef proxy, Relay
         (_leaving[node], _isStale) = (waits, true);
 
         // At the exit of the previous host, the proxy forgets the singleton, even if that is already the next one.
-        if (!_hold.IsActive || (_last is not null && Context.Membership.AddressOf(_last) == node))
-            _hold.OnStep(Context.Now.Plus(waits ? Context.Budget.Total : 0));
+        if (!_hold.IsActive || (_last is not null && members.AddressOf(_last) == node))
+            _hold.OnStep(Now.Plus(waits ? leave.Budget.Total : 0));
     }
 
     /// <summary>
     /// Whether a host with Akka alone will hand over to a node that leaves, too. The singleton is then gone for long, so each
     /// request should reach it while it still runs.
     /// </summary>
-    private bool WaitsForMargin(Address host) => Context.Peers.Find(host) is { Snapshot.IsPlain: true }
-        && Candidates().Where(member => member.Address != host).Min(Member.AgeOrdering) is { } next && _leaving.ContainsKey(next.Address);
+    private bool WaitsForMargin(Address host) => peers.Find(host) is { Snapshot.IsPlain: true }
+        && members.WithRole(relay.Role).Where(member => member.Address != host).Min(Member.AgeOrdering) is { } next
+        && _leaving.ContainsKey(next.Address);
 
-    private IEnumerable<Member> Candidates() =>
-        Context.Membership.Cluster.State.Members.Where(member => string.IsNullOrEmpty(relay.Role) || member.HasRole(relay.Role));
-
-    private Address? Successor() => Candidates()
+    private Address? Successor() => members.WithRole(relay.Role)
         .Where(member => member.Status == MemberStatus.Up && !_leaving.ContainsKey(member.Address))
         .Min(Member.AgeOrdering)?.Address;
 
-    private void ReleaseHeld(bool hasSingleton)
+    private void EndHold(bool hasSingleton)
     {
         // The proxy would drop the oldest ones without a report.
-        var excess = hasSingleton || !_isHolding ? 0 : Math.Max(0, _held.Count - State.BufferSize);
+        var excess = hasSingleton || !_isHolding ? 0 : Math.Max(0, Held.Count - State.BufferSize);
         if (excess > 0)
-        {
-            Context.Local.Log.Warning(
-                "{Recipient} hasn't found the next singleton, so messages may be lost. {Count} don't fit into its buffer, "
-                    + "and are dead letters (docs/troubleshooting.md#a-deployment-loses-messages).",
-                Self.Path.ToStringWithoutAddress(), excess);
-        }
+            reports.OnProxyFull(Self, excess);
         var letters = Cell.System.DeadLetters;
-        foreach (var held in _held.Take(excess))
+        foreach (var held in Held.Take(excess))
             letters.Tell(new DeadLetter(held.Message, TracedSender.Remove(held.Sender) ?? letters, Self), ActorRefs.NoSender);
-        _held[excess..].ForEach(Release);
-        _held.Clear();
+        Held.RemoveRange(0, excess);
+        ReleaseHeld();
         _holdsForSingleton = false;
     }
 
     private void BeginRelay()
     {
-        relay.Begin([.. State.TakeBuffer(), .. _held]);
-        _held.Clear();
+        relay.Begin([.. State.TakeBuffer(), .. Held]);
+        Held.Clear();
         _isHolding = false;
     }
 
-    /// <summary>A node will hand its singletons over. It is done when this proxy's messages to them have arrived.</summary>
-    public sealed record HostLeaves(Address Host, TaskCompletionSource Done) : IFilterMessage;
+    /// <summary>A node will hand over one singleton, or all (null). It is done when this proxy's messages have arrived there.</summary>
+    public sealed record HostLeaves(Address Host, string? Singleton, TaskCompletionSource Done) : IFilterMessage;
 }

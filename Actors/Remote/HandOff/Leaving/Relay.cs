@@ -11,7 +11,9 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
     private const string Question = "actor-udp-relay ";
 
     private readonly Lock _lock = new();
-    private readonly HandOffContext _context;
+    private readonly LocalNode _local;
+    private readonly Membership _members;
+    private readonly Neighbours _neighbours;
     private readonly RelayRoute<Envelope, IActorRef> _route;
     private readonly string[] _targets;
     private readonly bool _isRegion;
@@ -24,17 +26,30 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
     private volatile bool _isArmed, _isOn;
     private bool _hasWarned, _isFinished;
 
-    public Relay(HandOffContext context, Props props, ActorPath path, FilteredActor kind)
+    public Relay(LocalNode local, Membership members, Neighbours neighbours, Props props, ActorPath path, FilteredActor kind)
     {
-        (_context, _route, _isRegion, Role) = (context, new(this), kind == FilteredActor.Region, HandOffInternals.RoleOf(props));
+        _local = local;
+        _members = members;
+        _neighbours = neighbours;
+        _route = new(this);
+        _isRegion = kind == FilteredActor.Region;
+        Role = HandOffInternals.RoleOf(props);
         var name = HandOffInternals.SubjectOf(props);
         _targets = [.. (_isRegion ? path.Parent / Uri.EscapeDataString(name) : path).Elements];
         _subject = _isRegion ? " region" : $" {name} {Role}";
-        (_inlet, _answers) = (new(() => new(context.Local, OnRelayed)), new(() => new(context.Local, OnAnswer)));
+        _inlet = new(() => new(local, OnRelayed));
+        _answers = new(() => new(local, OnAnswer));
     }
 
     /// <summary>The role of the nodes that run the entities or the singleton.</summary>
     public string? Role { get; }
+
+    public required ITraces? Traces { private get; init; }
+
+    public required Action<Relay> OnArmed { private get; init; }
+
+    /// <summary>Whether an actor belongs to a singleton of this node that is finishing its requests.</summary>
+    public required Func<IActorRef?, bool> IsFinishingSingleton { private get; init; }
 
     public RelayingRef Actor { get; set; } = null!;
 
@@ -50,19 +65,23 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
         get
         {
             lock (_lock)
-                return _route.IsSettled && _context.Now.Value - _fencedAt > 3 * HandOffLimits.RelayInterval;
+                return _route.IsSettled && _local.Clock.Now.Value - _fencedAt > 3 * HandOffLimits.RelayInterval;
         }
     }
 
-    /// <summary>The node leaves in an orderly way. Returns false if that was known.</summary>
-    public bool TryArm() => !Interlocked.Exchange(ref _isArmed, true);
+    /// <summary>The node leaves in an orderly way.</summary>
+    public void Arm()
+    {
+        if (!Interlocked.Exchange(ref _isArmed, true))
+            OnArmed(this);
+    }
 
     /// <summary>Answers the search of another relay. Returns false for any other message.</summary>
     public bool TryAnswer(in Envelope envelope)
     {
         if (envelope.Message is not Identify { MessageId: string id } || NumberOf(id) is not { IsSearch: true })
             return false;
-        var accepts = !_isArmed && !_context.Membership.HasLeft && id.EndsWith(_subject, StringComparison.Ordinal);
+        var accepts = !_isArmed && !_members.HasLeft && id.EndsWith(_subject, StringComparison.Ordinal);
         envelope.Sender?.Tell(new ActorIdentity(id, accepts ? _inlet.Value : null), ActorRefs.NoSender);
         return true;
     }
@@ -70,8 +89,7 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
     /// <summary>A message for the actor, once this is armed.</summary>
     public void Tell(object message, IActorRef? sender)
     {
-        var isOfSingleton = !_isRegion && !_context.Departure.IsReadyToExit
-            && _context.Singletons.ManagerOf(InternalCurrentActorCellKeeper.Current?.Self) is not null;
+        var isOfSingleton = !_isRegion && IsFinishingSingleton(InternalCurrentActorCellKeeper.Current?.Self);
         lock (_lock)
         {
             if (HandOffInternals.OfApplication(message) is not { } content)
@@ -79,7 +97,7 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
             else if (!_isOn && !Actor.Cell.IsTerminated)
                 Actor.Cell.SendMessage(sender!, isOfSingleton ? new OfSingleton(content) : message);
             else
-                _route.Add(new(content, _context.Traces?.AddTo(sender, content) ?? sender), false);
+                _route.Add(new(content, Traces?.AddTo(sender, content) ?? sender), false);
         }
     }
 
@@ -110,9 +128,9 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
         {
             if (_isFinished)
                 return;
-            _route.Start(recipients.Where(recipient => recipient is RemoteActorRef), fallback, _context.Now);
+            _route.Start(recipients.Where(recipient => recipient is RemoteActorRef), fallback, _local.Clock.Now);
             using (ExecutionContext.SuppressFlow())
-                _timer = _context.Time.CreateTimer(_ => OnTimer(), null, interval, interval);
+                _timer = _local.Clock.Provider.CreateTimer(_ => OnTimer(), null, interval, interval);
         }
     }
 
@@ -123,16 +141,16 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
         {
             _isFinished = true;
             _timer?.Dispose();
-            _route.Finish(_context.Now);
+            _route.Finish(_local.Clock.Now);
         }
     }
 
     int IRelayOutput<Envelope, IActorRef>.Search(long number)
     {
-        var members = _context.Membership.Others(_isRegion ? Role : null).Where(_context.Departure.Neighbours.Stays).ToArray();
+        var members = _members.Others(_isRegion ? Role : null).Where(_neighbours.Stays).ToArray();
         var question = new Identify($"{Question}{number}{_subject}");
         foreach (var member in members)
-            _context.Membership.Select(member.Address, _targets).Tell(question, _answers.Value);
+            _members.Select(member.Address, _targets).Tell(question, _answers.Value);
         return members.Length;
     }
 
@@ -148,7 +166,7 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
 
     void IRelayOutput<Envelope, IActorRef>.Drop(Envelope message, bool isFull)
     {
-        var letters = _context.Local.System.DeadLetters;
+        var letters = _local.System.DeadLetters;
         var sender = TracedSender.Remove(message.Sender) ?? letters;
         if (message.Message is Identify fence)
         {
@@ -158,7 +176,7 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
         if (!_hasWarned && !HandOffInternals.IsStartEntity(message.Message))
         {
             _hasWarned = true;
-            _context.Local.Log.Warning(
+            _local.Log.Warning(
                 "{Recipient} has stopped, and {Problem}. Messages to it may be lost, and are then dead letters. The first is a "
                     + "{MessageType} (docs/guide/deployments.md#what-is-guaranteed).",
                 Actor.Path.ToStringWithoutAddress(),
@@ -168,7 +186,7 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
         letters.Tell(new DeadLetter(message.Message, sender, Actor), sender);
     }
 
-    void IRelayOutput<Envelope, IActorRef>.OnUnconfirmed(IActorRef target) => _context.Local.Log.Warning(
+    void IRelayOutput<Envelope, IActorRef>.OnUnconfirmed(IActorRef target) => _local.Log.Warning(
         "{Recipient} has stopped, and {Node} hasn't confirmed the last messages that it got instead. They may be lost "
             + "(docs/guide/deployments.md#what-is-guaranteed).",
         Actor.Path.ToStringWithoutAddress(), target.Path.Address);
@@ -178,8 +196,17 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
 
     private void OnTimer()
     {
-        lock (_lock)
-            _route.OnTimer(_context.Now);
+        try
+        {
+            lock (_lock)
+                _route.OnTimer(_local.Clock.Now);
+        }
+        catch (Exception fault)
+        {
+            // It would end the process. The end of the leave still passes on or reports what waits.
+            _timer?.Dispose();
+            _local.Checks.OnFault(HandOffInternals.Name, Actor.Path, fault);
+        }
     }
 
     private void OnAnswer(object message, IActorRef sender)
@@ -190,7 +217,7 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
         // Any actor may have the path of a proxy.
         var canRelay = by is not null && UdpActorRef.IsTemporary(by.Path);
         lock (_lock)
-            _route.OnAnswer(number.Value, canRelay || _isRegion || !number.IsSearch ? by : null, canRelay, _context.Now);
+            _route.OnAnswer(number.Value, canRelay || _isRegion || !number.IsSearch ? by : null, canRelay, _local.Clock.Now);
     }
 
     private void OnRelayed(object message, IActorRef sender)
@@ -202,7 +229,7 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
         }
         lock (_lock)
         {
-            _fencedAt = _context.Now.Value;
+            _fencedAt = _local.Clock.Now.Value;
             var hasEnded = Actor.Cell.IsTerminated && !_isArmed;
             if (_isOn)
                 _route.Add(new(fence, sender), isEarlier: false);

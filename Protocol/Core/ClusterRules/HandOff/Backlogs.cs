@@ -20,9 +20,6 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
     private int _rounds;
     private bool _needsRound = true;
 
-    /// <summary>How long the longest backlog will last if it keeps its pace; <see cref="long.MaxValue"/> if one doesn't shrink.</summary>
-    public long TimeLeft => _overloaded.Count > 0 ? long.MaxValue : _open.Values.Select(one => one.TimeLeft).DefaultIfEmpty().Max();
-
     // In each round, one of many busy families has a short backlog by chance. That must not cause rounds for ever.
     private long CausesRound => _rounds == 1 ? Long : HandOffLimits.Close;
 
@@ -80,11 +77,8 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
     {
         private readonly long _beganAt = beganAt;
         private long _seenAt = beganAt;
-        private int? _first;
 
         public BacklogTrend<TActor> Trend { get; } = new(beganAt);
-
-        public long TimeLeft { get; private set; }
 
         /// <summary>Whether an actor is still at the request of the first look, and no new ones pile up behind it.</summary>
         public bool StandsStill { get; private set; }
@@ -94,9 +88,6 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
 
         public void Observe(in FamilyWork work, long now)
         {
-            _first ??= work.Backlog;
-            var done = _first.Value - work.Backlog;
-            TimeLeft = work.Backlog == 0 ? 0 : done > 0 ? (now - _beganAt) / done * work.Backlog : long.MaxValue;
             StandsStill = work.RequestsSince <= _beganAt && !(work.PileUpSince <= _beganAt);
             if (work.Backlog > 0)
                 _seenAt = now;

@@ -273,6 +273,19 @@ internal sealed class RegionHandOff<TMessage, TRegion>(IShardRegion<TMessage, TR
         _last.Clear();
     }
 
+    /// <summary>Ends all waits for good. The region then knows what it would know with Akka alone.</summary>
+    public void GiveUp()
+    {
+        // First, because an owner that believes in its shard after HandOff would start it a second time.
+        foreach (var shard in _begun.Union(_handOffs.Select(held => held.Shard)))
+            region.ReleaseBegin(shard);
+        foreach (var (_, begin) in _fences.Values)
+            region.Release(begin);
+        foreach (var held in _handOffs)
+            region.Release(held.HandOff);
+        _last.ForEach(region.Release);
+    }
+
     private IEnumerable<Fence> FencesFor(string shard) =>
         _fences.Values.Select(move => move.Fence).Where(fence => fence.Shard == shard);
 

@@ -1,0 +1,58 @@
+namespace ActorUdp.Protocol;
+
+/// <summary>
+/// The steps of a <see cref="Leave{TActor}"/>, in their order. At those that begin with <c>Akka</c>, it rests while Akka's own
+/// phases run. Those that begin with <c>WorkOff</c> belong to the long waits.
+/// </summary>
+internal enum LeaveStep
+{
+    NotBegun,
+
+    /// <summary>With several roles, the answers decide which shards move first.</summary>
+    AskWhoStays,
+    WorkOffEntities,
+
+    /// <summary>An entity may need a singleton that is moving.</summary>
+    AwaitSingletons,
+
+    /// <summary>Until each entity with a successor has got its stop message. All regions still run.</summary>
+    MoveShards,
+
+    /// <summary>Actors without a successor have run so far. They finish together, while they can still send to each other.</summary>
+    WorkOffLast,
+    DrainLast,
+    AkkaStopsRegions,
+
+    /// <summary>A singleton moves to the next oldest node. If that one leaves meanwhile, Akka waits for the margin.</summary>
+    AwaitOlder,
+
+    /// <summary>The next oldest nodes that leave, too, exit first. So the singletons skip them.</summary>
+    AwaitYounger,
+
+    /// <summary>The next coordinator wouldn't know about a shard that is half moved.</summary>
+    FinishMoves,
+    WorkOffSingletons,
+
+    /// <summary>All members learn that singletons will move. With the long waits, their proxies hold from now on.</summary>
+    Announce,
+    AkkaLeaves,
+
+    BecomeExiting,
+
+    /// <summary>A coordinator leaves this node out of its writes when its own node has seen that this one exits.</summary>
+    AwaitSeen,
+
+    /// <summary>This node's proxies find the next singleton.</summary>
+    AwaitProxies,
+
+    /// <summary>If proxies have held for the whole leave: the other actors keep the time that Akka's slower gossip would have taken.</summary>
+    Pad,
+    AkkaExits,
+
+    /// <summary>The stores of remembered entities count on this node's replicator until they have seen its removal.</summary>
+    Linger,
+    AkkaEndsCluster,
+
+    SettleRelays,
+    AkkaTerminates,
+}

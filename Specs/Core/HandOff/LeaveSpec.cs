@@ -1,0 +1,144 @@
+using ActorUdp.Protocol;
+using static ActorUdp.Protocol.LeaveStep;
+
+namespace ActorUdp.Specs.Core.HandOff;
+
+/// <summary>In which steps a leaving node waits, and for how many milliseconds.</summary>
+public sealed class LeaveSpec
+{
+    private const long Millisecond = MonotonicNanos.PerMillisecond;
+
+    private readonly FakeLeavingNode _node = new();
+    private Func<string, ActorLoad> _load = _ => default;
+    private int _now;
+
+    [Fact]
+    public void An_idle_node_waits_for_nothing()
+    {
+        Assert.Empty(Waits());
+        Assert.Equal(["begin", "move", "move last", "announce", "finish"], _node.Actions);
+    }
+
+    [Fact]
+    public void By_default_it_never_looks_at_a_backlog()
+    {
+        _load = _ => throw new InvalidOperationException();
+
+        Assert.Empty(Waits());
+    }
+
+    [Theory]
+    [InlineData("entity", (int)WorkOffEntities)]
+    [InlineData("singleton", (int)WorkOffSingletons)]
+    public void The_long_waits_are_further_steps(string busy, int step)
+    {
+        _load = actor => actor == busy && _now < 4_000 ? new(_now / 100, Queued: 40 - (_now / 100)) : default;
+
+        // One more look shows that the backlog has caused no other one.
+        Assert.Equal([((LeaveStep)step, 4_010), (Pad, 3_000)], Waits(waitsLong: true));
+        Assert.Contains("hold", _node.Actions);
+    }
+
+    [Fact]
+    public void Actors_without_a_successor_get_half_a_second()
+    {
+        _node.AllActorsHaveSuccessors = false;
+        _load = _ => new(_now, Kept: 100);
+
+        Assert.Equal([(DrainLast, 500)], Waits());
+    }
+
+    [Fact]
+    public void A_host_exits_after_the_next_oldest_nodes_as_long_as_those_make_progress()
+    {
+        Assert.Equal([(AwaitYounger, 8_000)], Waits(() => _node.LeaversAhead = 2 - (_now / 4_000)));
+        Assert.Equal([(AwaitYounger, 6_000)], Waits(() => _node.LeaversAhead = 2));
+    }
+
+    [Theory]
+    [InlineData(3_000, false, false)]
+    [InlineData(3_000, true, true)]
+    [InlineData(5_000, false, true)]
+    public void Gossip_only_hurries_if_others_leave_or_Akkas_phase_could_time_out(int exitsAt, bool othersLeave, bool hurries)
+    {
+        _node.OthersLeave = othersLeave;
+
+        Assert.Equal([(BecomeExiting, exitsAt)], Waits(() => _node.IsExiting = _now >= exitsAt));
+        Assert.Equal(hurries, _node.Actions.Contains("gossip"));
+    }
+
+    [Fact]
+    public void The_replicator_of_remembered_entities_only_lingers_without_running_actors()
+    {
+        _node.SharesReplicator = true;
+        _node.RemembersEntities = true;
+
+        Assert.Equal([(AwaitSeen, 100), (Linger, 4_000)], Waits());
+        Assert.Equal([(AwaitSeen, 100)], Waits(() => _node.HostsActors = true));
+    }
+
+    [Fact]
+    public void Whatever_happens_it_ends_within_the_grace_period_and_at_once_when_it_is_downed()
+    {
+        var facts = Array.FindAll(typeof(FakeLeavingNode).GetProperties(), fact => fact.CanWrite && fact.PropertyType == typeof(bool));
+        for (var seed = 0; seed < 500; seed++)
+        {
+            var random = new Random(seed);
+            var grace = random.Next(7, 40) * 1_000;
+            var downedAt = random.Next(2 * grace) / 10 * 10;
+            _load = _ => new(_now / 100, IsRunning: true, Kept: 50);
+            _node.UnmovedShards = random.Next(2);
+            _node.LeaversAhead = random.Next(2);
+
+            Waits(Change, waitsLong: seed % 2 == 0, grace);
+
+            Assert.InRange(_now, 0, Math.Min(downedAt, grace - 3_000));
+
+            void Change()
+            {
+                if (_now % 500 == 0)
+                    facts[random.Next(facts.Length)].SetValue(_node, random.Next(2) == 0);
+                _node.IsUp = _now < downedAt;
+                _node.MayWait = _node.IsUp;
+                _node.HostsActors |= !_node.IsUp;
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData(20, 0, 0, 20)]
+    [InlineData(20, 0, 300, 300)]
+    [InlineData(20, 0, 9_000, 500)]
+    [InlineData(9_000, 0, 9_000, 500)]
+    [InlineData(900, 800, 1_200, 1_200)]
+    [InlineData(9_000, 0, 0, 2_000)]
+    public void A_singleton_stops_after_its_last_messages_or_half_a_second_of_work(int confirmedAt, int from, int until, int stopsAt)
+    {
+        var handOver = new HandOver(askedAt: 0);
+
+        while (!handOver.IsOver(_now >= confirmedAt, _now >= from && _now < until ? new(1, 0, 0, true) : default, _now * Millisecond))
+            _now += 10;
+
+        Assert.Equal(stopsAt, _now);
+    }
+
+    private (LeaveStep Step, int Time)[] Waits(Action? change = null, bool waitsLong = false, int grace = 30_000)
+    {
+        var leave = new Leave<string>(_node, _node, new(grace * Millisecond), () => new(_ => [], _load), waitsLong);
+        (LeaveStep, int)[] phases = [(AskWhoStays, grace), (AwaitOlder, grace), (BecomeExiting, 8_000), (Linger, 4_000), (SettleRelays, 2_400)];
+        List<LeaveStep> steps = [];
+        _now = 0;
+        change?.Invoke();
+        foreach (var (first, limit) in phases)
+        {
+            leave.Begin(first, limit * Millisecond, _now * Millisecond);
+            while (!leave.Poll(_now * Millisecond))
+            {
+                steps.Add(leave.Step);
+                _now += 10;
+                change?.Invoke();
+            }
+        }
+        return [.. steps.CountBy(step => step).Select(step => (step.Key, 10 * step.Value))];
+    }
+}
