@@ -38,6 +38,11 @@ internal sealed class CoordinatorFilter(
             case ShardingMessage.ShardStopped:
                 return !_moved.Contains(HandOffInternals.ShardOf(message));
 
+            // A local region sends it before it starts its relay, so the coordinator could end before that region. Its Terminated
+            // follows, and has the same effect.
+            case ShardingMessage.RegionStopped:
+                return TracedSender.Remove(envelope.Sender) is not RelayingRef { Relay.IsArmed: true };
+
             // Such a request has no sender if its region can wait for the next coordinator.
             case ShardingMessage.GracefulShutdownRequest:
                 var isAboutToMove = leave.Step >= LeaveStep.FinishMoves || members.HasLeft;
