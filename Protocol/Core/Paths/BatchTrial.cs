@@ -37,11 +37,15 @@ internal sealed class BatchTrial(ulong seed)
     private const int RestFactor = 16;
     private const long LongestRest = 5 * MonotonicNanos.PerSecond;
 
+    // A trial says nothing about a later fault, or one that another fault has hidden. So a rest also ends with so many damaged batches.
+    private const int DamagedInRest = 2 * RestFactor;
+
     private readonly RelapseWait _wait = new();
     private Random? _coin;
     private int _score;
     private int _limit;
     private uint _trials;
+    private int _damagedInRest;
     private long _beganAt;
     private long _restsUntil = long.MinValue;
 
@@ -91,7 +95,9 @@ internal sealed class BatchTrial(ulong seed)
         _damagedAt = sentAt;
         if (kind != BurstKind.Batch)
             return Add(kind == BurstKind.DrawnBatch ? DamagedBatch : DamagedSingle, now);
-        if (IsOpen || AreLost || now < _restsUntil)
+        _damagedInRest++;
+        var rests = now < _restsUntil && _damagedInRest < DamagedInRest;
+        if (IsOpen || AreLost || rests)
             return false;
 
         // The limit grows with the number of trials, or chance would reach it some day on each lossy path.
@@ -117,6 +123,7 @@ internal sealed class BatchTrial(ulong seed)
         _wait.OnReturned(now);
         AreLost = IsOpen;
         _score = 0;
+        _damagedInRest = 0;
         if (AreLost)
             _wait.OnFailed(now);
         else

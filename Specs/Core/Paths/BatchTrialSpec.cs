@@ -30,6 +30,25 @@ public sealed class BatchTrialSpec
         }
     }
 
+    [Fact]
+    public void A_fault_that_begins_after_a_long_trial_does_not_wait_for_the_end_of_the_rest()
+    {
+        var trial = new BatchTrial(seed: 1);
+        var now = MonotonicNanos.PerSecond;
+        trial.OnLost(BurstKind.Batch, sentAt: 0, now: 0);
+        trial.OnLost(BurstKind.DrawnSingle, now, now);
+
+        for (var burst = 0; burst < 100; burst++)
+        {
+            now += MonotonicNanos.PerMillisecond;
+            var kind = trial.Choose(now);
+            if (kind is BurstKind.Batch or BurstKind.DrawnBatch)
+                trial.OnLost(kind, now, now);
+        }
+
+        Assert.True(trial.AreLost);
+    }
+
     private static (int Batches, bool WasBlamed) Run(int seed, double ofBatches, double ofOthers)
     {
         var random = new Random(seed);
