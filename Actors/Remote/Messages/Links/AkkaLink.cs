@@ -59,6 +59,8 @@ internal sealed class AkkaLink(
 
     public bool IsHeardOnFlow => flows.IsHeard;
 
+    public bool MayBePlain => Link.Connection.RemoteUid == 0 && Array.Exists(Peers, passive.Reaches);
+
     public long NextTimeout => Math.Min(flows.NextTimeout, _closedPort.NextTimeout);
 
     /// <summary>Any thread.</summary>

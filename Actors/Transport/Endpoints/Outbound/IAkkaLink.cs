@@ -16,6 +16,9 @@ internal interface IAkkaLink
     /// </summary>
     bool IsHeardOnFlow { get; }
 
+    /// <summary>Whether the node has a connection to Akka's own remoting, and may lack ActorUdp. Any thread.</summary>
+    bool MayBePlain { get; }
+
     /// <summary>When it needs a turn although nothing has happened, or <see cref="Deadline.Never"/>.</summary>
     long NextTimeout { get; }
 

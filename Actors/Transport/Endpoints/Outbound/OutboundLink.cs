@@ -135,7 +135,7 @@ internal sealed class OutboundLink : EndpointLink
     public MonotonicNanos PortClosedAt => new(Volatile.Read(ref _portClosedAt));
 
     /// <summary>Whether the peer's closed UDP port shows that its process has ended.</summary>
-    public bool HasEnded => IsRefused && !_dialing.NeedsTcp;
+    public bool HasEnded => IsRefused && !_dialing.NeedsTcp && AkkaLink?.MayBePlain != true;
 
     /// <summary>
     /// When the port that the peer needs was last found closed, also if that is its TCP port. Null: it wasn't, or the peer has
