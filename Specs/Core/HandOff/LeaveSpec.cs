@@ -55,15 +55,22 @@ public sealed class LeaveSpec
         Assert.Equal([(AwaitYounger, 6_000)], Waits(() => _node.LeaversAhead = 2));
     }
 
+    [Fact]
+    public void If_others_leave_a_host_asks_once_more_who_stays() => Assert.Equal([(AwaitYounger, 260)], Waits(() => _node.OthersLeave = true));
+
     [Theory]
     [InlineData(3_000, false, false)]
     [InlineData(3_000, true, true)]
     [InlineData(5_000, false, true)]
     public void Gossip_only_hurries_if_others_leave_or_Akkas_phase_could_time_out(int exitsAt, bool othersLeave, bool hurries)
     {
-        _node.OthersLeave = othersLeave;
+        var waits = Waits(() =>
+        {
+            _node.OthersLeave = othersLeave && _now > 0;
+            _node.IsExiting = _now >= exitsAt;
+        });
 
-        Assert.Equal([(BecomeExiting, exitsAt)], Waits(() => _node.IsExiting = _now >= exitsAt));
+        Assert.Equal([(BecomeExiting, exitsAt)], waits);
         Assert.Equal(hurries, _node.Actions.Contains("gossip"));
     }
 

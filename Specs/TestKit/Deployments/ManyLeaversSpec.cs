@@ -5,6 +5,7 @@ namespace ActorUdp.Specs.TestKit.Deployments;
 public sealed class ManyLeaversSpec
 {
     [Theory]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(RandomDeploymentsSpec.Seeds), MemberType = typeof(RandomDeploymentsSpec))]
     public async Task Nothing_is_lost_and_the_singleton_visits_at_most_one_of_them(int seed)
     {

@@ -288,7 +288,10 @@ internal sealed class Leave<TActor>(
     private bool HaveYoungerExited()
     {
         NoteProgress(node.LeaversAhead);
-        if (_left == 0)
+
+        // Where one other member leaves, more may have begun since their last answers.
+        var mayBeOutdated = node.OthersLeave && Waited <= HandOffLimits.QuestionInterval;
+        if (_left == 0 && !mayBeOutdated)
             return true;
         Hurry();
         return Waited >= MovePatience || TimeBeforeSingletons() <= 0;
