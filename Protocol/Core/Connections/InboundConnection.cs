@@ -15,9 +15,6 @@ internal sealed class InboundConnection
     /// <summary>An idle timeout that is handled later than this means that the process was suspended.</summary>
     private const long SuspensionThreshold = MonotonicNanos.PerSecond;
 
-    /// <summary>The full datagrams of a transfer differ in length by less than this.</summary>
-    private const int FullTolerance = 64;
-
     private readonly ProtocolSettings _settings;
     private readonly byte[] _nodeName;
     private readonly (byte[] Address, byte[] System) _names;
@@ -218,7 +215,7 @@ internal sealed class InboundConnection
         {
             _packetsReceived++;
             _bytesReceived += datagram.Bytes.Length;
-            IsTransferring = datagram.Bytes.Length + FullTolerance >= Math.Max(_lastLength, Datagram.HelloMinimumSize);
+            IsTransferring = datagram.Bytes.Length + Datagram.FullTolerance >= Math.Max(_lastLength, Datagram.HelloMinimumSize);
             _lastLength = datagram.Bytes.Length;
             Apply(header, body, datagram.Path);
         }

@@ -55,9 +55,6 @@ internal sealed class SendSession
     /// <summary>Memory that wasn't used for so long is released, although the connection isn't idle.</summary>
     private const long ReleaseInterval = 10 * MonotonicNanos.PerSecond;
 
-    /// <summary>A datagram with more unused bytes than this is not full, so no data follows it.</summary>
-    private const int FullTolerance = 64;
-
     private readonly SendLanes _lanes;
     private readonly RttEstimator _rtt;
     private readonly ICongestionController _congestion;
@@ -377,7 +374,7 @@ internal sealed class SendSession
         if (_lanes.Fill(ref writer, ref packet, mode == Mode.Control))
             _heartbeat.OnMessage();
         // The last datagram of a flight must be acknowledged soon, because no other follows.
-        if (!isProbe && writer.Remaining <= FullTolerance)
+        if (!isProbe && writer.Remaining <= Datagram.FullTolerance)
         {
             writer.AckThreshold = _ackThreshold;
             _patience.OnFull();
@@ -386,8 +383,8 @@ internal sealed class SendSession
         {
             AllowDelay(ref writer, patience);
         }
-        return !isProbe && packet.RangeCount > 0 && writer.Remaining > FullTolerance && _loss.ShouldWatchTail(packet.SentAt)
-            && writer.TryPing();
+        var endsData = !isProbe && packet.RangeCount > 0 && writer.Remaining > Datagram.FullTolerance;
+        return endsData && _loss.ShouldWatchTail(packet.SentAt) && writer.TryPing();
     }
 
     private void AllowDelay(ref DatagramWriter writer, long patience)

@@ -25,6 +25,9 @@ internal static class Datagram
     /// </summary>
     public const int AckElicitingMinimumSize = ResetMessage.DatagramSize + 1;
 
+    /// <summary>A datagram with more unused bytes than this is not full, so no data follows it.</summary>
+    public const int FullTolerance = 64;
+
     /// <summary>Checks the header and checksum of a datagram, and returns its body.</summary>
     /// <param name="datagram">The received datagram. Any bytes are allowed.</param>
     /// <param name="header">The header, or the default value if the verdict is not <see cref="Verdict.Ok"/>.</param>
