@@ -31,6 +31,7 @@ internal static class RemotingInternals
     private const string Tcp = "akka.remote.dot-netty.tcp";
     private const string EndpointManagerName = "endpointManager";
     private const string TerminatorName = "remoting-terminator", Terminator = $"/system/{TerminatorName}";
+    private const string TransportsName = "transports";
     private const string Watcher = "/system/remote-watcher";
     private const string ClusterName = "cluster";
     private const string HasClusterField = $"<{nameof(Akka.Actor.Settings.HasCluster)}>k__BackingField";
@@ -47,6 +48,13 @@ internal static class RemotingInternals
         path.Name == EndpointManagerName && path.ToStringWithoutAddress() == EndpointManager;
 
     public static bool IsTerminator(ActorPath path) => path.Name == TerminatorName && path.ToStringWithoutAddress() == Terminator;
+
+    /// <summary>The actors that own the connections of Akka's own remoting. Each transport has a manager, which is their parent.</summary>
+    public static IActorRef[] ConnectionsOf(IActorRefProvider provider)
+    {
+        var managers = ActorInternals.ChildrenOf(provider.SystemGuardian.GetSingleChild(TransportsName));
+        return [.. managers.SelectMany(ActorInternals.ChildrenOf)];
+    }
 
     /// <summary>Overrides settings for the endpoint manager, which gets the configuration as its first argument.</summary>
     public static Props WithSettings(Props manager, Config settings) => manager.Arguments is [Config config, .. var others]
@@ -133,6 +141,10 @@ internal static class RemotingInternals
     public static AkkaFeature EndOverTcp(ActorSystem system) => new(
         "The orderly end of connections over TCP",
         AkkaEntry.That($"the actor {Terminator}", () => HasSystemActor(system, TerminatorName)),
+        AkkaEntry.That($"the actor /system/{TransportsName}", () => HasSystemActor(system, TransportsName)),
+
+        // GoodbyeSpec checks it.
+        AkkaEntry.Later($"GracefulStop for the children of {EndpointManager}, and one actor for each connection"),
 
         // ShutdownSpec checks it.
         AkkaEntry.Later($"the message TerminationHookDone to {Terminator}, before Akka's remoting shuts down"));
