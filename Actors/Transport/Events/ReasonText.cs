@@ -69,7 +69,8 @@ internal static class ReasonText
     public static string OfTcp(string peer, int? port, bool hasSmallMtu) => hasSmallMtu
         ? $"The MTU of the network to {peer} is too small for UDP. Messages to it use TCP. To use UDP, raise the MTU of this machine's interface, such as a VPN, to {_smallestMtu}."
         : $"{peer} doesn't respond over UDP. Messages to it use TCP until it does. "
-            + $"Either the network drops the datagrams, or the node is overloaded. Check that UDP port {port} is open in both directions.";
+            + "Either the network drops the datagrams, or the node is overloaded. "
+            + $"Check that UDP port {port} is open in both directions, for datagrams of {Datagram.HelloMinimumSize} bytes.";
 
     /// <summary>Messages stay on TCP, although the peers answer probes over UDP.</summary>
     public static string OfRelapse(string peers) =>
