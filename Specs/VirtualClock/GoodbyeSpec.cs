@@ -3,7 +3,7 @@ using Akka.Actor;
 
 namespace ActorUdp.Specs.VirtualClock;
 
-/// <summary>A node with Akka alone must learn that its peer has shut down. Otherwise, it logs an error, and keeps dialing it.</summary>
+/// <summary>A node with Akka alone must learn that its peer has shut down. Otherwise, it logs an error.</summary>
 public sealed class GoodbyeSpec
 {
     private const string Remote = "akka { actor.provider = remote, loggers = [] }";

@@ -49,7 +49,7 @@ internal static class RemotingInternals
 
     public static bool IsTerminator(ActorPath path) => path.Name == TerminatorName && path.ToStringWithoutAddress() == Terminator;
 
-    /// <summary>The actors that own the connections of Akka's own remoting. Each transport has a manager, which is their parent.</summary>
+    /// <summary>The actors that own the connections of Akka's own remoting. Their parents are the transports' managers.</summary>
     public static IActorRef[] ConnectionsOf(IActorRefProvider provider)
     {
         var managers = ActorInternals.ChildrenOf(provider.SystemGuardian.GetSingleChild(TransportsName));

@@ -3,9 +3,9 @@ using Akka.Dispatch.SysMsg;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// The reference to an endpoint of Akka's own remoting. At a shutdown, each endpoint asks its connection to say goodbye. Akka closes
-/// all connections as soon as the last endpoint has stopped, so that goodbye can be lost. The peer then logs a failure, and may
-/// not reach the next process at this address. Here, an endpoint only counts as stopped when the connections have had their turn.
+/// The reference to an endpoint of Akka's own remoting. At a shutdown, each endpoint asks its connection to say goodbye. Akka
+/// closes all connections as soon as the last endpoint has stopped, so that goodbye can be lost. The peer then logs a failure,
+/// and may not reach the next process at this address. Here, an endpoint only counts as stopped after the connections' turns.
 /// </summary>
 internal sealed class AkkaEndpointRef(
     ActorSystemImpl system, Props props, MessageDispatcher dispatcher, IInternalActorRef supervisor, ActorPath path)
@@ -13,7 +13,8 @@ internal sealed class AkkaEndpointRef(
         system, props, dispatcher, system.Mailboxes.GetMailboxType(props, dispatcher.Configurator.Config), supervisor, path)
 {
     /// <summary>Called for each new actor. Null: it is another one.</summary>
-    public static IInternalActorRef? TryCreate(ActorSystemImpl system, Props props, IInternalActorRef supervisor, ActorPath path) =>
+    public static IInternalActorRef? TryCreate(
+        ActorSystemImpl system, Props props, IInternalActorRef supervisor, ActorPath path) =>
         RemotingInternals.IsEndpointManager(supervisor.Path)
             ? new AkkaEndpointRef(system, props, system.Dispatchers.Lookup(props.Dispatcher), supervisor, path)
             : null;
