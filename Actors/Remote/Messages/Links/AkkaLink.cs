@@ -212,10 +212,6 @@ internal sealed class AkkaLink(
             case ConnectionEventKind.TlsFailed:
                 Link.Route.OnTlsFailed(Link.Services.Clock.Now);
                 break;
-            case ConnectionEventKind.Rejected when happened.Text == OutboundConnection.BlockedHere:
-                // Akka's log says that all messages to it become dead letters.
-                GiveUp(new(UnsentReason.Quarantined, ReasonText.NodeQuarantined) { IsKnown = true });
-                break;
             case ConnectionEventKind.Rejected when happened is { Reject: RejectReason.Refused, Text: RefusalText.Removed }:
                 members?.OnRemovedBy(Link.Peer, AkkaUid.In(happened.PeerUid));
                 break;
@@ -236,6 +232,10 @@ internal sealed class AkkaLink(
         if (happened.Kind == ConnectionEventKind.Restarted && Peers is [.. var earlier, var newest])
             Peers = [.. earlier.Where(peer => !TryRetire(peer)), newest];
     }
+
+    // Akka's log says that all messages to it become dead letters.
+    void IAkkaLink.OnBlockedProcessAnswered() =>
+        GiveUp(new(UnsentReason.Quarantined, ReasonText.NodeQuarantined) { IsKnown = true });
 
     void IAkkaLink.SendAgain(List<(int Lane, byte[] Message)> unread)
     {

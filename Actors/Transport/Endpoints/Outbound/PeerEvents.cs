@@ -75,7 +75,11 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
     /// <summary>Called after each turn. A repeated Reject raises no event, but shows that the peer still answers.</summary>
     public void NoteRejection()
     {
-        if (link.Connection.PollRejection(out var rejected) && rejected.Reject != RejectReason.ShuttingDown)
+        if (!link.Connection.PollRejection(out var rejected))
+            return;
+        if (rejected.Text == OutboundConnection.BlockedHere)
+            link.AkkaLink?.OnBlockedProcessAnswered();
+        if (rejected.Reject != RejectReason.ShuttingDown)
             refused.Add(link.Peer, link.IsRequested, TextOf(rejected), rejected.Reject);
     }
 
