@@ -8,11 +8,11 @@ namespace ActorUdp.Protocol;
 /// </summary>
 internal struct Comeback()
 {
-    /// <summary>A try fails if so many losses are unpaid. With fewer, TCP never has to yield (pol-lan-tcp).</summary>
-    private const double Credit = 24;
+    /// <summary>A try fails if so many losses are unpaid. With fewer, TCP never has to yield (pol-fast-tcp).</summary>
+    private const double Credit = 16;
 
-    /// <summary>What a delivered packet pays, so that a try fails if it loses a fifth. More starves equals (pol-lan-senders).</summary>
-    private const double Payment = 0.25;
+    /// <summary>What a delivered packet pays, so that a try fails if it loses a ninth. More starves equals (pol-lan-senders).</summary>
+    private const double Payment = 0.125;
 
     /// <summary>A try has succeeded when so many packets have arrived.</summary>
     private const double Goal = 200;
@@ -42,6 +42,12 @@ internal struct Comeback()
         _delivered = 0;
         return true;
     }
+
+    /// <summary>
+    /// The path has had room, so the flow grows without a try. Any TCP beside it is waiting for a timeout, and needs the time after
+    /// that to recover (pol-fast-tcp).
+    /// </summary>
+    public void OnRoom(long now) => _nextAt = Math.Max(_nextAt, now + 2 * FirstWait);
 
     /// <summary>Packets have arrived during a try.</summary>
     public void OnDelivered(double packets)

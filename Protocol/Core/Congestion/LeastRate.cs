@@ -32,9 +32,6 @@ internal struct LeastRate()
     /// <summary>The least rate as the window of a round. On a short path, it is less than the minimum window.</summary>
     public readonly double WindowOf(double round) => Math.Max(UsualWindowOf(round) / Stretch, SmallestWindowOf(round));
 
-    /// <summary>The same without lasting loss.</summary>
-    public static double UsualWindowOf(double round) => CongestionWindow.MinimumDatagrams * Math.Min(1, round / Period);
-
     /// <summary>The same after any loss.</summary>
     public static double SmallestWindowOf(double round) => CongestionWindow.MinimumDatagrams * Math.Min(1, round / LongestPeriod);
 
@@ -47,4 +44,6 @@ internal struct LeastRate()
         var bearable = BearableLoss * Math.Pow(Stretch, Convergence) * packets;
         Stretch = Math.Max(1, Stretch * Math.Exp(-Step * bearable));
     }
+
+    private static double UsualWindowOf(double round) => CongestionWindow.MinimumDatagrams * Math.Min(1, round / Period);
 }

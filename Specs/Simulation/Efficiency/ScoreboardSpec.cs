@@ -18,6 +18,7 @@ public class ScoreboardSpec
     [InlineData("pol-deep-tcp")]
     [InlineData("pol-lan-tcp")]
     [InlineData("pol-fast-tcp")]
+    [InlineData("pol-near-tcp")]
     [InlineData("pol-trickle")]
     [InlineData("pol-jitter")]
     public void The_default_controller_meets_its_targets(string scenario) =>
