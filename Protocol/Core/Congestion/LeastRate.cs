@@ -14,7 +14,7 @@ internal struct LeastRate()
     public const double Period = 20 * MonotonicNanos.PerMillisecond;
 
     /// <summary>Lost packets per delivered one that may last. With more, small requests over TCP spend most time in timeouts.</summary>
-    private const double BearableLoss = 0.075;
+    private const double BearableLoss = 0.065;
 
     /// <summary>A slower flow bears a little more loss, so that flows which began at different times meet (pol-crowd).</summary>
     private const double Convergence = 0.1;
