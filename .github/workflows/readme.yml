@@ -1,4 +1,4 @@
-# README's two commands on each system, and .ci/run on Debian. Each night, that has the option --all.
+# README's two commands on each system, and .ci/run on Debian. Each night, that has the option --all, and the newest Akka.NET is tried.
 name: README
 on:
   push:
@@ -51,3 +51,15 @@ jobs:
           key: releases-${{ github.event_name }}-${{ hashFiles('Specs/Compatibility/releases.txt', 'Specs/Compatibility/Program/**', 'Specs/Support/Ports.cs', 'Directory.*') }}
           restore-keys: releases-
       - run: .ci/run ${{ github.event_name == 'schedule' && '--all' || '' }}
+  newest-akka:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - run: ./actorudp akka newest --quick
