@@ -11,7 +11,7 @@ internal struct Comeback()
     /// <summary>A try fails if so many losses are unpaid. With fewer, TCP never has to yield (pol-fast-tcp).</summary>
     private const double Credit = 16;
 
-    /// <summary>What a delivered packet pays, so that a try fails if it loses a ninth. More starves equals (pol-lan-senders).</summary>
+    /// <summary>What a delivered packet pays, so that a try fails if it loses about a sixth. More starves equals (pol-lan-senders).</summary>
     private const double Payment = 0.125;
 
     /// <summary>A try has succeeded when so many packets have arrived.</summary>
