@@ -128,9 +128,9 @@ public sealed partial class SimulatedNetwork
     {
         ThrowIfBadName(name);
         ThrowIfRunning(name);
-        var host = new HostedNode(this, Virtual("CreateHost"), name);
+        var host = new HostedNode(this, Virtual("CreateHost"), name) { Build = build };
         _hosts.Enqueue(host);
-        return host.Start(build);
+        return host.Start();
     }
 
     /// <summary>Adds the network's settings to those of an application.</summary>
@@ -145,19 +145,38 @@ public sealed partial class SimulatedNetwork
     /// <summary>With rewritten code, a node without a host needs a process, too. Its timers and tasks belong to that.</summary>
     private void InProcess(string name, Action start)
     {
-        if (!Rewriting.IsOn || _time is not VirtualTime time)
-        {
+        if (Rewriting.IsOn && _time is VirtualTime time)
+            NewProcess(name, time).Run(start);
+        else
             start();
-            return;
+    }
+
+    /// <summary>Returns the process of a node without a host, which has the virtual timeouts. Null in real time.</summary>
+    private NodeProcess? CompleteProcess(string name, ActorSystem system)
+    {
+        if (_time is not VirtualTime time)
+            return null;
+        Remote.Internals.TestKitInternals.Asks.Require("Use real time, or upgrade ActorUdp.");
+        if (ProcessOf(system) is { } own)
+        {
+            own.Asks = new(own, time.Clock, _patience);
+            return own;
         }
-        var process = new NodeProcess(time, connect: _ => { }, Fail)
+        var companion = NewProcess(name, time);
+        companion.Accompany(system);
+        time.Watch(new(companion, time.Clock, _patience));
+        return companion;
+    }
+
+    private NodeProcess NewProcess(string name, VirtualTime time)
+    {
+        return new(time, connect: _ => { }, Fail)
         {
             Warnings = Noted,
             Requests = Requests,
             Discards = Discards,
             EndsWithSystem = true,
         };
-        process.Run(start);
 
         void Fail(Exception cause) => Logged(name, new Error(cause, name, typeof(SimulatedNode), "A timer or task has failed."));
     }
@@ -181,7 +200,7 @@ public sealed partial class SimulatedNetwork
         var system = ActorSystem.Create(remoting?.SystemName ?? name, setup.And(whole).And(early).And(new DatabaseSetup(this)));
         try
         {
-            var node = Add(new(name, system, network!, () => CreateNode(name, setup)));
+            var node = Add(new(name, system, network!, () => CreateNode(name, setup)) { Process = CompleteProcess(name, system) });
             if (!StartsAkkaAlone(name))
                 node.Open(ProcessOf(system));
             if (remoting is null && config.GetStringList("akka.cluster.seed-nodes", []).Count > 0)
@@ -220,13 +239,13 @@ public sealed partial class SimulatedNetwork
                 $"{system.Name} has ended, or its transport is already running. Attach a system right after its creation, before anything calls "
                 + "UdpTransport.Get. If it has Akka.Remote, create it with CreateNode.");
         }
-        return Add(new(name, system, Connect(system, name), recreate: null));
+        return Add(new(name, system, Connect(system, name), recreate: null) { Process = CompleteProcess(name, system) });
     }
 
     /// <summary>
     /// Ends a node as if its process had been killed. It sends nothing more, and its ports are closed. Peers that send to it
-    /// receive an error (port unreachable). No virtual time passes. A host runs no more code until the network is disposed,
-    /// so its actor system doesn't terminate. The actors of other nodes are stopped.
+    /// receive an error (port unreachable). No virtual time passes. A host, a program or a node with a start function runs no more
+    /// code until the network is disposed, so its actor system doesn't terminate. The actors of other nodes are stopped.
     /// </summary>
     /// <param name="name">The node's name.</param>
     /// <remarks>To simulate a machine that fails, call <see cref="Isolate"/> first. Peers then receive no error.</remarks>
@@ -255,7 +274,7 @@ public sealed partial class SimulatedNetwork
         _time.Alone(() =>
         {
             node.HasCrashed = true;
-            ProcessOf(node.System)?.IsReleased = true;
+            node.Process?.Release();
             node.Network.Sever();
             Abort(node.System);
             Continue(node);
@@ -267,7 +286,7 @@ public sealed partial class SimulatedNetwork
 
     /// <summary>
     /// Creates another incarnation of a node, with the same name, address and configuration. If the node is running, it crashes
-    /// first. A host is built again, with new services.
+    /// first. A host is built again, with new services, and a start function runs again.
     /// </summary>
     /// <param name="name">The node's name.</param>
     /// <exception cref="InvalidOperationException">
@@ -462,7 +481,7 @@ public sealed partial class SimulatedNetwork
     {
         var ended = Task.CompletedTask;
         _time.Alone(() => ended = Task.WhenAll(ends));
-        await _time.Until(ended, Time == SimulatedTime.Virtual ? _longestShutdown : _patience).ConfigureAwait(false);
+        await Explain(_time.Until(ended, Time == SimulatedTime.Virtual ? _longestShutdown : _patience), ended).ConfigureAwait(false);
     }
 
     private SimulatedNode Running(string name)

@@ -1,4 +1,5 @@
 using ActorUdp.TestKit.Processes;
+using ActorUdp.TestKit.Search;
 using ActorUdp.TestKit.Time;
 
 namespace ActorUdp.TestKit;
@@ -43,7 +44,10 @@ public sealed partial class SimulatedNetwork
     /// times as fast as real time, because the task may also work outside of actors. Therefore, the virtual time that passes
     /// can differ between runs, unless an actor completes the task.
     /// </summary>
-    /// <param name="task">The task. If it fails, the returned task fails with the same exception.</param>
+    /// <param name="task">
+    /// The task. If it fails, the returned task fails with the same exception. An <see cref="AskTimeoutException"/> is replaced
+    /// by one that also describes the nodes.
+    /// </param>
     /// <param name="atMost">The maximum time on the network's clock.</param>
     /// <exception cref="TimeoutException">The task has not completed after that time (from the task).</exception>
     public Task Until(Task task, TimeSpan atMost)
@@ -92,7 +96,7 @@ public sealed partial class SimulatedNetwork
         ArgumentNullException.ThrowIfNull(code);
         var client = new HostedNode(this, Virtual(nameof(RunClient)), "client");
         _hosts.Enqueue(client);
-        return client.Run(code);
+        return client.Process.Call(client.Name, code);
     }
 
     /// <summary>
@@ -127,20 +131,20 @@ public sealed partial class SimulatedNetwork
         return _time as VirtualTime ?? throw RealTime.NotVirtual(caller);
     }
 
-    /// <summary>Adds a known failure of a node, or else the warnings, to the timeout of a wait.</summary>
+    /// <summary>Adds what is known about the nodes to a timeout: that of a wait, or that of an awaited <c>Ask</c>.</summary>
     private async Task Explain(Task wait, Task? awaited)
     {
         try
         {
             await wait.ConfigureAwait(false);
         }
-        catch (TimeoutException e) when (awaited?.IsCompleted != true && FindFailure() is { } failure)
+        catch (TimeoutException e) when (awaited?.IsCompleted != true)
         {
-            throw new TimeoutException($"{e.Message} {failure.Message}", failure);
+            throw new TimeoutException(Diagnosis.Of(this, e.Message), FindFailure() ?? (Exception)e);
         }
-        catch (TimeoutException e) when (awaited?.IsCompleted != true && Warnings.Count > 0)
+        catch (AskTimeoutException e)
         {
-            throw new TimeoutException(string.Join("\nWarning: ", Warnings.Prepend(e.Message)), e);
+            throw new AskTimeoutException(Diagnosis.Of(this, e.Message));
         }
     }
 

@@ -121,6 +121,9 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
 
     internal Story Story { get; }
 
+    /// <summary>Whether the caller adds the story and the seed to each failure.</summary>
+    internal bool IsSearched { get; init; }
+
     internal Lives Lives { get; }
 
     internal SimulatedDatabase? Database { get; private set; }
@@ -161,10 +164,10 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
     /// Advances virtual time, and causes faults that the seed determines. After each fault, it heals the network, restarts the
     /// hosts that have ended, and waits until all are members of their cluster. <see cref="FaultSearch"/> tries many seeds.
     /// </summary>
-    /// <param name="nodes">The nodes that faults may hit. They must have hosts. Null: all that run.</param>
+    /// <param name="nodes">The nodes that faults may hit: hosts, programs, or nodes with a start function. Null: all that run.</param>
     /// <param name="kinds">The faults to choose from.</param>
     /// <param name="count">The number of faults.</param>
-    /// <exception cref="ArgumentException">A node is no running host, no fault is possible, or the count is negative.</exception>
+    /// <exception cref="ArgumentException">A node isn't such a running node, no fault is possible, or the count is negative.</exception>
     /// <exception cref="InvalidOperationException">The network uses real time.</exception>
     /// <exception cref="TimeoutException">The cluster doesn't recover within 10 virtual minutes (from the task).</exception>
     public Task CauseRandomFaults(IEnumerable<string>? nodes = null, FaultKinds kinds = FaultKinds.All, int count = 3)

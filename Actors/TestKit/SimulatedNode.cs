@@ -40,11 +40,12 @@ public sealed class SimulatedNode
 
     /// <summary>The services of the node's host, such as its <c>ActorRegistry</c>.</summary>
     /// <exception cref="InvalidOperationException">The node has no host.</exception>
-    public IServiceProvider Services => RequiredHost.Services;
+    public IServiceProvider Services => Host?.Application?.Services ?? throw new InvalidOperationException(
+        $"'{Name}' has no host. Create it with CreateProgram or CreateHost, from the package ActorUdp.TestKit.Hosting.");
 
     /// <summary>
-    /// Completes when all hosted services have started. It fails if one of them does, and is cancelled if the node ends first.
-    /// For a node without a host, it is always complete.
+    /// Completes when all hosted services have started, or the start function has. It fails if one of them does, and is
+    /// cancelled if the node ends first. For a node with neither, it is always complete.
     /// </summary>
     public Task Started => Host?.Started ?? Task.CompletedTask;
 
@@ -54,6 +55,9 @@ public sealed class SimulatedNode
     internal Func<SimulatedNode>? Recreate { get; }
 
     internal HostedNode? Host { get; init; }
+
+    /// <summary>Null in real time.</summary>
+    internal NodeProcess? Process { get; init; }
 
     internal bool HasCluster => System.Settings.ProviderClass.Contains("ClusterActorRefProvider", StringComparison.Ordinal);
 
@@ -66,22 +70,20 @@ public sealed class SimulatedNode
     /// <summary>Whether its cluster has given it up during a pause.</summary>
     internal volatile bool HasOverslept;
 
-    private HostedNode RequiredHost => Host ?? throw new InvalidOperationException(
-        $"'{Name}' has no host. Create it with CreateProgram or CreateHost, from the package ActorUdp.TestKit.Hosting.");
-
     /// <summary>
-    /// Starts code as a part of the node's host, like a web request. It runs in turn with the actors, so a seed repeats it. It
+    /// Starts code as a part of the node, like a web request. It runs in turn with the actors, so a seed repeats it. It
     /// pauses and ends with the node.
     /// </summary>
     /// <param name="code">The code. It must not advance the time or cause faults.</param>
     /// <returns>
     /// The code's task, for <c>Until</c>. It fails with an <see cref="InvalidOperationException"/> if the node ends first.
     /// </returns>
-    /// <exception cref="InvalidOperationException">The node isn't running, or has no host.</exception>
+    /// <exception cref="InvalidOperationException">The node isn't running, or the network uses real time.</exception>
     public Task Run(Func<Task> code)
     {
         ArgumentNullException.ThrowIfNull(code);
-        return IsRunning ? RequiredHost.Run(code) : throw new InvalidOperationException($"'{Name}' is not running.");
+        var process = Process ?? throw Time.RealTime.NotVirtual(nameof(Run));
+        return IsRunning ? process.Call(Name, code) : throw new InvalidOperationException($"'{Name}' is not running.");
     }
 
     /// <summary>Name and address.</summary>

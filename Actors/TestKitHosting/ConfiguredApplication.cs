@@ -13,6 +13,7 @@ internal sealed class ConfiguredApplication : HostedApplication
         var builder = Host.CreateEmptyApplicationBuilder(new());
         builder.Services.AddSingleton(network.Clock);
         configure(builder);
+        SimulateAkka(builder.Services);
         Simulate(builder.Services);
         if (HasWebServer(builder.Services))
             throw new NotSupportedException($"The web server of '{node.Name}' would open a real port. Leave it out, or use CreateProgram.");

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using ActorUdp.Remote.Internals;
-using ActorUdp.TestKit.Persistence;
 using ActorUdp.TestKit.Processes;
 using Akka.Actor;
 using Akka.Configuration;
@@ -16,7 +15,7 @@ using Microsoft.Extensions.Options;
 
 namespace ActorUdp.TestKit;
 
-/// <summary>A .NET host with Akka.Hosting, as the program of a simulated process.</summary>
+/// <summary>A .NET host, as the program of a simulated process.</summary>
 internal abstract class HostedApplication(SimulatedNetwork network, HostedNode node) : IApplication
 {
     // The name in ActorUdp.Hosting, which this package doesn't reference.
@@ -25,28 +24,23 @@ internal abstract class HostedApplication(SimulatedNetwork network, HostedNode n
     private IHost? _host;
     private IHostApplicationLifetime? _lifetime;
     private object?[] _anchored = [];
-    private bool _akkaHandlesSigterm;
 
     public abstract Task Built { get; }
 
     public IServiceProvider Services => _host!.Services;
 
-    private CoordinatedShutdown Shutdown => CoordinatedShutdown.Get(node.Process.System);
+    IServiceProvider? IApplication.Services => _host?.Services;
+
+    protected NodeSystem NodeSystem { get; } = new(network, node);
+
+    /// <summary>Whether a host is about to start, or has started.</summary>
+    protected bool HasLifetime => _lifetime is not null;
 
     public ActorSystem CreateSystem()
     {
-        _lifetime = Services.GetRequiredService<IHostApplicationLifetime>();
-
-        // Threads and static fields of .NET refer to these services, and through them to the whole network.
-        _anchored =
-        [
-            .. Services.GetServices<ILoggerProvider>().OfType<ConsoleLoggerProvider>(),
-            Services.GetService<IOptionsMonitor<LoggerFilterOptions>>(),
-            Services.GetService<IMeterFactory>(),
-            Services.GetService<DiagnosticListener>(),
-        ];
+        PrepareStart();
         var system = Services.GetRequiredService<ActorSystem>();
-        _lifetime.ApplicationStopping.Register(KeepExitCode);
+        _lifetime!.ApplicationStopping.Register(KeepExitCode);
         return system;
     }
 
@@ -59,11 +53,10 @@ internal abstract class HostedApplication(SimulatedNetwork network, HostedNode n
     }
 
     // In a real process, Akka's handler gets the signal first, and returns when the actor system has ended.
-    public async Task OnSigtermAsync()
+    public virtual async Task OnSigtermAsync()
     {
-        if (_akkaHandlesSigterm)
-            await Task.WhenAny(Shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance)).ConfigureAwait(false);
-        _lifetime!.StopApplication();
+        await NodeSystem.OnSigtermAsync().ConfigureAwait(false);
+        _lifetime?.StopApplication();
     }
 
     public virtual void ReleaseThreads() => Array.ForEach(_anchored, service => (service as IDisposable)?.Dispose());
@@ -76,8 +69,23 @@ internal abstract class HostedApplication(SimulatedNetwork network, HostedNode n
 
     protected void Use(IHost host) => _host = host;
 
-    /// <summary>Replaces the services that would leave the simulation. Call it after the application's own set-up.</summary>
-    protected void Simulate(IServiceCollection services)
+    /// <summary>Call before the host starts.</summary>
+    protected void PrepareStart()
+    {
+        _lifetime = Services.GetRequiredService<IHostApplicationLifetime>();
+
+        // Threads and static fields of .NET refer to these services, and through them to the whole network.
+        _anchored =
+        [
+            .. Services.GetServices<ILoggerProvider>().OfType<ConsoleLoggerProvider>(),
+            Services.GetService<IOptionsMonitor<LoggerFilterOptions>>(),
+            Services.GetService<IMeterFactory>(),
+            Services.GetService<DiagnosticListener>(),
+        ];
+    }
+
+    /// <summary>Changes the set-up of Akka.Hosting. Call it after the application's own set-up.</summary>
+    protected void SimulateAkka(IServiceCollection services)
     {
         if (services.Where(service => service.ServiceType == typeof(AkkaConfigurationBuilder)).ToArray()
             is not [{ ImplementationFactory: { } createAkka }])
@@ -85,6 +93,11 @@ internal abstract class HostedApplication(SimulatedNetwork network, HostedNode n
             throw new InvalidOperationException($"The set-up of '{node.Name}' must call AddAkka exactly once.");
         }
         services.RemoveAll<AkkaConfigurationBuilder>().AddSingleton(all => Simulate((AkkaConfigurationBuilder)createAkka(all)));
+    }
+
+    /// <summary>Replaces the other services that would leave the simulation.</summary>
+    protected void Simulate(IServiceCollection services)
+    {
         services.RemoveAll<TimeProvider>().AddSingleton(network.Clock);
         services.RemoveAll<IHostLifetime>().AddSingleton<IHostLifetime, NoSignals>();
         services.AddSingleton<ILoggerProvider>(new ErrorLoggerProvider(node));
@@ -121,7 +134,8 @@ internal abstract class HostedApplication(SimulatedNetwork network, HostedNode n
     // Akka.Hosting sets the exit code when a cluster removes its node. That process is the test's.
     private void KeepExitCode()
     {
-        var wasRemoved = Shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason or CoordinatedShutdown.ClusterLeavingReason;
+        var reason = CoordinatedShutdown.Get(node.Process.System).ShutdownReason;
+        var wasRemoved = reason is CoordinatedShutdown.ClusterDowningReason or CoordinatedShutdown.ClusterLeavingReason;
         if (wasRemoved && Environment.ExitCode == -1)
             Environment.ExitCode = 0;
     }
@@ -133,9 +147,8 @@ internal abstract class HostedApplication(SimulatedNetwork network, HostedNode n
         akka.Setups.RemoveWhere(setup => TestKitInternals.IsOfDiscovery(setup.GetType().FullName!));
 
         var (own, provider) = (akka.Configuration.GetOrElse(Config.Empty), akka.ActorRefProvider.GetOrElse(null!));
-        _akkaHandlesSigterm = own.GetBoolean("akka.coordinated-shutdown.run-by-clr-shutdown-hook", true);
-        var config = HostConfig.Of(network, node.Name, system, own, provider);
-        return akka.AddSetup(new DatabaseSetup(network)).AddSetup(RemotingConfig.Bootstrap(config, provider));
+        var (database, bootstrap) = NodeSystem.Simulate(system, own, provider);
+        return akka.AddSetup(database).AddSetup(bootstrap);
     }
 
     /// <summary>.NET's own lifetime would handle the signals of the test's process.</summary>

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace ActorUdp.TestKit;
 
-/// <summary>Runs applications with Akka.Hosting on a <see cref="SimulatedNetwork"/>.</summary>
+/// <summary>Runs programs, and applications with Akka.Hosting, on a <see cref="SimulatedNetwork"/>.</summary>
 public static class SimulatedNetworkHostingExtensions
 {
     /// <summary>
@@ -42,9 +42,10 @@ public static class SimulatedNetworkHostingExtensions
     }
 
     /// <summary>
-    /// Runs the entry point of a web application or worker as a node, with its <c>appsettings.json</c>. The network replaces what
-    /// <c>CreateHost</c> does, and the web server. Connections to real servers fail, unless the options allow them. Virtual time
-    /// only passes if the program waits before it starts its host.
+    /// Runs the entry point of a program as a node, with its <c>appsettings.json</c>, <c>App.config</c> and other files. The program
+    /// calls <c>ActorSystem.Create</c>, or starts a host with <c>AddAkka</c>. The network replaces what <c>CreateHost</c> does, and
+    /// the web server. Connections to real servers fail, unless the options allow them. Virtual time only passes if the program
+    /// waits before it creates its actor system.
     /// </summary>
     /// <typeparam name="TProgram">Any type of the program's assembly.</typeparam>
     /// <param name="network">A network with virtual time, in a project with <c>ActorUdpVirtualClock</c>.</param>
@@ -53,7 +54,7 @@ public static class SimulatedNetworkHostingExtensions
     /// <returns>The node. If its start needs time or other nodes, wait for <see cref="SimulatedNode.Started"/>.</returns>
     /// <exception cref="ArgumentException">The name or an option is invalid, or the assembly has no entry point.</exception>
     /// <exception cref="InvalidOperationException">
-    /// The virtual clock is off, a node of that name is running, or the program doesn't start a host that calls <c>AddAkka</c>.
+    /// The virtual clock is off, a node of that name is running, or the program ends without an actor system.
     /// </exception>
     /// <exception cref="NotSupportedException">A part of the program can't be simulated. The message says what to do.</exception>
     public static SimulatedNode CreateProgram<TProgram>(

@@ -1,4 +1,5 @@
 using ActorUdp.TestKit;
+using ActorUdp.TestKit.Comparisons;
 
 namespace ActorUdp.Specs.Applications;
 
@@ -8,7 +9,10 @@ public sealed class VerdictSpec
     [Theory]
     [InlineData(ComparedOutcome.FailedRequests, new double[] { 0, 1, 0 }, new double[] { 300, 350, 900 }, true)]
     [InlineData(ComparedOutcome.FailedRequests, new double[] { 10, 20, 30 }, new double[] { 40, 50, 60 }, false)]
-    [InlineData(ComparedOutcome.FailedRequests, new double[] { 0, 0, 0 }, new double[] { 0, 400, 400 }, false)]
+    [InlineData(ComparedOutcome.FailedRequests, new double[] { 0, 0, 0 }, new double[] { 0, 400, 400 }, true)]
+    [InlineData(ComparedOutcome.FailedRequests, new double[] { 0, 0, 0 }, new double[] { 0, 2, 1 }, false)]
+    [InlineData(ComparedOutcome.LongestOutage, new double[] { 45, 52, 47 }, new double[] { 50, 214, 44 }, true)]
+    [InlineData(ComparedOutcome.LongestOutage, new double[] { 8, 14, 9 }, new double[] { 16, 13, 18 }, false)]
     [InlineData(ComparedOutcome.FailedRequests, new double[] { 100, 100, 100 }, new double[] { 105, 105, 105 }, false)]
     [InlineData(ComparedOutcome.TimeToStop, new[] { 1.3, 1.4, 1.3 }, new[] { 3.1, 3.1, 3.1 }, true)]
     [InlineData(ComparedOutcome.RanTwice, new double[] { 0, 0, 0 }, new double[] { 0, 1, 0 }, true)]
@@ -18,5 +22,33 @@ public sealed class VerdictSpec
         Assert.Equal(differ ? ComparisonVerdict.Better : ComparisonVerdict.NoDifference, VerdictOf(lower, higher));
 
         ComparisonVerdict VerdictOf(double[] own, double[] reference) => new ComparisonCell(default, outcome, "", own, reference).Verdict;
+    }
+
+    [Theory]
+    [InlineData(new double[] { 20, 20, 0 }, new double[] { 0, 0, 0 }, "worse in 2 of 3 seeds", ComparisonVerdict.Worse)]
+    [InlineData(new double[] { 0, 0, 0 }, new double[] { 0, 214, 0 }, "better in 1 of 3 seeds", ComparisonVerdict.Better)]
+    [InlineData(new double[] { 20, 0, 0 }, new double[] { 0, 214, 0 }, "worse in 1 and better in 1 of 3 seeds", ComparisonVerdict.Worse)]
+    [InlineData(new double[] { 20, 21, 22 }, new double[] { 0, 0, 0 }, "worse", ComparisonVerdict.Worse)]
+    public void A_cell_says_in_how_many_seeds_it_differs(double[] own, double[] reference, string text, ComparisonVerdict verdict)
+    {
+        var cell = new ComparisonCell(default, ComparedOutcome.LongestOutage, "", own, reference);
+
+        Assert.EndsWith($", {text}", $"{cell}", StringComparison.Ordinal);
+        Assert.Equal(verdict, cell.Verdict);
+    }
+
+    /// <summary>Each letter is a request, one in a second. An <c>x</c> times out after 5 s.</summary>
+    [Theory]
+    [InlineData(".x.......", 1)]
+    [InlineData(".xxxxxx..", 6)]
+    [InlineData(".x..x..x.", 7)]
+    [InlineData(".x......x.", 2)]
+    [InlineData(".x", 5)]
+    public void A_failure_only_lasts_until_the_application_works_again(string requests, int seconds)
+    {
+        var outcomes = requests.Select((letter, second) =>
+            (TimeSpan.FromSeconds(second), TimeSpan.FromSeconds(letter == 'x' ? second + 5 : second), letter == 'x'));
+
+        Assert.Equal(seconds, FailureSpans.Of(outcomes).Sum(span => (span.To - span.From).TotalSeconds));
     }
 }

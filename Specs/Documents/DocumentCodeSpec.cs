@@ -93,7 +93,7 @@ public sealed class DocumentCodeSpec
             [
                 "Hosts/Samples/RollingUpgrade/README.md: 1", "Hosts/Samples/Shop/README.md: 1", "README.md: 1",
                 "docs/guide/compare.md: 1", "docs/guide/kubernetes.md: 1", "docs/guide/monitoring.md: 2", "docs/guide/switch.md: 1",
-                "docs/internals/simulation.md: 1", "docs/reference/channels.md: 6", "docs/reference/consensus.md: 3",
+                "docs/guide/test.md: 1", "docs/internals/simulation.md: 1", "docs/reference/channels.md: 6", "docs/reference/consensus.md: 3",
                 "docs/reference/kubernetes-variants.md: 1", "docs/reference/serializers.md: 1", "docs/reference/testkit.md: 2",
                 "docs/reference/tls.md: 3", "docs/troubleshooting.md: 1",
             ],

@@ -128,16 +128,46 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
         await Run("dotnet", "add", "Compare", "reference", "Shop");
         await Run("dotnet", "add", "Compare", "package", "ActorUdp.TestKit.Hosting", "--version", feed.Version);
         var project = XDocument.Load(_folder["Compare/Compare.csproj"]);
-        project.Root!.Element("PropertyGroup")!.Add(XElement.Parse(BlockOf("xml")));
+        project.Root!.Element("PropertyGroup")!.Add(XElement.Parse(BlockOf(tutorial, "xml")));
         project.Save(_folder["Compare/Compare.csproj"]);
-        File.WriteAllText(_folder["Compare/Program.cs"], BlockOf("csharp"));
+        File.WriteAllText(_folder["Compare/Program.cs"], BlockOf(tutorial, "csharp"));
 
         var output = await Run("dotnet", "run", "--project", "Compare");
 
         Assert.Matches(@"Crash of a .*\n +failed requests +\d+.*: no difference +\d+.*: BETTER", output);
         Assert.Contains("<svg", File.ReadAllText(_folder["comparison.html"]), StringComparison.Ordinal);
+    }
 
-        string BlockOf(string language) => tutorial.Split($"```{language}\n")[1].Split("```")[0];
+    [Fact]
+    public async Task The_spec_of_the_guide_passes()
+    {
+        var guide = File.ReadAllText(Path.Combine(Readme.Repository, "docs", "guide", "test.md")).ReplaceLineEndings("\n");
+        var versions = XDocument.Load(Path.Combine(Readme.Repository, "Directory.Packages.props")).Descendants("PackageVersion");
+        string[] others = ["Akka.Cluster.Tools", "Akka.TestKit.Xunit2", "Microsoft.NET.Test.Sdk", "xunit", "xunit.runner.visualstudio"];
+        await UseFeed();
+        Directory.CreateDirectory(_folder["Tests"]);
+        File.WriteAllText(_folder["Tests/DeskSpec.cs"], BlockOf(guide, "csharp"));
+        File.WriteAllText(_folder["Tests/Tests.csproj"], $"""
+            <Project Sdk="Microsoft.NET.Sdk">
+              <PropertyGroup>
+                <TargetFramework>net10.0</TargetFramework>
+                <ImplicitUsings>enable</ImplicitUsings>
+                <NuGetAudit>false</NuGetAudit>
+                {BlockOf(guide, "xml")}
+              </PropertyGroup>
+              <ItemGroup>
+                <PackageReference Include="ActorUdp.TestKit;ActorUdp.Remote" Version="{feed.Version}" />
+                {string.Concat(others.Select(Reference))}
+              </ItemGroup>
+            </Project>
+            """);
+
+        var output = await Run("dotnet", "test", "Tests", "--logger", "console;verbosity=normal");
+
+        Assert.Contains("DeskSpec.The_desk_moves_when_its_node_crashes", output, StringComparison.Ordinal);
+
+        string Reference(string id) =>
+            $"<PackageReference Include='{id}' {versions.Single(version => version.Attribute("Include")?.Value == id).Attribute("Version")} />";
     }
 
     [Fact]
@@ -233,6 +263,8 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
             Assert.DoesNotMatch(@"(?m)(\]\(|^\[.+\]: *|(href|src)="")(?! |#|https?://)", readme.ReadToEnd());
         });
     }
+
+    private static string BlockOf(string page, string language) => page.Split($"```{language}\n")[1].Split("```")[0];
 
     private static XElement Metadata(string file)
     {

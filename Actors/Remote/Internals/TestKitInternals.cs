@@ -19,13 +19,17 @@ internal static class TestKitInternals
     private const string QuerySystem = "_system";
     private const string TcpManager = "<Manager>k__BackingField";
 
-    /// <summary>What the nodes of <c>CreateHost</c> need in addition to <see cref="Feature"/>.</summary>
-    public static AkkaFeature Hosts => new(
-        "CreateHost",
+    /// <summary>What the virtual timeouts of all nodes need.</summary>
+    public static AkkaFeature Asks { get; } = new(
+        "The virtual timeout of Ask",
         AkkaEntry.Member("Akka.Actor.VirtualPathContainer", Callers),
         AkkaEntry.Field(typeof(FutureActorRef<object>), Answer, typeof(TaskCompletionSource<object>)),
         AkkaEntry.That($"the variables {AskTimer} and {AskTimeout} of Ask", () => typeof(Futures).GetNestedTypes(AkkaEntry.Any)
-            .Any(closure => closure.GetField(AskTimer) is not null && closure.GetField(AskTimeout) is not null)),
+            .Any(closure => closure.GetField(AskTimer) is not null && closure.GetField(AskTimeout) is not null)));
+
+    /// <summary>What hosts, programs and nodes with a start function need in addition to <see cref="Feature"/>.</summary>
+    public static AkkaFeature Hosts => new(
+        "A simulated process",
         AkkaEntry.Field(typeof(TcpExt), TcpManager, typeof(IActorRef)),
         AkkaEntry.Type(Shard, AkkaEntry.Sharding),
         AkkaEntry.Type(SingletonManager, AkkaEntry.Tools));

@@ -6,7 +6,7 @@ using ActorUdp.TestKit.Time;
 namespace ActorUdp.TestKit.Processes;
 
 /// <summary>
-/// Moves the timeouts of a host's calls of <c>Ask</c> to the virtual clock. Akka starts a real timer for each. If Akka is
+/// Moves the timeouts of a node's calls of <c>Ask</c> to the virtual clock. Akka starts a real timer for each. If Akka is
 /// rewritten, only the test's own calls need this. Thread-safe.
 /// </summary>
 internal sealed class AskTimeouts(NodeProcess process, TimeProvider clock, TimeSpan patience)
@@ -15,15 +15,22 @@ internal sealed class AskTimeouts(NodeProcess process, TimeProvider clock, TimeS
     private readonly ConcurrentDictionary<string, CancellationTokenSource?> _known = [];
 
     /// <summary>Finds new calls. Call it before the clock moves.</summary>
-    public void Adopt()
+    /// <returns>Whether there were any.</returns>
+    public bool Adopt()
     {
+        if (_callers.IsEmpty)
+            return false;
+        var hasFound = false;
         foreach (var (name, caller) in _callers)
         {
             if (_known.ContainsKey(name) || (Rewriting.IsOn && !HasRealTimer(caller)))
                 continue;
-            if (_known.TryAdd(name, null) && TestKitInternals.AnswerOf(caller) is { } answer)
-                Adopt(name, answer);
+            if (!_known.TryAdd(name, null) || TestKitInternals.AnswerOf(caller) is not { } answer)
+                continue;
+            Adopt(name, answer);
+            hasFound = true;
         }
+        return hasFound;
     }
 
     /// <summary>No open call times out any more.</summary>
@@ -53,6 +60,10 @@ internal sealed class AskTimeouts(NodeProcess process, TimeProvider clock, TimeS
         }
     }
 
+    // A test may still wait for the call of a system that has terminated.
+    private void Expire(CancellationTokenSource source) =>
+        process.Post(() => UnlessAnswered(source.Cancel), isOfLibrary: process.IsReleased);
+
     private void Adopt(string name, Task answer)
     {
         ITimer? timer = null;
@@ -61,8 +72,7 @@ internal sealed class AskTimeouts(NodeProcess process, TimeProvider clock, TimeS
             // The real timer remains, so that a test fails if it awaits the answer without advancing the time.
             _known[name] = source;
             UnlessAnswered(() => source.CancelAfter(timeout > patience ? timeout : patience));
-            timer = clock.CreateTimer(
-                _ => process.Post(() => UnlessAnswered(source.Cancel)), null, timeout, Timeout.InfiniteTimeSpan);
+            timer = clock.CreateTimer(_ => Expire(source), null, timeout, Timeout.InfiniteTimeSpan);
         }
         process.Post(() => answer.ContinueWith(Forget, TaskScheduler.Default), isOfLibrary: true);
 

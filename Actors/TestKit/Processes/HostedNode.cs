@@ -4,10 +4,10 @@ using ActorUdp.TestKit.Time;
 
 namespace ActorUdp.TestKit.Processes;
 
-/// <summary>The life of a host: it starts an application in a process, and ends the process with the application.</summary>
+/// <summary>Starts an application in a process, and ends the process with the application.</summary>
 internal sealed class HostedNode
 {
-    // A program may await something before it starts its host.
+    // A program may await something before it creates its actor system.
     private static readonly TimeSpan _longestBuild = TimeSpan.FromMinutes(10);
 
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -15,6 +15,7 @@ internal sealed class HostedNode
     private readonly VirtualTime _time;
     private IApplication? _application;
     private HostNetwork? _sockets;
+    private SimulatedNode? _node;
     private bool _hasSystem;
 
     public HostedNode(SimulatedNetwork network, VirtualTime time, string name)
@@ -30,16 +31,14 @@ internal sealed class HostedNode
         };
     }
 
-    /// <summary>The process has ended.</summary>
-    public event Action? Ending;
-
     public string Name { get; }
+
+    /// <summary>Creates the application, also for each restart. Null for a client, which has none.</summary>
+    public Func<HostedNode, IApplication>? Build { get; init; }
 
     public NodeProcess Process { get; }
 
     public IApplication? Application => _application;
-
-    public IServiceProvider Services => _application!.Services;
 
     public Task Started => _started.Task;
 
@@ -50,24 +49,17 @@ internal sealed class HostedNode
     public Exception? Failure { get; set; }
 
     /// <summary>Builds the application, and lets it start as far as it gets while the clock stands still.</summary>
-    public SimulatedNode Start(Func<HostedNode, IApplication> build)
+    public SimulatedNode Start()
     {
-        SimulatedNode? node = null;
         try
         {
-            _time.Alone(() => Process.Run(() => _application = build(this)));
-            _time.Until(_application!.Built, _longestBuild).GetAwaiter().GetResult();
+            _time.Alone(() => Process.Run(() => _application = Build!(this)));
+            AwaitBuild(_application!);
             _time.Alone(() => Process.Run(() =>
             {
-                var system = _application.CreateSystem();
-                _hasSystem = true;
-                TestKitInternals.Hosts.Require("Use CreateNode, or upgrade ActorUdp.");
-                NoSockets.Install(system);
-                node = _network.Add(new(Name, system, _sockets!, () => _network.StartHost(Name, build)) { Host = this });
-                if (!_network.StartsAkkaAlone(Name))
-                    node.Open(Process);
-                Process.Asks = new(Process, _time.Clock, _network.Patience);
-                Process.Post(() => _ = RunAsync(_application));
+                if (_node is null)
+                    Join(_application!.CreateSystem());
+                Process.Post(() => _ = RunAsync(_application!));
             }));
         }
         catch
@@ -77,26 +69,20 @@ internal sealed class HostedNode
         }
         if (Started.IsFaulted)
             Started.GetAwaiter().GetResult();
-        return node!;
+        return _node!;
     }
 
-    /// <summary>Runs code in the process. The task fails if the process ends first.</summary>
-    public Task Run(Func<Task> code)
+    /// <summary>Adds the application's new actor system to the network. The caller must have the turn.</summary>
+    public void Join(ActorSystem system)
     {
-        var result = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        Ending += Abort;
-        _time.Alone(() => Process.Post(() => CallAsync().ContinueWith(Finish, TaskScheduler.Default)));
-        return result.Task;
-
-        async Task CallAsync() => await code().ConfigureAwait(true);
-
-        void Abort() => result.TrySetException(new InvalidOperationException($"'{Name}' has ended before the code of Run did."));
-
-        void Finish(Task task)
-        {
-            Ending -= Abort;
-            result.TrySetFromTask(task);
-        }
+        _hasSystem = true;
+        TestKitInternals.Asks.Require("Use real time, or upgrade ActorUdp.");
+        TestKitInternals.Hosts.Require("Use CreateNode without a start function, or upgrade ActorUdp.");
+        NoSockets.Install(system);
+        _node = _network.Add(new(Name, system, _sockets!, () => _network.StartHost(Name, Build!)) { Host = this, Process = Process });
+        if (!_network.StartsAkkaAlone(Name))
+            _node.Open(Process);
+        Process.Asks = new(Process, _time.Clock, _network.Patience);
     }
 
     public Task Stop()
@@ -112,7 +98,6 @@ internal sealed class HostedNode
         _sockets?.Sever();
         Process.End();
         _started.TrySetCanceled();
-        Ending?.Invoke();
     }
 
     public void LogError(string source, string message, Exception? cause)
@@ -134,7 +119,7 @@ internal sealed class HostedNode
 
         // Its warnings about this clean-up would mislead.
         system.EventStream.SetLogLevel(LogLevel.ErrorLevel);
-        Process.IsReleased = true;
+        Process.Release();
         SimulatedNetwork.Abort(system);
         return system.WhenTerminated;
     }
@@ -150,6 +135,20 @@ internal sealed class HostedNode
         Failure ??= cause;
         _started.TrySetException(cause);
         Kill();
+    }
+
+    private void AwaitBuild(IApplication application)
+    {
+        try
+        {
+            _time.Until(application.Built, _longestBuild).GetAwaiter().GetResult();
+        }
+        catch (TimeoutException e) when (!application.Built.IsCompleted)
+        {
+            throw new TimeoutException(
+                $"The program of '{Name}' has neither called ActorSystem.Create nor started a host with AddAkka: {e.Message} "
+                + "Give it the Arguments or Settings with which it starts a node.", e);
+        }
     }
 
     private async Task RunAsync(IApplication application)

@@ -1,11 +1,12 @@
 namespace ActorUdp.TestKit.Processes;
 
-/// <summary>The program that a <see cref="NodeProcess"/> runs. ActorUdp.TestKit.Hosting implements it with .NET's host.</summary>
+/// <summary>The program that a <see cref="NodeProcess"/> runs: a start function, a host of .NET, or an entry point.</summary>
 internal interface IApplication : IAsyncDisposable
 {
-    IServiceProvider Services { get; }
+    /// <summary>Null without a host of .NET.</summary>
+    IServiceProvider? Services { get; }
 
-    /// <summary>Completes when the program has its <see cref="Services"/>, and wants to start them.</summary>
+    /// <summary>Completes when the program has created its actor system, or is ready for <see cref="CreateSystem"/>.</summary>
     Task Built { get; }
 
     /// <summary>Creates the actor system.</summary>

@@ -33,6 +33,9 @@ internal sealed class NodeProcess
         _current.Value = outer;
     }
 
+    /// <summary>The process has ended, or its node has crashed.</summary>
+    public event Action? Ending;
+
     /// <summary>The process of the calling code. Null: the test, or a node without a process.</summary>
     public static NodeProcess? Current => _current.Value;
 
@@ -67,7 +70,7 @@ internal sealed class NodeProcess
     public bool IsReleased
     {
         get => field || (EndsWithSystem && System?.WhenTerminated.IsCompleted == true);
-        set;
+        private set;
     }
 
     public static NodeProcess? Of(ExecutionContext? context)
@@ -88,6 +91,32 @@ internal sealed class NodeProcess
         System = system;
         _time.Processes[system] = this;
         _connect(system);
+    }
+
+    /// <summary>Takes a system that has started outside the process. The tasks of its actors stay outside.</summary>
+    public void Accompany(ActorSystem system) => System = system;
+
+    /// <summary>Runs the test's code in the process. The task fails if the process ends first.</summary>
+    /// <param name="node">The name of the node.</param>
+    /// <param name="code">The code.</param>
+    public Task Call(string node, Func<Task> code)
+    {
+        var result = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Ending += Abort;
+        if (EndsWithSystem)
+            System!.WhenTerminated.ContinueWith(_ => Abort(), TaskScheduler.Default);
+        _time.Alone(() => Post(() => CallAsync().ContinueWith(Finish, TaskScheduler.Default)));
+        return result.Task;
+
+        async Task CallAsync() => await code().ConfigureAwait(true);
+
+        void Abort() => result.TrySetException(new InvalidOperationException($"'{node}' has ended before the code of Run did."));
+
+        void Finish(Task task)
+        {
+            Ending -= Abort;
+            result.TrySetFromTask(task);
+        }
     }
 
     /// <summary>Runs an actor's turn on this thread.</summary>
@@ -118,6 +147,9 @@ internal sealed class NodeProcess
     /// <summary>Runs code in a later turn.</summary>
     public void Post(Action action, bool isOfLibrary = false) => _time.Turns.Continue(() => Dispatch(action, isOfLibrary));
 
+    /// <summary>Runs code when nothing else is left to do at this moment.</summary>
+    public void PostAtRest(Action action) => _time.Turns.ContinueWhen(() => true, () => Dispatch(action, isOfLibrary: false));
+
     /// <summary>Runs code in this turn, or after the node's pause.</summary>
     /// <param name="action">The code.</param>
     /// <param name="isOfLibrary">Such code runs whenever the transport does, which needs it.</param>
@@ -145,6 +177,14 @@ internal sealed class NodeProcess
             _time.Turns.Pause(System);
         Asks?.Abandon();
         _ended.TrySetResult();
+        Ending?.Invoke();
+    }
+
+    /// <summary>Stops the code of the process, but lets its actor system terminate.</summary>
+    public void Release()
+    {
+        IsReleased = true;
+        Ending?.Invoke();
     }
 
     private static void OnChanged(AsyncLocalValueChangedArgs<NodeProcess?> change)

@@ -10,6 +10,8 @@ internal static class ThreadCalls
 
     public static void Sleep(int milliseconds)
     {
+        if (milliseconds == Timeout.Infinite)
+            WaitCalls.TryWaitForEver();
         if (milliseconds != 0)
             Escapes.Report(Sleeps);
         Thread.Sleep(milliseconds);
@@ -17,6 +19,8 @@ internal static class ThreadCalls
 
     public static void Sleep(TimeSpan time)
     {
+        if (time == Timeout.InfiniteTimeSpan)
+            WaitCalls.TryWaitForEver();
         if (time != TimeSpan.Zero)
             Escapes.Report(Sleeps);
         Thread.Sleep(time);

@@ -35,8 +35,8 @@ internal sealed class RandomFaults
         if (_victims is [] || _victims.Except(_hosts).Any())
         {
             throw new ArgumentException(
-                "Random faults need running nodes from CreateProgram or CreateHost, because only these start their actors again. "
-                + $"Chosen: [{string.Join(", ", _victims)}]. Running hosts: [{string.Join(", ", _hosts)}].", nameof(nodes));
+                "Random faults need running nodes that start their actors again: use CreateProgram, CreateHost, or CreateNode with a "
+                + $"start function. Chosen: [{string.Join(", ", _victims)}]. Such nodes: [{string.Join(", ", _hosts)}].", nameof(nodes));
         }
         var impossible = (network.Database is null ? FaultKinds.Database : 0) | (Running.Count() < 2 ? FaultKinds.Partition : 0);
         _kinds = [.. Enum.GetValues<FaultKinds>().Where(kind => kind != FaultKinds.All && (kinds & ~impossible).HasFlag(kind))];
@@ -222,7 +222,10 @@ internal sealed class RandomFaults
         {
             _network.ThrowIfFailed();
             if (_network.Elapsed >= end)
-                throw new TimeoutException($"The cluster isn't complete after {_longestRecovery} without faults: {Membership.WhyNotReady(late)}");
+            {
+                var problem = $"The cluster isn't complete after {_longestRecovery} without faults: {Membership.WhyNotReady(late)}";
+                throw new TimeoutException(Diagnosis.Of(_network, problem));
+            }
             foreach (var name in _hosts.Where(name => !_network[name].IsRunning))
                 await _network.Restart(name).ConfigureAwait(false);
             await _network.Advance(_checkInterval).ConfigureAwait(false);

@@ -16,6 +16,7 @@ internal sealed record SeedRun(int Seed, SeedFailure? Failure, string[] Warnings
         {
             IsThorough = mode.IsThorough,
             IsAkkaAlone = mode.IsAkkaAlone,
+            IsSearched = true,
         };
         var time = network.Virtual(nameof(FaultSearch));
         var failure = await Try(network, () => test(network)).ConfigureAwait(false);

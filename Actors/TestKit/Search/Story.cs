@@ -10,14 +10,26 @@ internal sealed partial class Story(SimulatedNetwork network)
     private const int MaximumOfOneKind = 3;
     private const int MaximumSubjects = 100;
     private const int MaximumLength = 320;
+    private const int MaximumFirstErrors = 5;
 
     private readonly Lock _lock = new();
     private readonly Queue<(TimeSpan At, Func<string> Text)> _lines = [];
     private readonly Dictionary<string, Kind> _kinds = [];
+    private readonly List<(string Subject, TimeSpan At, Func<string> Text)> _firstErrors = [];
     private int _forgotten;
 
     /// <summary>Gets each event that doesn't come in large numbers.</summary>
     public event Action<string>? Told;
+
+    /// <summary>The first errors of different actors, one line for each.</summary>
+    public string[] FirstErrors
+    {
+        get
+        {
+            lock (_lock)
+                return [.. _firstErrors.Select(first => Format((first.At, first.Text)))];
+        }
+    }
 
     /// <param name="text">What happens now.</param>
     /// <param name="kind">A plural noun for events that come in large numbers. Only the first ones are told.</param>
@@ -33,7 +45,29 @@ internal sealed partial class Story(SimulatedNetwork network)
     public void AddError(string node, Error error)
     {
         var actor = AddressOrUid().Replace(error.LogSource ?? "", "");
-        Add(() => $"{node} logs an error in {actor}: {error.Cause?.Message} {error.Message}", "errors", $"{node}:{actor}");
+        var subject = $"{node}:{actor}";
+        Add(Text, "errors", subject);
+        lock (_lock)
+        {
+            if (_firstErrors.Count < MaximumFirstErrors && !_firstErrors.Exists(first => first.Subject == subject))
+                _firstErrors.Add((subject, network.Elapsed, Text));
+        }
+
+        string Text() => $"{node} logs an error in {actor}: {TextOf(error)}";
+    }
+
+    /// <summary>The latest lines, the oldest first.</summary>
+    public string[] Last(int count)
+    {
+        lock (_lock)
+            return [.. _lines.TakeLast(count).Select(Format)];
+    }
+
+    /// <summary>Makes a text one line of limited length.</summary>
+    public static string Shorten(string text)
+    {
+        text = text.ReplaceLineEndings(" ");
+        return text.Length > MaximumLength ? $"{text[..MaximumLength]}…" : text;
     }
 
     public override string ToString()
@@ -51,11 +85,16 @@ internal sealed partial class Story(SimulatedNetwork network)
     [GeneratedRegex(@"\[?akka[\w.]*://[^/)\]]*|#-?\d+\]?|^\[|\]$")]
     private static partial Regex AddressOrUid();
 
-    private static string Format((TimeSpan At, Func<string> Text) line)
+    private static string Format((TimeSpan At, Func<string> Text) line) =>
+        string.Create(CultureInfo.InvariantCulture, $"{line.At.TotalSeconds,8:0.000} s  {Shorten(line.Text())}");
+
+    // Akka wraps the exception of a constructor, and logs that of a handler also as the message.
+    private static string TextOf(Error error)
     {
-        var text = line.Text().ReplaceLineEndings(" ");
-        text = text.Length > MaximumLength ? $"{text[..MaximumLength]}…" : text;
-        return string.Create(CultureInfo.InvariantCulture, $"{line.At.TotalSeconds,8:0.000} s  {text}");
+        var message = $"{error.Message}";
+        if (error.Cause?.GetBaseException() is not { } cause)
+            return message;
+        return $"{cause.Message} ({cause.GetType().Name}){(message == cause.Message ? "" : $" {message}")}";
     }
 
     // The text is only built for a report.

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Globalization;
 using ActorUdp.Protocol;
@@ -35,6 +36,7 @@ internal sealed class VirtualTime : NetworkTime
     private readonly int _seed;
     private readonly ConcurrentDictionary<string, int> _randoms = new();
     private volatile Task _work = Task.CompletedTask;
+    private ImmutableArray<AskTimeouts> _asksOutside = [];
     private int _busy;
     private int _steps;
 
@@ -176,6 +178,9 @@ internal sealed class VirtualTime : NetworkTime
 
     public override void Alone(Action action) => Turns.Alone(action);
 
+    /// <summary>Looks for new calls before each event, for a system whose actors run outside of its process.</summary>
+    public void Watch(AskTimeouts asks) => ImmutableInterlocked.Update(ref _asksOutside, all => all.Add(asks));
+
     /// <summary>Returns numbers that only depend on the seed, the name, and how often the name was used.</summary>
     public AkkaRandom CreateRandom(string name) =>
         new(Clock, Chance.Of(_seed, $"akka/{name}#{_randoms.AddOrUpdate(name, 1, (_, count) => count + 1)}"));
@@ -225,6 +230,8 @@ internal sealed class VirtualTime : NetworkTime
             Turns.RunAll();
             if (Turns.Ask(condition))
                 return true;
+            if (AdoptAsksOutside())
+                continue;
             if (NextEvent is not { } next || next > limit)
             {
                 Clock.MoveTo(limit);
@@ -232,6 +239,14 @@ internal sealed class VirtualTime : NetworkTime
             }
             Step(next);
         }
+    }
+
+    private bool AdoptAsksOutside()
+    {
+        var hasFound = false;
+        foreach (var asks in _asksOutside)
+            hasFound |= asks.Adopt();
+        return hasFound;
     }
 
     private void Step(long at)

@@ -67,14 +67,14 @@ internal sealed class Calm(SimulatedNetwork network, Load load, Clockwork time)
     {
         var hasServer = network.Nodes.Any(node => SimulatedHandler.ServerOf(node) is not null);
         return !hasServer && problem.Contains(SimulatedHandler.NoneIsReady, StringComparison.Ordinal)
-            ? ". No node is a web application. Let the client ask an actor from client.Actor instead."
+            ? ". No node is a web application. Let the client ask an actor from client.Actor or client.System instead."
             : "";
     }
 
     private async Task FormClusterAsync()
     {
         if (network.Nodes is [])
-            throw new InvalidOperationException("No node was started. Call CreateProgram or CreateHost.");
+            throw new InvalidOperationException("No node was started. Call CreateProgram, CreateHost or CreateNode.");
         await time.UntilAsync(() => time.IsWhole || network.FindFailure() is not null, _longestStart).ConfigureAwait(false);
         network.ThrowIfFailed();
         if (network.Nodes.FirstOrDefault(node => !node.IsRunning) is { } ended)

@@ -1,3 +1,4 @@
+using ActorUdp.TestKit.Comparisons;
 using ActorUdp.TestKit.Outcomes;
 
 namespace ActorUdp.TestKit;
@@ -30,16 +31,19 @@ public enum ComparisonVerdict
     /// <summary>The seeds differ as much as the columns, or the difference is small. The first column has this verdict, too.</summary>
     NoDifference,
 
-    /// <summary>Each run is clearly better than each run of the first column.</summary>
+    /// <summary>Some or all seeds are clearly better than in the first column, and none is worse.</summary>
     Better,
 
-    /// <summary>Each run is clearly worse than each run of the first column. For actors that ran twice, one run is enough.</summary>
+    /// <summary>At least one seed is clearly worse than in the first column.</summary>
     Worse,
 }
 
 /// <summary>One outcome of one fault, in one column.</summary>
 public sealed class ComparisonCell
 {
+    // A single seed has no spread to compare with, so it needs a difference that chance hardly causes.
+    private const double FactorOfOneSeed = 3;
+
     /// <param name="fault">The fault.</param>
     /// <param name="outcome">The outcome.</param>
     /// <param name="column">The name of the column.</param>
@@ -51,11 +55,12 @@ public sealed class ComparisonCell
         Outcome = outcome;
         Column = column;
         Values = values;
-        double[] sorted = [.. values.Order()];
-        Median = (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
-        if (Exceeds(values, reference))
+        Median = MedianOf(values);
+        WorseSeeds = CountExceeding(values, reference);
+        BetterSeeds = CountExceeding(reference, values);
+        if (WorseSeeds > 0)
             Verdict = ComparisonVerdict.Worse;
-        else if (Exceeds(reference, values))
+        else if (BetterSeeds > 0)
             Verdict = ComparisonVerdict.Better;
     }
 
@@ -77,25 +82,44 @@ public sealed class ComparisonCell
     /// <summary>How it compares with the first column.</summary>
     public ComparisonVerdict Verdict { get; }
 
-    /// <summary>All of it, in one line.</summary>
-    public override string ToString() =>
-        $"{Comparisons.Words.Of(Fault)}, {Comparisons.Words.Of(Outcome)}, {Column}: {Comparisons.Words.FigureOf(this)}, {Comparisons.Words.Of(Verdict)}";
+    /// <summary>In how many seeds it is clearly worse than the first column.</summary>
+    public int WorseSeeds { get; }
 
-    // The rule is the same for both sides.
-    private bool Exceeds(double[] higher, double[] lower)
+    /// <summary>In how many seeds it is clearly better than the first column.</summary>
+    public int BetterSeeds { get; }
+
+    private double Allowed => Outcome switch
     {
-        if (Outcome == ComparedOutcome.RanTwice && lower.Max() == 0)
-            return higher.Max() > 0;
+        ComparedOutcome.FailedRequests => Tolerance.OfRequests,
+        ComparedOutcome.DiscardedMessages => Tolerance.OfMessages,
+        ComparedOutcome.TimeToStop => Tolerance.OfShutdowns,
+        ComparedOutcome.RanTwice => 0,
+        _ => Tolerance.OfWaits,
+    };
+
+    /// <summary>All of it, in one line.</summary>
+    public override string ToString() => $"{Words.Of(Fault)}, {Words.Of(Outcome)}, {Column}: {Words.FigureOf(this)}, {Words.VerdictOf(this)}";
+
+    private static double MedianOf(double[] values)
+    {
+        double[] sorted = [.. values.Order()];
+        return (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
+    }
+
+    // The rule is the same for both sides. A single seed must exceed the other side's run with that seed, and its usual run.
+    private int CountExceeding(double[] higher, double[] lower)
+    {
+        var usual = MedianOf(lower);
+        return AllExceed(higher, lower) ? higher.Length : higher.Zip(lower).Count(seed => FarExceeds(seed.First, Math.Max(seed.Second, usual)));
+    }
+
+    private bool AllExceed(double[] higher, double[] lower)
+    {
         var gap = higher.Min() - lower.Max();
         var spread = Math.Min(higher.Max() - higher.Min(), lower.Max() - lower.Min());
-        var tolerance = Outcome switch
-        {
-            ComparedOutcome.FailedRequests => Tolerance.OfRequests,
-            ComparedOutcome.DiscardedMessages => Tolerance.OfMessages,
-            ComparedOutcome.TimeToStop => Tolerance.OfShutdowns,
-            ComparedOutcome.RanTwice => 0,
-            _ => Tolerance.OfWaits,
-        };
-        return gap > spread && Tolerance.Excess(higher.Min(), lower.Max()) > tolerance;
+        return gap > spread && Tolerance.Excess(higher.Min(), lower.Max()) > Allowed;
     }
+
+    private bool FarExceeds(double higher, double lower) =>
+        higher > FactorOfOneSeed * lower && Tolerance.Excess(higher, lower) > FactorOfOneSeed * Allowed;
 }

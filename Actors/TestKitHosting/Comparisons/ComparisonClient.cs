@@ -22,6 +22,15 @@ public sealed class ComparisonClient
     /// <summary>The network of this run. Don't advance its time, or cause faults.</summary>
     public SimulatedNetwork Network { get; }
 
+    /// <summary>
+    /// The actor system of a node that is ready, for programs without an <see cref="ActorRegistry"/>. The nodes take turns by
+    /// <see cref="Number"/>.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">No node is ready.</exception>
+    public ActorSystem System => Network.Nodes.Where(IsReady).ToArray() is [_, ..] nodes
+        ? nodes[Number % nodes.Length].System
+        : throw new InvalidOperationException("No node is ready.");
+
     /// <summary>Returns an actor from an <see cref="ActorRegistry"/>, for example a region. The nodes that are ready and have it take turns.</summary>
     /// <typeparam name="TKey">The type with which the program has registered the actor.</typeparam>
     /// <exception cref="InvalidOperationException">No such node is ready.</exception>
@@ -46,5 +55,5 @@ public sealed class ComparisonClient
     }
 
     private static bool IsReady(SimulatedNode node) =>
-        node is { IsRunning: true, Started.IsCompletedSuccessfully: true, Host.IsStopping: false } && !Membership.IsJoining(node);
+        node is { IsRunning: true, Started.IsCompletedSuccessfully: true, Host: null or { IsStopping: false } } && !Membership.IsJoining(node);
 }

@@ -6,6 +6,8 @@ namespace ActorUdp.TestKit;
 /// <summary>What a <see cref="FaultComparison"/> runs.</summary>
 public sealed class ComparisonOptions
 {
+    private TimeSpan? _interval;
+
     /// <summary>The sides. Each is compared with the first one. By default: Akka alone, ActorUdp, and ActorUdp with fast failover.</summary>
     public IList<ComparisonColumn> Columns { get; } = [ComparisonColumn.AkkaAlone, ComparisonColumn.ActorUdp, ComparisonColumn.FastFailover];
 
@@ -14,7 +16,7 @@ public sealed class ComparisonOptions
 
     /// <summary>
     /// The names of the nodes that a deployment replaces, in that order. The other faults hit the first one. Empty: the nodes that
-    /// have entities or singletons, the oldest first. If there are none, all hosts.
+    /// have entities or singletons, the oldest first. If there are none, all that can restart.
     /// </summary>
     public IList<string> Victims { get; set; } = [];
 
@@ -24,11 +26,23 @@ public sealed class ComparisonOptions
     /// <summary>The seed of the first run. Each further run adds 1. The default is 1.</summary>
     public int FirstSeed { get; set; } = 1;
 
-    /// <summary>The virtual time between two calls of the client, from 1 ms to 10 s. The default is 100 ms.</summary>
-    public TimeSpan Interval { get; set; } = TimeSpan.FromMilliseconds(100);
+    /// <summary>
+    /// The virtual time between two calls of the client, from 1 ms to 10 s. If you don't set it, it is 100 ms, and 10 ms while a
+    /// node leaves, because Akka only loses the requests of a short moment.
+    /// </summary>
+    public TimeSpan Interval
+    {
+        get => _interval ?? TimeSpan.FromMilliseconds(100);
+        set => _interval = value;
+    }
+
+    /// <summary>Gets a line after each run, with the time that is left. The default prints it to standard error. Null: none.</summary>
+    public Action<string>? Progress { get; set; } = line => Console.Error.WriteLine(line);
 
     /// <summary>After this time, a request of the client has failed. From 1 s to 10 minutes; the default is 30 s.</summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(30);
+
+    internal TimeSpan IntervalOfMoves => _interval ?? TimeSpan.FromMilliseconds(10);
 
     internal void Validate()
     {
@@ -108,4 +122,13 @@ public enum ComparedFault
 
     /// <summary>A node and the others can't reach each other for 5 to 15 s. The client still reaches all of them.</summary>
     Partition,
+
+    /// <summary>A process is killed, and starts again after 2 s, at the same address.</summary>
+    CrashAndRestart,
+
+    /// <summary>
+    /// A partition lasts until the split-brain resolver has removed the node, but at most 2 minutes. A node that has ended then
+    /// starts again.
+    /// </summary>
+    LongPartition,
 }

@@ -20,8 +20,8 @@ public sealed class ComparisonResult
         var notes =
             from run in runs
             from note in run.Notes
-            group run.Seed by (run.Fault, run.Column.Name, note) into seeds
-            select $"{Words.Of(seeds.Key.Fault)}, {seeds.Key.Name}, seed {string.Join(", ", seeds)}: {seeds.Key.note}";
+            group run by note into noted
+            select $"{noted.Key} ({Words.PlacesOf(noted)})";
         Warnings = [.. notes, .. runs.SelectMany(run => run.Warnings).Distinct()];
     }
 
@@ -31,7 +31,7 @@ public sealed class ComparisonResult
     /// <summary>All cells, by fault, outcome and column.</summary>
     public IReadOnlyList<ComparisonCell> Cells { get; }
 
-    /// <summary>The cells that are worse than the first column. With a deployment, that usually includes the time to stop.</summary>
+    /// <summary>The cells that are worse than the first column, in some or all seeds.</summary>
     public IReadOnlyList<ComparisonCell> Worse => [.. Cells.Where(cell => cell.Verdict == ComparisonVerdict.Worse)];
 
     /// <summary>Runs that haven't recovered, nodes that have failed or were killed, and where the simulation differs from production.</summary>
@@ -48,7 +48,7 @@ public sealed class ComparisonResult
         Cells.FirstOrDefault(cell => cell.Fault == fault && cell.Outcome == outcome && cell.Column == column)
         ?? throw new ArgumentException($"The table has no {outcome} of {fault} for '{column}'. Its columns are: {string.Join(", ", Columns)}.");
 
-    /// <summary>The table as text, with its warnings.</summary>
+    /// <summary>The result and the table as text, with the warnings.</summary>
     public override string ToString() => TextTable.Of(this);
 
     /// <summary>A web page with the table, and a timeline for each run. It has no script, and needs no other file.</summary>

@@ -31,7 +31,7 @@ internal sealed class ComparisonRun
         _witness = new(network);
         _load = new(network, network.Requests, plan);
         _time = new(network, _load, plan.Options);
-        _trouble = new(network, _time);
+        _trouble = new(network, _time, _load);
     }
 
     /// <exception cref="BrokenSetUpException">Something has failed before the fault.</exception>
@@ -123,13 +123,11 @@ internal sealed class ComparisonRun
     private Dictionary<ComparedOutcome, double> FiguresOf(Request[] requests, int discarded, ComparedFault fault)
     {
         var waits = new Waits(_load.UsualWait);
-        foreach (var request in requests)
-        {
-            if (request.Failure is null)
-                waits.Add(request.SentAt, request.EndedAt!.Value);
-            else
-                waits.AddFailure(request.SentAt, request.EndedAt!.Value);
-        }
+        foreach (var request in requests.Where(request => request.Failure is null))
+            waits.Add(request.SentAt, request.EndedAt!.Value);
+        var outcomes = Array.ConvertAll(requests, request => (request.SentAt, request.EndedAt!.Value, request.Failure is not null));
+        foreach (var (from, to) in FailureSpans.Of(outcomes))
+            waits.AddFailure(from, to);
         var outages = waits.Outages(pause: Waits.Normal).Select(outage => (outage.To - outage.From).TotalSeconds);
         var figures = new Dictionary<ComparedOutcome, double>
         {

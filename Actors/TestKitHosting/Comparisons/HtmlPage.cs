@@ -23,7 +23,7 @@ internal static class HtmlPage
         svg { display: block; width: 100%; min-width: 44rem; } svg text { font-size: 11px; fill: var(--faint); }
         .grid { stroke: var(--line); } .event { stroke: var(--faint); stroke-dasharray: 2 3; }
         svg .label { fill: CanvasText; stroke: Canvas; stroke-width: 5px; paint-order: stroke; }
-        .failed { fill: var(--bad); } .answered { fill: var(--wait); }
+        .harm { color: var(--bad); } .failed { fill: var(--bad); } .answered { fill: var(--wait); }
         </style>
         <h1>Your application under faults</h1>
         """;
@@ -33,10 +33,9 @@ internal static class HtmlPage
         var page = new Markup();
         page.AddTrusted(Head);
         foreach (var column in result.Columns.Skip(1))
-            AddSummary(page, column, [.. result.Cells.Where(cell => cell.Column == column)]);
-        page.Add($"""<p class="faint">{string.Join(' ', Words.ExplanationOf(result))}</p>""");
-        foreach (var warning in result.Warnings)
-            page.Add($"<p><b>Warning:</b> {warning}</p>");
+            AddSummary(page, result, column);
+        if (result.Warnings.Count > 0)
+            page.Add($"""<p class="faint">Warnings at the end of this page: {result.Warnings.Count}.</p>""");
         foreach (var runs in result.Runs.GroupBy(run => run.Fault))
         {
             page.Add($"<section><h2>{Words.HeadingOf(runs.First())}</h2>");
@@ -44,18 +43,27 @@ internal static class HtmlPage
             AddTimelines(page, [.. runs]);
             page.Add($"</section>");
         }
+        AddList(page, "Method", Words.ExplanationOf(result));
+        AddList(page, "Warnings", result.Warnings);
         return page.ToString();
     }
 
-    private static void AddSummary(Markup page, string column, ComparisonCell[] cells)
+    private static void AddSummary(Markup page, ComparisonResult result, string column)
     {
-        page.Add($"<p><b>{column}</b>:");
-        foreach (var verdict in (ComparisonVerdict[])[ComparisonVerdict.Better, ComparisonVerdict.Worse])
-        {
-            var count = cells.Count(cell => cell.Verdict == verdict);
-            page.Add($"""<span class="{(count > 0 ? verdict : default)}">{Words.Of(verdict)} in {count}</span>,""");
-        }
-        page.Add($"of {cells.Length} rows.</p>");
+        page.Add($"<p><b>{Words.SummaryOf(result, column)}</b></p><ul>");
+        foreach (var cell in result.Worse.Where(cell => cell.Column == column))
+            page.Add($"""<li class="harm">{Words.HarmOf(result, cell)}</li>""");
+        page.Add($"</ul>");
+    }
+
+    private static void AddList(Markup page, string heading, IReadOnlyList<string> items)
+    {
+        if (items is [])
+            return;
+        page.Add($"<section><h2>{heading}</h2><ul>");
+        foreach (var item in items)
+            page.Add($"<li>{item}</li>");
+        page.Add($"</ul></section>");
     }
 
     private static void AddTable(Markup page, ComparisonResult result, ComparedFault fault)
@@ -68,7 +76,7 @@ internal static class HtmlPage
         {
             page.Add($"""<tr><th scope="row">{Words.Of(cells.Key)}</th><td>{Words.FigureOf(cells.First())}</td>""");
             foreach (var cell in cells.Skip(1))
-                page.Add($"""<td>{Words.FigureOf(cell)} <span class="{cell.Verdict}">{Words.Of(cell.Verdict)}</span></td>""");
+                page.Add($"""<td>{Words.FigureOf(cell)} <span class="{cell.Verdict}">{Words.VerdictOf(cell)}</span></td>""");
             page.Add($"</tr>");
         }
         page.Add($"</tbody></table></div>");

@@ -11,6 +11,9 @@ internal sealed class Load(SimulatedNetwork network, RequestLog log, Plan plan)
     /// <summary>The slowest answer before the fault.</summary>
     public TimeSpan UsualWait { get; set; }
 
+    /// <summary>Whether a node leaves, so that its actors move.</summary>
+    public bool IsMoving { get; set; }
+
     public void Start()
     {
         if (plan.Client is not { } client)
@@ -23,7 +26,8 @@ internal sealed class Load(SimulatedNetwork network, RequestLog log, Plan plan)
             for (var number = 0; !_isStopped; number++)
             {
                 _ = CallAsync(client, new(network, http, number));
-                await Task.Delay(plan.Options.Interval, network.Clock).ConfigureAwait(true);
+                var interval = IsMoving ? plan.Options.IntervalOfMoves : plan.Options.Interval;
+                await Task.Delay(interval, network.Clock).ConfigureAwait(true);
             }
         });
     }

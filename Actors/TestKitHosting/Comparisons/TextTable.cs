@@ -16,13 +16,19 @@ internal static class TextTable
 
         int[] widths = [.. rows[0].Select((_, column) => rows.Max(row => row.ElementAtOrDefault(column)?.Length ?? 0))];
         var lines = rows.Select(row => string.Join("   ", row.Select((text, column) => text.PadRight(widths[column]))).TrimEnd());
-        return string.Join('\n', [.. lines, .. Words.ExplanationOf(result), .. result.Warnings.Select(warning => $"Warning: {warning}")]);
+        var warnings = result.Warnings.Select(warning => $"Warning: {warning}");
+        return string.Join('\n', [.. SummaryOf(result), "", .. lines, .. Words.ExplanationOf(result), .. warnings]);
     }
+
+    private static IEnumerable<string> SummaryOf(ComparisonResult result) => result.Columns.Skip(1).SelectMany(column => result.Worse
+        .Where(cell => cell.Column == column)
+        .Select(cell => $"  {Words.HarmOf(result, cell)}")
+        .Prepend(Words.SummaryOf(result, column)));
 
     // Capitals make both kinds of difference stand out.
     private static string WithVerdict(ComparisonCell cell)
     {
-        var verdict = Words.Of(cell.Verdict);
+        var verdict = Words.VerdictOf(cell);
         return $"{Words.FigureOf(cell)}: {(cell.Verdict == ComparisonVerdict.NoDifference ? verdict : verdict.ToUpperInvariant())}";
     }
 }

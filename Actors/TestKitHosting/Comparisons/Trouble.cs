@@ -4,9 +4,11 @@ using ActorUdp.TestKit.Outcomes;
 namespace ActorUdp.TestKit.Comparisons;
 
 /// <summary>Causes the fault of a run. The seed draws its moments, so they are the same in all columns.</summary>
-internal sealed class Trouble(SimulatedNetwork network, Clockwork time)
+internal sealed class Trouble(SimulatedNetwork network, Clockwork time, Load load)
 {
     private static readonly TimeSpan _longestJoin = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan _longestPartition = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan _restartTime = TimeSpan.FromSeconds(2);
 
     private readonly Random _random = Chance.Of(network.Seed, "comparison");
 
@@ -25,8 +27,8 @@ internal sealed class Trouble(SimulatedNetwork network, Clockwork time)
         if (victims is [] || victims.Except(hosts, StringComparer.OrdinalIgnoreCase).Any())
         {
             throw new InvalidOperationException(
-                "The option Victims must name nodes from CreateProgram or CreateHost, because only these start their actors again. "
-                + $"Victims: [{string.Join(", ", victims)}]. Hosts: [{string.Join(", ", hosts)}].");
+                "Faults need nodes that start their actors again: use CreateProgram, CreateHost, or CreateNode with a start function. "
+                + $"Victims: [{string.Join(", ", victims)}]. Such nodes: [{string.Join(", ", hosts)}].");
         }
         return victims;
     }
@@ -49,6 +51,13 @@ internal sealed class Trouble(SimulatedNetwork network, Clockwork time)
                 network.Isolate(victims[0]);
                 await network.Crash(victims[0]).ConfigureAwait(false);
                 break;
+            case ComparedFault.CrashAndRestart:
+                await network.Crash(victims[0]).ConfigureAwait(false);
+                await RestartAsync([victims[0]]).ConfigureAwait(false);
+                break;
+            case ComparedFault.LongPartition:
+                await SplitAsync(network[victims[0]]).ConfigureAwait(false);
+                break;
             default:
                 await SeparateAsync(network[victims[0]]).ConfigureAwait(false);
                 break;
@@ -57,8 +66,10 @@ internal sealed class Trouble(SimulatedNetwork network, Clockwork time)
 
     private async Task ReplaceAsync(string victim)
     {
+        load.IsMoving = true;
         if (network[victim].IsRunning)
             Shutdowns.Add(await Shutdown.OfAsync(network, [network[victim]], time.UntilAsync).ConfigureAwait(false));
+        load.IsMoving = false;
         await time.PassAsync(Draw(1, 3)).ConfigureAwait(false);
         await network.Restart(victim).ConfigureAwait(false);
         await time.UntilAsync(() => time.IsWhole, _longestJoin).ConfigureAwait(false);
@@ -68,9 +79,29 @@ internal sealed class Trouble(SimulatedNetwork network, Clockwork time)
     // With a fixed length, the result would only tell when TCP happens to repeat its data.
     private async Task SeparateAsync(SimulatedNode victim)
     {
-        network.Partition([victim.Name], [.. network.Nodes.Where(node => node != victim).Select(node => node.Name)]);
+        CutOff(victim);
         await time.PassAsync(Draw(5, 15)).ConfigureAwait(false);
         network.HealAll();
+    }
+
+    // The resolver may down either side, or both.
+    private async Task SplitAsync(SimulatedNode victim)
+    {
+        SimulatedNode[] running = [.. network.Nodes.Where(node => node.IsRunning && node.Host is not null)];
+        CutOff(victim);
+        await time.UntilAsync(() => Array.Exists(running, node => !node.IsRunning) && time.IsWhole, _longestPartition).ConfigureAwait(false);
+        network.HealAll();
+        await RestartAsync([.. running.Where(node => !node.IsRunning).Select(node => node.Name)]).ConfigureAwait(false);
+    }
+
+    private void CutOff(SimulatedNode victim) =>
+        network.Partition([victim.Name], [.. network.Nodes.Where(node => node != victim).Select(node => node.Name)]);
+
+    private async Task RestartAsync(string[] ended)
+    {
+        await time.PassAsync(_restartTime).ConfigureAwait(false);
+        foreach (var name in ended)
+            await network.Restart(name).ConfigureAwait(false);
     }
 
     private TimeSpan Draw(int fromSeconds, int toSeconds) => TimeSpan.FromMilliseconds(_random.Next(fromSeconds * 1000, toSeconds * 1000));

@@ -5,9 +5,15 @@ namespace ActorUdp.TestKit.Comparisons;
 /// <summary>The texts that the table and the page have in common.</summary>
 internal static class Words
 {
-    private const string LaterStop = "With ActorUdp, a node stops later, because it waits for its last messages (actor-udp.lossless-hand-off).";
+    private const string LaterStop = "With ActorUdp, a node can stop later, because it waits for its last messages (actor-udp.lossless-hand-off).";
 
-    public static string Of(ComparedFault fault) => fault == ComparedFault.SilentMachine ? "Silent machine" : $"{fault}";
+    public static string Of(ComparedFault fault) => fault switch
+    {
+        ComparedFault.SilentMachine => "Silent machine",
+        ComparedFault.CrashAndRestart => "Crash and restart",
+        ComparedFault.LongPartition => "Long partition",
+        _ => $"{fault}",
+    };
 
     public static string Of(ComparedOutcome outcome) => outcome switch
     {
@@ -25,6 +31,38 @@ internal static class Words
         ComparisonVerdict.Worse => "worse",
         _ => "no difference",
     };
+
+    /// <summary>The verdict, and in how many seeds it holds if they disagree.</summary>
+    public static string VerdictOf(ComparisonCell cell)
+    {
+        var seeds = cell.Values.Count;
+        return (cell.WorseSeeds, cell.BetterSeeds) switch
+        {
+            ( > 0 and var worse, > 0 and var better) => $"worse in {worse} and better in {better} of {seeds} seeds",
+            var (worse, better) when worse + better is var count and > 0 && count < seeds => $"{Of(cell.Verdict)} in {count} of {seeds} seeds",
+            _ => Of(cell.Verdict),
+        };
+    }
+
+    /// <summary>The result of a column, in one sentence.</summary>
+    public static string SummaryOf(ComparisonResult result, string column)
+    {
+        var verdicts = result.Cells.Where(cell => cell.Column == column).ToLookup(cell => cell.Verdict);
+        return $"{column} is better than {result.Columns[0]} in {verdicts[ComparisonVerdict.Better].Count()} "
+            + $"of {verdicts.Sum(cells => cells.Count())} rows, and worse in {verdicts[ComparisonVerdict.Worse].Count()}.";
+    }
+
+    /// <summary>A row that is worse, with the figures of both sides.</summary>
+    public static string HarmOf(ComparisonResult result, ComparisonCell cell)
+    {
+        var reference = result[cell.Fault, cell.Outcome, result.Columns[0]];
+        return $"{Of(cell.Fault)}, {Of(cell.Outcome)}: {FigureOf(cell)} instead of {FigureOf(reference)}, {VerdictOf(cell)}";
+    }
+
+    /// <summary>Names runs by their fault, column and seeds.</summary>
+    public static string PlacesOf(IEnumerable<RunResult> runs) => string.Join("; ", runs
+        .GroupBy(run => (run.Fault, run.Column.Name), run => run.Seed)
+        .Select(seeds => $"{Of(seeds.Key.Fault)}, {seeds.Key.Name}, seed {string.Join(", ", seeds)}"));
 
     /// <summary>The fault, with the nodes that it hits.</summary>
     public static string HeadingOf(RunResult run) => $"{Of(run.Fault)} of "
@@ -49,6 +87,7 @@ internal static class Words
         [
             seeds == 1 ? "Each figure is from a single seed, so a difference may be chance." : $"Each figure is the median of {seeds} seeds, with their range.",
             $"The verdicts compare with '{result.Columns[0]}'. \"No difference\" means that it is small, or that the seeds differ as much.",
+            "A single seed has a verdict of its own if one side has over three times as much harm as the other, and more than a little.",
             "Each attempt counts as a request. In an outage, requests fail, or take over a second longer than usual.",
             .. StopsLater(result) ? [LaterStop] : Array.Empty<string>(),
             "Discarded messages are dead letters, and messages to a node that has ended. Those in its mailboxes don't count, and neither "

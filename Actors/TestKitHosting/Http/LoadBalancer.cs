@@ -49,7 +49,7 @@ internal sealed class LoadBalancer(SimulatedNetwork network, string[] names)
     private async Task<bool> IsReadyAsync(SimulatedNode node)
     {
         var isReady = false;
-        var probe = node.Host!.Run(async () =>
+        var probe = node.Process!.Call(node.Name, async () =>
         {
             var checks = node.Services.GetService<HealthCheckService>();
             var report = checks is null ? null : await checks.CheckHealthAsync(IsReadiness).ConfigureAwait(true);

@@ -38,7 +38,7 @@ internal sealed class SimulatedServer(HostedNode node) : IServer, IWebServer
     public static IWebServer AddTo(IServiceCollection services, HostedNode node)
     {
         var server = new SimulatedServer(node);
-        node.Ending += server.Dispose;
+        node.Process.Ending += server.Dispose;
         services.RemoveAll<IServer>().AddSingleton<IServer>(all =>
         {
             server._environment = all.GetService<IWebHostEnvironment>();

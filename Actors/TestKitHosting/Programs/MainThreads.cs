@@ -6,7 +6,7 @@ using Microsoft.Extensions.Hosting;
 namespace ActorUdp.TestKit.Programs;
 
 /// <summary>
-/// Runs an entry point, which blocks until its host ends. Each of its steps gets a thread that borrows the turn. When that thread
+/// Runs an entry point, which blocks until its program ends. Each of its steps gets a thread that borrows the turn. When that thread
 /// waits for a task, it returns the turn, so virtual time goes on. Thread-safe.
 /// </summary>
 /// <param name="turns">The network's turns.</param>
@@ -20,6 +20,13 @@ internal sealed class MainThreads(Turns turns, NodeProcess process, TimeSpan pat
 
     /// <summary>Whether the caller may block while virtual time passes.</summary>
     public static bool IsCurrent => SynchronizationContext.Current is StepContext;
+
+    /// <summary>Blocks until a condition holds, if the caller may. Returns whether it has.</summary>
+    public static bool TryWait(Func<bool> until)
+    {
+        (SynchronizationContext.Current as StepContext)?.Block(until);
+        return IsCurrent;
+    }
 
     /// <summary>Runs code in a later turn. What it awaits continues in the same way.</summary>
     public void Post(Action code) => process.Post(() =>
@@ -56,7 +63,7 @@ internal sealed class MainThreads(Turns turns, NodeProcess process, TimeSpan pat
         // A client may repeat a refused connection until its timeout, which doesn't pass meanwhile.
         var warnings = string.Concat(process.Warnings.All.Select(warning => $" {warning}"));
         failed(new TimeoutException($"The program's entry point has blocked for {patience} of real time. It may only wait for "
-            + $"tasks, as Run and WaitForShutdown do. If it needs longer, raise the network's patience.{warnings}"));
+            + $"tasks, events or the console. If it needs longer, raise the network's patience.{warnings}"));
     });
 
     private void Run(Step step, Action code)
@@ -107,6 +114,20 @@ internal sealed class MainThreads(Turns turns, NodeProcess process, TimeSpan pat
     private sealed class StepContext(Turns turns, MainThreads owner, Step step) : TurnContext(turns, yields: true)
     {
         public override void Post(SendOrPostCallback d, object? state) => owner.Post(() => d(state));
+
+        public void Block(Func<bool> until)
+        {
+            // Otherwise, the wait for the next turn would come back here.
+            SetSynchronizationContext(null);
+            try
+            {
+                Yield(until);
+            }
+            finally
+            {
+                SetSynchronizationContext(this);
+            }
+        }
 
         protected override void Yield(Func<bool> until) => owner.Park(step, until);
     }

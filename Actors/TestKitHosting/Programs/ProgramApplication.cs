@@ -1,15 +1,24 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using ActorUdp.TestKit.Http;
 using ActorUdp.TestKit.Processes;
+using Akka.Actor;
+using Akka.Actor.Setup;
+using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace ActorUdp.TestKit.Programs;
 
-/// <summary>A host that the application's entry point builds, starts and stops. The process ends when the entry point does.</summary>
+/// <summary>
+/// Runs the application's entry point, which creates its actor system by itself or with Akka.Hosting. It may build, start and stop one
+/// host. The process ends when the entry point does.
+/// </summary>
 internal sealed class ProgramApplication : HostedApplication
 {
+    private const int CodeOfSigterm = 143;
+
     private readonly TaskCompletionSource _built = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<Task> _starting = new();
     private readonly TaskCompletionSource _ended = new();
@@ -18,7 +27,9 @@ internal sealed class ProgramApplication : HostedApplication
     private readonly ProgramOptions _options;
     private readonly ProgramEnvironment _environment;
     private readonly MainThreads _main;
+    private Task _ownStart = Task.CompletedTask;
     private bool _hasHost;
+    private bool _usesAkkaHosting;
 
     public ProgramApplication(SimulatedNetwork network, HostedNode node, MethodInfo entryPoint, ProgramOptions options)
         : base(network, node)
@@ -26,7 +37,7 @@ internal sealed class ProgramApplication : HostedApplication
         _network = network;
         _node = node;
         _options = options;
-        _environment = new(entryPoint.Module.Assembly.GetName().Name!, options, node.Process, Exit);
+        _environment = new(entryPoint.Module.Assembly, options, node.Process, Exit) { SystemFactory = CreateOwnSystem };
         _main = new(network.Virtual("CreateProgram").Turns, node.Process, network.Patience, Fail);
         node.Process.Environment = _environment;
         FrameworkEvents.Watch(node.Process, OnBuilding);
@@ -40,12 +51,28 @@ internal sealed class ProgramApplication : HostedApplication
 
     public override Task StartAsync()
     {
+        if (!_usesAkkaHosting)
+            return _ownStart;
         var start = base.StartAsync();
         _starting.SetResult(start);
         return start;
     }
 
-    public override Task RunToEndAsync() => _ended.Task;
+    public override Task RunToEndAsync()
+    {
+        if (!_usesAkkaHosting)
+            _ = EndWithSystemAsync();
+        return _ended.Task;
+    }
+
+    public override async Task OnSigtermAsync()
+    {
+        var goesOn = !_environment.SigtermHandlers.IsEmpty && await CallHandlersAsync().ConfigureAwait(true);
+        if (goesOn || HasLifetime || NodeSystem.HandlesSigterm)
+            await base.OnSigtermAsync().ConfigureAwait(false);
+        else
+            Exit(CodeOfSigterm);
+    }
 
     // The entry point disposes its host.
     public override ValueTask DisposeAsync() => ValueTask.CompletedTask;
@@ -57,6 +84,9 @@ internal sealed class ProgramApplication : HostedApplication
         Server?.ReleaseFiles();
         base.ReleaseThreads();
     }
+
+    private static bool IsOfAkkaHosting(ServiceDescriptor service) =>
+        service.ServiceType == typeof(AkkaConfigurationBuilder) || service.ServiceType == typeof(IReadOnlyActorRegistry);
 
     private void Run(MethodInfo entryPoint)
     {
@@ -76,8 +106,85 @@ internal sealed class ProgramApplication : HostedApplication
     }
 
     private void FailIfNotBuilt(int code) => _built.TrySetException(new InvalidOperationException(
-        $"The program of '{_node.Name}' has ended with code {code}, without starting a host of Microsoft.Extensions.Hosting. "
-        + "Look at its output. For a program without a host, use CreateNode."));
+        $"The program of '{_node.Name}' has ended with code {code}, before it called ActorSystem.Create or started a host with AddAkka, "
+        + "so look at its output, and give it the Arguments or Settings with which it starts a node."));
+
+    private ActorSystem? CreateOwnSystem(string name, ActorSystemSetup setup)
+    {
+        if (_usesAkkaHosting)
+            return null;
+
+        // A program that starts its system again after its end is restarted like any other.
+        if (_node.Process.System?.WhenTerminated.IsCompleted == true)
+            throw _environment.Exit(0);
+        return FailOnError(() =>
+        {
+            RequireFirstSystem();
+            var system = NodeSystem.Create(name, setup);
+            _node.Join(system);
+            _built.TrySetResult();
+            return system;
+        });
+    }
+
+    private void RequireFirstSystem()
+    {
+        if (_node.Process.System is not null)
+        {
+            throw new NotSupportedException(
+                $"'{_node.Name}' creates a second actor system, but a node has only one, so give the program Arguments or Settings "
+                + "with which it creates one, or call CreateNode for each.");
+        }
+    }
+
+    // The program may catch the exception.
+    private T FailOnError<T>(Func<T> step)
+    {
+        try
+        {
+            return step();
+        }
+        catch (Exception e) when (!_node.Process.HasEnded)
+        {
+            Fail(e);
+            throw;
+        }
+    }
+
+    /// <summary>An entry point that waits for the console never learns that its system has ended. An orchestrator would.</summary>
+    private async Task EndWithSystemAsync()
+    {
+        await Task.WhenAny(_node.Process.System!.WhenTerminated).ConfigureAwait(true);
+        if (!HasLifetime || !_node.IsStopping)
+            _node.Process.PostAtRest(() => _ended.TrySetResult());
+    }
+
+    /// <returns>Whether a handler has cancelled the end of the process.</returns>
+    private Task<bool> CallHandlersAsync()
+    {
+        var called = new TaskCompletionSource<bool>();
+        _main.Post(() =>
+        {
+            var signal = new PosixSignalContext(PosixSignal.SIGTERM);
+            foreach (var handler in _environment.SigtermHandlers)
+                handler(signal);
+            called.SetResult(signal.Cancel);
+        });
+        return called.Task;
+    }
+
+    private Task StartHostAsync()
+    {
+        if (!_usesAkkaHosting)
+        {
+            PrepareStart();
+            return _ownStart = base.StartAsync();
+        }
+        _built.TrySetResult();
+
+        // A program may rely on what a real start does before its first await.
+        return MainThreads.IsCurrent ? _starting.Task.Result : _starting.Task.Unwrap();
+    }
 
     private void Fail(Exception cause)
     {
@@ -90,32 +197,26 @@ internal sealed class ProgramApplication : HostedApplication
         if (builder is HostBuilder)
             builder.ConfigureHostConfiguration(_environment.CompleteHost);
         builder.ConfigureAppConfiguration((_, configuration) => _environment.OverrideSettings(configuration));
-        builder.ConfigureServices((_, services) =>
-        {
-            try
-            {
-                Change(services);
-            }
-            catch (Exception e)
-            {
-                // The program may catch it.
-                Fail(e);
-                throw;
-            }
-        });
+        builder.ConfigureServices((_, services) => FailOnError(() => Change(services)));
     }
 
-    private void Change(IServiceCollection services)
+    private IServiceCollection Change(IServiceCollection services)
     {
         if (_hasHost)
             throw new NotSupportedException($"'{_node.Name}' builds a second host, but only one is simulated. Turn the other one off.");
         _hasHost = true;
         _options.ServiceChanges?.Invoke(services);
+        _usesAkkaHosting = services.Any(IsOfAkkaHosting);
+        if (_usesAkkaHosting)
+        {
+            RequireFirstSystem();
+            SimulateAkka(services);
+        }
         Simulate(services);
         if (HasWebServer(services))
             AddServer(services);
         var create = services.Last(service => service.ServiceType == typeof(IHost)).ImplementationFactory!;
-        services.AddSingleton<IHost>(all =>
+        return services.AddSingleton<IHost>(all =>
         {
             Use((IHost)create(all));
             return new ProgramsHost(this);
@@ -129,18 +230,12 @@ internal sealed class ProgramApplication : HostedApplication
     // The services of a killed program may wait for its tasks.
     private ValueTask DisposeHostAsync() => _node.Process.HasEnded ? ValueTask.CompletedTask : base.DisposeAsync();
 
-    /// <summary>The host as the program sees it. The node starts the real one, after it has joined the network.</summary>
+    /// <summary>The host as the program sees it. With Akka.Hosting, the node starts the real one, after it has joined the network.</summary>
     private sealed class ProgramsHost(ProgramApplication program) : IHost, IAsyncDisposable
     {
         public IServiceProvider Services => program.Services;
 
-        public Task StartAsync(CancellationToken cancellationToken = default)
-        {
-            program._built.TrySetResult();
-
-            // A program may rely on what a real start does before its first await.
-            return MainThreads.IsCurrent ? program._starting.Task.Result : program._starting.Task.Unwrap();
-        }
+        public Task StartAsync(CancellationToken cancellationToken = default) => program.StartHostAsync();
 
         public Task StopAsync(CancellationToken cancellationToken = default) => program.StopAsync(cancellationToken);
 

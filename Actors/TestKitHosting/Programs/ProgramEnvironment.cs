@@ -1,5 +1,9 @@
 using System.Collections.Concurrent;
+using System.Reflection;
+using System.Runtime.InteropServices;
 using ActorUdp.TestKit.Processes;
+using Akka.Actor;
+using Akka.Actor.Setup;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Configuration.Memory;
 using Microsoft.Extensions.FileProviders;
@@ -14,15 +18,18 @@ internal sealed class ProgramEnvironment : IProgramEnvironment, IDisposable
     private readonly Dictionary<string, string?> _settings = new(StringComparer.OrdinalIgnoreCase);
     private readonly Dictionary<string, string?> _hostSettings;
     private readonly MemoryConfigurationSource _overrides;
+    private readonly Lazy<System.Configuration.Configuration?> _appConfig;
     private readonly Action<int> _exit;
 
-    /// <param name="assembly">The name of the program's assembly.</param>
+    /// <param name="program">The program's assembly.</param>
     /// <param name="options">The test's changes.</param>
     /// <param name="process">The program's process.</param>
     /// <param name="exit">Ends that process.</param>
-    public ProgramEnvironment(string assembly, ProgramOptions options, NodeProcess process, Action<int> exit)
+    public ProgramEnvironment(Assembly program, ProgramOptions options, NodeProcess process, Action<int> exit)
     {
+        var assembly = program.GetName().Name!;
         _exit = exit;
+        _appConfig = new(() => OpenAppConfig(program));
         Folder = Path.GetFullPath(options.ContentRoot ?? ProjectFolderOf(assembly) ?? AppContext.BaseDirectory);
         if (!Directory.Exists(Folder))
             throw new ArgumentException($"ContentRoot is '{Folder}', but there is no such folder.", nameof(options));
@@ -44,6 +51,17 @@ internal sealed class ProgramEnvironment : IProgramEnvironment, IDisposable
     public string Folder { get; }
 
     public Firewall Firewall { get; }
+
+    public System.Configuration.Configuration? AppConfig => _appConfig.Value;
+
+    public ConcurrentQueue<Action<PosixSignalContext>> SigtermHandlers { get; } = [];
+
+    /// <inheritdoc cref="CreateSystem"/>
+    public required Func<string, ActorSystemSetup, ActorSystem?> SystemFactory { private get; init; }
+
+    public ActorSystem? CreateSystem(string name, ActorSystemSetup setup) => SystemFactory(name, setup);
+
+    public bool TryWait(Func<bool> until) => MainThreads.TryWait(until);
 
     public string? VariableOf(string name) =>
         NamesEnvironment(name) ? _hostSettings[HostDefaults.EnvironmentKey] : _settings.GetValueOrDefault(KeyOf(name));
@@ -103,5 +121,14 @@ internal sealed class ProgramEnvironment : IProgramEnvironment, IDisposable
             .Where(project => project[0] == assembly)
             .Select(project => Path.GetDirectoryName(project[1]))
             .FirstOrDefault(Directory.Exists);
+    }
+
+    private System.Configuration.Configuration? OpenAppConfig(Assembly program)
+    {
+        string[] files = [Path.Combine(Folder, "App.config"), Path.Combine(Folder, "app.config"), $"{program.Location}.config"];
+        return files.FirstOrDefault(File.Exists) is { } file
+            ? System.Configuration.ConfigurationManager.OpenMappedExeConfiguration(
+                new() { ExeConfigFilename = file }, System.Configuration.ConfigurationUserLevel.None)
+            : null;
     }
 }

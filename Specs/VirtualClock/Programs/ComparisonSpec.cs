@@ -57,7 +57,7 @@ public sealed class ComparisonSpec
             options.Columns[1] = ComparisonColumn.AkkaAlone with { Name = "again" };
         });
 
-        Assert.Equal(2 * 21, result.Cells.Count);
+        Assert.Equal(2 * 31, result.Cells.Count);
         Assert.All(result.Cells, cell => Assert.Equal(ComparisonVerdict.NoDifference, cell.Verdict));
         Assert.True(result[Deployment, TimeToStop, "again"].Median > 0);
     }
@@ -74,6 +74,43 @@ public sealed class ComparisonSpec
             network => StartStores(network, redelivers: true), AskStore, options => Only(options, Crash, holding));
 
         Assert.True(result.Worse.Any(cell => cell.Outcome == LongestOutage), $"{result}");
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task A_long_partition_ends_its_node_which_then_starts_again()
+    {
+        var result = await FaultComparison.Run(StartStores, AskStore, options =>
+        {
+            Only(options, LongPartition, ComparisonColumn.ActorUdp);
+            options.Interval = TimeSpan.FromSeconds(0.5);
+        });
+
+        Assert.InRange(result[LongPartition, LongestOutage, "ActorUdp"].Median, 30, 70);
+        Assert.Equal(2, result.ToHtml().Split(">a starts<").Length - 1);
+        Assert.Empty(result.Warnings);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task The_client_asks_more_often_while_a_node_leaves()
+    {
+        List<TimeSpan> calls = [];
+
+        await FaultComparison.Run(StartStores, Ask, options =>
+        {
+            Only(options, Deployment, ComparisonColumn.ActorUdp);
+            options.Victims = ["b"];
+        });
+
+        var gaps = calls.Zip(calls.Skip(1), (first, next) => (next - first).TotalMilliseconds).Where(gap => gap > 0);
+        Assert.Equal([100, 10], gaps.Distinct());
+
+        Task Ask(ComparisonClient client)
+        {
+            calls.Add(client.Network.Elapsed);
+            return AskStore(client);
+        }
     }
 
     [Fact]
@@ -95,7 +132,8 @@ public sealed class ComparisonSpec
         Assert.Contains(">a crashes<", page, StringComparison.Ordinal);
         Assert.Contains("IOException: &lt;script&gt;", page, StringComparison.Ordinal);
         Assert.DoesNotMatch(@"<script|\bsrc=|\bhref=|url\(", page);
-        Assert.Contains(result.Warnings, warning => warning.Contains("hasn't recovered", StringComparison.Ordinal));
+        Assert.Single(result.Warnings, warning => warning.Contains("hasn't recovered", StringComparison.Ordinal));
+        Assert.Matches("(?s)is better than Akka alone in.*<table>.*<h2>Method</h2>.*<h2>Warnings</h2>", page);
 
         static void AddStore(ActorSystem system, IActorRegistry registry) => registry.Register<Store>(system.ActorOf<Store>());
     }

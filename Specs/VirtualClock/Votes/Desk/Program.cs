@@ -1,0 +1,67 @@
+// The first argument says where the program gets its HOCON, and the second one how it waits for its end.
+using System.Runtime.InteropServices;
+using Akka.Actor;
+using Akka.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Votes;
+
+var source = args.ElementAtOrDefault(0) ?? "text";
+if (source == "none")
+    return 2;
+if (source == "service")
+{
+    var builder = Host.CreateApplicationBuilder();
+    builder.Services.AddHostedService<DeskService>();
+    await builder.Build().RunAsync();
+    return 0;
+}
+
+var system = source switch
+{
+    "file" => ActorSystem.Create("polls", ConfigurationFactory.ParseString(await File.ReadAllTextAsync("desk.hocon"))),
+    "setup" => ActorSystem.Create("polls", BootstrapSetup.Create().WithConfig(Desk.Hocon)),
+    "app-config" => ActorSystem.Create(System.Configuration.ConfigurationManager.AppSettings["system"]),
+    "own-signal" => ActorSystem.Create("polls", $"{Desk.Hocon}\nakka.coordinated-shutdown.run-by-clr-shutdown-hook = off"),
+    _ => ActorSystem.Create("polls", Desk.Hocon),
+};
+Desk.Start(system);
+
+using var cancelled = new ManualResetEvent(initialState: false);
+switch (args.ElementAtOrDefault(1))
+{
+    case "blocked":
+        system.WhenTerminated.Wait();
+        break;
+    case "line":
+        Console.ReadLine();
+        break;
+    case "key":
+        Console.ReadKey();
+        break;
+    case "sleep":
+        Thread.Sleep(Timeout.Infinite);
+        break;
+    case "delay":
+        await Task.Delay(Timeout.Infinite);
+        break;
+    case "ctrl-c":
+        Console.CancelKeyPress += (_, _) => cancelled.Set();
+        cancelled.WaitOne();
+        break;
+    case "sigterm":
+        using (PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal => signal.Cancel = cancelled.Set()))
+            cancelled.WaitOne();
+        await system.Terminate();
+        break;
+    case "second-system":
+        await ActorSystem.Create("polls", Desk.Hocon).WhenTerminated;
+        break;
+    case "line-in-task":
+        await Task.Run(Console.ReadLine);
+        break;
+    default:
+        await system.WhenTerminated;
+        break;
+}
+return 0;
