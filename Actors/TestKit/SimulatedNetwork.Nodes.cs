@@ -384,6 +384,7 @@ public sealed partial class SimulatedNetwork
             if (node.Host is null || node.IsRunning)
                 Logged(node.Name, error);
         });
+        EventTap.Watch<DeadLetter>(node.System, letter => Story.AddDeadLetter(node.Name, letter));
         if (Time == SimulatedTime.Virtual && node.HasCluster)
             Lives.Watch(node);
         Story.Add($"{node.Name} starts");

@@ -58,6 +58,16 @@ public sealed class TimeoutSpec : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_Ask_of_a_mistyped_path_names_its_dead_letter()
+    {
+        var nobody = _network.CreateNode("a", Quiet).System.ActorSelection("/user/acount");
+
+        var timeout = await Assert.ThrowsAsync<AskTimeoutException>(() => _network.Until(nobody.Ask(1, TimeSpan.FromSeconds(5)), _limit));
+
+        Assert.Contains("a has a dead letter: Int32 to /user/acount", timeout.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_timeout_has_the_first_errors_the_members_the_last_events_and_the_seed_in_40_lines()
     {
         _network.CreateNode("member", $"{Quiet}, akka.actor.provider = cluster", _ => { });

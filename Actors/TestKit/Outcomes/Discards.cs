@@ -3,8 +3,8 @@ using System.Reflection;
 namespace ActorUdp.TestKit.Outcomes;
 
 /// <summary>
-/// Counts the messages of the application that reach no actor: dead letters, and messages that are sent to a node that has ended.
-/// Dead letters alone would favour a transport that loses messages without a report. Thread-safe.
+/// Counts the messages of the application that reach no actor: dead letters, and messages that are sent to a node that has ended,
+/// or across a long partition. Dead letters alone would favour a transport that loses messages without a report. Thread-safe.
 /// </summary>
 internal sealed class Discards(SimulatedNetwork network)
 {
@@ -15,13 +15,24 @@ internal sealed class Discards(SimulatedNetwork network)
 
     public int Count { get; private set; }
 
+    /// <summary>The node that is separated from all others until one side has ended. Null: there is none.</summary>
+    public string? CutOff { get; set; }
+
     /// <summary>Whether a type of message is neither Akka's nor ActorUdp's.</summary>
     public static bool IsOfApplication(Type type) =>
         MakerOf(type.Assembly) != _makerOfAkka && type.Assembly.GetName().Name is not ("ActorUdp" or "ActorUdp.Remote");
 
-    public bool HasEnded(Address node) => network.Nodes.Any(known => known.Name == node.Host && !known.IsRunning);
+    /// <summary>Returns the application's message without its envelopes. Null: it has none.</summary>
+    public static object? ContentOf(object message) =>
+        WrappedMessage.Unwrap(message) is { } content && IsOfApplication(content.GetType()) ? content : null;
 
-    /// <summary>Sends a message to a node that has ended.</summary>
+    public bool IsHopeless(Address from, Address to)
+    {
+        var crossesPartition = CutOff is { } node && (from.Host == node) != (to.Host == node);
+        return crossesPartition || network.Nodes.Any(known => known.Name == to.Host && !known.IsRunning);
+    }
+
+    /// <summary>Sends a message that <see cref="IsHopeless"/>.</summary>
     /// <param name="message">The message.</param>
     /// <param name="send">Returns false if the message hasn't left, and may still go to another node.</param>
     public void OnHopeless(object message, Func<bool> send)
@@ -46,9 +57,6 @@ internal sealed class Discards(SimulatedNetwork network)
     }
 
     private static string? MakerOf(Assembly assembly) => assembly.GetCustomAttribute<AssemblyCompanyAttribute>()?.Company;
-
-    private static object? ContentOf(object message) =>
-        WrappedMessage.Unwrap(message) is { } content && IsOfApplication(content.GetType()) ? content : null;
 
     private void Add(object message, int count)
     {

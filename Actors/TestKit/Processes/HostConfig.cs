@@ -19,6 +19,7 @@ internal static class HostConfig
     public static Config Of(SimulatedNetwork network, string name, string system, Config config, ProviderSelection? provider)
     {
         Refuse(config, hasDatabase: network.Database is not null);
+        WarnOfOtherSeeds(network, system, config);
 
         // WithActorUdp selects the cluster's provider also without WithClustering.
         var joins = provider is not ProviderSelection.Custom || config.HasPath("akka.cluster");
@@ -51,6 +52,18 @@ internal static class HostConfig
     }
 
     private static string List(IEnumerable<string> texts) => $"[{string.Join(", ", texts.Select(text => $"\"{text}\""))}]";
+
+    private static void WarnOfOtherSeeds(SimulatedNetwork network, string system, Config config)
+    {
+        foreach (var seed in config.GetStringList("akka.cluster.seed-nodes", []))
+        {
+            if (Address.TryParse(seed, out var address) && address.System != system)
+            {
+                network.Noted.Add($"The actor system is named '{system}', but its seed node is {seed}. A real node can't join there. "
+                    + "The network has replaced the seed nodes.");
+            }
+        }
+    }
 
     private static void Refuse(Config config, bool hasDatabase)
     {

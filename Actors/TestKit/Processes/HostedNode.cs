@@ -147,7 +147,7 @@ internal sealed class HostedNode
         {
             throw new TimeoutException(
                 $"The program of '{Name}' has neither called ActorSystem.Create nor started a host with AddAkka: {e.Message} "
-                + "Give it the Arguments or Settings with which it starts a node.", e);
+                + "Nobody types at its console, so give it the Arguments or Settings with which it starts a node.", e);
         }
     }
 
@@ -170,7 +170,7 @@ internal sealed class HostedNode
             return;
         }
         var reason = CoordinatedShutdown.Get(Process.System).ShutdownReason?.GetType().Name;
-        _network.Story.Add(IsStopping ? $"{Name} has stopped" : $"{Name} has stopped by itself ({reason})");
+        _network.Story.Add(IsStopping ? $"{Name} has stopped" : $"{Name} has stopped by itself ({reason ?? "its application has ended"})");
         Kill();
     }
 }

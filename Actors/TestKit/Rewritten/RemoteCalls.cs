@@ -9,7 +9,8 @@ internal static class RemoteCalls
 {
     public static void Send(RemoteTransport transport, object message, IActorRef sender, RemoteActorRef recipient)
     {
-        if (NodeProcess.Current is not { Discards: { } discards, System: { } system } || !discards.HasEnded(recipient.Path.Address))
+        if (NodeProcess.Current is not { Discards: { } discards, System: { } system }
+            || !discards.IsHopeless(transport.DefaultAddress, recipient.Path.Address))
         {
             transport.Send(message, sender, recipient);
             return;

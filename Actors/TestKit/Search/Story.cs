@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using ActorUdp.TestKit.Outcomes;
 
 namespace ActorUdp.TestKit.Search;
 
@@ -54,6 +55,13 @@ internal sealed partial class Story(SimulatedNetwork network)
         }
 
         string Text() => $"{node} logs an error in {actor}: {TextOf(error)}";
+    }
+
+    /// <summary>Tells the first dead letter of each of the application's types.</summary>
+    public void AddDeadLetter(string node, DeadLetter letter)
+    {
+        if (Discards.ContentOf(letter.Message)?.GetType().Name is { } type)
+            Add(() => $"{node} has a dead letter: {type} to {letter.Recipient.Path.ToStringWithoutAddress()}", "dead letters", type);
     }
 
     /// <summary>The latest lines, the oldest first.</summary>

@@ -15,7 +15,7 @@ public enum ComparedOutcome
     /// <summary>The most seconds until a request was answered. Failed requests don't count.</summary>
     SlowestAnswer,
 
-    /// <summary>Messages of the application that became dead letters, or were sent to a node that had ended.</summary>
+    /// <summary>Messages of the application that became dead letters, or were sent to a node that had ended, or across a long partition.</summary>
     DiscardedMessages,
 
     /// <summary>The most seconds from SIGTERM until a node had ended. Only a deployment has it.</summary>

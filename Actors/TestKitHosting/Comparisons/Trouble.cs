@@ -89,7 +89,9 @@ internal sealed class Trouble(SimulatedNetwork network, Clockwork time, Load loa
     {
         SimulatedNode[] running = [.. network.Nodes.Where(node => node.IsRunning && node.Host is not null)];
         CutOff(victim);
+        network.Discards!.CutOff = victim.Name;
         await time.UntilAsync(() => Array.Exists(running, node => !node.IsRunning) && time.IsWhole, _longestPartition).ConfigureAwait(false);
+        network.Discards.CutOff = null;
         network.HealAll();
         await RestartAsync([.. running.Where(node => !node.IsRunning).Select(node => node.Name)]).ConfigureAwait(false);
     }

@@ -90,8 +90,8 @@ internal static class Words
             "A single seed has a verdict of its own if one side has over three times as much harm as the other, and more than a little.",
             "Each attempt counts as a request. In an outage, requests fail, or take over a second longer than usual.",
             .. StopsLater(result) ? [LaterStop] : Array.Empty<string>(),
-            "Discarded messages are dead letters, and messages to a node that has ended. Those in its mailboxes don't count, and neither "
-                + "do those that Akka's singleton proxy drops from a full buffer.",
+            "Discarded messages are dead letters, and messages to a node that has ended, or across a long partition. Those in mailboxes "
+                + "don't count, and neither do those that Akka's singleton proxy drops from a full buffer.",
             "Time is virtual, and TCP is simulated. So these aren't measurements of DotNetty, and they say nothing about throughput.",
         ];
     }

@@ -63,7 +63,7 @@ internal sealed class MainThreads(Turns turns, NodeProcess process, TimeSpan pat
         // A client may repeat a refused connection until its timeout, which doesn't pass meanwhile.
         var warnings = string.Concat(process.Warnings.All.Select(warning => $" {warning}"));
         failed(new TimeoutException($"The program's entry point has blocked for {patience} of real time. It may only wait for "
-            + $"tasks, events or the console. If it needs longer, raise the network's patience.{warnings}"));
+            + $"tasks, events, semaphores, threads or the console. If it only needs longer, raise the network's patience.{warnings}"));
     });
 
     private void Run(Step step, Action code)

@@ -87,6 +87,8 @@ public sealed class ComparisonSpec
         });
 
         Assert.InRange(result[LongPartition, LongestOutage, "ActorUdp"].Median, 30, 70);
+        Assert.InRange(result[LongPartition, DiscardedMessages, "Akka alone"].Median, 40, 140);
+        Assert.Empty(result.Worse);
         Assert.Equal(2, result.ToHtml().Split(">a starts<").Length - 1);
         Assert.Empty(result.Warnings);
     }

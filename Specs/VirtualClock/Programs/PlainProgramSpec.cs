@@ -34,6 +34,8 @@ public sealed class PlainProgramSpec : NetworkSpec
     [InlineData("text", "sleep")]
     [InlineData("text", "delay")]
     [InlineData("text", "ctrl-c")]
+    [InlineData("text", "semaphore")]
+    [InlineData("text", "line-in-thread")]
     [InlineData("service", "")]
     [InlineData("own-signal", "sigterm")]
     public async Task It_runs_until_SIGTERM_and_then_leaves_in_order(string source, string wait)
@@ -47,6 +49,14 @@ public sealed class PlainProgramSpec : NetworkSpec
         Assert.True(node.System.WhenTerminated.IsCompleted);
         Assert.False(node.IsRunning);
         Assert.Empty(Network.Errors);
+    }
+
+    [Fact]
+    public void Seed_nodes_of_another_system_cause_a_warning()
+    {
+        Start("other-name");
+
+        Assert.Contains("is named 'other', but its seed node is akka.tcp://polls@", Assert.Single(Network.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -22,6 +22,7 @@ var system = source switch
     "file" => ActorSystem.Create("polls", ConfigurationFactory.ParseString(await File.ReadAllTextAsync("desk.hocon"))),
     "setup" => ActorSystem.Create("polls", BootstrapSetup.Create().WithConfig(Desk.Hocon)),
     "app-config" => ActorSystem.Create(System.Configuration.ConfigurationManager.AppSettings["system"]),
+    "other-name" => ActorSystem.Create("other", Desk.Hocon),
     "own-signal" => ActorSystem.Create("polls", $"{Desk.Hocon}\nakka.coordinated-shutdown.run-by-clr-shutdown-hook = off"),
     _ => ActorSystem.Create("polls", Desk.Hocon),
 };
@@ -53,6 +54,15 @@ switch (args.ElementAtOrDefault(1))
         using (PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal => signal.Cancel = cancelled.Set()))
             cancelled.WaitOne();
         await system.Terminate();
+        break;
+    case "semaphore":
+        using (var semaphore = new SemaphoreSlim(0))
+            semaphore.Wait();
+        break;
+    case "line-in-thread":
+        var reader = new Thread(() => Console.ReadLine());
+        reader.Start();
+        reader.Join();
         break;
     case "second-system":
         await ActorSystem.Create("polls", Desk.Hocon).WhenTerminated;
