@@ -36,10 +36,12 @@ internal sealed class LossReports(LocalNode local, LeaveBudget budget)
     private string RemarkOn(HandOffWait wait)
     {
         if (wait == HandOffWait.Drain && !local.Settings.WaitsForBacklogs)
-            return " A moving actor gets at most 0.5 s, and more with actor-udp.lossless-hand-off = on.";
+            return " ActorUdp waits at most 0.5 s for a moving actor, and longer with actor-udp.lossless-hand-off = on.";
         if (!budget.IsUsedUp(local.Clock.Now.Value))
             return "";
-        return $" This node has used the time that actor-udp.grace-period = {SettingUnits.Format(local.Settings.GracePeriod)} "
-            + "allows for its actors.";
+        var period = SettingUnits.Format(local.Settings.GracePeriod);
+        return local.Settings.IsGracePeriodSet
+            ? $" This node has used the time that actor-udp.grace-period = {period} allows for its actors."
+            : $" This node has no time left to wait. Without actor-udp.grace-period, it assumes that it may live for {period} after SIGTERM.";
     }
 }

@@ -96,7 +96,7 @@ public sealed class RandomLeavesSpec(ITestOutputHelper output)
         bool MayLose(Traffic kind) => kind.HasRule() || (kind == Traffic.Children && service.Log.Any(NamesBacklog));
 
         static bool NamesBacklog(string line) => line.Contains("/cart-Children-", StringComparison.Ordinal)
-            && line.Contains("A moving actor gets at most 0.5 s", StringComparison.Ordinal);
+            && line.Contains("ActorUdp waits at most 0.5 s", StringComparison.Ordinal);
 
         string Maybe(string setting) => random.Next(4) == 0 ? $"{setting}\n" : "";
     }

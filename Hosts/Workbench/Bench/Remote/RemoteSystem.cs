@@ -41,8 +41,8 @@ internal class RemoteSystem : IEnd
     public RemoteSystem(BenchOptions options, NodePlace place)
     {
         _isRelease = options.Release is not null;
-        _path = options.Main switch { Subject.AkkaUdp => RemotePath.Udp, Subject.AkkaTcp => RemotePath.Tcp, _ => null };
-        if (_path == RemotePath.Tcp)
+        _path = PathOf(options);
+        if (options.Main == Subject.AkkaTcp)
         {
             // A node without the UDP port uses TCP.
             _occupied = OccupyUdp();
@@ -147,6 +147,14 @@ internal class RemoteSystem : IEnd
     /// <summary>Returns whether the node has sent anything over TCP since the last call.</summary>
     public bool HasUsedTcp() =>
         _path is null || NewDatagramsOverTcp() != 0 || RemotePeerStatus.Of(System).Any(peer => peer.Path == RemotePath.AkkaRemote);
+
+    private static RemotePath? PathOf(BenchOptions options) => options.Main switch
+    {
+        Subject.AkkaUdp when ConfigurationFactory.ParseString(options.Settings).GetString("actor-udp.path") == "tcp" => RemotePath.Tcp,
+        Subject.AkkaUdp => RemotePath.Udp,
+        Subject.AkkaTcp => RemotePath.Tcp,
+        _ => null,
+    };
 
     private long NewDatagramsOverTcp()
     {
