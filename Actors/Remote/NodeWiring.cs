@@ -74,7 +74,7 @@ internal sealed class NodeWiring
         _receiver = new(Refs, Flows, Encoder, Traces, TestLinks);
         var reports = new NodeReports(local, Events, Departed, Quarantines, Cluster, TestLinks);
         Links = new(Refs, Peers, Encoder, Flows, mover, _akka, Departed, Quarantines, Passive, reports, Ports, Cluster);
-        _tcp = new(local, Links.Questions);
+        _tcp = new(local, Links.Questions, Links.Socket);
 
         // What the transport and Akka call.
         var problems = new ConnectionProblems(local, Peers, Statuses, Departed, OtherProtocols, Cluster);

@@ -7,7 +7,7 @@ namespace ActorUdp.Remote.Internals;
 /// <summary>What ActorUdp knows of the payloads of Akka's TCP frames. They are a part of Akka's wire format.</summary>
 internal static class PduInternals
 {
-    private const uint Instruction = 0x12, Command = 0x08, Handshake = 0x12, Origin = 0x0A;
+    private const uint Message = 0x0A, Instruction = 0x12, Command = 0x08, Handshake = 0x12, Origin = 0x0A;
     private const uint SystemName = 0x0A, Host = 0x12, Port = 0x18, Protocol = 0x22;
 
     public static ReadOnlySpan<byte> Disassociate => [0x12, 2, 8, 2];
@@ -46,20 +46,40 @@ internal static class PduInternals
         transport?.Split(',')[0].Trim()
             is "Akka.Remote.Transport.DotNetty.TcpTransport" or "ActorUdp.TestKit.Tcp.SimulatedTcpTransport";
 
+    /// <summary>Whether a payload has a message of an actor, or acknowledges one.</summary>
+    public static bool IsMessage(ReadOnlySpan<byte> payload) => payload is [(byte)Message, ..];
+
     /// <summary>The address that a node claims in its first frame; null if there is none. Any bytes are allowed.</summary>
-    public static (PeerAddress Address, string System)? NodeIn(ByteString payload)
+    public static (PeerAddress Address, string System)? NodeIn(ByteString payload) =>
+        OriginIn(payload) is var (system, host, port) && PeerAddress.TryParseReceived($"{host}:{port}", out var peer) ? (peer, system) : null;
+
+    /// <summary>Like <see cref="NodeIn"/>, but as it was written.</summary>
+    public static (string System, string Host, uint Port)? OriginIn(ByteString payload)
     {
         try
         {
             var origin = Part(Part(Part(payload, Instruction), Handshake), Origin);
             return Part(origin, Host) is { Length: <= byte.MaxValue } host && WireText.IsValid(host.Span)
-                && PeerAddress.TryParseReceived($"{host.ToStringUtf8()}:{Find(origin, Port)?.ReadUInt32()}", out var peer)
-                    ? (peer, Part(origin, SystemName).ToStringUtf8())
+                && Find(origin, Port)?.ReadUInt32() is { } port
+                    ? (Part(origin, SystemName).ToStringUtf8(), host.ToStringUtf8(), port)
                     : null;
         }
         catch (InvalidProtocolBufferException)
         {
             return null;
+        }
+    }
+
+    /// <summary>Any bytes are allowed.</summary>
+    public static bool HasField(ByteString payload, uint tag)
+    {
+        try
+        {
+            return Find(payload, tag) is not null;
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return false;
         }
     }
 

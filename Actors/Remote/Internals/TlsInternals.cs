@@ -42,6 +42,8 @@ internal static class TlsInternals
         var transport = pair.GetType().GetProperty(Protocol, AkkaEntry.Any)!.GetValue(pair);
         while (transport is AbstractTransportAdapter)
             transport = Field(typeof(AbstractTransportAdapter), Wrapped).GetValue(transport);
+        if (transport is IWrappingTransport own)
+            transport = own.Inner;
         return DotNettyType.IsInstanceOfType(transport) ? (Transport)transport : null;
     }
 

@@ -1,35 +1,42 @@
 using System.Runtime.CompilerServices;
+using ActorUdp.Endpoints;
 
 namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
-/// Puts the <see cref="TcpTransport"/> in DotNetty's place at a node with a secret or a mode. The configuration of the actor
-/// system doesn't change, because programs create other systems with it.
+/// Puts the <see cref="TcpTransport"/> in DotNetty's place at a node with a secret or a mode, and the
+/// <see cref="TrainTransport"/> above either. The configuration of the actor system doesn't change, because programs create other
+/// systems with it.
 /// </summary>
-internal sealed class TcpReplacement(LocalNode local, IReadOnlyDictionary<string, AkkaSecondPath> questions)
+internal sealed class TcpReplacement(LocalNode local, IReadOnlyDictionary<string, AkkaSecondPath> questions, AkkaSocket socket)
 {
     private static readonly ConditionalWeakTable<ActorSystem, TcpReplacement> _all = [];
 
     public LocalNode Local => local;
 
+    public AkkaSocket Socket => socket;
+
     /// <summary>How many transports Akka has created.</summary>
     public int Created { get; set; }
 
     /// <summary>Whether Akka's remoting has started without a port that ignores the mode.</summary>
-    public bool IsComplete => Created == Replaced().Count();
+    public bool IsComplete => Created == local.Provider.RemoteSettings.Transports.Count(IsReplaced);
 
     public static TcpReplacement? Of(ActorSystem system) => _all.TryGetValue(system, out var found) ? found : null;
 
     /// <summary>Called for each new actor. Changes the one that creates Akka's transports.</summary>
     public Props Apply(Props props, ActorPath path)
     {
-        if (local.Tls is not { Node.HasMode: true } || !RemotingInternals.IsEndpointManager(path) || !Replaced().Any())
+        if (!RemotingInternals.IsEndpointManager(path))
             return props;
         _all.AddOrUpdate(local.System, this);
-        var type = typeof(TcpTransport).AssemblyQualifiedName;
-        var own = ConfigurationFactory.ParseString($"transport-class = \"{type}\"");
-        return Replaced().Aggregate(props, (changed, one) =>
-            RemotingInternals.WithSettings(changed, TransportSections.At(one.Section, own.WithFallback(one.Transport.Config))));
+        var settings = local.Provider.RemoteSettings;
+        foreach (var (section, transport) in settings.TransportNames.Zip(settings.Transports))
+        {
+            if (ChangesOf(transport) is { } own)
+                props = RemotingInternals.WithSettings(props, TransportSections.At(section, own.WithFallback(transport.Config)));
+        }
+        return props;
     }
 
     /// <summary>Returns the connection of the last check of a peer's port, if it is still open.</summary>
@@ -42,7 +49,24 @@ internal sealed class TcpReplacement(LocalNode local, IReadOnlyDictionary<string
         return null;
     }
 
-    private IEnumerable<(string Section, RemoteSettings.TransportSettings Transport)> Replaced() =>
-        local.Provider.RemoteSettings.TransportNames.Zip(local.Provider.RemoteSettings.Transports)
-            .Where(one => local.Tls is { Node.HasMode: true } && RemoteDefaults.IsTcp(one.Second.Config));
+    private Config? ChangesOf(RemoteSettings.TransportSettings transport)
+    {
+        var isReplaced = IsReplaced(transport);
+        var type = isReplaced ? typeof(TcpTransport).AssemblyQualifiedName : transport.TransportClass;
+        if (!CarriesTrains(transport))
+            return isReplaced ? ConfigurationFactory.ParseString($"transport-class = \"{type}\"") : null;
+        return ConfigurationFactory.ParseString($"""
+            transport-class = "{typeof(TrainTransport).AssemblyQualifiedName}"
+            {TrainTransport.InnerClass} = "{type}"
+            """);
+    }
+
+    private bool IsReplaced(RemoteSettings.TransportSettings transport) =>
+        local.Tls is { Node.HasMode: true } && RemoteDefaults.IsTcp(transport.Config);
+
+    // An adapter must see all that passes. A simulation must be able to pause all work of a node.
+    private bool CarriesTrains(RemoteSettings.TransportSettings transport) =>
+        PduInternals.IsDotNetty(transport.TransportClass)
+        && transport.Adapters.Count == 0
+        && !TransportEnvironment.Of(local.System).Network.IsSimulated;
 }

@@ -8,7 +8,7 @@ namespace ActorUdp.Remote.Messages;
 
 /// <summary>
 /// The second path of an Akka node. It asks through Akka's own remoting whether the node has ActorUdp: an <see cref="Identify"/> for
-/// <c>/system/actor-udp</c>. If it has, the same datagrams travel as Akka's messages. If not, Akka's remoting delivers the messages.
+/// <c>/system/actor-udp</c>. If it has, the same datagrams travel through Akka's connection. If not, Akka's remoting delivers the messages.
 /// </summary>
 internal sealed class AkkaSecondPath(
     OutboundLink link, RemoteRefs refs, AkkaCalls akka, AkkaSocket socket, ConcurrentDictionary<string, AkkaSecondPath> questions,
@@ -16,8 +16,6 @@ internal sealed class AkkaSecondPath(
     IMembers? members)
     : SecondPath(link, refs.Local.Inbound)
 {
-    private const string Supervisor = "actor-udp";
-
     // Without TLS, a port that stays silent for so long may belong to another program. Twice Akka's default connection-timeout.
     private const long LongestSilence = 30 * MonotonicNanos.PerSecond;
 
@@ -329,7 +327,7 @@ internal sealed class AkkaSecondPath(
         {
             using var behindMessages = peer.PlainLock.EnterScope();
             var guardian = refs.ActorAt(peer.Address, RemotingInternals.Guardian);
-            foreach (var actor in (UdpActorRef[])[SupervisorAt(peer.Address), guardian])
+            foreach (var actor in (UdpActorRef[])[socket.SupervisorAt(peer.Address), guardian])
                 akka.TrySend(new Identify($"{question.Id} {actor.Path}"), _local.Core.Supervisor, actor);
         }
     }
@@ -341,19 +339,19 @@ internal sealed class AkkaSecondPath(
         Keep(null);
         if (exists)
             Observer?.OnAnsweredOverTcp();
-        if (actor.Name == Supervisor && exists && question.IsPassive)
+        if (actor.Name == AkkaSocket.Supervisor && exists && question.IsPassive)
         {
             Forget();
             passive.OnTransportFound(actor.Address);
             Try();
         }
-        else if (actor.Name == Supervisor && exists)
+        else if (actor.Name == AkkaSocket.Supervisor && exists)
         {
             Forget();
             Problem = null;
             TryUse(PathTo(actor.Address), now);
         }
-        else if (actor.Name == Supervisor)
+        else if (actor.Name == AkkaSocket.Supervisor)
         {
             question.Empty.Add(actor.Address);
         }
@@ -383,10 +381,7 @@ internal sealed class AkkaSecondPath(
         _local.Refused.Add(Link.Peer, Link.IsRequested, text, longer: _local.Patience.Answer + _local.Patience.Gate);
     }
 
-    // The path without UID remains valid when the node restarts.
-    private ArrivalPath PathTo(Address system) => new(socket, new ActorAddress(SupervisorAt(system)));
-
-    private UdpActorRef SupervisorAt(Address system) => refs.ActorAt(system, RemotingInternals.Guardian, Supervisor);
+    private ArrivalPath PathTo(Address system) => new(socket, new ActorAddress(socket.SupervisorAt(system)));
 
     private void Forget(int kept = 0)
     {

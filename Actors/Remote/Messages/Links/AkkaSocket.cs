@@ -6,31 +6,40 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// A "socket" whose datagrams travel as messages through Akka's own remoting, between the supervisors of both transports. Loss recovery and
-/// congestion control work as over UDP, so a connection can change its path at any time. Sending is thread-safe.
+/// A "socket" whose datagrams travel through the connections of Akka's own remoting: in frames of their own if there is an
+/// <see cref="ITrainCarrier"/>, and otherwise as messages between the supervisors of both transports. Loss recovery and congestion
+/// control work as over UDP, so a connection can change its path at any time. Sending is thread-safe.
 /// </summary>
-internal sealed class AkkaSocket(LocalNode local, AkkaCalls akka) : IDatagramSocket
+internal sealed class AkkaSocket(RemoteRefs refs, AkkaCalls akka) : IDatagramSocket
 {
+    public const string Supervisor = "actor-udp";
+
     private const int MaximumKnown = 1_024;
 
     // A receiver closes the connection if a frame is longer than its maximum-frame-size, which this node doesn't know. Akka allows no less than
     // 32,000 bytes. The rest of the frame is for the paths of both supervisors, whose host and system names can be long.
     private const int MaximumDatagram = 30_000;
 
+    private readonly LocalNode _local = refs.Local;
     private readonly Dictionary<IActorRef, ActorAddress> _known = [];
     private DatagramRouter? _router;
 
-    public IPEndPoint LocalEndPoint => local.Core.Listener.LocalEndPoint;
+    public IPEndPoint LocalEndPoint => _local.Core.Listener.LocalEndPoint;
 
     public int DatagramSize => MaximumDatagram;
 
-    /// <summary>The number of datagrams sent. Benchmarks check that there are none.</summary>
+    public TrainCarriers Carriers { get; } = new();
+
+    /// <summary>The number of frames and messages sent. Benchmarks check that there are none.</summary>
     public long Sent { get; private set; }
+
+    // The path without UID remains valid when the node restarts.
+    public UdpActorRef SupervisorAt(Address system) => refs.ActorAt(system, RemotingInternals.Guardian, Supervisor);
 
     /// <summary>A datagram arrived as a message. Called by this node's supervisor.</summary>
     public void OnDatagram(byte[] datagram, IActorRef sender)
     {
-        if (!local.AllowsTcp)
+        if (!_local.AllowsTcp)
             return;
 
         // The sender's address may be any text.
@@ -42,22 +51,43 @@ internal sealed class AkkaSocket(LocalNode local, AkkaCalls akka) : IDatagramSoc
                 _known.Clear();
             _known[sender] = source = new ActorAddress(sender);
         }
-        _router ??= local.Core.Sockets.NewRouter(this);
+        _router ??= _local.Core.Sockets.NewRouter(this);
         _router.OnDatagram(datagram, source, memory: null);
         _router.OnBatchEnd();
     }
 
-    public SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to)
+    /// <summary>Returns where a thread passes on the datagrams of a node. Null: this node takes none, or hasn't started. Any thread.</summary>
+    public (IDatagramHandler Router, ActorAddress Source)? TryRoute(Address node) =>
+        _local.Core is { Supervisor: not Nobody } core && _local.AllowsTcp
+            ? (core.Sockets.NewRouter(this), new ActorAddress(SupervisorAt(node)))
+            : null;
+
+    public SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to) => SendTrain(datagram, datagram.Length, to, out _);
+
+    public SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
     {
-        if (datagram.Length > MaximumDatagram)
-            return SocketError.MessageSize;
-        Sent++;
+        sent = 0;
         var supervisor = (RemoteActorRef)((ActorAddress)to).Actor;
-        var isSent = akka.TrySend(new Datagram(datagram.ToArray()), local.Core.Supervisor, supervisor);
-        return isSent ? SocketError.Success : SocketError.NetworkDown;
+        var carrier = Carriers.Find(supervisor.Path.Address);
+        while (sent < train.Length)
+        {
+            var rest = train[sent..];
+            var first = rest[..Math.Min(segment, rest.Length)];
+            if (first.Length > MaximumDatagram)
+                return SocketError.MessageSize;
+            Sent++;
+            var frame = rest.Length <= MaximumDatagram ? rest : rest[..(MaximumDatagram / segment * segment)];
+            if (carrier?.TryWrite(frame, first.Length) == true)
+                sent += frame.Length;
+            else if (akka.TrySend(new Datagram(first.ToArray()), _local.Core.Supervisor, supervisor))
+                sent += first.Length;
+            else
+                return SocketError.NetworkDown;
+        }
+        return SocketError.Success;
     }
 
-    public void Start(IDatagramHandler handler) => throw new NotSupportedException("The supervisor receives the datagrams.");
+    public void Start(IDatagramHandler handler) => throw new NotSupportedException("Akka's connections receive the datagrams.");
 
     public void Dispose()
     {

@@ -14,7 +14,7 @@ internal sealed class LinkFactory(
 
     public Patience Patience => refs.Local.Patience;
 
-    public AkkaSocket Socket { get; } = new(refs.Local, akka);
+    public AkkaSocket Socket { get; } = new(refs, akka);
 
     /// <summary>The open questions whether a node has ActorUdp.</summary>
     public ConcurrentDictionary<string, AkkaSecondPath> Questions { get; } = new();

@@ -1,3 +1,5 @@
+using ActorUdp.Workbench.Bench.Remote;
+
 namespace ActorUdp.Workbench.Bench.Records;
 
 /// <summary>A part of the comparison of records.</summary>
@@ -50,7 +52,7 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
         Bytes("50kb", "50 KB", 50_000),
         Bytes("1mb", "1 MB", 1_000_000),
         Bytes("small-buffer", "50 KB with a receive buffer of 208 KiB", 50_000, "actor-udp.socket-receive-buffer = 208 KiB\n"),
-        Bytes("tcp", "50 KB over TCP", 50_000, "actor-udp.path = tcp\n"),
+        WithoutMtu(Bytes("tcp", "50 KB over TCP", 50_000, "actor-udp.path = tcp\n")),
         Bytes("no-batches", "50 KB without Linux's batches", 50_000, "actor-udp.batch-io = off\n"),
     ];
 
@@ -85,6 +87,12 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
     private static RecordPart Bytes(string name, string title, int size, string settings = "") => new(
         name, $"one way, arrays of {title}, messages/s", o => OneWay.Options(o) with { Size = size, Settings = settings + o.Settings })
     { Format = MessageFormat.Bytes(size) };
+
+    // A real network's MTU doesn't limit the datagrams inside TCP.
+    private static RecordPart WithoutMtu(RecordPart part) => part with
+    {
+        Options = o => part.Options(o with { Settings = o.Settings.Replace(RemoteBench.Ethernet, "", StringComparison.Ordinal) }),
+    };
 
     private static RecordPart Sharded(string name, string title, int entities, int callers, bool wantsLists = false) => new(
         name, $"Sharding: {title}, requests/s",

@@ -1,0 +1,120 @@
+using ActorUdp.Sockets;
+using Akka.Remote.Transport;
+using Google.Protobuf;
+
+namespace ActorUdp.Remote.Tcp;
+
+/// <summary>
+/// A TCP connection of Akka's remoting that also carries <see cref="TrainFrames"/>, if the first frames of both ends offer that. Akka
+/// doesn't see those, which saves most copies of each byte. It still opens, uses and ends the connection. Thread-safe.
+/// </summary>
+internal sealed class TrainConnection : AssociationHandle, IHandleEventListener, ITrainCarrier
+{
+    private readonly AssociationHandle _inner;
+    private readonly AkkaSocket _socket;
+    private readonly Address? _dialed;
+    private readonly Lock _ending = new();
+    private IHandleEventListener? _akka;
+    private bool _hasOffered;
+    private bool _hasEnded;
+
+    // The node at the other end, if it has offered trains.
+    private volatile Address? _peer;
+
+    // Only for the thread that reads.
+    private bool _hasRead;
+    private (IDatagramHandler Router, ActorAddress Source)? _route;
+
+    /// <param name="inner">The connection.</param>
+    /// <param name="socket">Sends and gets the datagrams.</param>
+    /// <param name="dialed">The address that this node has dialed. Null: it has accepted the connection.</param>
+    public TrainConnection(AssociationHandle inner, AkkaSocket socket, Address? dialed)
+        : base(inner.LocalAddress, inner.RemoteAddress)
+    {
+        _inner = inner;
+        _socket = socket;
+        _dialed = dialed;
+        ReadHandlerSource.Task.ContinueWith(
+            akka => BeginReading(akka.Result), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+    }
+
+    public bool IsDialed => _dialed is not null;
+
+    /// <summary>Called by Akka, for one frame at a time.</summary>
+    public override bool Write(ByteString payload)
+    {
+        var offers = !_hasOffered && (IsDialed || _peer is not null) && PduInternals.OriginIn(payload) is not null;
+        if (!_inner.Write(offers ? TrainFrames.AddOffer(payload) : payload))
+            return false;
+        _hasOffered |= offers;
+        if (PduInternals.IsMessage(payload.Span))
+            OnUsedByAkka();
+        return true;
+    }
+
+    public bool TryWrite(ReadOnlySpan<byte> train, int segment) => _inner.Write(TrainFrames.Of(train, segment));
+
+    public void Notify(IHandleEvent ev)
+    {
+        if (ev is Disassociated)
+            End();
+        if (ev is not InboundPayload { Payload: var payload } || !TryTake(payload))
+            _akka!.Notify(ev);
+    }
+
+    [Obsolete("Only for Akka.")]
+    public override void Disassociate()
+    {
+        End();
+        _inner.Disassociate();
+    }
+
+    private void BeginReading(IHandleEventListener akka)
+    {
+        _akka = akka;
+        _inner.ReadHandlerSource.TrySetResult(this);
+    }
+
+    private bool TryTake(ByteString payload)
+    {
+        if (!_hasRead)
+            _peer = PeerIn(payload);
+        _hasRead = true;
+        if (_peer is not { } peer || !TrainFrames.IsTrain(payload.Span))
+            return false;
+        _route ??= _socket.TryRoute(peer);
+        if (_route is var (router, source))
+            TrainFrames.Read(payload.Span, router, source);
+        return true;
+    }
+
+    private Address? PeerIn(ByteString first)
+    {
+        if (!TrainFrames.HasOffer(first) || PduInternals.OriginIn(first) is not var (system, host, port))
+            return null;
+        var isValid = Address.TryParse($"akka.{LocalAddress.Protocol}://{system}@{host}:{port}", out var claimed);
+        return isValid && AkkaAddresses.TryToPeer(claimed, out _) ? claimed : null;
+    }
+
+    private void OnUsedByAkka()
+    {
+        // A node that was dialed must not get the datagrams for another address that it claims.
+        if (_peer is not { } peer || _dialed?.WithProtocol(peer.Protocol).Equals(peer) == false)
+            return;
+        lock (_ending)
+        {
+            if (!_hasEnded)
+                _socket.Carriers.OnUsed(peer, this);
+        }
+    }
+
+    private void End()
+    {
+        lock (_ending)
+        {
+            _hasEnded = true;
+            if (_peer is { } peer)
+                _socket.Carriers.OnEnded(peer, this);
+        }
+    }
+}

@@ -1,0 +1,138 @@
+using System.Net;
+using System.Net.Sockets;
+using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
+using ActorUdp.Remote.Tcp;
+using ActorUdp.Sockets;
+
+namespace ActorUdp.Specs.Remote.Paths;
+
+/// <summary>Over TCP, datagrams travel in frames of their own, if both ends of Akka's connection offer that.</summary>
+public sealed class TrainSpec : TwoPathsSpec
+{
+    private const string Tcp = "actor-udp.path = tcp\n";
+
+    private static readonly Address _node = Address.Parse("akka.tcp://s@a:1");
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("actor-udp.maximum-datagram-size = 1200 B", true)]
+    [InlineData("akka.remote.use-passive-connections = off", true)]
+    [InlineData("akka.remote.dot-netty.tcp.applied-adapters = [gremlin]", false)]
+    public async Task Both_directions_use_trains_unless_an_adapter_must_see_the_messages(string settings, bool usesTrains)
+    {
+        RemoteNode a = Start("a", Tcp + settings), b = Start("b", Tcp + settings);
+
+        await Task.WhenAll(NumberedMessages.BothWays(a, b).Select(messages => messages.Stop()));
+        await EchoesLargeMessage(a, b);
+
+        Assert.Equal(usesTrains, CarrierOf(a, b) is not null);
+        Assert.Equal(usesTrains, CarrierOf(b, a) is not null);
+    }
+
+    [Fact]
+    public async Task A_node_with_DotNetty_skips_the_offer_and_gets_no_train()
+    {
+        RemoteNode a = Start("a", Tcp), b = Start("b", Remoting.DotNetty);
+
+        await a.Reaches(b);
+
+        Assert.Null(CarrierOf(a, b));
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task No_message_is_lost_when_the_connection_breaks_and_the_next_one_has_trains_again()
+    {
+        const string Settings = Tcp + "akka.remote.retry-gate-closed-for = 200 ms";
+        RemoteNode a = Start("a", Settings), b = Start("b", Settings);
+        var messages = NumberedMessages.BothWays(a, b);
+        await Flow(messages);
+        var broken = (TrainConnection)CarrierOf(a, b)!;
+
+        broken.Disassociate("the spec breaks it", a.System.Log);
+
+        await Eventually.Holds(() => CarrierOf(a, b) is { } next && !ReferenceEquals(next, broken), () => "There is no new connection.");
+        await Task.WhenAll(messages.Select(flow => flow.Stop()));
+    }
+
+    [Fact]
+    public async Task Trains_with_any_bytes_do_not_disturb_a_node()
+    {
+        RemoteNode a = Start("a", Tcp), b = Start("b", Tcp);
+        await a.Reaches(b);
+        var carrier = CarrierOf(a, b)!;
+        var noise = new byte[3_000];
+        new Random(1).NextBytes(noise);
+
+        foreach (var (length, segment) in ((int, int)[])[(0, 0), (5, 0), (1, 1), (3_000, 1), (3_000, 100), (3_000, ushort.MaxValue)])
+            Assert.True(carrier.TryWrite(noise.AsSpan(0, length), segment));
+
+        await EchoesLargeMessage(a, b);
+    }
+
+    [Theory]
+    [InlineData(10, 4, "4 4 2")]
+    [InlineData(8, 4, "4 4")]
+    [InlineData(3, 4, "3")]
+    [InlineData(3, 0, "")]
+    [InlineData(65, 1, "")]
+    public void A_frame_is_cut_into_at_most_64_datagrams(int length, int segment, string expected)
+    {
+        var handler = new Lengths();
+
+        TrainFrames.Read(TrainFrames.Of(new byte[length], segment).Span, handler, new SocketAddress(AddressFamily.InterNetwork));
+
+        Assert.Equal(expected, string.Join(' ', handler.All));
+    }
+
+    [Fact]
+    public void A_dialer_that_claims_an_address_does_not_replace_the_connection_to_it()
+    {
+        var carriers = new TrainCarriers();
+        Carrier dialed = new(isDialed: true), accepted = new(isDialed: false);
+        carriers.OnUsed(_node, dialed);
+
+        carriers.OnUsed(_node, accepted);
+        carriers.OnEnded(_node, accepted);
+        Assert.Same(dialed, carriers.Find(_node));
+
+        carriers.OnEnded(_node, dialed);
+        Assert.Null(carriers.Find(_node));
+    }
+
+    private static ITrainCarrier? CarrierOf(RemoteNode from, RemoteNode to) => NodeWiring.Of(from.System)!.Links.Socket.Carriers.Find(to.Address);
+
+    private static async Task EchoesLargeMessage(RemoteNode from, RemoteNode to)
+    {
+        to.Echo("echo");
+        var large = new byte[300_000];
+        new Random(2).NextBytes(large);
+
+        var returned = await from.Provider.ResolveActorRef($"{to.Address}/user/echo").Ask<byte[]>(large, TimeSpan.FromSeconds(60));
+
+        Assert.True(large.AsSpan().SequenceEqual(returned));
+    }
+
+    private sealed class Carrier(bool isDialed) : ITrainCarrier
+    {
+        public bool IsDialed => isDialed;
+
+        public bool TryWrite(ReadOnlySpan<byte> train, int segment) => true;
+    }
+
+    private sealed class Lengths : IDatagramHandler
+    {
+        public List<int> All { get; } = [];
+
+        public void OnDatagram(ReadOnlySpan<byte> datagram, SocketAddress source, ReceiveBuffer? memory) => All.Add(datagram.Length);
+
+        public void OnBatchEnd()
+        {
+        }
+
+        public void OnNetworkError(SocketError error) => Assert.Fail($"{error}");
+
+        public void OnStopped(Exception cause) => Assert.Fail($"{cause}");
+    }
+}
