@@ -26,6 +26,10 @@ internal sealed class Discards(SimulatedNetwork network)
     public static object? ContentOf(object message) =>
         WrappedMessage.Unwrap(message) is { } content && IsOfApplication(content.GetType()) ? content : null;
 
+    /// <summary>Whether an actor is one of ActorUdp's. Their messages may be arrays, like those of an application.</summary>
+    public static bool IsOwn(IActorRef recipient) =>
+        recipient.Path.Elements is ["system", var name, ..] && name.StartsWith("actor-udp", StringComparison.Ordinal);
+
     public bool IsHopeless(Address from, Address to)
     {
         var crossesPartition = CutOff is { } node && (from.Host == node) != (to.Host == node);

@@ -1,16 +1,18 @@
+using ActorUdp.TestKit.Outcomes;
 using ActorUdp.TestKit.Processes;
 using Akka.Remote;
 
 namespace ActorUdp.TestKit.Rewritten;
 
-/// <summary>Shows the messages for other nodes to the <see cref="Outcomes.Discards"/> of a network, with any transport.</summary>
+/// <summary>Shows the messages for other nodes to the <see cref="Discards"/> of a network, with any transport.</summary>
 [Replaces(typeof(RemoteTransport))]
 internal static class RemoteCalls
 {
     public static void Send(RemoteTransport transport, object message, IActorRef sender, RemoteActorRef recipient)
     {
         if (NodeProcess.Current is not { Discards: { } discards, System: { } system }
-            || !discards.IsHopeless(transport.DefaultAddress, recipient.Path.Address))
+            || !discards.IsHopeless(transport.DefaultAddress, recipient.Path.Address)
+            || Discards.IsOwn(recipient))
         {
             transport.Send(message, sender, recipient);
             return;

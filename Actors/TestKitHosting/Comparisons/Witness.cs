@@ -1,3 +1,4 @@
+using ActorUdp.TestKit.Outcomes;
 using Akka.Cluster;
 using Akka.Event;
 
@@ -68,7 +69,7 @@ internal sealed class Witness
 
     private void OnDeadLetter(SimulatedNode node, AllDeadLetters letter)
     {
-        if (node.IsRunning && letter is DeadLetter or Dropped)
+        if (node.IsRunning && letter is DeadLetter or Dropped && !Discards.IsOwn(letter.Recipient))
             _network.Discards!.OnDeadLetter(letter.Message);
     }
 }

@@ -47,6 +47,18 @@ public sealed class ComparisonSpec
 
     [Fact]
     [Trait("Category", "Slow")]
+    public async Task The_votes_of_fast_failover_are_no_discarded_messages()
+    {
+        var result = await FaultComparison.Run(
+            StartStores,
+            client => client.Network["front"].System.ActorSelection("/user").Ask(new Identify(0), _timeout),
+            options => Only(options, SilentMachine, ComparisonColumn.FastFailover));
+
+        Assert.Equal(0, result[SilentMachine, DiscardedMessages, "Fast failover"].Median);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
     [Trait("Runs", "Audit")]
     public async Task Akka_alone_does_not_differ_from_itself()
     {
