@@ -18,6 +18,9 @@ internal sealed class RegionFilter(
     private bool _wasRegistered, _cannotWait;
     private long? _shutdownAt, _moveTime;
 
+    // The shards that wait for the coordinator, and since when there are so many.
+    private (int Shards, long Since) _ignored;
+
     public Relay Relay => relay;
 
     /// <summary>Any thread.</summary>
@@ -209,7 +212,7 @@ internal sealed class RegionFilter(
             _isLeaveKnown = state.IsProxy || Moves.IsLeaveKnown
                 || (state.Coordinator is null && !(_wasRegistered && neighbours.AnyStays(Relay.Role)));
         }
-        if (leave.IsOverdue(now.Value))
+        if (leave.IsOverdue(MeasureIgnored(now.Value), now.Value))
         {
             OnForcedStop(now);
             _movesShards = false;
@@ -227,6 +230,15 @@ internal sealed class RegionFilter(
     // The application's extractor must not get the answers to this filter's questions.
     protected override bool PassesAside(in Envelope envelope) =>
         Fence.NumberOf(envelope.Message) is null && HandOffInternals.KindOf(envelope.Message.GetType()) != ShardingMessage.CurrentRegions;
+
+    // A coordinator that has lost its state answers, but doesn't know these shards.
+    private long MeasureIgnored(long now)
+    {
+        var shards = _isLeaveKnown ? Unmoved.Count(shard => !shard.IsDraining) : 0;
+        if (shards == 0 || shards != _ignored.Shards)
+            _ignored = (shards, now);
+        return now - _ignored.Since;
+    }
 
     private void OnGracefulShutdown(MonotonicNanos now)
     {

@@ -84,6 +84,20 @@ public sealed class LeaveSpec
         Assert.Equal([(AwaitSeen, 100)], Waits(() => _node.HostsActors = true));
     }
 
+    [Theory]
+    [InlineData(false, 6_000, 9_000, true)]
+    [InlineData(false, 6_000, 8_990, false)]
+    [InlineData(false, 5_990, 9_000, false)]
+    [InlineData(true, 9_000, 9_000, false)]
+    public void By_default_a_region_that_its_coordinator_ignores_stops_when_Akkas_would(bool waitsLong, int ignoredFor, int now, bool stops)
+    {
+        var leave = new Leave<string>(_node, _node, new(30_000 * Millisecond), () => new(_ => [], _load), waitsLong);
+
+        leave.Begin(AskWhoStays, 30_000 * Millisecond, now: 0);
+
+        Assert.Equal(stops, leave.IsOverdue(ignoredFor * Millisecond, now * Millisecond));
+    }
+
     [Fact]
     public void Whatever_happens_it_ends_within_the_grace_period_and_at_once_when_it_is_downed()
     {

@@ -87,8 +87,14 @@ internal sealed class Leave<TActor>(
 
     private bool ExitsInOrder => member is { MayWait: true, AreAllReachable: true } && node.AnyMemberStays;
 
-    /// <summary>Whether Akka alone would have stopped the regions by now, and others may be waiting for that.</summary>
-    public bool IsOverdue(long now) => now >= Volatile.Read(ref _regionsEndAt) && !member.MayWait;
+    /// <summary>Whether Akka alone would have stopped a region by now, and others may be waiting for that, or no wait helps.</summary>
+    /// <param name="ignoredFor">For how long its coordinator has known of the leave, and moved none of its remaining shards.</param>
+    /// <param name="now">The current time.</param>
+    public bool IsOverdue(long ignoredFor, long now)
+    {
+        var isIgnored = !waitsLong && ignoredFor >= MovePatience;
+        return now >= Volatile.Read(ref _regionsEndAt) && (isIgnored || !member.MayWait);
+    }
 
     /// <summary>A phase begins. If Akka has given up the last one, its remaining steps are left out.</summary>
     /// <param name="first">Its first step.</param>
