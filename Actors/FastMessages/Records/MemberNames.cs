@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using ActorUdp.Remote.Serializers;
 using MessagePack;
 using MessagePack.Internal;
 
@@ -14,15 +15,15 @@ internal sealed class MemberNames
     private readonly byte[][] _names;
 
     // With the length in front, as in messages.
-    private readonly byte[][] _encoded;
+    private readonly JsonName[] _encoded;
 
     public MemberNames(IEnumerable<string> names)
     {
         _names = [.. names.Select(Encoding.UTF8.GetBytes)];
-        _encoded = [.. names.Select(CodeGenHelpers.GetEncodedStringBytes)];
+        _encoded = [.. names.Select(name => new JsonName(CodeGenHelpers.GetEncodedStringBytes(name)))];
     }
 
-    public void Write(ref MessagePackWriter writer, int member) => writer.WriteRaw(_encoded[member]);
+    public JsonName this[int member] => _encoded[member];
 
     /// <summary>Reads the number of members.</summary>
     public int ReadHeader(ref MessagePackReader reader) => reader.ReadMapHeader() is <= MaximumMembers and int count

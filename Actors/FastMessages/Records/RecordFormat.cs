@@ -68,6 +68,7 @@ internal sealed class RecordFormat<T> : MessageFormat
     {
         var reader = new MessagePackReader(bytes);
         using var options = RecordOptions.Rent(_actors, _formats);
+        options.Input.Bytes = bytes;
         return _formatter.Deserialize(ref reader, options) ?? throw new MessagePackSerializationException("the message is null");
     }
 

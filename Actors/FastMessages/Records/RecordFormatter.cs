@@ -88,12 +88,23 @@ internal sealed class RecordFormatter<T> : IMessagePackFormatter<T?>, IPrepared
         for (var i = 0; i < members.Length; i++)
         {
             Expression member = Expression.MakeMemberAccess(value, members[i].Member);
-            body.Add(Expression.Call(Expression.Constant(names), nameof(MemberNames.Write), null, _writer, Expression.Constant(i)));
-            body.Add(member.Type == typeof(string) ? Expression.Call(typeof(TextFormatter), nameof(TextFormatter.Write), null, _writer, member, _options)
-                : Primitive(nameof(MessagePackWriter.Write), member.Type) is { } write ? Expression.Call(_writer, write, member)
-                : Expression.Call(FormatterOf(member.Type), "Serialize", null, _writer, member, _options));
+            body.Add(Expression.Call(typeof(DirectOutput), nameof(DirectOutput.WriteName), null, _writer, Expression.Constant(names[i])));
+            body.Add(WriteValue(member));
         }
         return Expression.Lambda<Write>(Expression.Block(body), _writer, value, _options).Compile();
+    }
+
+    private static MethodCallExpression WriteValue(Expression value)
+    {
+        if (value.Type == typeof(string))
+            return Expression.Call(typeof(TextFormatter), nameof(TextFormatter.Write), null, _writer, value, _options);
+        if (value.Type.IsEnum)
+            return WriteValue(Expression.Convert(value, Enum.GetUnderlyingType(value.Type)));
+        if (value.Type == typeof(decimal) || value.Type == typeof(Guid))
+            return Expression.Call(typeof(DirectOutput), nameof(DirectOutput.WriteMemory), [value.Type], _writer, value);
+        return Primitive(nameof(MessagePackWriter.Write), value.Type) is { } write
+            ? Expression.Call(_writer, write, value)
+            : Expression.Call(FormatterOf(value.Type), "Serialize", null, _writer, value, _options);
     }
 
     private static Read CreateRead(ConstructorInfo? constructor, RecordMember[] members, MemberNames names)
@@ -121,6 +132,7 @@ internal sealed class RecordFormatter<T> : IMessagePackFormatter<T?>, IPrepared
         [
             Expression.Assign(left, Expression.Call(Expression.Constant(names), nameof(MemberNames.ReadHeader), null, _reader)),
             Expression.Assign(index, Expression.Constant(-1)),
+            ReadInOrder(names, left, values, found),
             Expression.Loop(next, end),
             Expression.Assign(result, constructor is null
                 ? Expression.New(typeof(T))
@@ -133,6 +145,40 @@ internal sealed class RecordFormatter<T> : IMessagePackFormatter<T?>, IPrepared
 
         Expression Argument(ParameterInfo parameter) =>
             Expression.Convert(values[Array.FindIndex(members, member => member.Parameter == parameter.Position)], parameter.ParameterType);
+    }
+
+    /// <summary>Reads members for as long as they are in this version's order. The loop behind it reads those that are left.</summary>
+    private static BlockExpression ReadInOrder(MemberNames names, ParameterExpression left, ParameterExpression[] values, ParameterExpression[] found)
+    {
+        var input = Expression.Variable(typeof(DirectInput), "input");
+        var end = Expression.Label();
+        Expression takeOver = Expression.Call(input, nameof(DirectInput.TakeOver), null, _reader);
+        Expression handBack = Expression.Call(input, nameof(DirectInput.HandBack), null, _reader);
+        Expression own = Expression.Property(Expression.Convert(_options, typeof(RecordOptions)), nameof(RecordOptions.Input));
+        List<Expression> body = [Expression.Assign(input, own), takeOver];
+        foreach (var (i, value) in values.Index())
+        {
+            Expression isNext = Expression.AndAlso(
+                Expression.GreaterThan(left, Expression.Constant(0)),
+                Expression.Call(input, nameof(DirectInput.TrySkip), null, Expression.Constant(names[i])));
+            Expression byReader = Expression.Block(handBack, Expression.Assign(value, ReadValue(value.Type)), takeOver);
+            body.Add(Expression.IfThen(Expression.Not(isNext), Expression.Goto(end)));
+            body.Add(ReadDirectly(input, value, byReader));
+            body.Add(Expression.Assign(found[i], Expression.Constant(true)));
+            body.Add(Expression.PreDecrementAssign(left));
+        }
+        return Expression.Block([input], [.. body, Expression.Label(end), handBack]);
+    }
+
+    private static Expression ReadDirectly(Expression input, Expression value, Expression otherwise)
+    {
+        var read = Expression.Variable(value.Type.IsEnum ? Enum.GetUnderlyingType(value.Type) : value.Type);
+        var method = Array.Find(typeof(DirectInput).GetMethods(), method =>
+            method.Name == nameof(DirectInput.TryRead) && method.GetParameters()[0].ParameterType.GetElementType() == read.Type);
+        if (method is null)
+            return otherwise;
+        Expression take = Expression.Assign(value, Expression.Convert(read, value.Type));
+        return Expression.Block([read], Expression.IfThenElse(Expression.Call(input, method, read), take, otherwise));
     }
 
     private static Expression ReadValue(Type type) => type == typeof(string)

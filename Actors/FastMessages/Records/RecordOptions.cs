@@ -30,6 +30,9 @@ internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
     /// <summary>The formats of the objects inside this message whose types it names.</summary>
     public List<MessageFormat> Parts { get; } = [];
 
+    /// <summary>Has the message that is read.</summary>
+    public DirectInput Input { get; } = new();
+
     /// <summary>Whether to find out where a problem is.</summary>
     public bool Locates { get; set; }
 
@@ -50,6 +53,7 @@ internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
         _written.Clear();
         _read.Clear();
         Parts.Clear();
+        Input.Bytes = [];
         (Problem, _unfit, _depth) = (null, null, 0);
         _idle = this;
     }

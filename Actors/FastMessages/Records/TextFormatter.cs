@@ -9,6 +9,8 @@ internal sealed class TextFormatter : IMessagePackFormatter<string?>
 {
     public static void Write(ref MessagePackWriter writer, string? value, MessagePackSerializerOptions options)
     {
+        if (value is not null && DirectOutput.TryWrite(ref writer, value))
+            return;
         if (value.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF') && !IsValid(value))
             ((RecordOptions)options).Fail(value!, "has half of a surrogate pair");
         writer.Write(value);
