@@ -142,8 +142,11 @@ internal static class CompareCommand
 
         var everyday = await new EverydayBench(_options, [ComparePage.EverydayRate], hasSecret: false).RunAsync(SilentProgress.Instance, cancelled);
 
+        Output.Note("3 of 4: crashes, and idle clusters …");
+        var udpRestart = await FailoverBench.MeasureRestartAsync(isUdp: true, cancelled).ConfigureAwait(false);
+        var tcpRestart = await FailoverBench.MeasureRestartAsync(isUdp: false, cancelled).ConfigureAwait(false);
+
         // DotNetty's crashed cluster mostly waits. The idle clusters warm up meanwhile.
-        Output.Note("3 of 4: a crash, and idle clusters …");
         var udpCrash = await FailoverBench.MeasureCrashAsync(isUdp: true, new(), cancelled).ConfigureAwait(false);
         var killed = new TaskCompletionSource();
         var tcpCrash = FailoverBench.MeasureCrashAsync(isUdp: false, killed, cancelled);
@@ -163,6 +166,6 @@ internal static class CompareCommand
         }
         return new ComparePage(
             settings, records, latency, everyday, await idle.ConfigureAwait(false), [udpCrash, await tcpCrash.ConfigureAwait(false)],
-            [.. replacements]);
+            [udpRestart, tcpRestart], [.. replacements]);
     }
 }

@@ -19,10 +19,11 @@ namespace ActorUdp.Workbench.Compare;
 /// <param name="Everyday">The cost of a request at a low rate.</param>
 /// <param name="Idle">An idle cluster with ActorUdp, and one with DotNetty.</param>
 /// <param name="Crashes">The interruption with ActorUdp, and with DotNetty.</param>
+/// <param name="Restarts">The same if the process restarts at once.</param>
 /// <param name="Replacements">The orderly replacement of a node with ActorUdp, and with DotNetty.</param>
 internal sealed record ComparePage(
     string Settings, RecordReport Records, RateReport Latency, EverydayReport Everyday, IdleFigures[] Idle, TimeSpan[] Crashes,
-    TrafficVerdict[] Replacements)
+    TimeSpan[] Restarts, TrafficVerdict[] Replacements)
 {
     public const int IdleNodes = 3;
     public const int EverydayRate = 200;
@@ -98,6 +99,7 @@ internal sealed record ComparePage(
             ["processor time of an idle node", .. Idle.Select(idle => $"{idle.CoreShare:0.0 %} of a core")],
             ["memory of an idle node", .. Idle.Select(idle => Human.Bytes(idle.MemoryBytes))],
             ["until all entities answer again after `kill -9`", .. Crashes.Select(Human.Duration)],
+            ["the same if the process restarts at once", .. Restarts.Select(Human.Duration)],
             ["lost requests while a node is replaced", .. Replacements.Select(of => $"{of.Lost.Count:#,0} of {of.Sent:#,0}")]])}
 
         """;

@@ -36,11 +36,12 @@ public class RateBenchSpec(BenchProcesses processes)
         var latency = await RateBench.RunAsync(processes.Run, tiny, rates: []);
         var idle = new IdleFigures(TimeSpan.Zero, CoreShare: 0.01, MemoryBytes: 80 << 20);
         TimeSpan[] crashes = [TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(48)];
+        TimeSpan[] restarts = [TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(24)];
         TrafficVerdict[] replacements = [new(2_000), new(3_000) { Lost = { new(Step.Sent, 0, "a") } }];
 
         var everyday = new EverydayReport(tiny, [new(200, "ActorUdp", 900, 2.6, 9, 2.3, 600, 500, 1_500)]);
 
-        var page = new ComparePage(WebSettings.Describe(), records, latency, everyday, [idle, idle], crashes, replacements).ToMarkdown();
+        var page = new ComparePage(WebSettings.Describe(), records, latency, everyday, [idle, idle], crashes, restarts, replacements).ToMarkdown();
 
         Assert.Matches(@"\| Sharding: 20 callers get lists of 200 records( \|[^|]+ µs){3} \| [\d.]+ × \|", page);
         Assert.Equal([Subject.AkkaUdp, Subject.Akka, Subject.Orleans], latency.Results.Where(r => r.Rate == latency.Half).Select(r => r.Transport));
@@ -53,6 +54,7 @@ public class RateBenchSpec(BenchProcesses processes)
         Assert.Contains("garbage collector", page, StringComparison.Ordinal);
         Assert.Contains("| 200 | ActorUdp | 900 | 2.6 / 9.0 | 2.30 | 600 | 0.50 | 1.50 |", page, StringComparison.Ordinal);
         Assert.Contains("| 1.00 s | 48.0 s |", page, StringComparison.Ordinal);
+        Assert.Contains("restarts at once | 2.00 s | 24.0 s |", page, StringComparison.Ordinal);
         Assert.Contains("| 0 of 2,000 | 1 of 3,000 |", page, StringComparison.Ordinal);
     }
 }

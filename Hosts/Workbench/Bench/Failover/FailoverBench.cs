@@ -39,6 +39,10 @@ internal sealed class FailoverBench(BenchOptions options, CancellationToken canc
     public static Task<TimeSpan> MeasureCrashAsync(bool isUdp, TaskCompletionSource killed, CancellationToken cancelled) =>
         new FailoverBench(new BenchOptions { Kind = BenchKind.Region }, cancelled).MeasureAsync(_crashes[0], isUdp, killed);
 
+    /// <summary>Like <see cref="MeasureCrashAsync"/>, but a new process starts at once at the same address.</summary>
+    public static Task<TimeSpan> MeasureRestartAsync(bool isUdp, CancellationToken cancelled) =>
+        new FailoverBench(new BenchOptions { Kind = BenchKind.Region }, cancelled).MeasureAsync(_crashes.Single(crash => crash.Restarts), isUdp, new());
+
     public async Task<FailoverBench> RunAsync(IWorkProgress progress)
     {
         for (var run = 0; run < options.Runs; run++)
