@@ -11,6 +11,8 @@ namespace ActorUdp.Remote.Internals;
 /// </summary>
 internal static class TestKitInternals
 {
+    public const string Guardian = "system";
+
     private const string Data = "Akka.DistributedData";
     private const string Shard = $"{AkkaEntry.Sharding}.Shard";
     private const string SingletonManager = $"{AkkaEntry.Tools}.Singleton.ClusterSingletonManager";

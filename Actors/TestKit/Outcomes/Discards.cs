@@ -1,4 +1,5 @@
 using System.Reflection;
+using ActorUdp.Remote.Internals;
 
 namespace ActorUdp.TestKit.Outcomes;
 
@@ -28,7 +29,7 @@ internal sealed class Discards(SimulatedNetwork network)
 
     /// <summary>Whether an actor is one of ActorUdp's. Their messages may be arrays, like those of an application.</summary>
     public static bool IsOwn(IActorRef recipient) =>
-        recipient.Path.Elements is ["system", var name, ..] && name.StartsWith("actor-udp", StringComparison.Ordinal);
+        recipient.Path.Elements is [TestKitInternals.Guardian, var name, ..] && name.StartsWith("actor-udp", StringComparison.Ordinal);
 
     public bool IsHopeless(Address from, Address to)
     {
