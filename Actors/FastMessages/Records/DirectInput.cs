@@ -104,7 +104,9 @@ internal sealed class DirectInput
     {
         value = default;
         var size = Unsafe.SizeOf<T>();
-        return Rest is [MessagePackCode.Bin8, var count, .. var memory] && count == size && MemoryMarshal.TryRead(memory, out value) && Take(2 + size);
+        if (Rest is not [MessagePackCode.Bin8, var count, .. var memory] || count != size)
+            return false;
+        return MemoryMarshal.TryRead(memory, out value) && Take(2 + size);
     }
 
     private bool Take(int length)

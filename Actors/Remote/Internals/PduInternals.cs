@@ -50,8 +50,12 @@ internal static class PduInternals
     public static bool IsMessage(ReadOnlySpan<byte> payload) => payload is [(byte)Message, ..];
 
     /// <summary>The address that a node claims in its first frame; null if there is none. Any bytes are allowed.</summary>
-    public static (PeerAddress Address, string System)? NodeIn(ByteString payload) =>
-        OriginIn(payload) is var (system, host, port) && PeerAddress.TryParseReceived($"{host}:{port}", out var peer) ? (peer, system) : null;
+    public static (PeerAddress Address, string System)? NodeIn(ByteString payload)
+    {
+        if (OriginIn(payload) is not var (system, host, port))
+            return null;
+        return PeerAddress.TryParseReceived($"{host}:{port}", out var peer) ? (peer, system) : null;
+    }
 
     /// <summary>Like <see cref="NodeIn"/>, but as it was written.</summary>
     public static (string System, string Host, uint Port)? OriginIn(ByteString payload)

@@ -43,7 +43,10 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
     /// <summary>Called by Akka, for one frame at a time.</summary>
     public override bool Write(ByteString payload)
     {
-        var offers = !_hasOffered && (IsDialed || _peer is not null) && PduInternals.OriginIn(payload) is not null;
+        // A listener only answers the dialer's offer.
+        var mayOffer = IsDialed || _peer is not null;
+        var isOfferDue = mayOffer && !_hasOffered;
+        var offers = isOfferDue && PduInternals.OriginIn(payload) is not null;
         if (!_inner.Write(offers ? TrainFrames.AddOffer(payload) : payload))
             return false;
         _hasOffered |= offers;

@@ -27,8 +27,8 @@ public sealed class ComparisonOptions
     public int FirstSeed { get; set; } = 1;
 
     /// <summary>
-    /// The virtual time between two calls of the client, from 1 ms to 10 s. If you don't set it, it is 100 ms, and 10 ms while a
-    /// node leaves, because Akka only loses the requests of a short moment.
+    /// The virtual time between two calls of the client, from 1 ms to 10 s. The default is 100 ms. While a node leaves, the
+    /// default is 10 ms, because Akka only loses the requests of a short moment.
     /// </summary>
     public TimeSpan Interval
     {
