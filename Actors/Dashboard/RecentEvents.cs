@@ -164,7 +164,7 @@ internal static class EventText
         PeerAccepted => (EventLevel.Good, "Incoming connection open"),
         PeerReachable => (EventLevel.Good, "Answers again"),
         PeerUnreachable { Peer.WebSocketUri: not null, Reason: UnavailableReason.Refused } => (EventLevel.Error, "Unreachable: the log has the reason"),
-        PeerUnreachable e => (EventLevel.Error, $"Unreachable: {ReasonText.Of(e.Reason, e.Peer.ToString())}"),
+        PeerUnreachable e => (EventLevel.Error, $"Unreachable: {ReasonText.Of(e.Reason, e.Peer.HostAndPort)}"),
         PeerRestarted => (EventLevel.Warning, "Restarted"),
         PeerRejected e => (EventLevel.Error, $"Rejects this node ({e.Reason}): {e.Text}"),
         DialerRejected e => (EventLevel.Warning, $"Rejected by this node ({e.Reason}): {e.Text}"),

@@ -125,15 +125,18 @@ internal static class ReasonText
 internal sealed record Refusal(UnavailableReason Reason, string Text)
 {
     /// <summary>The reason for an error of the system; null if it says that nobody listens.</summary>
-    public static Refusal? Of(PeerAddress peer, SocketError error)
+    /// <param name="host">The host that was dialed.</param>
+    /// <param name="peer">The name of the peer.</param>
+    /// <param name="error">The error.</param>
+    public static Refusal? Of(string host, string peer, SocketError error)
     {
         var problem = new SocketException((int)error).Message;
         return error switch
         {
             SocketError.ConnectionRefused or SocketError.ConnectionReset => null,
             SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData =>
-                new(UnavailableReason.Unresolvable, ReasonText.OfName(peer.Host, problem)),
-            _ => new(UnavailableReason.NoRoute, $"{ReasonText.Of(UnavailableReason.NoRoute, peer.ToString())}: {problem}"),
+                new(UnavailableReason.Unresolvable, ReasonText.OfName(host, problem)),
+            _ => new(UnavailableReason.NoRoute, $"{ReasonText.Of(UnavailableReason.NoRoute, peer)}: {problem}"),
         };
     }
 }

@@ -70,6 +70,21 @@ public sealed class PathSettingSpec : TwoPathsSpec
 
     [Fact]
     [Trait("Category", "Slow")]
+    public async Task With_tcp_the_reason_for_a_lost_message_does_not_name_UDP()
+    {
+        using var ports = new ClosedPorts();
+        var node = Start("a", Tcp + "akka.remote.retry-gate-closed-for = 1 s");
+        var warnings = node.Subscribe(typeof(Warning));
+        var missing = $"127.0.0.1:{ports.Next()}";
+
+        node.Provider.ResolveActorRef($"akka.tcp://b@{missing}/user").Tell("lost");
+
+        var warning = await warnings.FishForMessageAsync(line => $"{line}".Contains(missing, StringComparison.Ordinal), _timeout);
+        Assert.Matches($"(listens at|answer from) {missing}", $"{warning}");
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
     public async Task With_tcp_a_message_that_waits_for_a_crashed_system_does_not_disturb_one_with_another_name()
     {
         using var proxy = new TcpProxy();

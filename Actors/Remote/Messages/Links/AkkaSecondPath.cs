@@ -210,7 +210,7 @@ internal sealed class AkkaSecondPath(
             _expectedSince = now.Value;
             _checkTime = now.Value - began.Value;
         }
-        Problem = new(UnavailableReason.Refused, $"{Link.Peer} has accepted a connection over TCP, but hasn't answered");
+        Problem = new(UnavailableReason.Refused, $"{Link.Peer.HostAndPort} has accepted a connection over TCP, but hasn't answered");
 
         // Without a mode, Akka's own handshake must wait for the check.
         if (_local.Tls is not { Node.DialsTls: true, Node.HasMode: false } && PathOfDialer is { } path)
@@ -240,10 +240,10 @@ internal sealed class AkkaSecondPath(
         if (result.IsClosed)
         {
             Node.OnTcpFailed(began);
-            Problem = AllowsUdp ? null : Refusal.Of(Link.Peer, result.Error);
+            Problem = AllowsUdp ? null : Refusal.Of(Link.Peer.Host, Link.Label, result.Error);
         }
         if (result.IsOtherNode)
-            Problem = new(UnavailableReason.Refused, $"another node answers at {Link.Peer} over TCP");
+            Problem = new(UnavailableReason.Refused, $"another node answers at {Link.Peer.HostAndPort} over TCP");
         if (!result.Runs)
             _expectedSince = result.IsLate ? _expectedSince ?? began.Value : null;
         if (result.TlsProblem is { } problem)

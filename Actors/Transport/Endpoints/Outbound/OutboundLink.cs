@@ -91,6 +91,9 @@ internal sealed class OutboundLink : EndpointLink
 
     public PeerLocator Locator { get; }
 
+    /// <summary>How a reason names the peer. It only says <c>udp://</c> if this node uses UDP.</summary>
+    public string Label => Locator.HasUdp ? Name.ToString() : Name.HostAndPort;
+
     public PeerEvents Events { get; }
 
     public PeerWaits Waits { get; }

@@ -53,7 +53,7 @@ internal sealed class OutboundLinks(
         threads.Release(EndpointKind.Sender, link.Thread);
         PeerUnavailableException why = services.IsShuttingDown
             ? new(link.Peer, UnavailableReason.ShuttingDown, ReasonText.Of(UnavailableReason.ShuttingDown, ""))
-            : new(link.Peer, UnavailableReason.Closed, problem ?? $"the connection to {link.Peer} is closed");
+            : new(link.Peer, UnavailableReason.Closed, problem ?? $"the connection to {link.Label} is closed");
         link.OnRemoved(why, isRefused: problem is not null);
     }
 

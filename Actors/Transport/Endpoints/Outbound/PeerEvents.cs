@@ -100,19 +100,19 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
 
     /// <summary>Notes for the health check that a TLS handshake has failed, on any path.</summary>
     public void NoteTlsFailure(string cause) =>
-        refused.Add(link.Peer, link.IsRequested, $"{ReasonText.Of(UnavailableReason.TlsFailed, link.Peer.ToString())}: {cause}");
+        refused.Add(link.Peer, link.IsRequested, $"{ReasonText.Of(UnavailableReason.TlsFailed, link.Label)}: {cause}");
 
     /// <param name="refusal">Why datagrams are refused; null: nobody listens.</param>
     public void SetRefused(Refusal? refusal) => link.Waits.SetUnavailable(
-        new(Peer, refusal?.Reason ?? UnavailableReason.Refused, refusal?.Text ?? ReasonText.Of(UnavailableReason.Refused, Peer.ToString())));
+        new(Peer, refusal?.Reason ?? UnavailableReason.Refused, refusal?.Text ?? ReasonText.Of(UnavailableReason.Refused, link.Label)));
 
     private string TextOf(in ConnectionEvent rejected) => rejected.Text == OutboundConnection.BlockedHere
-        ? $"this node has quarantined {Peer}"
-        : $"{ReasonText.Of(UnavailableReason.Rejected, Peer.ToString())} ({rejected.Reject}). "
+        ? $"this node has quarantined {link.Label}"
+        : $"{ReasonText.Of(UnavailableReason.Rejected, link.Label)} ({rejected.Reject}). "
             + $"Its answer: {SettingKind.Quote(rejected.Text)}";
 
     private void SetUnavailable(UnavailableReason reason, string detail) =>
-        link.Waits.SetUnavailable(new(Peer, reason, ReasonText.Of(reason, Peer.ToString()) + detail));
+        link.Waits.SetUnavailable(new(Peer, reason, ReasonText.Of(reason, link.Label) + detail));
 
     private void OnRejected(in ConnectionEvent happened)
     {
@@ -136,7 +136,9 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
     {
         link.Services.Counters.Count(failure.Problem);
         Publish(new TlsFailed(Peer, IsInbound: false, failure.Problem, failure.Text));
-        WarnOnce(failure.Text, "The TLS handshake with {Node} failed: {Cause} Messages to it wait, and the next attempt follows soon.", Peer, failure.Text);
+        WarnOnce(
+            failure.Text, "The TLS handshake with {Node} failed: {Cause} Messages to it wait, and the next attempt follows soon.",
+            link.Label, failure.Text);
 
         // The peer itself may still answer: anyone can begin a handshake in its place.
         if (link.Connection.State != OutboundState.Established)

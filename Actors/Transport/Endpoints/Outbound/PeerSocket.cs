@@ -150,7 +150,7 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
                 _services.Counters.SendError();
                 Problem = EndPoint is UnixEndPoint
                     ? new(UnavailableReason.Refused, $"this process may not write to {EndPoint}")
-                    : Refusal.Of(link.Peer, error);
+                    : Refusal.Of(link.Peer.Host, link.Label, error);
                 return SendOutcome.Unreachable;
             case SocketError.InvalidArgument or SocketError.AddressNotAvailable or SocketError.NotConnected or SocketError.DestinationAddressRequired:
                 // This machine has lost the local address of the socket.
@@ -432,7 +432,7 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
             // No route, unsupported address family, or connected to itself. The connection handles it like a refused dial.
             Problem = endPoint is UnixEndPoint
                 ? new(UnavailableReason.Refused, $"can't create a socket next to {endPoint}: {e.Message}")
-                : Refusal.Of(link.Peer, e.SocketErrorCode);
+                : Refusal.Of(link.Peer.Host, link.Label, e.SocketErrorCode);
             _services.Counters.SendError();
             link.OnRefused();
         }

@@ -23,7 +23,7 @@ internal sealed class RefusedDialers(OutboundLinks outbound, InboundLinks inboun
             var hasDialed = Array.Exists(inbound.DialersAt(link.Peer), other => other.Connection.Peer.Uid == dialer.Uid);
             if (link.Connection.State != OutboundState.Established || hasDialed)
                 continue;
-            var text = $"this node refuses the connections that {link.Peer} opens: {dialer.Text}";
+            var text = $"this node refuses the connections that {link.Label} opens: {dialer.Text}";
             refused.Add(link.Peer, link.IsRequested, text, isInbound: true);
         }
     }

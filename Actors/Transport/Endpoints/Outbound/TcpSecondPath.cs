@@ -133,7 +133,9 @@ internal sealed class TcpSecondPath(OutboundLink link, InboundLinks inbound, Rou
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException or ArgumentException)
         {
-            return e is SocketException error && !AllowsUdp ? new(null, true, Refusal.Of(Link.Peer, error.SocketErrorCode)) : default;
+            if (e is not SocketException error || AllowsUdp)
+                return default;
+            return new(null, true, Refusal.Of(Link.Peer.Host, Link.Label, error.SocketErrorCode));
         }
         finally
         {
