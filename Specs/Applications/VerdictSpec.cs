@@ -37,6 +37,34 @@ public sealed class VerdictSpec
         Assert.Equal(verdict, cell.Verdict);
     }
 
+    /// <summary>The first column has 5 failed requests, and its slowest answer takes 20 s.</summary>
+    [Theory]
+    [InlineData(new double[] { 900, 900, 900 }, 0, "no difference")]
+    [InlineData(new double[] { 5, 900, 0 }, 0, "better in 2 of 3 seeds")]
+    [InlineData(new double[] { 5, 5, 5 }, 0, "better")]
+    [InlineData(new double[] { 900, 900, 900 }, 90, "worse")]
+    public void The_slowest_answer_is_not_better_where_more_requests_fail(double[] failed, double slowest, string text)
+    {
+        var result = new ComparisonResult(
+        [
+            .. failed.Select((_, seed) => RunOf("first", seed, failed: 5, slowest: 20)),
+            .. failed.Select((count, seed) => RunOf("second", seed, count, slowest)),
+        ]);
+
+        Assert.EndsWith($", {text}", $"{result[default, ComparedOutcome.SlowestAnswer, "second"]}", StringComparison.Ordinal);
+
+        static RunResult RunOf(string column, int seed, double failed, double slowest) => new(default, new(column, ""), seed)
+        {
+            Figures = new() { [ComparedOutcome.FailedRequests] = failed, [ComparedOutcome.SlowestAnswer] = slowest },
+            Victims = [],
+            Duration = 0,
+            Events = [],
+            Requests = [],
+            Notes = [],
+            Warnings = [],
+        };
+    }
+
     /// <summary>Each letter is a request, one in a second. An <c>x</c> times out after 5 s.</summary>
     [Theory]
     [InlineData(".x.......", 1)]

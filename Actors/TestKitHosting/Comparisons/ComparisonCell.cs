@@ -12,7 +12,9 @@ public enum ComparedOutcome
     /// <summary>The most seconds in a row in which some requests failed, or waited for longer than a second.</summary>
     LongestOutage,
 
-    /// <summary>The most seconds until a request was answered. Failed requests don't count.</summary>
+    /// <summary>
+    /// The most seconds until a request was answered. Failed requests don't count, so a seed with more of them is never better.
+    /// </summary>
     SlowestAnswer,
 
     /// <summary>Messages of the application that became dead letters, or were sent to a node that had ended, or across a long partition.</summary>
@@ -49,15 +51,17 @@ public sealed class ComparisonCell
     /// <param name="column">The name of the column.</param>
     /// <param name="values">One for each seed.</param>
     /// <param name="reference">Those of the first column.</param>
-    internal ComparisonCell(ComparedFault fault, ComparedOutcome outcome, string column, double[] values, double[] reference)
+    /// <param name="incomplete">The indexes of the seeds whose values may lack harm, so that they can't be better.</param>
+    internal ComparisonCell(
+        ComparedFault fault, ComparedOutcome outcome, string column, double[] values, double[] reference, int[]? incomplete = null)
     {
         Fault = fault;
         Outcome = outcome;
         Column = column;
         Values = values;
         Median = MedianOf(values);
-        WorseSeeds = CountExceeding(values, reference);
-        BetterSeeds = CountExceeding(reference, values);
+        WorseSeeds = Exceeding(values, reference).Count();
+        BetterSeeds = Exceeding(reference, values).Except(incomplete ?? []).Count();
         if (WorseSeeds > 0)
             Verdict = ComparisonVerdict.Worse;
         else if (BetterSeeds > 0)
@@ -107,10 +111,13 @@ public sealed class ComparisonCell
     }
 
     // The rule is the same for both sides. A single seed must exceed the other side's run with that seed, and its usual run.
-    private int CountExceeding(double[] higher, double[] lower)
+    private IEnumerable<int> Exceeding(double[] higher, double[] lower)
     {
         var usual = MedianOf(lower);
-        return AllExceed(higher, lower) ? higher.Length : higher.Zip(lower).Count(seed => FarExceeds(seed.First, Math.Max(seed.Second, usual)));
+        var seeds = Enumerable.Range(0, higher.Length);
+        if (AllExceed(higher, lower))
+            return seeds;
+        return seeds.Where(seed => FarExceeds(higher[seed], Math.Max(lower[seed], usual)));
     }
 
     private bool AllExceed(double[] higher, double[] lower)

@@ -13,9 +13,9 @@ public sealed class ComparisonResult
         [
             .. from ofFault in runs.GroupBy(run => run.Fault)
                from outcome in ofFault.First().Figures.Keys.Order()
-               let values = ofFault.ToLookup(run => run.Column.Name, run => run.Figures[outcome])
+               let ofColumn = ofFault.ToLookup(run => run.Column.Name)
                from column in Columns
-               select new ComparisonCell(ofFault.Key, outcome, column, [.. values[column]], [.. values[Columns[0]]]),
+               select CellOf(outcome, [.. ofColumn[column]], [.. ofColumn[Columns[0]]]),
         ];
         var notes =
             from run in runs
@@ -53,4 +53,16 @@ public sealed class ComparisonResult
 
     /// <summary>A web page with the table, and a timeline for each run. It has no script, and needs no other file.</summary>
     public string ToHtml() => HtmlPage.Of(this);
+
+    private static ComparisonCell CellOf(ComparedOutcome outcome, RunResult[] runs, RunResult[] reference)
+    {
+        // The requests that have failed may be the ones that the first column answers slowly.
+        int[] incomplete = outcome == ComparedOutcome.SlowestAnswer ? [.. Enumerable.Range(0, runs.Length).Where(FailsMore)] : [];
+        return new(runs[0].Fault, outcome, runs[0].Column.Name, ValuesOf(runs), ValuesOf(reference), incomplete);
+
+        double[] ValuesOf(RunResult[] seeds) => Array.ConvertAll(seeds, run => run.Figures[outcome]);
+
+        bool FailsMore(int seed) =>
+            runs[seed].Figures[ComparedOutcome.FailedRequests] > reference[seed].Figures[ComparedOutcome.FailedRequests];
+    }
 }
