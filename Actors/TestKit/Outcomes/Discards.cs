@@ -24,12 +24,13 @@ internal sealed class Discards(SimulatedNetwork network)
         MakerOf(type.Assembly) != _makerOfAkka && type.Assembly.GetName().Name is not ("ActorUdp" or "ActorUdp.Remote");
 
     /// <summary>Returns the application's message without its envelopes. Null: it has none.</summary>
-    public static object? ContentOf(object message) =>
-        WrappedMessage.Unwrap(message) is { } content && IsOfApplication(content.GetType()) ? content : null;
-
-    /// <summary>Whether an actor is one of ActorUdp's. Their messages may be arrays, like those of an application.</summary>
-    public static bool IsOwn(IActorRef recipient) =>
-        recipient.Path.Elements is [TestKitInternals.Guardian, var name, ..] && name.StartsWith("actor-udp", StringComparison.Ordinal);
+    public static object? ContentOf(object message, IActorRef recipient)
+    {
+        // The messages for ActorUdp's own actors may be arrays, like those of an application.
+        if (IsOwn(recipient))
+            return null;
+        return WrappedMessage.Unwrap(message) is { } content && IsOfApplication(content.GetType()) ? content : null;
+    }
 
     public bool IsHopeless(Address from, Address to)
     {
@@ -38,19 +39,19 @@ internal sealed class Discards(SimulatedNetwork network)
     }
 
     /// <summary>Sends a message that <see cref="IsHopeless"/>.</summary>
-    /// <param name="message">The message.</param>
+    /// <param name="content">A result of <see cref="ContentOf"/>.</param>
     /// <param name="send">Returns false if the message hasn't left, and may still go to another node.</param>
-    public void OnHopeless(object message, Func<bool> send)
+    public void OnHopeless(object content, Func<bool> send)
     {
         // Its dead letter may be published before the call returns.
-        Add(message, 1);
+        Add(content, 1);
         if (!send())
-            Add(message, -1);
+            Add(content, -1);
     }
 
-    public void OnDeadLetter(object message)
+    public void OnDeadLetter(AllDeadLetters letter)
     {
-        if (ContentOf(message) is not { } content)
+        if (ContentOf(letter.Message, letter.Recipient) is not { } content)
             return;
         lock (_counted)
         {
@@ -63,10 +64,11 @@ internal sealed class Discards(SimulatedNetwork network)
 
     private static string? MakerOf(Assembly assembly) => assembly.GetCustomAttribute<AssemblyCompanyAttribute>()?.Company;
 
-    private void Add(object message, int count)
+    private static bool IsOwn(IActorRef recipient) =>
+        recipient.Path.Elements is [TestKitInternals.Guardian, var name, ..] && name.StartsWith("actor-udp", StringComparison.Ordinal);
+
+    private void Add(object content, int count)
     {
-        if (ContentOf(message) is not { } content)
-            return;
         lock (_counted)
         {
             _counted[content] = _counted.GetValueOrDefault(content) + count;

@@ -12,12 +12,12 @@ internal static class RemoteCalls
     {
         if (NodeProcess.Current is not { Discards: { } discards, System: { } system }
             || !discards.IsHopeless(transport.DefaultAddress, recipient.Path.Address)
-            || Discards.IsOwn(recipient))
+            || Discards.ContentOf(message, recipient) is not { } content)
         {
             transport.Send(message, sender, recipient);
             return;
         }
-        discards.OnHopeless(message, () =>
+        discards.OnHopeless(content, () =>
         {
             var held = CountHeld(system);
             transport.Send(message, sender, recipient);

@@ -32,12 +32,8 @@ internal sealed class RandomFaults
         (_network, _random) = (network, Chance.Of(network.Seed, $"faults/{network.Elapsed.Ticks}"));
         _hosts = [.. Running.Where(name => network[name].Host is not null)];
         _victims = [.. (nodes ?? Running).Select(name => network[name].Name).Distinct()];
-        if (_victims is [] || _victims.Except(_hosts).Any())
-        {
-            throw new ArgumentException(
-                "Random faults need running nodes that start their actors again: use CreateProgram, CreateHost, or CreateNode with a "
-                + $"start function. Chosen: [{string.Join(", ", _victims)}]. Such nodes: [{string.Join(", ", _hosts)}].", nameof(nodes));
-        }
+        if (Victims.ProblemOf(_victims, _hosts) is { } problem)
+            throw new ArgumentException(problem, nameof(nodes));
         var impossible = (network.Database is null ? FaultKinds.Database : 0) | (Running.Count() < 2 ? FaultKinds.Partition : 0);
         _kinds = [.. Enum.GetValues<FaultKinds>().Where(kind => kind != FaultKinds.All && (kinds & ~impossible).HasFlag(kind))];
         if (_kinds is [])

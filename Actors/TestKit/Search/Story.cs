@@ -60,7 +60,7 @@ internal sealed partial class Story(SimulatedNetwork network)
     /// <summary>Tells the first dead letter of each of the application's types.</summary>
     public void AddDeadLetter(string node, DeadLetter letter)
     {
-        if (!Discards.IsOwn(letter.Recipient) && Discards.ContentOf(letter.Message)?.GetType().Name is { } type)
+        if (Discards.ContentOf(letter.Message, letter.Recipient)?.GetType().Name is { } type)
             Add(() => $"{node} has a dead letter: {type} to {letter.Recipient.Path.ToStringWithoutAddress()}", "dead letters", type);
     }
 

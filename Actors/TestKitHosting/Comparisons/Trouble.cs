@@ -1,5 +1,6 @@
 using ActorUdp.TestKit.Network;
 using ActorUdp.TestKit.Outcomes;
+using ActorUdp.TestKit.Search;
 
 namespace ActorUdp.TestKit.Comparisons;
 
@@ -24,12 +25,8 @@ internal sealed class Trouble(SimulatedNetwork network, Clockwork time, Load loa
         string[] hosts = [.. network.Nodes.Where(node => node.Host is not null).Select(node => node.Name)];
         string[] busy = [.. hosts.Intersect(network.Lives.Living.Select(life => life.Node.Name))];
         var victims = ((string[][])[named, busy]).FirstOrDefault(choice => choice is not []) ?? hosts;
-        if (victims is [] || victims.Except(hosts, StringComparer.OrdinalIgnoreCase).Any())
-        {
-            throw new InvalidOperationException(
-                "Faults need nodes that start their actors again: use CreateProgram, CreateHost, or CreateNode with a start function. "
-                + $"Victims: [{string.Join(", ", victims)}]. Such nodes: [{string.Join(", ", hosts)}].");
-        }
+        if (Victims.ProblemOf(victims, hosts) is { } problem)
+            throw new InvalidOperationException(problem);
         return victims;
     }
 

@@ -1,4 +1,3 @@
-using ActorUdp.TestKit.Outcomes;
 using Akka.Cluster;
 using Akka.Event;
 
@@ -69,7 +68,7 @@ internal sealed class Witness
 
     private void OnDeadLetter(SimulatedNode node, AllDeadLetters letter)
     {
-        if (node.IsRunning && letter is DeadLetter or Dropped && !Discards.IsOwn(letter.Recipient))
-            _network.Discards!.OnDeadLetter(letter.Message);
+        if (node.IsRunning && letter is DeadLetter or Dropped)
+            _network.Discards!.OnDeadLetter(letter);
     }
 }
