@@ -15,8 +15,9 @@ internal interface IWiredProvider
 }
 
 /// <summary>
-/// Creates the parts of a node, gives each the ones that it needs, and starts them in order. No part gets this object. Its
-/// properties are for the providers, the package ActorUdp.Hosting and the specs. Thread-safe.
+/// Creates the parts of a node, gives each the ones that it needs, and starts them in order. Only
+/// <see cref="ClusterFeatures"/> gets this object, because it creates further parts. Otherwise, its properties are for the
+/// providers, <see cref="RemotePeerStatus"/>, the package ActorUdp.Hosting and the specs. Thread-safe.
 /// </summary>
 internal sealed class NodeWiring
 {

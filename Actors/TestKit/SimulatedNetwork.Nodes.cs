@@ -244,8 +244,8 @@ public sealed partial class SimulatedNetwork
 
     /// <summary>
     /// Ends a node as if its process had been killed. It sends nothing more, and its ports are closed. Peers that send to it
-    /// receive an error (port unreachable). No virtual time passes. A host, a program or a node with a start function runs no more
-    /// code until the network is disposed, so its actor system doesn't terminate. The actors of other nodes are stopped.
+    /// receive an error (port unreachable). No virtual time passes. Hosts, programs and nodes with a start function are frozen
+    /// until the network is disposed. Their actor systems don't terminate. On other kinds of node, the actors are stopped.
     /// </summary>
     /// <param name="name">The node's name.</param>
     /// <remarks>To simulate a machine that fails, call <see cref="Isolate"/> first. Peers then receive no error.</remarks>

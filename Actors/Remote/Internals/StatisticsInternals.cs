@@ -13,7 +13,10 @@ internal static class StatisticsInternals
 
         // StatisticsSpec checks them.
         AkkaEntry.Later("an Ask that calls RegisterTempActor, then DeliverAsk, and UnregisterTempActor at its end"),
-        AkkaEntry.Later($"an UnregisterTempActor that only removes an entry of {Callers}"));
+        AkkaEntry.Later($"an UnregisterTempActor that only removes an entry of {Callers}"),
+
+        // AkkaReports looks at the stack, to tell a failed journal from an error that the actor has handled.
+        AkkaEntry.Later("an Error that Akka.Persistence itself logs for a failed journal, and publishes on the same thread"));
 
     /// <summary>The temporary actors of a system, by name.</summary>
     public static ConcurrentDictionary<string, IInternalActorRef>? CallersOf(ActorSystem system)
