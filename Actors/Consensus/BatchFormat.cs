@@ -6,7 +6,7 @@ namespace ActorUdp.Consensus;
 /// <summary>
 /// A batch is a sequence of records: shard, sending replica, receiving replica, length of the payload, payload. The numbers have
 /// 7 bits in each byte, the lowest first. The highest bit of a byte says whether another one follows (docs/internals/wire.md).
-/// They can have 64 bits, because engines use random numbers. <c>VarInt</c> has 62.
+/// They can have 64 bits, because engines use random numbers. <c>VarInt</c> has 62. The format is frozen.
 /// </summary>
 internal static class BatchFormat
 {

@@ -5,7 +5,9 @@ using ActorUdp.Streams;
 
 namespace ActorUdp.Consensus;
 
-/// <summary>The paths and lengths of a snapshot's files, at the beginning of its content (docs/internals/wire.md).</summary>
+/// <summary>
+/// The paths and lengths of a snapshot's files, at the beginning of its content (docs/internals/wire.md). The format is frozen.
+/// </summary>
 internal static class FileList
 {
     public const int MaximumFiles = 250_000;

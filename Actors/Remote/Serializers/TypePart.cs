@@ -5,7 +5,7 @@ using ActorUdp.Messaging;
 
 namespace ActorUdp.Remote.Serializers;
 
-/// <summary>The encoded types of messages: the serializer's ID and its manifest. Thread-safe.</summary>
+/// <summary>The encoded types of messages: the serializer's ID and its manifest. The format is frozen. Thread-safe.</summary>
 internal static class TypePart
 {
     // A serializer may make a new manifest for each message.

@@ -6,8 +6,8 @@ using Google.Protobuf;
 namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
-/// Asks a node at its TCP port whether it has an address. The question is Akka's first frame, which a node without a mode
-/// answers with its address. A node with a mode only says yes or no, because the question may come without TLS.
+/// Asks a node at its TCP port whether it has an address. The question is Akka's first frame, which a node without a mode answers
+/// with its address. A node with a mode only says yes or no, because the question may come without TLS. The format is frozen.
 /// </summary>
 internal static class NameQuestion
 {

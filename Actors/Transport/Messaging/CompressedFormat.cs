@@ -5,7 +5,7 @@ namespace ActorUdp.Messaging;
 
 /// <summary>
 /// The format of messages with a compressed payload: a mark, the length of the payload, and the message. docs/internals/wire.md
-/// describes it. The only place that knows how each <see cref="Compression"/> works. Thread-safe.
+/// describes it. The only place that knows how each <see cref="Compression"/> works. The format is frozen. Thread-safe.
 /// </summary>
 internal static class CompressedFormat
 {

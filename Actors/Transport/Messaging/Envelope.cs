@@ -5,7 +5,7 @@ namespace ActorUdp.Messaging;
 
 /// <summary>
 /// The envelope of a message: the head, then the heading unless the head refers to it by number. The payload follows. A heading
-/// consists of two names: the recipient and where replies go. Allocates nothing per message. Thread-safe.
+/// consists of two names: the recipient and where replies go. Allocates nothing per message. The format is frozen. Thread-safe.
 /// </summary>
 internal static class Envelope
 {

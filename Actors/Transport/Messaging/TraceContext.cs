@@ -5,7 +5,7 @@ namespace ActorUdp.Messaging;
 
 /// <summary>
 /// The trace context of a message, which precedes its envelope while the sender traces. docs/internals/wire.md describes it.
-/// Allocates nothing unless somebody traces. Thread-safe.
+/// Allocates nothing unless somebody traces. The format is frozen. Thread-safe.
 /// </summary>
 internal static class TraceContext
 {

@@ -4,7 +4,7 @@ namespace ActorUdp.Streams;
 
 /// <summary>
 /// The ID of content that nothing identifies. No later send can continue it, so its part is useless once the sender has given up.
-/// The second half of the ID tells when that is (docs/internals/wire.md).
+/// The second half of the ID tells when that is (docs/internals/wire.md). The format is frozen.
 /// </summary>
 internal static class TransientId
 {

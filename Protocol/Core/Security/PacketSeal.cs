@@ -5,7 +5,8 @@ namespace ActorUdp.Protocol;
 
 /// <summary>
 /// Encrypts the datagrams of one connection with AES-GCM, and verifies them (docs/internals/wire.md#sealed-datagrams). The dialer
-/// changes the keys from time to time, and the listener follows. A datagram that fails changes nothing. Nanoseconds.
+/// changes the keys from time to time, and the listener follows. A datagram that fails changes nothing. Nanoseconds. The format
+/// is frozen.
 /// </summary>
 internal sealed class PacketSeal : PacketProtection
 {

@@ -5,7 +5,8 @@ namespace ActorUdp.Protocol;
 
 /// <summary>
 /// A message between the sender and the receiver of a stream: a type byte, the ID of the stream, and fields.
-/// docs/internals/wire.md describes them. <see cref="Chunk"/> isn't a record, because chunks are written and read in place.
+/// docs/internals/wire.md describes them. <see cref="Chunk"/> isn't a record, because chunks are written and read in place. The
+/// format is frozen.
 /// </summary>
 /// <param name="Id">
 /// Chosen by the sender for each send. Only the receiver learns it, so that others can't forge its answers.

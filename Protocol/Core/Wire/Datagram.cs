@@ -2,7 +2,9 @@ using System.Buffers.Binary;
 
 namespace ActorUdp.Protocol.Wire;
 
-/// <summary>The structure of every datagram: a header, a body, and a trailer with the CRC-32C of both.</summary>
+/// <summary>
+/// The structure of every datagram: a header, a body, and a trailer with the CRC-32C of both. The format is frozen.
+/// </summary>
 internal static class Datagram
 {
     /// <summary>The size of the trailer in bytes.</summary>

@@ -1,6 +1,6 @@
 namespace ActorUdp.Protocol.Wire;
 
-/// <summary>The first byte of every frame.</summary>
+/// <summary>The first byte of every frame. The numbers and formats of existing frames are frozen.</summary>
 internal enum FrameType : byte
 {
     /// <summary>One byte without meaning.</summary>

@@ -1,6 +1,8 @@
 namespace ActorUdp.Protocol.Wire;
 
-/// <summary>The fields that may follow a Hello, Retry or Welcome. Readers skip those that they don't know.</summary>
+/// <summary>
+/// The fields that may follow a Hello, Retry or Welcome. Readers skip those that they don't know. Existing numbers are frozen.
+/// </summary>
 internal enum HandshakeField : byte
 {
     /// <summary>Text. In a Hello, the address that the listener must have. Otherwise, the listener's address.</summary>

@@ -2,7 +2,7 @@ namespace ActorUdp.Protocol.Wire;
 
 /// <summary>
 /// The body of a Handshake datagram: a part of the byte stream that one end of a TLS handshake sends to the other. The header
-/// contains the destination's handshake ID.
+/// contains the destination's handshake ID. The format is frozen.
 /// </summary>
 internal readonly ref struct HandshakeMessage
 {

@@ -3,6 +3,7 @@ namespace ActorUdp.Protocol.Wire;
 /// <summary>
 /// The body of a Hello. The header contains the dialer's own connection ID and the number of the attempt. The datagram is padded
 /// with zeros to at least <see cref="Datagram.HelloMinimumSize"/>. Texts are UTF-8. After reading, they refer to the datagram.
+/// The format is frozen.
 /// </summary>
 internal readonly ref struct HelloMessage
 {

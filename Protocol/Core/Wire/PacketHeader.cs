@@ -4,7 +4,7 @@ namespace ActorUdp.Protocol.Wire;
 
 /// <summary>
 /// The header of every datagram. Its fields are little-endian and have fixed offsets, so a datagram can be routed by its
-/// connection ID before it is checked.
+/// connection ID before it is checked. The format is frozen.
 /// </summary>
 /// <param name="Type">The packet type.</param>
 /// <param name="ConnectionId">

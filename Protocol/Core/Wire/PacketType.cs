@@ -1,6 +1,6 @@
 namespace ActorUdp.Protocol.Wire;
 
-/// <summary>The packet type: the lower four bits of the header's third byte.</summary>
+/// <summary>The packet type: the lower four bits of the header's third byte. Existing numbers are frozen.</summary>
 internal enum PacketType : byte
 {
     /// <summary>Dialer to listener: starts the handshake, and continues it with a cookie.</summary>

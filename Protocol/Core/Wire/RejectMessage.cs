@@ -1,6 +1,8 @@
 namespace ActorUdp.Protocol.Wire;
 
-/// <summary>The body of a Reject, which refuses a connection. The header contains the dialer's connection ID.</summary>
+/// <summary>
+/// The body of a Reject, which refuses a connection. The header contains the dialer's connection ID. The format is frozen.
+/// </summary>
 internal readonly ref struct RejectMessage
 {
     /// <summary>The offset of the reason in the body: u8.</summary>

@@ -2,7 +2,8 @@ namespace ActorUdp.Protocol.Wire;
 
 /// <summary>
 /// The body of a Reset (RFC 9000, section 10.3), which reports an unknown connection. The header contains the unknown connection
-/// ID. A Reset only answers Data, is shorter than that, and is never answered. This prevents loops and amplification.
+/// ID. A Reset only answers Data, is shorter than that, and is never answered. This prevents loops and amplification. The format
+/// is frozen.
 /// </summary>
 /// <param name="Token">The token of the connection ID in the header.</param>
 internal readonly record struct ResetMessage(ResetToken Token)

@@ -2,7 +2,7 @@ namespace ActorUdp.Protocol.Wire;
 
 /// <summary>
 /// The body of a Retry, which requests another Hello with a cookie. The header contains the dialer's connection ID and the
-/// Hello's packet number.
+/// Hello's packet number. The format is frozen.
 /// </summary>
 internal readonly ref struct RetryMessage
 {

@@ -1,6 +1,8 @@
 namespace ActorUdp.Protocol.Wire;
 
-/// <summary>The body of a Welcome: the parameters of the connection. The header contains the dialer's connection ID.</summary>
+/// <summary>
+/// The body of a Welcome: the parameters of the connection. The header contains the dialer's connection ID. The format is frozen.
+/// </summary>
 internal readonly ref struct WelcomeMessage
 {
     /// <summary>The offset of the chosen version in the body: u8.</summary>

@@ -4,7 +4,7 @@ using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Remote.Messages;
 
-/// <summary>The first byte of a record. docs/internals/wire.md describes the formats.</summary>
+/// <summary>The first byte of a record. docs/internals/wire.md describes the formats. Existing numbers are frozen.</summary>
 internal enum WireRecordKind : byte
 {
     /// <summary>A message to an actor.</summary>

@@ -4,7 +4,9 @@ using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Remote.Messages;
 
-/// <summary>The trace that precedes the record of a message. docs/internals/wire.md describes the format.</summary>
+/// <summary>
+/// The trace that precedes the record of a message. docs/internals/wire.md describes the format. The format is frozen.
+/// </summary>
 internal static class TraceFormat
 {
     /// <summary>

@@ -8,7 +8,8 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// Writes the records that <see cref="InboundWireRecord"/> reads. docs/internals/wire.md describes the format. Thread-safe.
+/// Writes the records that <see cref="InboundWireRecord"/> reads. docs/internals/wire.md describes the format. The format is
+/// frozen. Thread-safe.
 /// </summary>
 internal static class WireRecordWriter
 {

@@ -4,7 +4,7 @@ namespace ActorUdp.Protocol;
 
 /// <summary>
 /// A message between the members of a cluster about the ends of processes. All kinds have the same fields on the wire
-/// (docs/internals/wire.md), and only this class knows what they mean.
+/// (docs/internals/wire.md), and only this class knows what they mean. The format is frozen.
 /// </summary>
 /// <param name="From">The sender.</param>
 /// <param name="Secret">A random number that the asker sends only to this member. Replies must repeat it.</param>

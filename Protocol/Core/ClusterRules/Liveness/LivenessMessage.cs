@@ -4,7 +4,7 @@ namespace ActorUdp.Protocol;
 
 /// <summary>
 /// The question why a node's heartbeats are late, or the answer of its transport. Both have the same fields
-/// (docs/internals/wire.md), so that an answer is hardly longer than its question.
+/// (docs/internals/wire.md), so that an answer is hardly longer than its question. The format is frozen.
 /// </summary>
 /// <param name="IsAnswer">Whether it is the answer.</param>
 /// <param name="Secret">A random number that the asker sends only to this process. The answer repeats it.</param>
