@@ -7,6 +7,7 @@ namespace ActorUdp.Specs;
 public sealed class TcpProxy : IDisposable
 {
     private CancellationTokenSource _running = null!;
+    private int _outages;
 
     public TcpProxy() => Start();
 
@@ -28,6 +29,9 @@ public sealed class TcpProxy : IDisposable
     /// <summary>Closes the port and all connections.</summary>
     public void Stop() => _running.Cancel();
 
+    /// <summary>The present connections carry nothing more, not even their end. New ones work.</summary>
+    public void SilenceConnections() => Interlocked.Increment(ref _outages);
+
     public void Dispose() => Stop();
 
     private async Task AcceptAsync(CancellationToken stopped)
@@ -45,14 +49,23 @@ public sealed class TcpProxy : IDisposable
         using var node = new TcpClient { NoDelay = accepted.NoDelay = true };
         await Task.Delay(2 * Delay, stopped);
         await node.ConnectAsync(IPAddress.Loopback, NodePort, stopped);
-        await Task.WhenAny(CopyAsync(client, node.GetStream(), isGated: true, stopped), CopyAsync(node.GetStream(), client, false, stopped));
+        var outages = Volatile.Read(ref _outages);
+        var toNode = CopyAsync(client, node.GetStream(), isGated: true, IsSilent, stopped);
+        var toClient = CopyAsync(node.GetStream(), client, isGated: false, IsSilent, stopped);
+        await Task.WhenAny(toNode, toClient);
+        if (IsSilent())
+            await Task.Delay(Timeout.Infinite, stopped);
+
+        bool IsSilent() => Volatile.Read(ref _outages) != outages;
     }
 
-    private async Task CopyAsync(Stream from, Stream to, bool isGated, CancellationToken stopped)
+    private async Task CopyAsync(Stream from, Stream to, bool isGated, Func<bool> isSilent, CancellationToken stopped)
     {
         var (buffer, written) = (new byte[64 << 10], Task.CompletedTask);
         while (await from.ReadAsync(buffer, stopped) is > 0 and var count)
         {
+            if (isSilent())
+                continue;
             await (isGated ? Gate : Task.CompletedTask).WaitAsync(stopped);
             written = WriteAsync(buffer[..count], Task.WhenAll(written, Task.Delay(Delay, stopped)));
             if (Delay == TimeSpan.Zero)

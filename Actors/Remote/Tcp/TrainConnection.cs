@@ -85,7 +85,7 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
         _hasRead = true;
         if (_peer is not { } peer || !TrainFrames.IsTrain(payload.Span))
             return false;
-        _route ??= _socket.TryRoute(peer);
+        _route ??= _socket.TryRoute(peer, this);
         if (_route is var (router, source))
             TrainFrames.Read(payload.Span, router, source);
         return true;

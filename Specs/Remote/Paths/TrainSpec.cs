@@ -56,6 +56,36 @@ public sealed class TrainSpec : TwoPathsSpec
         await Task.WhenAll(messages.Select(flow => flow.Stop()));
     }
 
+    /// <summary>Akka keeps writing to the dead connection. With DotNetty, only that direction is lost.</summary>
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task Messages_of_a_restarted_node_arrive_although_its_old_connections_have_died_without_a_reset()
+    {
+        const int Count = 50;
+        const string Settings = Tcp + """
+            akka.remote.use-passive-connections = off
+            akka.remote.transport-failure-detector.acceptable-heartbeat-pause = 10 m
+
+            """;
+        using TcpProxy toA = new(), toB = new();
+        RemoteNode a = Start("a", Settings + toA.Settings), b = Start("b", Settings + toB.Settings);
+        var inbox = a.Probe();
+        await a.Reaches(b);
+        await b.Reaches(a);
+        toA.SilenceConnections();
+        toB.SilenceConnections();
+        await b.Vanish();
+        var next = Start("b", Settings + toB.Settings);
+
+        // So many bytes only leave if the acknowledgements arrive.
+        var target = next.Provider.ResolveActorRef(inbox.Ref.Path.ToStringWithAddress(a.Address));
+        for (var sent = 0; sent < Count; sent++)
+            target.Tell(new byte[100_000]);
+
+        for (var received = 0; received < Count; received++)
+            await inbox.ExpectMsgAsync<byte[]>(TimeSpan.FromSeconds(40));
+    }
+
     [Fact]
     public async Task Trains_with_any_bytes_do_not_disturb_a_node()
     {
@@ -101,6 +131,22 @@ public sealed class TrainSpec : TwoPathsSpec
         Assert.Null(carriers.Find(_node));
     }
 
+    [Fact]
+    public void A_dialer_that_claims_an_address_only_gets_the_answers_to_its_own_datagrams()
+    {
+        var carriers = new TrainCarriers();
+        Carrier dialed = new(isDialed: true), accepted = new(isDialed: false);
+        ActorAddress node = new(Nobody.Instance), claimed = new(Nobody.Instance);
+        carriers.OnUsed(Nobody.Instance.Path.Address, dialed);
+        carriers.OnArrival(claimed, accepted);
+
+        carriers.TryWrite([1], 1, node);
+        carriers.TryWrite([2], 1, claimed);
+
+        Assert.Equal([1], dialed.Written);
+        Assert.Equal([2], accepted.Written);
+    }
+
     private static ITrainCarrier? CarrierOf(RemoteNode from, RemoteNode to) => NodeWiring.Of(from.System)!.Links.Socket.Carriers.Find(to.Address);
 
     private static async Task EchoesLargeMessage(RemoteNode from, RemoteNode to)
@@ -118,7 +164,13 @@ public sealed class TrainSpec : TwoPathsSpec
     {
         public bool IsDialed => isDialed;
 
-        public bool TryWrite(ReadOnlySpan<byte> train, int segment) => true;
+        public List<byte> Written { get; } = [];
+
+        public bool TryWrite(ReadOnlySpan<byte> train, int segment)
+        {
+            Written.AddRange(train);
+            return true;
+        }
     }
 
     private sealed class Lengths : IDatagramHandler

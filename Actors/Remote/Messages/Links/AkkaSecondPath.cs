@@ -213,8 +213,12 @@ internal sealed class AkkaSecondPath(
         Problem = new(UnavailableReason.Refused, $"{Link.Peer.HostAndPort} has accepted a connection over TCP, but hasn't answered");
 
         // Without a mode, Akka's own handshake must wait for the check.
-        if (_local.Tls is not { Node.DialsTls: true, Node.HasMode: false } && PathOfDialer is { } path)
-            UseEarly(path, now);
+        if (_local.Tls is { Node.DialsTls: true, Node.HasMode: false })
+            return;
+
+        // Not the dialer's own path. It only claims the address, so Akka decides which connection gets the messages.
+        if (PathOfDialer is { Source: ActorAddress dialer })
+            UseEarly(PathTo(dialer.Actor.Path.Address), now);
     }
 
     /// <summary>The node is known to have ActorUdp. The Hello needn't wait for the answer, unless earlier messages must arrive first.</summary>
@@ -265,8 +269,19 @@ internal sealed class AkkaSecondPath(
             Ask(Node.Candidates, isPassive: false);
         else
             Keep(null);
-        if (result.HasTransport && Node.Candidates.ToArray() is [var only])
+        if (Node.Candidates.ToArray() is [var only] && (result.HasTransport || HasAcceptedTrains(only.Address)))
             UseEarly(PathTo(only.Address), now);
+    }
+
+    /// <summary>
+    /// Whether the system has accepted trains since the oldest question was asked. That shows as much as an answer. Its Akka
+    /// may write that to the dead connection of an earlier process.
+    /// </summary>
+    private bool HasAcceptedTrains(Address system)
+    {
+        if (!_open.TryPeek(out var oldest) || socket.Carriers.Find(system) is not { IsDialed: true } carrier)
+            return false;
+        return !oldest.Carriers.Contains(carrier);
     }
 
     // Akka connects, shakes hands and asks. Each step takes as long as the check's own connection.
@@ -325,6 +340,7 @@ internal sealed class AkkaSecondPath(
         // each node, so the answer about it shows who answers.
         foreach (var peer in peers)
         {
+            question.Carriers.Add(socket.Carriers.Find(peer.Address));
             using var behindMessages = peer.PlainLock.EnterScope();
             var guardian = refs.ActorAt(peer.Address, RemotingInternals.Guardian);
             foreach (var actor in (UdpActorRef[])[socket.SupervisorAt(peer.Address), guardian])
@@ -396,5 +412,8 @@ internal sealed class AkkaSecondPath(
     {
         /// <summary>The systems for which the answer was that there is no supervisor.</summary>
         public HashSet<Address> Empty { get; } = [];
+
+        /// <summary>The connections that Akka had to the systems before it was asked.</summary>
+        public List<ITrainCarrier?> Carriers { get; } = [];
     }
 }

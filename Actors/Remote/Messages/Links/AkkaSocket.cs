@@ -57,10 +57,16 @@ internal sealed class AkkaSocket(RemoteRefs refs, AkkaCalls akka) : IDatagramSoc
     }
 
     /// <summary>Returns where a thread passes on the datagrams of a node. Null: this node takes none, or hasn't started. Any thread.</summary>
-    public (IDatagramHandler Router, ActorAddress Source)? TryRoute(Address node) =>
-        _local.Core is { Supervisor: not Nobody } core && _local.AllowsTcp
-            ? (core.Sockets.NewRouter(this), new ActorAddress(SupervisorAt(node)))
-            : null;
+    /// <param name="node">The address that the node claims.</param>
+    /// <param name="carrier">The connection on which its datagrams arrive.</param>
+    public (IDatagramHandler Router, ActorAddress Source)? TryRoute(Address node, ITrainCarrier carrier)
+    {
+        if (_local.Core is not { Supervisor: not Nobody } core || !_local.AllowsTcp)
+            return null;
+        var source = new ActorAddress(SupervisorAt(node));
+        Carriers.OnArrival(source, carrier);
+        return (core.Sockets.NewRouter(this), source);
+    }
 
     public SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to) => SendTrain(datagram, datagram.Length, to, out _);
 
@@ -68,7 +74,6 @@ internal sealed class AkkaSocket(RemoteRefs refs, AkkaCalls akka) : IDatagramSoc
     {
         sent = 0;
         var supervisor = (RemoteActorRef)((ActorAddress)to).Actor;
-        var carrier = Carriers.Find(supervisor.Path.Address);
         while (sent < train.Length)
         {
             var rest = train[sent..];
@@ -77,7 +82,7 @@ internal sealed class AkkaSocket(RemoteRefs refs, AkkaCalls akka) : IDatagramSoc
                 return SocketError.MessageSize;
             Sent++;
             var frame = rest.Length <= MaximumDatagram ? rest : rest[..(MaximumDatagram / segment * segment)];
-            if (carrier?.TryWrite(frame, first.Length) == true)
+            if (Carriers.TryWrite(frame, first.Length, (ActorAddress)to))
                 sent += frame.Length;
             else if (akka.TrySend(new Datagram(first.ToArray()), _local.Core.Supervisor, supervisor))
                 sent += first.Length;

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using ActorUdp.Sockets;
 
 namespace ActorUdp.Remote.Messages;
 
@@ -14,13 +16,28 @@ internal interface ITrainCarrier
 
 /// <summary>
 /// Knows the connection that carries the datagrams for each node: the one on which Akka itself writes to it. So Akka's rules still
-/// decide which connection counts. Thread-safe.
+/// decide which connection counts. Only answers return on the connection on which the datagrams have arrived, because Akka
+/// may still write to the dead connection of an earlier process. Thread-safe.
 /// </summary>
 internal sealed class TrainCarriers
 {
     private readonly ConcurrentDictionary<Address, ITrainCarrier> _used = new();
 
+    // By identity. Each connection has its own object, although several may claim the same address.
+    private readonly ConditionalWeakTable<ActorAddress, ITrainCarrier> _arrivals = [];
+
     public ITrainCarrier? Find(Address node) => _used.GetValueOrDefault(node);
+
+    /// <summary>Returns false if no connection takes the train.</summary>
+    public bool TryWrite(ReadOnlySpan<byte> train, int segment, ActorAddress to)
+    {
+        if (_arrivals.TryGetValue(to, out var arrival) && arrival.TryWrite(train, segment))
+            return true;
+        return Find(to.Actor.Path.Address)?.TryWrite(train, segment) == true;
+    }
+
+    /// <summary>Datagrams arrive on a connection. What is sent to this very object is an answer to them.</summary>
+    public void OnArrival(ActorAddress source, ITrainCarrier carrier) => _arrivals.Add(source, carrier);
 
     /// <summary>Akka has written a message. It also acknowledges on connections whose dialers only claim an address.</summary>
     public void OnUsed(Address node, ITrainCarrier carrier) =>
