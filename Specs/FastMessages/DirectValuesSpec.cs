@@ -43,7 +43,49 @@ public sealed class DirectValuesSpec
         }
     }
 
-    private static byte[]? WrittenAgain(Func<Values> read)
+    [Fact]
+    public void Lists_and_arrays_of_flat_records_have_the_same_bytes_and_meaning()
+    {
+        var format = new RecordFormat<Lists>(new ActorPaths(null!), null);
+        for (var i = 0; i < 500; i++)
+        {
+            var lists = new Lists { List = [.. DrawFlat()], Array = i % 10 == 0 ? null : [.. DrawFlat()] };
+
+            var bytes = format.Serialize(lists).Bytes!;
+
+            Assert.Equal(MessagePackSerializer.Serialize(lists, _library), bytes);
+            Assert.Equal(bytes, WrittenAgain(() => (Lists)format.Deserialize(bytes)));
+
+            // A number in the place of a record would refer to an earlier one, which the library can't.
+            bytes[_random.Next(1, bytes.Length)] = (byte)_random.Next(0xA0, 0xCC);
+            var expected = WrittenAgain(() => MessagePackSerializer.Deserialize<Lists>(bytes, _library));
+            if (expected is not null)
+                Assert.Equal(expected, WrittenAgain(() => (Lists)format.Deserialize(bytes)));
+        }
+    }
+
+    [Fact]
+    public void A_flat_record_that_occurs_twice_arrives_as_one_object()
+    {
+        var format = new RecordFormat<Lists>(new ActorPaths(null!), null);
+        List<Flat?> items = [.. Enumerable.Range(0, 100).Select(count => new Flat { Count = count })];
+
+        var read = (Lists)format.Deserialize(format.Serialize(new Lists { List = items, Array = [items[70], new(), items[3]] }).Bytes!);
+
+        Assert.Same(read.List[70], read.Array![0]);
+        Assert.Equal(new Flat(), read.Array[1]);
+        Assert.Same(read.List[3], read.Array[2]);
+    }
+
+    [Fact]
+    public void Half_of_a_surrogate_pair_in_a_flat_record_is_still_refused()
+    {
+        var format = new RecordFormat<Lists>(new ActorPaths(null!), null);
+
+        Assert.Null(format.Serialize(new Lists { List = [new(), new() { Text = "a\uD800" }] }).Bytes);
+    }
+
+    private static byte[]? WrittenAgain<T>(Func<T> read)
     {
         byte[]? bytes = null;
         _ = Record.Exception(() => bytes = MessagePackSerializer.Serialize(read(), _library));
@@ -51,6 +93,22 @@ public sealed class DirectValuesSpec
     }
 
     private long DrawNumber() => (_random.NextInt64() >> _random.Next(64)) * (_random.Next(4) == 0 ? -1 : 1);
+
+    private IEnumerable<Flat?> DrawFlat() => Enumerable.Range(0, _random.Next(40)).Select(_ => Draw()).Select(values => values.Small % 16 == 5
+        ? null
+        : new Flat
+        {
+            Text = values.Text,
+            Count = values.Count,
+            Number = values.Number,
+            IsOn = values.IsOn,
+            Day = values.Day,
+            Ratio = values.Ratio,
+            Price = values.Price,
+            Identity = values.Identity,
+            Time = values.Time,
+            ADurationWithANameOfMoreThanOneVector = values.ADurationWithANameOfMoreThanOneVector,
+        });
 
     private Values Draw() => new()
     {
@@ -66,6 +124,26 @@ public sealed class DirectValuesSpec
         ADurationWithANameOfMoreThanOneVector = new(DrawNumber()),
         Small = (short)DrawNumber(),
     };
+
+    public sealed record Lists
+    {
+        public List<Flat?> List { get; set; } = [];
+        public Flat?[]? Array { get; set; }
+    }
+
+    public sealed record Flat
+    {
+        public string? Text { get; set; }
+        public int Count { get; set; }
+        public long Number { get; set; }
+        public bool IsOn { get; set; }
+        public DayOfWeek Day { get; set; }
+        public double Ratio { get; set; }
+        public decimal Price { get; set; }
+        public Guid Identity { get; set; }
+        public DateTime Time { get; set; }
+        public TimeSpan ADurationWithANameOfMoreThanOneVector { get; set; }
+    }
 
     public sealed record Values
     {

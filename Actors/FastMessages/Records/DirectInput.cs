@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
@@ -20,7 +21,24 @@ internal sealed class DirectInput
     /// <summary>The message that the reader reads.</summary>
     public byte[] Bytes { get; set; } = [];
 
-    private ReadOnlySpan<byte> Rest => Bytes.AsSpan(_at);
+    /// <summary>Where the next value begins.</summary>
+    public int Position
+    {
+        get => _at;
+        set => _at = value;
+    }
+
+    private ReadOnlySpan<byte> Rest
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => Bytes.AsSpan(_at);
+    }
+
+    /// <summary>The type as which a value is written.</summary>
+    public static Type PlainTypeOf(Type type) => type.IsEnum ? Enum.GetUnderlyingType(type) : type;
+
+    /// <summary>The method that reads a value of a type; null if there is none.</summary>
+    public static MethodInfo? ReaderOf(Type type) => typeof(DirectInput).GetMethod(nameof(TryRead), [PlainTypeOf(type).MakeByRefType()]);
 
     /// <summary>Continues where the reader is.</summary>
     public void TakeOver(ref MessagePackReader reader) => _at = _start = (int)reader.Consumed;
@@ -78,9 +96,13 @@ internal sealed class DirectInput
             [MessagePackCode.Str8, var count, ..] => (2, count),
             _ => (0, 0),
         };
-        value = head > 0 && head + length <= rest.Length ? Encoding.UTF8.GetString(rest.Slice(head, length)) : null;
-        return value is not null && Take(head + length);
+        value = head > 0 && head + length <= rest.Length ? TextOf(rest.Slice(head, length)) : null;
+        return value is null ? rest is [MessagePackCode.Nil, ..] && Take(1) : Take(head + length);
     }
+
+    // Latin-1 is the same as UTF-8 for these bytes, and needn't count them first.
+    private static string TextOf(ReadOnlySpan<byte> bytes) =>
+        Ascii.IsValid(bytes) ? Encoding.Latin1.GetString(bytes) : Encoding.UTF8.GetString(bytes);
 
     private bool TryReadInteger<T>(out T value)
         where T : struct, IBinaryInteger<T>
@@ -92,6 +114,11 @@ internal sealed class DirectInput
             [MessagePackCode.UInt8, var one, ..] => (one, 2),
             [MessagePackCode.UInt16, _, _, ..] => (BinaryPrimitives.ReadUInt16BigEndian(rest[1..]), 3),
             [MessagePackCode.UInt32, _, _, _, _, ..] => (BinaryPrimitives.ReadUInt32BigEndian(rest[1..]), 5),
+            [>= MessagePackCode.MinNegativeFixInt and var small, ..] => ((sbyte)small, 1),
+            [MessagePackCode.Int8, var one, ..] => ((sbyte)one, 2),
+            [MessagePackCode.Int16, _, _, ..] => (BinaryPrimitives.ReadInt16BigEndian(rest[1..]), 3),
+            [MessagePackCode.Int32, _, _, _, _, ..] => (BinaryPrimitives.ReadInt32BigEndian(rest[1..]), 5),
+            [MessagePackCode.Int64, _, _, _, _, _, _, _, _, ..] => (BinaryPrimitives.ReadInt64BigEndian(rest[1..]), 9),
             [MessagePackCode.UInt64, < 0x80, _, _, _, _, _, _, _, ..] => (BinaryPrimitives.ReadInt64BigEndian(rest[1..]), 9),
             _ => (0L, 0),
         };
@@ -99,6 +126,7 @@ internal sealed class DirectInput
         return length > 0 && long.CreateTruncating(value) == number && Take(length);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool TryReadMemory<T>(out T value)
         where T : unmanaged
     {

@@ -20,10 +20,14 @@ internal sealed class RecordFormatter<T> : IMessagePackFormatter<T?>, IPrepared
     private RecordMember[] _members = [];
     private Write _write = null!;
     private Read _read = null!;
+    private Lazy<FlatCode<T>?> _flat = null!;
 
     private delegate void Write(ref MessagePackWriter writer, T value, MessagePackSerializerOptions options);
 
     private delegate T Read(ref MessagePackReader reader, MessagePackSerializerOptions options);
+
+    /// <summary>For the items of lists; null if the type isn't flat.</summary>
+    public FlatCode<T>? Flat => _flat.Value;
 
     /// <inheritdoc/>
     public void Serialize(ref MessagePackWriter writer, T? value, MessagePackSerializerOptions options)
@@ -78,6 +82,7 @@ internal sealed class RecordFormatter<T> : IMessagePackFormatter<T?>, IPrepared
         RecordMember[] members = [.. shape.Members.Where(member => member.IsWritten)];
         var names = new MemberNames(members.Select(member => member.Name));
         (_members, _write) = (members, CreateWrite(members, names));
+        _flat = new(() => FlatCode<T>.Create(shape.Constructor, members));
         Volatile.Write(ref _read, CreateRead(shape.Constructor, members, names));
     }
 
@@ -111,10 +116,7 @@ internal sealed class RecordFormatter<T> : IMessagePackFormatter<T?>, IPrepared
     {
         var left = Expression.Variable(typeof(int), "left");
         var index = Expression.Variable(typeof(int), "index");
-        var result = Expression.Variable(typeof(T), "result");
         ParameterExpression[] values = [.. members.Select(member => Expression.Variable(member.Type, member.Member.Name))];
-
-        // Whether a member that has a setter is in the message. If not, it keeps the value that the constructor has given it.
         ParameterExpression[] found = [.. members.Select(member => Expression.Variable(typeof(bool)))];
         SwitchCase[] cases = [.. members.Select((member, i) => Expression.SwitchCase(
             Expression.Block(
@@ -134,17 +136,9 @@ internal sealed class RecordFormatter<T> : IMessagePackFormatter<T?>, IPrepared
             Expression.Assign(index, Expression.Constant(-1)),
             ReadInOrder(names, left, values, found),
             Expression.Loop(next, end),
-            Expression.Assign(result, constructor is null
-                ? Expression.New(typeof(T))
-                : Expression.New(constructor, constructor.GetParameters().Select(Argument))),
-            .. members.Index().Where(member => member.Item.IsSet).Select(member => Expression.IfThen(
-                found[member.Index], Expression.Assign(Expression.MakeMemberAccess(result, member.Item.Member), values[member.Index]))),
-            result,
+            RecordCreation.Of(typeof(T), constructor, members, values, found),
         ];
-        return Expression.Lambda<Read>(Expression.Block([left, index, result, .. values, .. found], body), _reader, _options).Compile();
-
-        Expression Argument(ParameterInfo parameter) =>
-            Expression.Convert(values[Array.FindIndex(members, member => member.Parameter == parameter.Position)], parameter.ParameterType);
+        return Expression.Lambda<Read>(Expression.Block([left, index, .. values, .. found], body), _reader, _options).Compile();
     }
 
     /// <summary>Reads members for as long as they are in this version's order. The loop behind it reads those that are left.</summary>
@@ -172,11 +166,9 @@ internal sealed class RecordFormatter<T> : IMessagePackFormatter<T?>, IPrepared
 
     private static Expression ReadDirectly(Expression input, Expression value, Expression otherwise)
     {
-        var read = Expression.Variable(value.Type.IsEnum ? Enum.GetUnderlyingType(value.Type) : value.Type);
-        var method = Array.Find(typeof(DirectInput).GetMethods(), method =>
-            method.Name == nameof(DirectInput.TryRead) && method.GetParameters()[0].ParameterType.GetElementType() == read.Type);
-        if (method is null)
+        if (DirectInput.ReaderOf(value.Type) is not { } method)
             return otherwise;
+        var read = Expression.Variable(DirectInput.PlainTypeOf(value.Type));
         Expression take = Expression.Assign(value, Expression.Convert(read, value.Type));
         return Expression.Block([read], Expression.IfThenElse(Expression.Call(input, method, read), take, otherwise));
     }

@@ -98,6 +98,9 @@ internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
         _written.Add(value);
     }
 
+    /// <summary>Begins and ends an object that contains no others. Returns false if <see cref="TryEnter"/> would, and changes nothing then.</summary>
+    public bool TryAddFlat(object value) => Problem is null && _depth < MaximumDepth && _written.FindOrAdd(value) == 0;
+
     /// <summary>An object was read.</summary>
     public void Remember(object value) => _read.Add(value);
 

@@ -50,6 +50,8 @@ internal sealed class RecordResolver : IFormatterResolver
                 return new CollectionFormatter<T>()!;
             if (RecordSchema.IsOpen(typeof(T)))
                 return new InnerMessageFormatter<T>()!;
+            if (OfRecords() is { } records)
+                return records;
 
             // Formatters for optional values use that of the value.
             var known = Nullable.GetUnderlyingType(typeof(T)) is null
@@ -59,6 +61,15 @@ internal sealed class RecordResolver : IFormatterResolver
                 ? DynamicGenericResolver.Instance.GetFormatter<T>()
                 : new RecordFormatter<T>()!;
             return RecordSchema.HasKeys(typeof(T)) ? new KeyedFormatter<T>(known!)! : known;
+        }
+
+        private static IMessagePackFormatter<T>? OfRecords()
+        {
+            var isList = typeof(T).IsGenericType && typeof(T).GetGenericTypeDefinition() == typeof(List<>);
+            var item = isList ? typeof(T).GenericTypeArguments[0] : typeof(T).IsSZArray ? typeof(T).GetElementType() : null;
+            if (item is not { IsClass: true } || FormatterOf(item) is not IPrepared single)
+                return null;
+            return (IMessagePackFormatter<T>?)Activator.CreateInstance(typeof(RecordsFormatter<>).MakeGenericType(item), single);
         }
     }
 }

@@ -101,9 +101,9 @@ internal sealed class DictionaryFormat<TKey, T>(JsonFormats formats, Type type, 
 
     public override void Write(JsonOutput output, object value, bool hasNumber)
     {
-        if (output.TryWriteReference(value) || !output.TryEnter(value))
+        if (output.TryWriteReference(value, hasNumber) || !output.TryEnter(value))
             return;
-        WriteHead(output, hasNumber ? output.Graph.Add(value) : 0);
+        WriteHead(output, hasNumber ? output.Graph.Count : 0);
         foreach ((var key, var item) in (Dictionary<TKey, T>)value)
         {
             output.WriteRaw(","u8);

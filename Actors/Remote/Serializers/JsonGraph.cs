@@ -20,13 +20,16 @@ internal sealed class JsonGraph
     // With so many slots for each object, most searches end at the first one.
     private const int Spread = 4;
 
-    private readonly object[] _path = new object[MaximumDepth];
-    private object?[] _objects = new object?[Few];
+    private readonly Held[] _path = new Held[MaximumDepth];
+    private Held[] _objects = new Held[Few];
 
     // The numbers by the objects' hash codes; 0: free. Empty for few objects.
     private int[] _slots = [];
     private int _count;
     private int _depth;
+
+    /// <summary>The number of the last object.</summary>
+    public int Count => _count;
 
     /// <summary>Gives an object the next number. The first one is 1.</summary>
     public int Add(object value)
@@ -37,10 +40,29 @@ internal sealed class JsonGraph
             Array.Resize(ref _objects, 2 * _count);
             (_slots, indexed) = (new int[Spread * _objects.Length], 0);
         }
-        _objects[_count++] = value;
+        _objects[_count++].Value = value;
         for (; _count > Few && indexed < _count; indexed++)
-            SlotOf(_objects[indexed]!) = indexed + 1;
+            SlotOf(_objects[indexed].Value!) = indexed + 1;
         return _count;
+    }
+
+    /// <summary>Like <see cref="NumberOf"/>, and then <see cref="Add"/> if the object has no number, but with one search.</summary>
+    /// <returns>The number that it had before; 0: none.</returns>
+    public int FindOrAdd(object value)
+    {
+        if (_count <= Few || _count == _objects.Length)
+        {
+            var number = NumberOf(value);
+            if (number == 0)
+                Add(value);
+            return number;
+        }
+        ref var slot = ref SlotOf(value);
+        if (slot != 0)
+            return slot;
+        _objects[_count++].Value = value;
+        slot = _count;
+        return 0;
     }
 
     /// <summary>Returns the number of an object; 0: none.</summary>
@@ -50,7 +72,7 @@ internal sealed class JsonGraph
             return SlotOf(value);
         for (var i = 0; i < _count; i++)
         {
-            if (ReferenceEquals(_objects[i], value))
+            if (ReferenceEquals(_objects[i].Value, value))
                 return i + 1;
         }
         return 0;
@@ -62,16 +84,16 @@ internal sealed class JsonGraph
         for (var i = 0; i < _depth; i++)
         {
             // Not the reference: Newtonsoft takes an object for one around it if they are equal.
-            if (_path[i].Equals(value))
+            if (_path[i].Value!.Equals(value))
                 return false;
         }
         if (_depth == MaximumDepth)
             return false;
-        _path[_depth++] = value;
+        _path[_depth++].Value = value;
         return true;
     }
 
-    public void Leave() => _path[--_depth] = null!;
+    public void Leave() => _path[--_depth].Value = null;
 
     /// <summary>Forgets the message.</summary>
     public void Clear()
@@ -79,7 +101,7 @@ internal sealed class JsonGraph
         Array.Clear(_objects, 0, _count);
         Array.Clear(_path, 0, _depth);
         if (_objects.Length > MaximumKept)
-            (_objects, _slots) = (new object?[Few], []);
+            (_objects, _slots) = (new Held[Few], []);
         else if (_count > Few)
             Array.Clear(_slots);
         _count = 0;
@@ -91,10 +113,13 @@ internal sealed class JsonGraph
         for (var index = RuntimeHelpers.GetHashCode(value); ; index++)
         {
             ref var slot = ref _slots[index & (_slots.Length - 1)];
-            if (slot == 0 || ReferenceEquals(_objects[slot - 1], value))
+            if (slot == 0 || ReferenceEquals(_objects[slot - 1].Value, value))
                 return ref slot;
         }
     }
+
+    // An array of objects would check the type of each one that is stored.
+    private record struct Held(object? Value);
 }
 
 /// <summary>The objects of a message that were read with a number. Others can refer to them. Owned by one thread.</summary>

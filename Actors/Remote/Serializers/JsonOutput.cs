@@ -18,6 +18,9 @@ internal sealed class JsonOutput : IDisposable
     /// <summary>Buffers of larger messages aren't kept.</summary>
     public const int MaximumKept = 64 << 10;
 
+    // Larger buffers up to this size are rented, because allocating them causes full garbage collections.
+    private const int MaximumRented = 1 << 20;
+
     // The longest number is a decimal with 31 characters. The text around a value of Akka's converter has 9.
     private const int MaximumNumber = 64;
 
@@ -35,12 +38,11 @@ internal sealed class JsonOutput : IDisposable
     [ThreadStatic]
     private static JsonOutput? _idle;
 
-    private byte[] _buffer = new byte[1_024];
+    private byte[] _kept = new byte[1_024];
+    private byte[] _buffer;
     private int _length;
 
-    private JsonOutput()
-    {
-    }
+    private JsonOutput() => _buffer = _kept;
 
     /// <summary>The objects around the current value, and those that have a number.</summary>
     public JsonGraph Graph { get; } = new();
@@ -81,7 +83,8 @@ internal sealed class JsonOutput : IDisposable
         Values = null;
         _length = 0;
         HasFailed = false;
-        _idle = _buffer.Length > MaximumKept ? null : this;
+        Replace(_kept);
+        _idle = this;
     }
 
     public void Fail() => HasFailed = true;
@@ -103,6 +106,7 @@ internal sealed class JsonOutput : IDisposable
         _length += bytes.Length;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void WriteName(JsonName name)
     {
         name.CopyTo(Reserve(name.Length));
@@ -131,9 +135,11 @@ internal sealed class JsonOutput : IDisposable
     public void Leave() => Graph.Leave();
 
     /// <summary>Writes only the number of an object that occurred before. Returns false for others.</summary>
-    public bool TryWriteReference(object value)
+    /// <param name="value">The object.</param>
+    /// <param name="hasNumber">Whether it otherwise gets the next number.</param>
+    public bool TryWriteReference(object value, bool hasNumber)
     {
-        var number = Graph.NumberOf(value);
+        var number = hasNumber ? Graph.FindOrAdd(value) : Graph.NumberOf(value);
         if (number == 0)
             return false;
         WriteRaw("{\"$ref\":\""u8);
@@ -182,9 +188,20 @@ internal sealed class JsonOutput : IDisposable
     }
 
     // Akka's converter marks these types, because Newtonsoft reads each number as a long, double or decimal if the type isn't known.
-    public void Write(int value) => WriteMarked('I', value);
+    public void Write(int value)
+    {
+        WriteRaw("{\"$\":\"I"u8);
+        Write((long)value);
+        WriteRaw("\"}"u8);
+    }
 
-    public void Write(float value) => WriteMarked('F', value);
+    public void Write(float value)
+    {
+        WriteRaw("{\"$\":\"F"u8);
+        value.TryFormat(Reserve(MaximumNumber), out var written, default, NumberFormatInfo.InvariantInfo);
+        _length += written;
+        WriteRaw("\"}"u8);
+    }
 
     public void Write(decimal value)
     {
@@ -213,6 +230,8 @@ internal sealed class JsonOutput : IDisposable
     public void Write(DateTime value) => _length += JsonTime.Write(Reserve(MaximumNumber), value);
 
     public void Write(DateTimeOffset value) => _length += JsonTime.Write(Reserve(MaximumNumber), value);
+
+    private static bool IsRented(int size) => size is > MaximumKept and <= MaximumRented;
 
     private static bool IsPlain(char letter) => letter is >= ' ' and <= '~' and not ('"' or '\\');
 
@@ -316,17 +335,6 @@ internal sealed class JsonOutput : IDisposable
         }
     }
 
-    private void WriteMarked<T>(char type, T value)
-        where T : IUtf8SpanFormattable
-    {
-        var target = Reserve(MaximumNumber);
-        "{\"$\":\""u8.CopyTo(target);
-        target[6] = (byte)type;
-        value.TryFormat(target[7..], out var written, default, NumberFormatInfo.InvariantInfo);
-        "\"}"u8.CopyTo(target[(7 + written)..]);
-        _length += 9 + written;
-    }
-
     private void WriteQuoted<T>(T value, ReadOnlySpan<char> format)
         where T : IUtf8SpanFormattable
     {
@@ -346,5 +354,20 @@ internal sealed class JsonOutput : IDisposable
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private void Grow(int length) => Array.Resize(ref _buffer, Math.Max(2 * _buffer.Length, _length + length));
+    private void Grow(int length)
+    {
+        var size = Math.Max(2 * _buffer.Length, _length + length);
+        var larger = IsRented(size) ? ArrayPool<byte>.Shared.Rent(size) : new byte[size];
+        Written.CopyTo(larger);
+        Replace(larger);
+    }
+
+    private void Replace(byte[] buffer)
+    {
+        if (IsRented(_buffer.Length))
+            ArrayPool<byte>.Shared.Return(_buffer);
+        _buffer = buffer;
+        if (buffer.Length <= MaximumKept)
+            _kept = buffer;
+    }
 }

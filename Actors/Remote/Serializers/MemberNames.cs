@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Newtonsoft.Json.Serialization;
 
 namespace ActorUdp.Remote.Serializers;
@@ -12,6 +13,7 @@ internal sealed class MemberNames(JsonObjectContract contract, IEnumerable<JsonM
     /// <param name="input">The input.</param>
     /// <param name="last">The index of the last member; -1: none.</param>
     /// <returns>Its index; -1: the object ends.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Next(JsonInput input, int last)
     {
         var next = last + 1;

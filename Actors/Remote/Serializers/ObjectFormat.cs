@@ -26,9 +26,9 @@ internal sealed class ObjectFormat(
 
     public override void Write(JsonOutput output, object value, bool hasNumber)
     {
-        if (output.TryWriteReference(value) || !output.TryEnter(value))
+        if (output.TryWriteReference(value, hasNumber) || !output.TryEnter(value))
             return;
-        WriteHead(output, hasNumber ? output.Graph.Add(value) : 0);
+        WriteHead(output, hasNumber ? output.Graph.Count : 0);
         write(output, value);
         output.WriteRaw("}"u8);
         output.Leave();

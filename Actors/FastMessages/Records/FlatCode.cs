@@ -1,0 +1,92 @@
+using System.Linq.Expressions;
+using System.Reflection;
+using ActorUdp.Remote.Serializers;
+using MessagePack;
+using MessagePack.Internal;
+
+namespace ActorUdp.FastMessages.Records;
+
+/// <summary>
+/// The generated code for a <i>flat</i> class: one whose members are all simple values. It handles a whole object in one call, or gives
+/// up, and the <see cref="RecordFormatter{T}"/> then begins again. No code of the application has run in that case. Thread-safe.
+/// </summary>
+/// <param name="TryWrite">Returns false if it has given up.</param>
+/// <param name="TryRead">Returns null if it has given up.</param>
+internal sealed record FlatCode<T>(FlatCode<T>.Writer TryWrite, Func<DirectInput, T?> TryRead)
+{
+    public delegate bool Writer(ref FlatOutput output, T value);
+
+    /// <summary>Returns null if the type isn't flat.</summary>
+    public static FlatCode<T>? Create(ConstructorInfo? constructor, RecordMember[] members)
+    {
+        var hasShortHeader = members.Length is > 0 and <= MessagePackRange.MaxFixMapCount;
+        if (typeof(T).IsValueType || constructor is null || !hasShortHeader || !members.All(IsSimple))
+            return null;
+        JsonName[] names = [.. members.Select((member, i) => NameOf(member, i == 0 ? members.Length : null))];
+        return new(CreateWrite(members, names), CreateRead(constructor, members, names));
+    }
+
+    private static bool IsSimple(RecordMember member) =>
+        DirectInput.ReaderOf(member.Type) is not null && PlainCode.Is((member.Member as PropertyInfo)?.GetMethod, typeof(T));
+
+    // The header of the map is a part of the first name.
+    private static JsonName NameOf(RecordMember member, int? count)
+    {
+        var name = CodeGenHelpers.GetEncodedStringBytes(member.Name);
+        return new(count is null ? name : [(byte)(MessagePackCode.MinFixMap + count), .. name]);
+    }
+
+    private static Writer CreateWrite(RecordMember[] members, JsonName[] names)
+    {
+        var output = Expression.Parameter(typeof(FlatOutput).MakeByRefType());
+        var value = Expression.Parameter(typeof(T));
+        List<Expression> steps = [];
+        foreach (var (member, name) in members.Zip(names))
+        {
+            var type = DirectInput.PlainTypeOf(member.Type);
+            var write = typeof(FlatOutput).GetMethod(nameof(FlatOutput.TryWrite), [type])!;
+            steps.Add(Expression.Call(output, nameof(FlatOutput.TryWriteName), null, Expression.Constant(name)));
+            steps.Add(Expression.Call(output, write, Expression.Convert(Expression.MakeMemberAccess(value, member.Member), type)));
+        }
+        return Expression.Lambda<Writer>(steps.Aggregate(Expression.AndAlso), output, value).Compile();
+    }
+
+    private static Func<DirectInput, T?> CreateRead(ConstructorInfo constructor, RecordMember[] members, JsonName[] names)
+    {
+        var input = Expression.Parameter(typeof(DirectInput));
+        ParameterExpression[] read = [.. members.Select(member => Expression.Variable(DirectInput.PlainTypeOf(member.Type)))];
+        List<Expression> steps = [];
+        for (var i = 0; i < members.Length; i++)
+        {
+            steps.Add(Expression.Call(input, nameof(DirectInput.TrySkip), null, Expression.Constant(names[i])));
+            steps.Add(Expression.Call(input, DirectInput.ReaderOf(members[i].Type)!, read[i]));
+        }
+        Expression[] values = [.. members.Select((member, i) => Expression.Convert(read[i], member.Type))];
+        Expression[] isFound = [.. members.Select(_ => Expression.Constant(true))];
+        var create = RecordCreation.Of(typeof(T), constructor, members, values, isFound);
+        var body = Expression.Condition(steps.Aggregate(Expression.AndAlso), create, Expression.Default(typeof(T)));
+        return Expression.Lambda<Func<DirectInput, T?>>(Expression.Block(read, body), input).Compile();
+    }
+}
+
+/// <summary>Generates the code that creates an object from the values of its members.</summary>
+internal static class RecordCreation
+{
+    /// <param name="type">The type.</param>
+    /// <param name="constructor">Null for the default value of a struct.</param>
+    /// <param name="members">The members in messages.</param>
+    /// <param name="values">Their values.</param>
+    /// <param name="isFound">Whether each is in the message. If not, it keeps the value that the constructor has given it.</param>
+    public static Expression Of(
+        Type type, ConstructorInfo? constructor, RecordMember[] members, IReadOnlyList<Expression> values, IReadOnlyList<Expression> isFound)
+    {
+        var result = Expression.Variable(type, "result");
+        var created = constructor is null ? Expression.New(type) : Expression.New(constructor, constructor.GetParameters().Select(Argument));
+        var setters = members.Index().Where(member => member.Item.IsSet).Select(member => Expression.IfThen(
+            isFound[member.Index], Expression.Assign(Expression.MakeMemberAccess(result, member.Item.Member), values[member.Index])));
+        return Expression.Block([result], [Expression.Assign(result, created), .. setters, result]);
+
+        Expression Argument(ParameterInfo parameter) =>
+            Expression.Convert(values[Array.FindIndex(members, member => member.Parameter == parameter.Position)], parameter.ParameterType);
+    }
+}

@@ -1,0 +1,120 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Text;
+using System.Text.Unicode;
+using ActorUdp.Remote.Serializers;
+using MessagePack;
+
+namespace ActorUdp.FastMessages.Records;
+
+/// <summary>
+/// Writes the values that <see cref="DirectInput"/> reads into one piece of memory, with the bytes of <see cref="MessagePackWriter"/>.
+/// A method returns false if there is too little room, or the value is unusual.
+/// </summary>
+internal ref struct FlatOutput(Span<byte> target)
+{
+    private const int LongestNumber = 9;
+
+    private Span<byte> _rest = target;
+
+    /// <summary>The bytes that are still free.</summary>
+    public readonly int Room => _rest.Length;
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool TryWriteName(JsonName name)
+    {
+        if (name.Length > Room)
+            return false;
+        name.CopyTo(_rest);
+        return Take(name.Length);
+    }
+
+    public bool TryWrite(bool value) => Room > 0 && TryWriteCode(value ? MessagePackCode.True : MessagePackCode.False, 0);
+
+    public bool TryWrite(int value) => TryWrite((long)value);
+
+    public bool TryWrite(long value)
+    {
+        if (Room < LongestNumber)
+            return false;
+        var (code, length) = value switch
+        {
+            >= MessagePackRange.MinFixNegativeInt and <= MessagePackRange.MaxFixPositiveInt => ((byte)value, 0),
+            > uint.MaxValue => (MessagePackCode.UInt64, 8),
+            > ushort.MaxValue => (MessagePackCode.UInt32, 4),
+            > byte.MaxValue => (MessagePackCode.UInt16, 2),
+            > 0 => (MessagePackCode.UInt8, 1),
+            >= sbyte.MinValue => (MessagePackCode.Int8, 1),
+            >= short.MinValue => (MessagePackCode.Int16, 2),
+            >= int.MinValue => (MessagePackCode.Int32, 4),
+            _ => (MessagePackCode.Int64, 8),
+        };
+
+        // The next value overwrites the bytes that this one doesn't need.
+        BinaryPrimitives.WriteInt64BigEndian(_rest[1..], value << (64 - (8 * length)));
+        return TryWriteCode(code, length);
+    }
+
+    public bool TryWrite(DateTime value) => TryWrite(value.ToBinary());
+
+    public bool TryWrite(TimeSpan value) => TryWrite(value.Ticks);
+
+    public bool TryWrite(double value) =>
+        Room > 0 && BinaryPrimitives.TryWriteDoubleBigEndian(_rest[1..], value) && TryWriteCode(MessagePackCode.Float64, sizeof(double));
+
+    public bool TryWrite(decimal value) => TryWriteMemory(value);
+
+    public bool TryWrite(Guid value) => TryWriteMemory(value);
+
+    public bool TryWrite(string? value)
+    {
+        if (Room < 2)
+            return false;
+        if (value is null)
+            return TryWriteCode(MessagePackCode.Nil, 0);
+        if (value.Length <= MessagePackRange.MaxFixStringLength && Ascii.FromUtf16(value, _rest[1..], out _) == OperationStatus.Done)
+            return TryWriteCode((byte)(MessagePackCode.MinFixStr + value.Length), value.Length);
+        return TryWriteAnyText(value);
+    }
+
+    private bool TryWriteAnyText(string value)
+    {
+        var length = value.Length <= byte.MaxValue ? Encoding.UTF8.GetByteCount(value) : int.MaxValue;
+        if (length > byte.MaxValue)
+            return false;
+        var head = length > MessagePackRange.MaxFixStringLength ? 2 : 1;
+        _rest[1] = (byte)length;
+        if (Utf8.FromUtf16(value, _rest[head..], out _, out _, replaceInvalidSequences: false) != OperationStatus.Done)
+            return false;
+        return TryWriteCode(head == 2 ? MessagePackCode.Str8 : (byte)(MessagePackCode.MinFixStr + length), head - 1 + length);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private bool TryWriteMemory<T>(T value)
+        where T : unmanaged
+    {
+        var size = Unsafe.SizeOf<T>();
+        if (Room < 2 + size)
+            return false;
+        _rest[1] = (byte)size;
+        MemoryMarshal.Write(_rest[2..], in value);
+        return TryWriteCode(MessagePackCode.Bin8, 1 + size);
+    }
+
+    /// <summary>Puts a code in front of so many bytes that are already written.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private bool TryWriteCode(byte code, int length)
+    {
+        _rest[0] = code;
+        return Take(1 + length);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private bool Take(int length)
+    {
+        _rest = _rest[length..];
+        return true;
+    }
+}
