@@ -74,8 +74,12 @@ internal sealed class NodeWiring
         // Receiving, and links.
         _receiver = new(Refs, Flows, Encoder, Traces, TestLinks);
         var reports = new NodeReports(local, Events, Departed, Quarantines, Cluster, TestLinks);
-        Links = new(Refs, Peers, Encoder, Flows, mover, _akka, Departed, Quarantines, Passive, reports, Ports, Cluster);
-        _tcp = new(local, Links.Questions, Links.Socket);
+        var shortcuts = new ShortcutDialer(local);
+        Links = new(Refs, Peers, Encoder, Flows, mover, _akka, Departed, Quarantines, Passive, reports, Ports, Cluster)
+        {
+            Shortcuts = shortcuts,
+        };
+        _tcp = new(local, Links.Questions, Links.Socket, shortcuts);
 
         // What the transport and Akka call.
         var problems = new ConnectionProblems(local, Peers, Statuses, Departed, OtherProtocols, Cluster);

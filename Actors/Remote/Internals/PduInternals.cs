@@ -74,16 +74,16 @@ internal static class PduInternals
         }
     }
 
-    /// <summary>Any bytes are allowed.</summary>
-    public static bool HasField(ByteString payload, uint tag)
+    /// <summary>The value of a field with a varint; null if there is none. Any bytes are allowed.</summary>
+    public static ulong? NumberIn(ByteString payload, uint tag)
     {
         try
         {
-            return Find(payload, tag) is not null;
+            return Find(payload, tag)?.ReadUInt64();
         }
         catch (InvalidProtocolBufferException)
         {
-            return false;
+            return null;
         }
     }
 

@@ -17,6 +17,18 @@ internal static class TcpOnlySettings
     private static readonly string[] _builtIn =
         [TransportSections.Default, TransportSections.Legacy, "akka.remote.dot-netty.udp", "akka.remote.helios.udp"];
 
+    // ActorUdp's own TCP transport ignores them.
+    private static readonly string[] _onlyDotNetty =
+    [
+        "batching", "client-socket-worker-pool", "enable-backwards-compatibility", "enable-pooling", "log-transport",
+        "server-socket-worker-pool", "tcp-reuse-addr", "transport-protocol", "use-dispatcher-for-io", "write-buffer-high-water-mark",
+        "write-buffer-low-water-mark",
+    ];
+
+    /// <summary>Whether a section changes a setting that only DotNetty has.</summary>
+    public static bool TunesDotNetty(Config config, string section) => ItemsOf(config, section)
+        .Any(item => _onlyDotNetty.Contains(item.Key) && IsChanged($"{TransportSections.Default}.{item.Key}", item.Value));
+
     /// <param name="config">The configuration as it is written, with the defaults of Akka.Remote.</param>
     public static IEnumerable<ConfigurationProblem> Find(Config config)
     {
@@ -90,9 +102,7 @@ internal static class TcpOnlySettings
                 key, text, $"{NotOnUdp}. If a host name lacks the preferred kind of address, they use the other kind"),
             "write-buffer-high-water-mark" or "write-buffer-low-water-mark" =>
                 ConfigurationProblem.Note(key, text, $"{OnlyDotNetty}. {Queues}"),
-            "batching" or "client-socket-worker-pool" or "server-socket-worker-pool" or "enable-backwards-compatibility"
-                or "enable-pooling" or "tcp-reuse-addr" or "transport-protocol" or "use-dispatcher-for-io" =>
-                ConfigurationProblem.Note(key, text, OnlyDotNetty),
+            _ when _onlyDotNetty.Contains(name) => ConfigurationProblem.Note(key, text, OnlyDotNetty),
             "backlog" or "byte-order" or "tcp-keepalive" or "tcp-nodelay" => ConfigurationProblem.Note(key, text, NotOnUdp),
             _ => null,
         };

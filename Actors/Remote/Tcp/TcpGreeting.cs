@@ -16,7 +16,7 @@ internal readonly record struct TcpGreeting(
 {
     /// <summary>Reads it. Any bytes are allowed.</summary>
     public static async Task<TcpGreeting> ReadAsync(
-        Stream stream, PeerAddress source, TlsContext tls, ClassicFrames frames, TransportCore? core,
+        Stream stream, PeerAddress source, TlsContext? tls, ClassicFrames frames, TransportCore? core,
         CancellationToken cancellationToken)
     {
         TcpHandshake? handshake = null;
@@ -25,7 +25,7 @@ internal readonly record struct TcpGreeting(
         {
             var head = new byte[ClassicFrames.HeadSize];
             await stream.ReadExactlyAsync(head, cancellationToken).ConfigureAwait(false);
-            if (ClassicFrames.IsTls(head))
+            if (tls is not null && ClassicFrames.IsTls(head))
             {
                 handshake = new(tls, new(stream, head), source, isDial: false);
                 await handshake.RunAsync(cancellationToken).ConfigureAwait(false);
@@ -44,7 +44,7 @@ internal readonly record struct TcpGreeting(
                 await stream.WriteAsync(frames.Of(answer), cancellationToken).ConfigureAwait(false);
                 return default;
             }
-            if (handshake is not null || tls.Node.AcceptsPlain)
+            if (handshake is not null || tls?.Node.AcceptsPlain != false)
                 return first.Span.SequenceEqual(PduInternals.Disassociate) ? default : result = new(first, handshake);
             var origin = PduInternals.NodeIn(first)?.Address;
             var name = origin is { } claimed ? $" It calls itself {claimed.HostAndPort}." : "";

@@ -1,14 +1,16 @@
 using System.Runtime.CompilerServices;
+using ActorUdp.Configuration;
 using ActorUdp.Endpoints;
 
 namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
-/// Puts the <see cref="TcpTransport"/> in DotNetty's place at a node with a secret or a mode, and the
-/// <see cref="TrainTransport"/> above either. The configuration of the actor system doesn't change, because programs create other
-/// systems with it.
+/// Puts the <see cref="TcpTransport"/> in DotNetty's place at a node with a secret or a mode, or with <c>path = tcp</c>,
+/// and the <see cref="TrainTransport"/> above either. The configuration of the actor system doesn't change, because
+/// programs create other systems with it.
 /// </summary>
-internal sealed class TcpReplacement(LocalNode local, IReadOnlyDictionary<string, AkkaSecondPath> questions, AkkaSocket socket)
+internal sealed class TcpReplacement(
+    LocalNode local, IReadOnlyDictionary<string, AkkaSecondPath> questions, AkkaSocket socket, ShortcutDialer shortcuts)
 {
     private static readonly ConditionalWeakTable<ActorSystem, TcpReplacement> _all = [];
 
@@ -16,11 +18,13 @@ internal sealed class TcpReplacement(LocalNode local, IReadOnlyDictionary<string
 
     public AkkaSocket Socket => socket;
 
-    /// <summary>How many transports Akka has created.</summary>
+    public ShortcutDialer Shortcuts => shortcuts;
+
+    /// <summary>How many transports with a mode Akka has created.</summary>
     public int Created { get; set; }
 
     /// <summary>Whether Akka's remoting has started without a port that ignores the mode.</summary>
-    public bool IsComplete => Created == local.Provider.RemoteSettings.Transports.Count(IsReplaced);
+    public bool IsComplete => Created == local.Provider.RemoteSettings.Transports.Count(HasMode);
 
     public static TcpReplacement? Of(ActorSystem system) => _all.TryGetValue(system, out var found) ? found : null;
 
@@ -33,7 +37,7 @@ internal sealed class TcpReplacement(LocalNode local, IReadOnlyDictionary<string
         var settings = local.Provider.RemoteSettings;
         foreach (var (section, transport) in settings.TransportNames.Zip(settings.Transports))
         {
-            if (ChangesOf(transport) is { } own)
+            if (ChangesOf(section, transport) is { } own)
                 props = RemotingInternals.WithSettings(props, TransportSections.At(section, own.WithFallback(transport.Config)));
         }
         return props;
@@ -49,9 +53,9 @@ internal sealed class TcpReplacement(LocalNode local, IReadOnlyDictionary<string
         return null;
     }
 
-    private Config? ChangesOf(RemoteSettings.TransportSettings transport)
+    private Config? ChangesOf(string section, RemoteSettings.TransportSettings transport)
     {
-        var isReplaced = IsReplaced(transport);
+        var isReplaced = HasMode(transport) || CarriesAllMessages(section, transport);
         var type = isReplaced ? typeof(TcpTransport).AssemblyQualifiedName : transport.TransportClass;
         if (!CarriesTrains(transport))
             return isReplaced ? ConfigurationFactory.ParseString($"transport-class = \"{type}\"") : null;
@@ -61,8 +65,19 @@ internal sealed class TcpReplacement(LocalNode local, IReadOnlyDictionary<string
             """);
     }
 
-    private bool IsReplaced(RemoteSettings.TransportSettings transport) =>
+    private bool HasMode(RemoteSettings.TransportSettings transport) =>
         local.Tls is { Node.HasMode: true } && RemoteDefaults.IsTcp(transport.Config);
+
+    // It copies each byte less often than DotNetty. That one stays for Akka's own TLS, and for those who have tuned it.
+    private bool CarriesAllMessages(string section, RemoteSettings.TransportSettings transport)
+    {
+        var isPlain = local.Tls is null && !transport.Config.GetBoolean("enable-ssl");
+        if (!isPlain || !CarriesTrains(transport) || !RemoteDefaults.IsTcp(transport.Config))
+            return false;
+        var path = SettingKeys.SectionOf(local.Config).GetString("path", "");
+        return path.Equals(nameof(PathKind.Tcp), StringComparison.OrdinalIgnoreCase)
+            && !TcpOnlySettings.TunesDotNetty(local.System.Settings.Config, section);
+    }
 
     // An adapter must see all that passes. A simulation must be able to pause all work of a node.
     private bool CarriesTrains(RemoteSettings.TransportSettings transport) =>

@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
 using ActorUdp.Security;
@@ -9,8 +11,8 @@ using Akka.Remote.Transport;
 namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
-/// Replaces DotNetty at a node with a secret or a mode. It takes connections with and without TLS at one port, so TLS doesn't
-/// change the node's address. Akka keeps its own handshake, heartbeats and quarantine. Thread-safe.
+/// Replaces DotNetty where <see cref="TcpReplacement"/> says so. With a mode, it takes connections with and without TLS at one port,
+/// so TLS doesn't change the node's address. Akka keeps its own handshake, heartbeats and quarantine. Thread-safe.
 /// </summary>
 internal sealed class TcpTransport : Transport, IDisposable
 {
@@ -18,7 +20,8 @@ internal sealed class TcpTransport : Transport, IDisposable
 
     private readonly LocalNode _local;
     private readonly TcpReplacement _replacement;
-    private readonly TlsContext _tls;
+    private readonly TlsContext? _tls;
+    private readonly ConcurrentDictionary<TcpAssociation, bool> _open = new(ReferenceEqualityComparer.Instance);
     private readonly CancellationTokenSource _end = new();
     private readonly TcpDialers _dialers = new();
     private readonly HostCounts _inbound = new();
@@ -34,8 +37,11 @@ internal sealed class TcpTransport : Transport, IDisposable
         (SchemeIdentifier, MaximumPayloadBytes) = (Settings.Scheme, Settings.Frames.Maximum);
         _replacement = TcpReplacement.Of(system)!;
         _local = _replacement.Local;
-        _tls = _local.Tls!;
-        _replacement.Created++;
+        _tls = _local.Tls;
+        if (_tls is null)
+            Settings.Validate(_local.Section);
+        else
+            _replacement.Created++;
     }
 
     public TcpSettings Settings { get; }
@@ -46,6 +52,9 @@ internal sealed class TcpTransport : Transport, IDisposable
     public long MaximumUnsent => _local.Core?.Services.Settings.OverflowQueue ?? RemoteDefaults.Settings.OverflowQueue;
 
     public TimeSpan FlushTimeout => _local.Provider.RemoteSettings.FlushWait;
+
+    // The node's transport starts after this one.
+    private UdpSettings Limits => _tls?.Settings ?? _local.Core?.Services.Settings ?? RemoteDefaults.Settings;
 
     public override bool IsResponsibleFor(Address remote) => true;
 
@@ -73,7 +82,7 @@ internal sealed class TcpTransport : Transport, IDisposable
                 network.Configure(Settings.Apply);
             }
             network ??= await Settings.ConnectAsync(peer, limit.Token).ConfigureAwait(false);
-            if (_tls.Node.DialsTls && handshake is null)
+            if (_tls is { Node.DialsTls: true } && handshake is null)
             {
                 handshake = new(_tls, new(network.Stream), peer, isDial: true);
                 await handshake.RunAsync(limit.Token).ConfigureAwait(false);
@@ -96,8 +105,7 @@ internal sealed class TcpTransport : Transport, IDisposable
     public override async Task<bool> Shutdown()
     {
         Dispose();
-        var own = _tls.Streams.Keys.OfType<TcpAssociation>().Where(association => association.LocalAddress == Address);
-        await Task.WhenAll(own.Select(association => association.CloseAsync())).ConfigureAwait(false);
+        await Task.WhenAll(_open.Keys.Select(association => association.CloseAsync())).ConfigureAwait(false);
         return true;
     }
 
@@ -156,7 +164,7 @@ internal sealed class TcpTransport : Transport, IDisposable
                 _local.Core?.RefusedDialers.Add(new(address, Uid: 0, claimed, refusal.Text));
             if (first is null)
                 return;
-            if (!_inbound.TryAdd(host, _tls.Settings.MaximumInboundConnectionsPerHost, _tls.Settings.MaximumInboundConnections))
+            if (!_inbound.TryAdd(host, Limits.MaximumInboundConnectionsPerHost, Limits.MaximumInboundConnections))
             {
                 Warn(source, "is refused because of actor-udp.maximum-inbound-connections, or the limit for each host.");
                 return;
@@ -188,10 +196,12 @@ internal sealed class TcpTransport : Transport, IDisposable
 
     private async Task RunAsync(TcpAssociation association)
     {
-        _tls.Streams[association] = true;
+        _open[association] = true;
+        _tls?.Streams[association] = true;
         if (_end.IsCancellationRequested)
             association.Abort();
         await association.RunAsync().ConfigureAwait(false);
-        _tls.Streams.TryRemove(association, out _);
+        _tls?.Streams.TryRemove(association, out _);
+        _open.TryRemove(association, out _);
     }
 }

@@ -6,12 +6,15 @@ namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
 /// A TCP connection of Akka's remoting that also carries <see cref="TrainFrames"/>, if the first frames of both ends offer that. Akka
-/// doesn't see those, which saves most copies of each byte. It still opens, uses and ends the connection. Thread-safe.
+/// doesn't see those, which saves most copies of each byte. It still opens, uses and ends the connection. If the first frame
+/// asks for a shortcut, the connection ends for Akka, and a <see cref="ShortcutReader"/> gets it. Thread-safe.
 /// </summary>
 internal sealed class TrainConnection : AssociationHandle, IHandleEventListener, ITrainCarrier
 {
     private readonly AssociationHandle _inner;
+    private readonly TcpReplacement _node;
     private readonly AkkaSocket _socket;
+    private readonly long _maximumFrame;
     private readonly Address? _dialed;
     private readonly Lock _ending = new();
     private IHandleEventListener? _akka;
@@ -20,19 +23,24 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
 
     // The node at the other end, if it has offered trains.
     private volatile Address? _peer;
+    private volatile int _frameLimit;
+    private volatile ShortcutReader? _shortcut;
 
     // Only for the thread that reads.
     private bool _hasRead;
     private (IDatagramHandler Router, ActorAddress Source)? _route;
 
     /// <param name="inner">The connection.</param>
-    /// <param name="socket">Sends and gets the datagrams.</param>
+    /// <param name="node">Has the parts that send and get the datagrams.</param>
+    /// <param name="maximumFrame">The largest frame that this node reads.</param>
     /// <param name="dialed">The address that this node has dialed. Null: it has accepted the connection.</param>
-    public TrainConnection(AssociationHandle inner, AkkaSocket socket, Address? dialed)
+    public TrainConnection(AssociationHandle inner, TcpReplacement node, long maximumFrame, Address? dialed)
         : base(inner.LocalAddress, inner.RemoteAddress)
     {
         _inner = inner;
-        _socket = socket;
+        _node = node;
+        _socket = node.Socket;
+        _maximumFrame = maximumFrame;
         _dialed = dialed;
         ReadHandlerSource.Task.ContinueWith(
             akka => BeginReading(akka.Result), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
@@ -47,7 +55,7 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
         var mayOffer = IsDialed || _peer is not null;
         var isOfferDue = mayOffer && !_hasOffered;
         var offers = isOfferDue && PduInternals.OriginIn(payload) is not null;
-        if (!_inner.Write(offers ? TrainFrames.AddOffer(payload) : payload))
+        if (!_inner.Write(offers ? TrainFrames.AddOffer(payload, _maximumFrame) : payload))
             return false;
         _hasOffered |= offers;
         if (PduInternals.IsMessage(payload.Span))
@@ -55,10 +63,15 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
         return true;
     }
 
-    public bool TryWrite(ReadOnlySpan<byte> train, int segment) => _inner.Write(TrainFrames.Of(train, segment));
+    public bool TryWrite(ReadOnlySpan<byte> train, int segment) => TrainFrames.TryWrite(_inner, train, segment, _frameLimit);
 
     public void Notify(IHandleEvent ev)
     {
+        if (_shortcut is { } shortcut)
+        {
+            shortcut.Notify(ev);
+            return;
+        }
         if (ev is Disassociated)
             End();
         if (ev is not InboundPayload { Payload: var payload } || !TryTake(payload))
@@ -69,7 +82,8 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
     public override void Disassociate()
     {
         End();
-        _inner.Disassociate();
+        if (_shortcut is null)
+            _inner.Disassociate();
     }
 
     private void BeginReading(IHandleEventListener akka)
@@ -81,19 +95,38 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
     private bool TryTake(ByteString payload)
     {
         if (!_hasRead)
-            _peer = PeerIn(payload);
-        _hasRead = true;
+            return TryTakeFirst(payload);
         if (_peer is not { } peer || !TrainFrames.IsTrain(payload.Span))
             return false;
         _route ??= _socket.TryRoute(peer, this);
         if (_route is var (router, source))
-            TrainFrames.Read(payload.Span, router, source);
+            TrainFrames.Read(payload.Memory, router, source);
         return true;
+    }
+
+    private bool TryTakeFirst(ByteString first)
+    {
+        _hasRead = true;
+        if (!IsDialed && ShortcutFrames.RequestIn(first) is { } connectionId)
+        {
+            if (_node.Shortcuts.IsOn && _node.Local.Core is { } core)
+                _shortcut = ShortcutReader.TryAccept(core.Inbound, connectionId, _inner, _maximumFrame);
+
+            // Akka then closes a connection that wasn't accepted.
+            _akka!.Notify(new Disassociated(DisassociateInfo.Unknown));
+            return true;
+        }
+        if (TrainFrames.OfferIn(first) is { } maximumFrame)
+        {
+            _frameLimit = TrainFrames.LimitFor(maximumFrame);
+            _peer = PeerIn(first);
+        }
+        return false;
     }
 
     private Address? PeerIn(ByteString first)
     {
-        if (!TrainFrames.HasOffer(first) || PduInternals.OriginIn(first) is not var (system, host, port))
+        if (PduInternals.OriginIn(first) is not var (system, host, port))
             return null;
         var isValid = Address.TryParse($"akka.{LocalAddress.Protocol}://{system}@{host}:{port}", out var claimed);
         return isValid && AkkaAddresses.TryToPeer(claimed, out _) ? claimed : null;

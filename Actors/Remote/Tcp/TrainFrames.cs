@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using System.Net;
+using System.Runtime.InteropServices;
 using ActorUdp.Sockets;
+using Akka.Remote.Transport;
 using Google.Protobuf;
 
 namespace ActorUdp.Remote.Tcp;
@@ -15,13 +17,43 @@ internal static class TrainFrames
     // Field 13, a number. Akka skips it.
     private const byte Offer = 0x68;
 
-    /// <summary>Adds the offer to read such frames to the first frame of a connection.</summary>
-    public static ByteString AddOffer(ByteString first) => ByteString.CopyFrom([.. first.Span, Offer, 1]);
+    /// <summary>Adds the offer to read such frames, up to a size, to the first frame of a connection.</summary>
+    public static ByteString AddOffer(ByteString first, long maximumFrame)
+    {
+        using var frame = new MemoryStream();
+        first.WriteTo(frame);
+        using (var field = new CodedOutputStream(frame, leaveOpen: true))
+        {
+            field.WriteRawTag(Offer);
+            field.WriteInt64(maximumFrame);
+        }
+        return ByteString.CopyFrom(frame.ToArray());
+    }
 
-    /// <summary>Any bytes are allowed.</summary>
-    public static bool HasOffer(ByteString first) => PduInternals.HasField(first, Offer);
+    /// <summary>The size in the offer; null if there is none. Any bytes are allowed.</summary>
+    public static ulong? OfferIn(ByteString first) => PduInternals.NumberIn(first, Offer);
+
+    /// <summary>The bytes of datagrams in one frame, for a node that says that it reads frames up to a size.</summary>
+    public static int LimitFor(ulong maximumFrame)
+    {
+        const int Heads = ClassicFrames.HeadSize + HeadSize;
+        return (int)Math.Clamp(maximumFrame, AkkaSocket.MaximumDatagram + Heads, IDatagramSocket.MaximumTrain + Heads) - Heads;
+    }
 
     public static bool IsTrain(ReadOnlySpan<byte> payload) => payload is [Mark, ..];
+
+    /// <summary>Writes a train in as few frames as the limit allows. Returns false if the connection has ended, or is full.</summary>
+    public static bool TryWrite(AssociationHandle connection, ReadOnlySpan<byte> train, int segment, int limit)
+    {
+        while (train.Length > limit)
+        {
+            var length = Math.Max(1, limit / segment) * segment;
+            if (!connection.Write(Of(train[..length], segment)))
+                return false;
+            train = train[length..];
+        }
+        return connection.Write(Of(train, segment));
+    }
 
     public static ByteString Of(ReadOnlySpan<byte> train, int segment)
     {
@@ -33,16 +65,19 @@ internal static class TrainFrames
     }
 
     /// <summary>Passes the datagrams on. Any bytes are allowed; a frame that isn't a train has none.</summary>
-    public static void Read(ReadOnlySpan<byte> payload, IDatagramHandler handler, SocketAddress source)
+    public static void Read(ReadOnlyMemory<byte> payload, IDatagramHandler handler, SocketAddress source)
     {
         if (payload.Length <= HeadSize)
             return;
-        var segment = BinaryPrimitives.ReadUInt16LittleEndian(payload[1..]);
-        var train = payload[HeadSize..];
+        var segment = BinaryPrimitives.ReadUInt16LittleEndian(payload.Span[1..]);
+        var train = payload.Span[HeadSize..];
         if (train.Length > segment * IDatagramSocket.MaximumTrainSegments)
             return;
+        var memory = ReceiveBuffer.IsLong(train.Length) && MemoryMarshal.TryGetArray(payload, out var bytes)
+            ? new ReceiveBuffer(bytes.Array!)
+            : null;
         for (var start = 0; start < train.Length; start += segment)
-            handler.OnDatagram(train.Slice(start, Math.Min(segment, train.Length - start)), source, memory: null);
+            handler.OnDatagram(train.Slice(start, Math.Min(segment, train.Length - start)), source, memory);
         handler.OnBatchEnd();
     }
 }

@@ -12,7 +12,7 @@ internal sealed class TrainTransport : Transport, IWrappingTransport
     /// <summary>The key for the class of the transport below this one.</summary>
     public const string InnerClass = "actor-udp-inner-class";
 
-    private readonly AkkaSocket _socket;
+    private readonly TcpReplacement _node;
 
     /// <summary>Called by Akka.</summary>
     public TrainTransport(ActorSystem system, Config config)
@@ -20,7 +20,8 @@ internal sealed class TrainTransport : Transport, IWrappingTransport
         var type = Type.GetType(config.GetString(InnerClass), throwOnError: true)!;
         const BindingFlags Flags = BindingFlags.Instance | BindingFlags.Public | BindingFlags.DoNotWrapExceptions;
         Inner = (Transport)Activator.CreateInstance(type, Flags, binder: null, [system, config], culture: null)!;
-        _socket = TcpReplacement.Of(system)!.Socket;
+        _node = TcpReplacement.Of(system)!;
+        _node.Shortcuts.Transport = Inner;
         System = system;
         Config = config;
     }
@@ -40,7 +41,7 @@ internal sealed class TrainTransport : Transport, IWrappingTransport
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
         var connection = await Inner.Associate(remoteAddress).ConfigureAwait(false);
-        return new TrainConnection(connection, _socket, dialed: remoteAddress);
+        return Wrap(connection, dialed: remoteAddress);
     }
 
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
@@ -48,15 +49,17 @@ internal sealed class TrainTransport : Transport, IWrappingTransport
         var (address, inner) = await Inner.Listen().ConfigureAwait(false);
         var akka = new TaskCompletionSource<IAssociationEventListener>();
         _ = akka.Task.ContinueWith(
-            started => inner.TrySetResult(new Acceptor(started.Result, _socket)),
+            started => inner.TrySetResult(new Acceptor(started.Result, this)),
             CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         return (address, akka);
     }
 
-    private sealed class Acceptor(IAssociationEventListener akka, AkkaSocket socket) : IAssociationEventListener
+    private TrainConnection Wrap(AssociationHandle connection, Address? dialed) => new(connection, _node, MaximumPayloadBytes, dialed);
+
+    private sealed class Acceptor(IAssociationEventListener akka, TrainTransport owner) : IAssociationEventListener
     {
         public void Notify(IAssociationEvent ev) => akka.Notify(ev is InboundAssociation accepted
-            ? new InboundAssociation(new TrainConnection(accepted.Association, socket, dialed: null))
+            ? new InboundAssociation(owner.Wrap(accepted.Association, dialed: null))
             : ev);
     }
 }

@@ -82,6 +82,7 @@ internal sealed class InboxHalf
     private ArrivalPath? _lastPath;
     private byte[] _copies = [];
     private int _copied;
+    private int _heldBytes;
     private int _next;
 
     // The number of buffers in _held that were already released.
@@ -90,19 +91,20 @@ internal sealed class InboxHalf
     public bool IsInTrain =>
         _next > 0 && _next < _entries.Count && _entries[_next].Held != Copied && _entries[_next].Held == _entries[_next - 1].Held;
 
-    private int Size => (_held.Count * ReceiveBuffer.Size) + _copied + (_entries.Count * EntrySize);
+    private int Size => _heldBytes + _copied + (_entries.Count * EntrySize);
 
     public bool TryHold(ReadOnlySpan<byte> datagram, ReceiveBuffer? memory, int maximum, IDatagramSocket socket, SocketAddress source)
     {
         if (memory is null)
             return false;
         var isNew = _held.Count == 0 || !ReferenceEquals(_held[^1], memory);
-        if (Size + EntrySize + (isNew ? ReceiveBuffer.Size : 0) > maximum)
+        if (Size + EntrySize + (isNew ? memory.Memory.Length : 0) > maximum)
             return false;
         if (isNew)
         {
             memory.AddReference();
             _held.Add(memory);
+            _heldBytes += memory.Memory.Length;
         }
         _entries.Add(new Entry(_held.Count - 1, memory.OffsetOf(datagram), datagram.Length, PathOf(socket, source)));
         return true;
@@ -160,6 +162,7 @@ internal sealed class InboxHalf
         }
         (_next, _released, _copied) = (0, 0, 0);
         _held.Clear();
+        _heldBytes = 0;
         _paths.Clear();
         _entries.Clear();
 

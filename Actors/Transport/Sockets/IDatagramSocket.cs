@@ -26,6 +26,9 @@ internal interface IDatagramSocket : IDisposable
     /// <summary>Whether a train stays one packet on a part of its way, where it may be dropped as such.</summary>
     bool SendsBatches => false;
 
+    /// <summary>Whether its datagrams travel in a TCP connection that other threads than the transport's write and read.</summary>
+    bool IsStream => false;
+
     /// <summary>Whether it calls <see cref="SocketBuffers.Overflowed"/>.</summary>
     bool CountsOverflows => false;
 

@@ -16,11 +16,22 @@ internal sealed class ReceiveBuffer
     // For smaller data, copying costs less than keeping the whole buffer.
     private const int MinimumToKeep = Size / 4;
 
-    private readonly ReceivePool _pool;
-    private readonly byte[] _memory = GC.AllocateUninitializedArray<byte>(Size, pinned: true);
+    private readonly ReceivePool? _pool;
+    private readonly byte[] _memory;
     private int _references;
 
-    internal ReceiveBuffer(ReceivePool pool) => _pool = pool;
+    internal ReceiveBuffer(ReceivePool pool)
+    {
+        _pool = pool;
+        _memory = GC.AllocateUninitializedArray<byte>(Size, pinned: true);
+    }
+
+    /// <summary>Wraps bytes that others have received, and never change. They belong to no pool.</summary>
+    public ReceiveBuffer(byte[] received)
+    {
+        _memory = received;
+        _references = 1;
+    }
 
     /// <summary>The whole memory.</summary>
     public byte[] Memory => _memory;
@@ -46,7 +57,7 @@ internal sealed class ReceiveBuffer
     {
         var left = Interlocked.Decrement(ref _references);
         if (left == 0)
-            _pool.Return(this);
+            _pool?.Return(this);
         else if (left < 0)
             throw new InvalidOperationException("The receive buffer was released more often than references were added.");
     }

@@ -81,6 +81,7 @@ internal sealed class SendSession
     private CloseReason? _closeReason;
     private long _closeAt = Deadline.Never;
     private long _releaseAt;
+    private bool _awaitsEmptyFlight;
 
     public SendSession(ProtocolSettings settings, SendLanes lanes, SessionTerms terms, ulong epoch, long now)
     {
@@ -158,6 +159,10 @@ internal sealed class SendSession
 
     /// <summary>The same for <see cref="UndeliveredSince"/>.</summary>
     public long DeliveryOverdueAt => OverdueAfter(UndeliveredSince);
+
+    public Transfer Transfer => new(
+        _loss.Delivered, _lanes.HasSendable, _loss.BytesInFlight > 0,
+        IsOnEthernet: _datagramSize <= EthernetPayload && _rtt.Minimum < RttEstimator.LocalPath);
 
     /// <summary>Checks a body without applying it.</summary>
     public Verdict Check(ReadOnlySpan<byte> body)
@@ -276,12 +281,31 @@ internal sealed class SendSession
         _mtu.Restart(datagramSize, now);
         ChooseDatagramSize(now);
         if (_mtu.IsKnown && now >= DeliveryOverdueAt)
-        {
-            _loss.OnPathFailed(now);
-            _pacer.Restart();
-        }
+            BeginAnew(now);
         _ladder.Restart();
         _throttle.OnOutage();
+    }
+
+    /// <summary>Like <see cref="OnPathChanged"/>, but nothing more arrives on the last path.</summary>
+    public void OnPathReplaced(int datagramSize, long now)
+    {
+        _mtu.Restart(datagramSize, now);
+        ChooseDatagramSize(now);
+        BeginAnew(now);
+        _ladder.Restart();
+        _throttle.OnOutage();
+    }
+
+    /// <inheritdoc cref="ICongestionController.OnPathKind"/>
+    public void OnPathKind(bool isStream) => _congestion.OnPathKind(isStream);
+
+    /// <summary>Whether only control data is sent while datagrams are in flight.</summary>
+    public void AwaitEmptyFlight(bool awaits)
+    {
+        // The peer must not delay its last acknowledgement.
+        if (awaits && !_awaitsEmptyFlight)
+            RequestPing();
+        _awaitsEmptyFlight = awaits;
     }
 
     /// <summary>This host can't send datagrams of this size.</summary>
@@ -349,6 +373,12 @@ internal sealed class SendSession
         if (isTail)
             _loss.WatchTail(now);
         return packet.Size;
+    }
+
+    private void BeginAnew(long now)
+    {
+        _loss.OnPathFailed(now);
+        _pacer.Restart();
     }
 
     private long OverdueAfter(long since) =>
@@ -467,7 +497,7 @@ internal sealed class SendSession
             Admission = !_loss.HasRoom || _lanes.HasControl ? Admission.Nothing : Admission.Control;
             if (!_loss.HasRoom)
                 return Ping();
-            if (HasWindow(_congestion.Window))
+            if (HasWindow(_awaitsEmptyFlight ? 0 : _congestion.Window))
             {
                 if (_pacer.MaySend(now, _congestion, _rtt))
                     return Mode.Data;

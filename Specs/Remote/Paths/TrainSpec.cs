@@ -12,10 +12,20 @@ public sealed class TrainSpec : TwoPathsSpec
 {
     private const string Tcp = "actor-udp.path = tcp\n";
 
+    // The nodes of specs have fewer threads for DotNetty, so it stays, as it does where TCP is only the second path.
+    private const string Untuned = """
+        akka.remote.dot-netty.tcp.server-socket-worker-pool { pool-size-min = 2, pool-size-max = 2 }
+        akka.remote.dot-netty.tcp.client-socket-worker-pool { pool-size-min = 2, pool-size-max = 2 }
+
+        """;
+
     private static readonly Address _node = Address.Parse("akka.tcp://s@a:1");
 
     [Theory]
     [InlineData("", true)]
+    [InlineData(Untuned, true)]
+    [InlineData(Untuned + "akka.remote.dot-netty.tcp.maximum-frame-size = 32000b", true)]
+    [InlineData("akka.remote.dot-netty.tcp.maximum-frame-size = 60006b", true)]
     [InlineData("actor-udp.maximum-datagram-size = 1200 B", true)]
     [InlineData("akka.remote.use-passive-connections = off", true)]
     [InlineData("akka.remote.dot-netty.tcp.applied-adapters = [gremlin]", false)]
@@ -30,6 +40,20 @@ public sealed class TrainSpec : TwoPathsSpec
         Assert.Equal(usesTrains, CarrierOf(b, a) is not null);
     }
 
+    [Theory]
+    [InlineData(Tcp + Untuned, true)]
+    [InlineData(Tcp, false)]
+    [InlineData(Untuned, false)]
+    public async Task A_node_that_only_uses_TCP_replaces_DotNetty_unless_that_is_tuned(string settings, bool isReplaced)
+    {
+        RemoteNode a = Start("a", settings), b = Start("b", Remoting.DotNetty);
+
+        await a.Reaches(b);
+        await b.Reaches(a);
+
+        Assert.Equal(isReplaced, TcpReplacement.Of(a.System)!.Shortcuts.Transport is TcpTransport);
+    }
+
     [Fact]
     public async Task A_node_with_DotNetty_skips_the_offer_and_gets_no_train()
     {
@@ -40,12 +64,14 @@ public sealed class TrainSpec : TwoPathsSpec
         Assert.Null(CarrierOf(a, b));
     }
 
-    [Fact]
+    [Theory]
+    [InlineData("")]
+    [InlineData(Untuned)]
     [Trait("Category", "Slow")]
-    public async Task No_message_is_lost_when_the_connection_breaks_and_the_next_one_has_trains_again()
+    public async Task No_message_is_lost_when_the_connection_breaks_and_the_next_one_has_trains_again(string threads)
     {
-        const string Settings = Tcp + "akka.remote.retry-gate-closed-for = 200 ms";
-        RemoteNode a = Start("a", Settings), b = Start("b", Settings);
+        var settings = Tcp + threads + "akka.remote.retry-gate-closed-for = 200 ms";
+        RemoteNode a = Start("a", settings), b = Start("b", settings);
         var messages = NumberedMessages.BothWays(a, b);
         await Flow(messages);
         var broken = (TrainConnection)CarrierOf(a, b)!;
@@ -111,10 +137,19 @@ public sealed class TrainSpec : TwoPathsSpec
     {
         var handler = new Lengths();
 
-        TrainFrames.Read(TrainFrames.Of(new byte[length], segment).Span, handler, new SocketAddress(AddressFamily.InterNetwork));
+        TrainFrames.Read(TrainFrames.Of(new byte[length], segment).Memory, handler, new SocketAddress(AddressFamily.InterNetwork));
 
         Assert.Equal(expected, string.Join(' ', handler.All));
     }
+
+    [Theory]
+    [InlineData(0, 30_000)]
+    [InlineData(1, 30_000)]
+    [InlineData(32_000, 31_993)]
+    [InlineData(128_000, 65_507)]
+    [InlineData(ulong.MaxValue, 65_507)]
+    public void A_frame_with_its_heads_fits_the_limit_that_the_reader_has_named(ulong named, int datagramBytes) =>
+        Assert.Equal(datagramBytes, TrainFrames.LimitFor(named));
 
     [Fact]
     public void A_dialer_that_claims_an_address_does_not_replace_the_connection_to_it()

@@ -14,11 +14,13 @@ internal sealed class AkkaSocket(RemoteRefs refs, AkkaCalls akka) : IDatagramSoc
 {
     public const string Supervisor = "actor-udp";
 
-    private const int MaximumKnown = 1_024;
+    /// <summary>
+    /// A receiver closes the connection if a frame is longer than its maximum-frame-size, which may change with each connection. Akka allows no
+    /// less than 32,000 bytes. The rest of the frame is for the paths of both supervisors, whose host and system names can be long.
+    /// </summary>
+    public const int MaximumDatagram = 30_000;
 
-    // A receiver closes the connection if a frame is longer than its maximum-frame-size, which this node doesn't know. Akka allows no less than
-    // 32,000 bytes. The rest of the frame is for the paths of both supervisors, whose host and system names can be long.
-    private const int MaximumDatagram = 30_000;
+    private const int MaximumKnown = 1_024;
 
     private readonly LocalNode _local = refs.Local;
     private readonly Dictionary<IActorRef, ActorAddress> _known = [];
@@ -27,6 +29,8 @@ internal sealed class AkkaSocket(RemoteRefs refs, AkkaCalls akka) : IDatagramSoc
     public IPEndPoint LocalEndPoint => _local.Core.Listener.LocalEndPoint;
 
     public int DatagramSize => MaximumDatagram;
+
+    public bool IsStream => true;
 
     public TrainCarriers Carriers { get; } = new();
 
@@ -81,9 +85,8 @@ internal sealed class AkkaSocket(RemoteRefs refs, AkkaCalls akka) : IDatagramSoc
             if (first.Length > MaximumDatagram)
                 return SocketError.MessageSize;
             Sent++;
-            var frame = rest.Length <= MaximumDatagram ? rest : rest[..(MaximumDatagram / segment * segment)];
-            if (Carriers.TryWrite(frame, first.Length, (ActorAddress)to))
-                sent += frame.Length;
+            if (Carriers.TryWrite(rest, first.Length, (ActorAddress)to))
+                sent += rest.Length;
             else if (akka.TrySend(new Datagram(first.ToArray()), _local.Core.Supervisor, supervisor))
                 sent += first.Length;
             else

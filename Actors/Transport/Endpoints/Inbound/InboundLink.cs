@@ -17,6 +17,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     private SocketBudget.Seat _seat;
     private long _heardAt = long.MinValue / 2;
     private int _stuckSenders;
+    private IDisposable? _shortcut;
 
     public InboundLink(
         NodeServices services, EndpointThreads threads, EndpointThread? thread, InboundLinks links, InboundConnection connection)
@@ -126,6 +127,9 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
 
     /// <summary>Returns the destination of the requested Welcome and clears the request; null if there is none.</summary>
     public ArrivalPath? TakeWelcomeRequest() => Interlocked.Exchange(ref _welcomeRequest, null);
+
+    /// <summary>Closes the last shortcut of this connection, and keeps the next one. Any thread.</summary>
+    public void ReplaceShortcut(IDisposable? next) => Interlocked.Exchange(ref _shortcut, next)?.Dispose();
 
     /// <summary>A sender begins (1) or stops (-1) being stuck on the flow. Several senders may use it.</summary>
     public void CountStuckSender(int change)

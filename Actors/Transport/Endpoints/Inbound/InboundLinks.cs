@@ -31,6 +31,9 @@ internal sealed class InboundLinks(
     /// <summary>The address that users see for a peer. For an alias, it is the one that the process claims.</summary>
     public PeerAddress NameOf(PeerAddress peer) => peer.IsUnadvertised && DialersAt(peer) is [var dialer, ..] ? dialer.Peer : peer;
 
+    /// <summary>The connection for which this node has chosen an ID.</summary>
+    public InboundLink? Find(ulong connectionId) => connections.Find(connectionId) as InboundLink;
+
     public bool Contains(InboundLink link) => connections.FindInbound(link.Connection.Peer) == link;
 
     /// <summary>Creates the link for an accepted connection. Its datagrams are routed to it from now on.</summary>
@@ -61,6 +64,7 @@ internal sealed class InboundLinks(
         if (!connections.Remove(link))
             return;
         threads.Release(EndpointKind.Receiver, link.Thread);
+        link.ReplaceShortcut(null);
         lock (_dialers)
         {
             foreach (var name in NamesOf(link))
