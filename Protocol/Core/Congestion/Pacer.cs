@@ -41,6 +41,9 @@ internal sealed class Pacer(int datagramSize)
     /// <summary>The size of a full datagram.</summary>
     public int DatagramSize { get; set; } = datagramSize;
 
+    /// <summary>Whether the last datagram has ended a burst.</summary>
+    public bool IsEmpty => _isEmpty;
+
     /// <summary>When the next burst may start, after <see cref="MaySend"/> returned false.</summary>
     public long NextTime => _isEmpty ? _filledAt + (long)((_burst - _tokens) / _rate) + 1 : _filledAt;
 

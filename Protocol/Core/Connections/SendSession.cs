@@ -72,6 +72,7 @@ internal sealed class SendSession
     private long _pathProbe;
     private long _lastSent;
     private long _burstAt = Deadline.Never;
+    private long _burstWindow;
     private (long At, BurstKind Kind) _burst = (Deadline.Never, BurstKind.Single);
     private long _pacedUntil = Deadline.Never;
     private bool _isPingRequested;
@@ -163,6 +164,16 @@ internal sealed class SendSession
     public Transfer Transfer => new(
         _loss.Delivered, _lanes.HasSendable, _loss.BytesInFlight > 0,
         IsOnEthernet: _datagramSize <= EthernetPayload && _rtt.Minimum < RttEstimator.LocalPath);
+
+    // The window and the rate don't change within a burst, so the controller is only asked at its beginning.
+    private bool MayContinueBurst
+    {
+        get
+        {
+            var mayAdd = _loss.HasRoom && HasWindow(_burstWindow) && !_pacer.IsEmpty;
+            return mayAdd && !IsSuspended && _lanes.HasSendable;
+        }
+    }
 
     /// <summary>Checks a body without applying it.</summary>
     public Verdict Check(ReadOnlySpan<byte> body)
@@ -338,8 +349,9 @@ internal sealed class SendSession
             _loss.Trim(now);
         }
         Terms.Protection.Renew(now);
-        _lanes.FindNewData(continuesBurst: now == _burstAt);
-        var mode = ChooseMode(now);
+        var continuesBurst = now == _burstAt;
+        _lanes.FindNewData(continuesBurst);
+        var mode = continuesBurst && MayContinueBurst ? Mode.Data : ChooseMode(now);
         _burstAt = mode == Mode.Data ? now : Deadline.Never;
         if (mode == Mode.Nothing)
         {
@@ -497,7 +509,8 @@ internal sealed class SendSession
             Admission = !_loss.HasRoom || _lanes.HasControl ? Admission.Nothing : Admission.Control;
             if (!_loss.HasRoom)
                 return Ping();
-            if (HasWindow(_awaitsEmptyFlight ? 0 : _congestion.Window))
+            _burstWindow = _awaitsEmptyFlight ? 0 : _congestion.Window;
+            if (HasWindow(_burstWindow))
             {
                 if (_pacer.MaySend(now, _congestion, _rtt))
                     return Mode.Data;
