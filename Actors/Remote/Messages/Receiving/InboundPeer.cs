@@ -19,8 +19,8 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
     private ulong _openLatch;
     private readonly PriorityQueue<Action, ulong> _afterMarker = new();
 
-    // Whether records were added that the lanes can't take yet.
-    private bool _hasUnpublished;
+    // Knows whether records were added that the lanes haven't been woken for.
+    private DeliveryPace _pace = new();
 
     // How many lanes of the dialer's earlier connection haven't delivered their messages, and whether the control lane is one of them.
     private int _earlierLanes;
@@ -49,6 +49,8 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
         }
     }
 
+    public long NextTimeout => _pace.NextTimeout;
+
     /// <summary>Called by the transport's thread.</summary>
     public void OnMessage(in InboundMessage message)
     {
@@ -60,13 +62,13 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
         }
         var lane = LaneOf(message.Lane).Queue;
         lane.Add(message);
+        _pace.OnMessage(isLarge: !message.Head.IsEmpty && message.Lane != LaneIds.Control);
         AddFollowing(lane);
-        _hasUnpublished = true;
     }
 
-    public void OnBatchEnd()
+    public void OnBatchEnd(MonotonicNanos now)
     {
-        if (_hasUnpublished)
+        if (_pace.TryPass(Link.Connection.IsTransferring, now.Value))
             Publish();
     }
 
@@ -186,6 +188,7 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
         if (messages > 0)
         {
             lane.Add(following.Until(length), messages);
+            _pace.OnMessage(isLarge: false);
             Link.Connection.Take(messages, length);
         }
     }
@@ -243,7 +246,6 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
 
     private void Publish()
     {
-        _hasUnpublished = false;
         var messages = 0;
         foreach (var lane in _lanes)
             messages += lane?.Publish() ?? 0;
