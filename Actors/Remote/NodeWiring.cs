@@ -74,7 +74,7 @@ internal sealed class NodeWiring
         // Receiving, and links.
         _receiver = new(Refs, Flows, Encoder, Traces, TestLinks);
         var reports = new NodeReports(local, Events, Departed, Quarantines, Cluster, TestLinks);
-        var shortcuts = new ShortcutDialer(local);
+        var shortcuts = new Shortcuts(local);
         Links = new(Refs, Peers, Encoder, Flows, mover, _akka, Departed, Quarantines, Passive, reports, Ports, Cluster)
         {
             Shortcuts = shortcuts,

@@ -14,6 +14,8 @@ internal readonly record struct TcpGreeting(
     ByteString? First = null, TcpHandshake? Handshake = null, SecureExchangeFailure? Refusal = null, bool IsNode = false,
     PeerAddress? Claimed = null)
 {
+    private const string NoFrame = "it has sent no valid frame to the TCP port.";
+
     /// <summary>Reads it. Any bytes are allowed.</summary>
     public static async Task<TcpGreeting> ReadAsync(
         Stream stream, PeerAddress source, TlsContext? tls, ClassicFrames frames, TransportCore? core,
@@ -35,7 +37,10 @@ internal readonly record struct TcpGreeting(
                 await stream.ReadExactlyAsync(head, cancellationToken).ConfigureAwait(false);
             }
             if (frames.LengthIn(head) is not (> 0 and <= TcpSettings.SmallestFrameLimit and var length))
-                return new(Refusal: new(SecureExchangeProblem.NoAgreement, "it has sent no valid frame to the TCP port.", ""));
+            {
+                // Without TLS, no handshake has failed.
+                return tls is null ? default : new(Refusal: new(SecureExchangeProblem.NoAgreement, NoFrame, ""));
+            }
             var bytes = new byte[length];
             await stream.ReadExactlyAsync(bytes, cancellationToken).ConfigureAwait(false);
             var first = UnsafeByteOperations.UnsafeWrap(bytes);

@@ -10,7 +10,7 @@ namespace ActorUdp.Remote.Tcp;
 /// programs create other systems with it.
 /// </summary>
 internal sealed class TcpReplacement(
-    LocalNode local, IReadOnlyDictionary<string, AkkaSecondPath> questions, AkkaSocket socket, ShortcutDialer shortcuts)
+    LocalNode local, IReadOnlyDictionary<string, AkkaSecondPath> questions, AkkaSocket socket, Shortcuts shortcuts)
 {
     private static readonly ConditionalWeakTable<ActorSystem, TcpReplacement> _all = [];
 
@@ -18,7 +18,7 @@ internal sealed class TcpReplacement(
 
     public AkkaSocket Socket => socket;
 
-    public ShortcutDialer Shortcuts => shortcuts;
+    public Shortcuts Shortcuts => shortcuts;
 
     /// <summary>How many transports with a mode Akka has created.</summary>
     public int Created { get; set; }

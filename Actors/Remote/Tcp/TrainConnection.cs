@@ -12,7 +12,7 @@ namespace ActorUdp.Remote.Tcp;
 internal sealed class TrainConnection : AssociationHandle, IHandleEventListener, ITrainCarrier
 {
     private readonly AssociationHandle _inner;
-    private readonly TcpReplacement _node;
+    private readonly Shortcuts _shortcuts;
     private readonly AkkaSocket _socket;
     private readonly long _maximumFrame;
     private readonly Address? _dialed;
@@ -24,7 +24,7 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
     // The node at the other end, if it has offered trains.
     private volatile Address? _peer;
     private volatile int _frameLimit;
-    private volatile ShortcutReader? _shortcut;
+    private volatile ShortcutEnd? _shortcut;
 
     // Only for the thread that reads.
     private bool _hasRead;
@@ -38,7 +38,7 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
         : base(inner.LocalAddress, inner.RemoteAddress)
     {
         _inner = inner;
-        _node = node;
+        _shortcuts = node.Shortcuts;
         _socket = node.Socket;
         _maximumFrame = maximumFrame;
         _dialed = dialed;
@@ -109,8 +109,7 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
         _hasRead = true;
         if (!IsDialed && ShortcutFrames.RequestIn(first) is { } connectionId)
         {
-            if (_node.Shortcuts.IsOn && _node.Local.Core is { } core)
-                _shortcut = ShortcutReader.TryAccept(core.Inbound, connectionId, _inner, _maximumFrame);
+            _shortcut = _shortcuts.TryAccept(connectionId, _inner);
 
             // Akka then closes a connection that wasn't accepted.
             _akka!.Notify(new Disassociated(DisassociateInfo.Unknown));

@@ -36,7 +36,11 @@ internal sealed class TrainTransport : Transport, IWrappingTransport
 
     public override Task<bool> ManagementCommand(object message) => Inner.ManagementCommand(message);
 
-    public override Task<bool> Shutdown() => Inner.Shutdown();
+    public override async Task<bool> Shutdown()
+    {
+        await _node.Shortcuts.CloseAsync().ConfigureAwait(false);
+        return await Inner.Shutdown().ConfigureAwait(false);
+    }
 
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {

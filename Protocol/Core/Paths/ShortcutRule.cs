@@ -33,16 +33,18 @@ internal sealed class ShortcutRule(double leastRate = Pacer.HighRate)
     /// <summary>The time over which a rate is measured.</summary>
     public const long Period = 50 * MonotonicNanos.PerMillisecond;
 
-    /// <summary>How long a new shortcut has for a faster period. Its code may not be compiled yet.</summary>
-    public const long Trial = MonotonicNanos.PerSecond;
+    /// <summary>How far a backlog may fall behind where UDP would be. The code of a new shortcut may not be compiled yet.</summary>
+    public const long LongestLag = 4 * Period;
 
-    /// <summary>How long it stays after such a period. Transfers often follow each other.</summary>
+    /// <summary>How long it stays after a faster period. Transfers often follow each other.</summary>
     public const long Hold = PeerRoute.ProbeInterval;
 
     private RelapseWait _wait = new();
     private State _state;
-    private (long At, long Delivered, bool HasBacklog)? _period;
-    private bool _hadBacklog;
+    private (long At, long Delivered)? _period;
+    private long _polledAt;
+    private long _backlogTime;
+    private double _lag;
     private double _udpRate;
     private bool _wasFaster;
     private long _until;
@@ -58,15 +60,17 @@ internal sealed class ShortcutRule(double leastRate = Pacer.HighRate)
     /// <summary>Call it in each turn, before datagrams are sent.</summary>
     public ShortcutStep Poll(in Transfer transfer, long now)
     {
-        var rate = Measure(transfer, now);
-        if (_state == State.Udp && transfer.IsOnEthernet && rate > leastRate)
-            return TryDial(rate, now);
-        if (_state == State.Used)
-            Judge(rate, now);
+        if (Measure(transfer, now) is { } period)
+        {
+            if (_state == State.Udp && transfer.IsOnEthernet)
+                return TryDial(period, now);
+            if (_state == State.Used)
+                Judge(period, now);
+        }
         if (!IsChanging || transfer.IsInFlight)
             return ShortcutStep.None;
         _period = null;
-        _until = now + Trial;
+        _until = now + Hold;
         _state = _state == State.Entering ? State.Used : State.Udp;
         return IsUsed ? ShortcutStep.Enter : ShortcutStep.Leave;
     }
@@ -83,46 +87,55 @@ internal sealed class ShortcutRule(double leastRate = Pacer.HighRate)
         _state = State.Udp;
     }
 
-    /// <returns>The rate of the period that has just ended; 0 if none has.</returns>
-    private double Measure(in Transfer transfer, long now)
+    /// <returns>The period that has just ended; null if none has.</returns>
+    private Measured? Measure(in Transfer transfer, long now)
     {
-        var (at, delivered, hasBacklog) = _period ?? (now, transfer.Delivered, true);
-        hasBacklog &= transfer.HasBacklog;
-        if (now - at < Period)
+        // What waits at the beginning of a turn was left by the last one.
+        _backlogTime += transfer.HasBacklog ? now - _polledAt : 0;
+        _polledAt = now;
+        Measured? ended = null;
+        if (_period is var (at, delivered))
         {
-            _period = (at, delivered, hasBacklog);
-            return 0;
+            var length = now - at;
+            if (length < Period)
+                return null;
+            ended = new((double)(transfer.Delivered - delivered) / length, length, HadBacklog: 2 * _backlogTime > length);
         }
-        _hadBacklog = hasBacklog;
-        _period = (now, transfer.Delivered, transfer.HasBacklog);
-        return (double)(transfer.Delivered - delivered) / (now - at);
+        _period = (now, transfer.Delivered);
+        _backlogTime = 0;
+        return ended;
     }
 
-    private ShortcutStep TryDial(double rate, long now)
+    private ShortcutStep TryDial(Measured period, long now)
     {
-        if (!_hadBacklog || now < _wait.Until)
+        if (!period.HadBacklog || period.Rate <= leastRate || now < _wait.Until)
             return ShortcutStep.None;
         _wait.OnReturned(now);
-        _udpRate = rate;
+        _udpRate = period.Rate;
+        _lag = 0;
         _wasFaster = false;
         _state = State.Dialing;
         return ShortcutStep.Dial;
     }
 
-    private void Judge(double rate, long now)
+    private void Judge(Measured period, long now)
     {
-        if (rate > _udpRate)
+        if (period.Rate > _udpRate)
         {
             _wasFaster = true;
             _until = now + Hold;
             _wait = new();
         }
-        if (now < _until)
-            return;
-
-        // Otherwise, the transfer has ended.
-        if (_hadBacklog)
+        if (period.HadBacklog)
+            _lag = Math.Max(0, _lag + (period.Length * (1 - (period.Rate / _udpRate))));
+        if (_lag > LongestLag)
             _wait.OnFailed(now);
-        _state = State.Leaving;
+        if (_lag > LongestLag || now >= _until)
+            _state = State.Leaving;
     }
+
+    /// <param name="Rate">The delivered bytes per nanosecond.</param>
+    /// <param name="Length">At least <see cref="Period"/>.</param>
+    /// <param name="HadBacklog">Whether data has waited for most of that time.</param>
+    private readonly record struct Measured(double Rate, long Length, bool HadBacklog);
 }

@@ -32,7 +32,15 @@ public sealed class ShortcutRuleSpec
     {
         Run(300, SlowTcp);
 
-        Assert.InRange(Run(1_200, SlowTcp), 0.001, 0.005);
+        Assert.InRange(Run(1_200, SlowTcp), 0.001, 0.002);
+    }
+
+    [Fact]
+    public void A_shortcut_that_becomes_slow_is_left_soon()
+    {
+        Run(10, FastTcp);
+
+        Assert.InRange(Run(1, tcp: 0.006), 0.2, 0.35);
     }
 
     [Fact]
@@ -49,7 +57,7 @@ public sealed class ShortcutRuleSpec
         for (var i = 0; i < 20; i++)
         {
             Run(0.12, SlowTcp);
-            Run(2, tcp: 0, udp: 0, hasBacklog: false);
+            Run(6, tcp: 0, udp: 0, hasBacklog: false);
         }
 
         Assert.Equal(20, _dials);
@@ -85,9 +93,9 @@ public sealed class ShortcutRuleSpec
 
         Assert.Equal(ShortcutStep.None, _rule.Poll(busy, 0));
         Assert.Equal(ShortcutStep.Enter, _rule.Poll(busy with { IsInFlight = false }, 0));
-        Assert.Equal(ShortcutStep.None, _rule.Poll(busy, ShortcutRule.Trial));
+        Assert.Equal(ShortcutStep.None, _rule.Poll(busy, ShortcutRule.Hold));
         Assert.True(_rule.IsChanging);
-        Assert.Equal(ShortcutStep.Leave, _rule.Poll(busy with { IsInFlight = false }, ShortcutRule.Trial));
+        Assert.Equal(ShortcutStep.Leave, _rule.Poll(busy with { IsInFlight = false }, ShortcutRule.Hold));
     }
 
     /// <returns>The share of the time in which the shortcut was used.</returns>

@@ -66,6 +66,19 @@ public sealed class ShortcutSpec : TwoPathsSpec
     }
 
     [Fact]
+    public async Task A_node_closes_its_shortcuts_before_its_transport_and_takes_no_more()
+    {
+        RemoteNode a = Start("a"), b = Start("b");
+        var id = await ConnectionIdAsync(a, b);
+        using var line = await DialerOf(a).OpenAsync(LinkOf(a).Peer, id);
+
+        await DialerOf(b).CloseAsync();
+
+        await Eventually.Holds(() => !line!.IsOpen, () => "The shortcut is still open.");
+        Assert.Null(await DialerOf(a).OpenAsync(LinkOf(a).Peer, id));
+    }
+
+    [Fact]
     public async Task A_shortcut_for_an_unknown_connection_is_refused()
     {
         RemoteNode a = Start("a"), b = Start("b");
@@ -104,7 +117,7 @@ public sealed class ShortcutSpec : TwoPathsSpec
         Assert.Equal(offers, LinkOf(a).Connection.Terms.Allows(Protocol.Wire.Features.Shortcuts));
     }
 
-    private static ShortcutDialer DialerOf(RemoteNode node) => TcpReplacement.Of(node.System)!.Shortcuts;
+    private static Shortcuts DialerOf(RemoteNode node) => TcpReplacement.Of(node.System)!.Shortcuts;
 
     private static OutboundLink LinkOf(RemoteNode node) => NodeWiring.Of(node.System)!.Local.Outbound.Single();
 

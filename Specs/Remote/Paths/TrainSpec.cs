@@ -55,6 +55,16 @@ public sealed class TrainSpec : TwoPathsSpec
     }
 
     [Fact]
+    public async Task Without_TLS_a_stranger_at_the_port_is_no_failed_handshake()
+    {
+        using var stranger = new MemoryStream("GET /health HTTP/1.1"u8.ToArray());
+
+        var greeting = await TcpGreeting.ReadAsync(stranger, new("a", 1), tls: null, new(32_000, IsBigEndian: false), core: null, default);
+
+        Assert.Equal(default, greeting);
+    }
+
+    [Fact]
     public async Task A_node_with_DotNetty_skips_the_offer_and_gets_no_train()
     {
         RemoteNode a = Start("a", Tcp), b = Start("b", Remoting.DotNetty);
