@@ -70,6 +70,9 @@ internal sealed class LocalNode
     /// </summary>
     public TransportCore Core { get; private set; } = null!;
 
+    /// <summary>Whether the following properties have their values. Akka's TCP port opens earlier.</summary>
+    public bool HasTransport => Core is not null;
+
     public NodeServices Services => Core.Services;
 
     public TransportClock Clock => Services.Clock;

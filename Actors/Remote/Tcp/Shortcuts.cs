@@ -56,8 +56,8 @@ internal sealed class Shortcuts(LocalNode local) : IShortcutDialer
     /// <summary>Answers a request. Returns null if this node has no such connection over UDP.</summary>
     public ShortcutEnd? TryAccept(ulong connectionId, AssociationHandle connection)
     {
-        var mayAccept = IsOn && !_isClosed;
-        if (!mayAccept || local.Core?.Inbound.Find(connectionId) is not { } link)
+        var mayAccept = local.HasTransport && IsOn && !_isClosed;
+        if (!mayAccept || local.Inbound.Find(connectionId) is not { } link)
             return null;
         var reader = new ShortcutReader(link, connection, _open);
         link.ReplaceShortcut(reader);

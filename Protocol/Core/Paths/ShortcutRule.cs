@@ -69,7 +69,7 @@ internal sealed class ShortcutRule(double leastRate = Pacer.HighRate)
         }
         if (!IsChanging || transfer.IsInFlight)
             return ShortcutStep.None;
-        _period = null;
+        BeginPeriod(transfer, now);
         _until = now + Hold;
         _state = _state == State.Entering ? State.Used : State.Udp;
         return IsUsed ? ShortcutStep.Enter : ShortcutStep.Leave;
@@ -101,9 +101,14 @@ internal sealed class ShortcutRule(double leastRate = Pacer.HighRate)
                 return null;
             ended = new((double)(transfer.Delivered - delivered) / length, length, HadBacklog: 2 * _backlogTime > length);
         }
+        BeginPeriod(transfer, now);
+        return ended;
+    }
+
+    private void BeginPeriod(in Transfer transfer, long now)
+    {
         _period = (now, transfer.Delivered);
         _backlogTime = 0;
-        return ended;
     }
 
     private ShortcutStep TryDial(Measured period, long now)
