@@ -499,6 +499,9 @@ internal sealed class SendSession
     {
         var isProbe = _loss.ProbesWanted > 0;
         Admission = Admission.Anything;
+
+        // A probe begins no burst.
+        _burstWindow = 0;
         if (IsSuspended)
             return isProbe || _isPingRequested || _pathToken is not null ? Mode.Data : Mode.Nothing;
         if (_lanes.HasSendable)
