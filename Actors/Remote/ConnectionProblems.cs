@@ -32,9 +32,11 @@ internal sealed class ConnectionProblems(
             return Problem.Fatal(NodeProblemKind.NotJoined, $"This node hasn't joined the cluster: {cause}.");
         if (ClosedPort() is { } port)
             return local.AllowsTcp ? null : Problem.Fatal(NodeProblemKind.PortClosed, $"This node can't exchange messages. {port}");
-        if (protocols.Problem is { } mismatch && statuses.Of(peers).All(peer => peer.Path == RemotePath.None))
-            return Problem.Fatal(NodeProblemKind.NodeMissing, mismatch);
-        return null;
+        if (protocols.Problem is not { } mismatch || statuses.Of(peers).Any(peer => peer.Path != RemotePath.None))
+            return null;
+
+        // A member works, also alone. A wrong address in its application must not take it from a load balancer.
+        return cluster?.Members is [_, ..] ? Missing(mismatch, isBad: true) : Problem.Fatal(NodeProblemKind.NodeMissing, mismatch);
     }
 
     private string? ClosedPort() => local.Core.Listener is { IsOpen: false } listener && WantsUdp

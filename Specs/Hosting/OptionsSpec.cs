@@ -68,4 +68,19 @@ public sealed class OptionsSpec
         Assert.Contains(
             "only that node uses TLS", (await node.Health()).Entries["actor-udp"].Description, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task An_address_with_another_use_of_TLS_does_not_make_a_lone_member_unhealthy()
+    {
+        await using var node = await HostedNode.StartRemoting();
+        var cluster = Cluster.Get(node.System);
+        await cluster.JoinAsync(cluster.SelfAddress);
+
+        Assert.Throws<Akka.Remote.RemoteTransportException>(() => node.System.ActorSelection("akka.ssl.tcp://shop@127.0.0.1:1/user/cart"));
+
+        await Eventually.Holds(() => node.Health().Result.Status != HealthStatus.Healthy, () => "The node is healthy.");
+        var entry = (await node.Health()).Entries["actor-udp"];
+        Assert.Equal(HealthStatus.Degraded, entry.Status);
+        Assert.Contains("only that node uses TLS", entry.Description, StringComparison.Ordinal);
+    }
 }

@@ -1,4 +1,4 @@
-# Alerts for nodes with ActorUdp. docs/guide/monitoring.md#alerts says what to do. Adjust the limits to your network.
+# Alerts for nodes with ActorUdp. docs/guide/monitoring.md#alerts says how to load them. Adjust the limits to your network.
 groups:
   - name: actorudp
     rules:
