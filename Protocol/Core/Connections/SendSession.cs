@@ -287,25 +287,10 @@ internal sealed class SendSession
     /// <summary>Datagrams take another path from now on.</summary>
     /// <param name="datagramSize">The size of its datagrams; 0: not known.</param>
     /// <param name="now">The current time.</param>
-    public void OnPathChanged(int datagramSize, long now)
-    {
-        _mtu.Restart(datagramSize, now);
-        ChooseDatagramSize(now);
-        if (_mtu.IsKnown && now >= DeliveryOverdueAt)
-            BeginAnew(now);
-        _ladder.Restart();
-        _throttle.OnOutage();
-    }
+    public void OnPathChanged(int datagramSize, long now) => ChangePath(datagramSize, hasLastEnded: false, now);
 
     /// <summary>Like <see cref="OnPathChanged"/>, but nothing more arrives on the last path.</summary>
-    public void OnPathReplaced(int datagramSize, long now)
-    {
-        _mtu.Restart(datagramSize, now);
-        ChooseDatagramSize(now);
-        BeginAnew(now);
-        _ladder.Restart();
-        _throttle.OnOutage();
-    }
+    public void OnPathReplaced(int datagramSize, long now) => ChangePath(datagramSize, hasLastEnded: true, now);
 
     /// <inheritdoc cref="ICongestionController.OnPathKind"/>
     public void OnPathKind(bool isStream) => _congestion.OnPathKind(isStream);
@@ -385,6 +370,16 @@ internal sealed class SendSession
         if (isTail)
             _loss.WatchTail(now);
         return packet.Size;
+    }
+
+    private void ChangePath(int datagramSize, bool hasLastEnded, long now)
+    {
+        _mtu.Restart(datagramSize, now);
+        ChooseDatagramSize(now);
+        if (hasLastEnded || (_mtu.IsKnown && now >= DeliveryOverdueAt))
+            BeginAnew(now);
+        _ladder.Restart();
+        _throttle.OnOutage();
     }
 
     private void BeginAnew(long now)

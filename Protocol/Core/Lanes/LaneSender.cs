@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Protocol;
@@ -44,10 +45,18 @@ internal sealed class LaneSender(int lane, ByteLog log)
     public long BytesRetransmitted { get; private set; }
 
     /// <summary>Whether there is data that flow control allows to send.</summary>
-    public bool HasSendable => (!_lost.IsEmpty && _lost.First.Start < SendLimit) || HasNewData(out _);
+    public bool HasSendable
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => HasUnsent && IsAnyAllowed();
+    }
 
     /// <summary>Whether data is known that must be sent, also if flow control doesn't allow it yet.</summary>
-    public bool HasUnsent => _readable > _next || !_lost.IsEmpty;
+    public bool HasUnsent
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => _readable > _next || !_lost.IsEmpty;
+    }
 
     /// <summary>The stream offset of the first byte that isn't acknowledged.</summary>
     public long FirstMissing => _acknowledgedPrefix;
@@ -58,12 +67,8 @@ internal sealed class LaneSender(int lane, ByteLog log)
     /// <summary>Whether flow control prevents data from being sent.</summary>
     public bool IsBlocked
     {
-        get
-        {
-            if (!_lost.IsEmpty && _lost.First.Start >= SendLimit)
-                return true;
-            return !HasNewData(out var isBlocked) && isBlocked;
-        }
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => HasUnsent && IsAnyHeldBack();
     }
 
     /// <summary>The value of <see cref="IsBlocked"/> at the last <see cref="PublishBlocked"/>. Any thread.</summary>
@@ -93,6 +98,7 @@ internal sealed class LaneSender(int lane, ByteLog log)
     }
 
     /// <summary>Finds new data in the log, unless a whole datagram of it is already known.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void FindNewData()
     {
         if (_readable - _next < Datagram.MaximumSize)
@@ -164,6 +170,11 @@ internal sealed class LaneSender(int lane, ByteLog log)
             _lost.AddExcept(Math.Max(range.Offset, _acknowledgedPrefix), range.End, _acknowledged);
     }
 
+    private bool IsAnyAllowed() => (!_lost.IsEmpty && _lost.First.Start < SendLimit) || HasNewData(out _);
+
+    private bool IsAnyHeldBack() => (!_lost.IsEmpty && _lost.First.Start >= SendLimit) || (!HasNewData(out var isBlocked) && isBlocked);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool HasNewData(out bool isBlocked)
     {
         var available = _readable - _next;
