@@ -6,6 +6,7 @@ using System.Runtime.Serialization;
 using ActorUdp.FastMessages.Packed;
 using ActorUdp.FastMessages.Records;
 using ActorUdp.Remote.Messages;
+using ActorUdp.Remote.Serializers;
 using ActorUdp.Remote.Settings;
 using Akka.Event;
 using MemoryPack;
@@ -76,19 +77,27 @@ internal sealed class FastFormats : IFormatPackage
         List<FormatOffer>? offers = null;
         foreach (var format in reader is { AcceptsFormats: false } ? [] : type.Formats)
         {
-            if (format.IsInexact || reader?.AnswerOf(format).IsNo == true || Serialize(content, format) is not { Bytes: { } bytes } formatted)
+            if (format.IsInexact || reader?.AnswerOf(format).IsNo == true || Lend(content, format) is not { Problem: null } lent)
                 continue;
-            if (Array.Exists(formatted.Formats, static part => part.MustVerify()))
-                VerifyLater(format, formatted);
-            var offer = ReferenceEquals(content, message)
+            if (Array.Exists(lent.Formats, static part => part.MustVerify()))
+                VerifyLater(format, lent.Keep());
+            var isAccepted = offers is null && reader is not null && IsAccepted(reader, lent.Formats) == true;
+            var isWhole = ReferenceEquals(content, message);
+            if (isAccepted && isWhole)
+            {
+                serialized = new(FastSerializer.Id, format.Manifest, []) { Lent = lent.Bytes, Reader = reader };
+                return true;
+            }
+            var bytes = Payloads.Copy(lent.Bytes.Span);
+            var offer = isWhole
                 ? new SerializedMessage(FastSerializer.Id, format.Manifest, bytes)
                 : encoder.SerializeByDefault(Replace(message, new EncodedMessage(format.Manifest, bytes)));
-            if (offers is null && reader is not null && IsAccepted(reader, formatted.Formats) == true)
+            if (isAccepted)
             {
                 serialized = offer with { Reader = reader };
                 return true;
             }
-            (offers ??= []).Add(new(formatted.Formats, offer));
+            (offers ??= []).Add(new(lent.Formats, offer));
         }
         if (offers is null)
         {
@@ -108,6 +117,10 @@ internal sealed class FastFormats : IFormatPackage
         }
         return true;
     }
+
+    /// <inheritdoc/>
+    public IPayloadReader? ReaderOf(int serializer, string manifest) =>
+        serializer == FastSerializer.Id ? _accepted.GetValueOrDefault(manifest) as IPayloadReader : null;
 
     /// <summary>Whether a process accepts several formats; null: it hasn't answered yet, but was asked.</summary>
     public bool? IsAccepted(Incarnation reader, MessageFormat[] formats)
@@ -255,19 +268,19 @@ internal sealed class FastFormats : IFormatPackage
     private object Replace(object message, EncodedMessage content) =>
         TypeOf(message.GetType()).Container is { } container ? container.With(message, Replace(container.MessageIn(message)!, content)) : content;
 
-    private FormattedMessage Serialize(object message, MessageFormat format)
+    private LentMessage Lend(object message, MessageFormat format)
     {
-        FormattedMessage formatted;
+        LentMessage formatted;
         try
         {
-            formatted = format.Serialize(message);
+            formatted = format.Lend(message);
         }
         catch (Exception e)
         {
             // Members of the application's types may throw anything.
-            formatted = new(null, [], e.Message);
+            formatted = new(default, [], e.Message);
         }
-        if (formatted.Bytes is null && format.TryReport())
+        if (formatted.Problem is not null && format.TryReport())
             _log.Warning("Some messages of type {MessageType} keep Akka's format: {Reason}.", format.Type, formatted.Problem);
         return formatted;
     }

@@ -1,3 +1,4 @@
+using ActorUdp.Remote.Serializers;
 using MessagePack;
 
 namespace ActorUdp.FastMessages;
@@ -66,7 +67,10 @@ internal abstract class MessageFormat(char prefix, Type type)
 
     /// <summary>Serializes a message.</summary>
     /// <returns>Without bytes if the message contains something that the format would change.</returns>
-    public abstract FormattedMessage Serialize(object message);
+    public FormattedMessage Serialize(object message) => Lend(message).Keep();
+
+    /// <summary>Like <see cref="Serialize"/>, but the bytes may be in a buffer that this thread uses for its next message.</summary>
+    public abstract LentMessage Lend(object message);
 
     /// <summary>Accepts any bytes, and throws any exception if they are invalid.</summary>
     public abstract object Deserialize(byte[] bytes);
@@ -92,3 +96,9 @@ internal abstract class MessageFormat(char prefix, Type type)
 /// <param name="Formats">The formats of the message and of objects inside it. Only processes that accept all can read it.</param>
 /// <param name="Problem">Why it doesn't fit.</param>
 internal readonly record struct FormattedMessage(byte[]? Bytes, MessageFormat[] Formats, string? Problem = null);
+
+/// <summary>The same, with bytes that are only valid until this thread serializes its next message. They are empty after a problem.</summary>
+internal readonly record struct LentMessage(ReadOnlyMemory<byte> Bytes, MessageFormat[] Formats, string? Problem = null)
+{
+    public FormattedMessage Keep() => new(Problem is null ? Payloads.Copy(Bytes.Span) : null, Formats, Problem);
+}

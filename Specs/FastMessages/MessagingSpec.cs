@@ -38,6 +38,22 @@ public sealed class MessagingSpec
     }
 
     [Fact]
+    public async Task Messages_keep_their_content_although_both_nodes_reuse_their_memory()
+    {
+        await using Node a = Node.Start(Node.Fast), b = Node.Start(Node.Fast);
+        b.Echo();
+        await a.UsesFastFormat(b, new Generic<byte[]>([1]), (sent, copy) => sent.Content.SequenceEqual(copy.Content));
+        var probe = a.Probe();
+        byte[][] sent = [.. Enumerable.Range(1, 300).Select(number => Enumerable.Repeat((byte)number, number * 997 % 70_000).ToArray())];
+
+        foreach (var content in sent)
+            a.Resolve(b, "user/echo").Tell(new Generic<byte[]>(content), probe);
+
+        var received = probe.ReceiveN(sent.Length, Node.Timeout).Cast<Generic<byte[]>>();
+        Assert.All(sent.Zip(received), pair => Assert.True(pair.First.SequenceEqual(pair.Second.Content)));
+    }
+
+    [Fact]
     public async Task References_to_actors_inside_messages_work()
     {
         await using Node a = Node.Start(Node.Fast), b = Node.Start(Node.Fast);

@@ -29,14 +29,14 @@ internal sealed class PackedFormat<T> : MessageFormat
     public override string Schema { get; }
 
     /// <inheritdoc/>
-    public override FormattedMessage Serialize(object message) => new(MemoryPackSerializer.Serialize((T)message, _options), _self);
+    public override LentMessage Lend(object message) => new(MemoryPackSerializer.Serialize((T)message, _options), _self);
 
     /// <inheritdoc/>
     public override object Deserialize(byte[] bytes) =>
         MemoryPackSerializer.Deserialize<T>(bytes, _options) ?? throw new MemoryPackSerializationException("the message is null");
 
     /// <inheritdoc/>
-    public override void Write(ref MessagePackWriter writer, object value, MessagePackSerializerOptions options) => writer.Write(Serialize(value).Bytes);
+    public override void Write(ref MessagePackWriter writer, object value, MessagePackSerializerOptions options) => writer.Write(Lend(value).Bytes.Span);
 
     /// <inheritdoc/>
     public override object Read(ref MessagePackReader reader, MessagePackSerializerOptions options) => Deserialize(reader.ReadBytes()!.Value.ToArray());

@@ -1,14 +1,15 @@
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
-using System.Text;
 using ActorUdp.Remote.Serializers;
 using MessagePack;
 
 namespace ActorUdp.FastMessages.Records;
 
-/// <summary>Writes names and the usual values with the bytes of <see cref="MessagePackWriter"/>, but with fewer calls.</summary>
+/// <summary>Writes single names and values through a <see cref="FlatOutput"/>, which needs fewer calls than the writer.</summary>
 internal static class DirectOutput
 {
+    // Enough for a decimal, a GUID, and a text with the shortest header.
+    private const int Room = 1 + MessagePackRange.MaxFixStringLength;
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void WriteName(ref MessagePackWriter writer, JsonName name)
     {
@@ -20,24 +21,17 @@ internal static class DirectOutput
     public static void WriteMemory<T>(ref MessagePackWriter writer, T value)
         where T : unmanaged
     {
-        var size = Unsafe.SizeOf<T>();
-        var target = writer.GetSpan(2 + size);
-        target[0] = MessagePackCode.Bin8;
-        target[1] = (byte)size;
-        MemoryMarshal.Write(target[2..], in value);
-        writer.Advance(2 + size);
+        var output = new FlatOutput(writer.GetSpan(Room));
+        output.TryWriteMemory(value);
+        writer.Advance(output.Written);
     }
 
-    /// <summary>Writes a text if it is short, and only has ASCII.</summary>
+    /// <summary>Writes a text if it is short and plain.</summary>
     public static bool TryWrite(ref MessagePackWriter writer, string text)
     {
-        if (text.Length > MessagePackRange.MaxFixStringLength)
-            return false;
-        var target = writer.GetSpan(1 + text.Length);
-        if (Ascii.FromUtf16(text, target[1..], out _) != System.Buffers.OperationStatus.Done)
-            return false;
-        target[0] = (byte)(MessagePackCode.MinFixStr + text.Length);
-        writer.Advance(1 + text.Length);
-        return true;
+        var output = new FlatOutput(writer.GetSpan(Room));
+        var isWritten = output.TryWriteShort(text);
+        writer.Advance(output.Written);
+        return isWritten;
     }
 }

@@ -10,17 +10,21 @@ namespace ActorUdp.FastMessages.Records;
 /// The generated code for a <i>flat</i> class: one whose members are all simple values. It handles a whole object in one call, or gives
 /// up, and the <see cref="RecordFormatter{T}"/> then begins again. No code of the application has run in that case. Thread-safe.
 /// </summary>
-/// <param name="TryWrite">Returns false if it has given up.</param>
+/// <param name="TryWrite">Returns the length; 0: it has given up.</param>
 /// <param name="TryRead">Returns null if it has given up.</param>
-internal sealed record FlatCode<T>(FlatCode<T>.Writer TryWrite, Func<DirectInput, T?> TryRead)
+internal sealed record FlatCode<T>(FlatCode<T>.Writer TryWrite, FlatCode<T>.Reader TryRead)
 {
-    public delegate bool Writer(ref FlatOutput output, T value);
+    public delegate int Writer(Span<byte> target, T value);
+
+    public delegate T? Reader(ReadOnlySpan<byte> source, out int length);
 
     /// <summary>Returns null if the type isn't flat.</summary>
     public static FlatCode<T>? Create(ConstructorInfo? constructor, RecordMember[] members)
     {
+        if (typeof(T).IsValueType || constructor is null)
+            return null;
         var hasShortHeader = members.Length is > 0 and <= MessagePackRange.MaxFixMapCount;
-        if (typeof(T).IsValueType || constructor is null || !hasShortHeader || !members.All(IsSimple))
+        if (!hasShortHeader || !members.All(IsSimple))
             return null;
         JsonName[] names = [.. members.Select((member, i) => NameOf(member, i == 0 ? members.Length : null))];
         return new(CreateWrite(members, names), CreateRead(constructor, members, names));
@@ -38,7 +42,8 @@ internal sealed record FlatCode<T>(FlatCode<T>.Writer TryWrite, Func<DirectInput
 
     private static Writer CreateWrite(RecordMember[] members, JsonName[] names)
     {
-        var output = Expression.Parameter(typeof(FlatOutput).MakeByRefType());
+        var target = Expression.Parameter(typeof(Span<byte>));
+        var output = Expression.Variable(typeof(FlatOutput));
         var value = Expression.Parameter(typeof(T));
         List<Expression> steps = [];
         foreach (var (member, name) in members.Zip(names))
@@ -48,12 +53,17 @@ internal sealed record FlatCode<T>(FlatCode<T>.Writer TryWrite, Func<DirectInput
             steps.Add(Expression.Call(output, nameof(FlatOutput.TryWriteName), null, Expression.Constant(name)));
             steps.Add(Expression.Call(output, write, Expression.Convert(Expression.MakeMemberAccess(value, member.Member), type)));
         }
-        return Expression.Lambda<Writer>(steps.Aggregate(Expression.AndAlso), output, value).Compile();
+        var begin = Expression.Assign(output, Expression.New(typeof(FlatOutput).GetConstructors()[0], target));
+        var written = Expression.Property(output, nameof(FlatOutput.Written));
+        var length = Expression.Condition(steps.Aggregate(Expression.AndAlso), written, Expression.Constant(0));
+        return Expression.Lambda<Writer>(Expression.Block([output], begin, length), target, value).Compile();
     }
 
-    private static Func<DirectInput, T?> CreateRead(ConstructorInfo constructor, RecordMember[] members, JsonName[] names)
+    private static Reader CreateRead(ConstructorInfo constructor, RecordMember[] members, JsonName[] names)
     {
-        var input = Expression.Parameter(typeof(DirectInput));
+        var source = Expression.Parameter(typeof(ReadOnlySpan<byte>));
+        var length = Expression.Parameter(typeof(int).MakeByRefType());
+        var input = Expression.Variable(typeof(DirectInput));
         ParameterExpression[] read = [.. members.Select(member => Expression.Variable(DirectInput.PlainTypeOf(member.Type)))];
         List<Expression> steps = [];
         for (var i = 0; i < members.Length; i++)
@@ -64,8 +74,10 @@ internal sealed record FlatCode<T>(FlatCode<T>.Writer TryWrite, Func<DirectInput
         Expression[] values = [.. members.Select((member, i) => Expression.Convert(read[i], member.Type))];
         Expression[] isFound = [.. members.Select(_ => Expression.Constant(true))];
         var create = RecordCreation.Of(typeof(T), constructor, members, values, isFound);
-        var body = Expression.Condition(steps.Aggregate(Expression.AndAlso), create, Expression.Default(typeof(T)));
-        return Expression.Lambda<Func<DirectInput, T?>>(Expression.Block(read, body), input).Compile();
+        var begin = Expression.Assign(input, Expression.New(typeof(DirectInput).GetConstructors()[0], source));
+        var end = Expression.Assign(length, Expression.Property(input, nameof(DirectInput.Consumed)));
+        var body = Expression.Condition(steps.Aggregate(Expression.AndAlso), Expression.Block(end, create), Expression.Default(typeof(T)));
+        return Expression.Lambda<Reader>(Expression.Block([input, .. read], begin, body), source, length).Compile();
     }
 }
 

@@ -11,16 +11,18 @@ namespace ActorUdp.FastMessages.Records;
 
 /// <summary>
 /// Writes the values that <see cref="DirectInput"/> reads into one piece of memory, with the bytes of <see cref="MessagePackWriter"/>.
-/// A method returns false if there is too little room, or the value is unusual.
+/// A method returns false if there is too little room, or the value is unusual. All are inlined, so that the position stays in registers.
 /// </summary>
 internal ref struct FlatOutput(Span<byte> target)
 {
     private const int LongestNumber = 9;
 
+    private readonly int _size = target.Length;
     private Span<byte> _rest = target;
 
-    /// <summary>The bytes that are still free.</summary>
-    public readonly int Room => _rest.Length;
+    public readonly int Written => _size - Room;
+
+    private readonly int Room => _rest.Length;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryWriteName(JsonName name)
@@ -31,10 +33,13 @@ internal ref struct FlatOutput(Span<byte> target)
         return Take(name.Length);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryWrite(bool value) => Room > 0 && TryWriteCode(value ? MessagePackCode.True : MessagePackCode.False, 0);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryWrite(int value) => TryWrite((long)value);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryWrite(long value)
     {
         if (Room < LongestNumber)
@@ -57,42 +62,40 @@ internal ref struct FlatOutput(Span<byte> target)
         return TryWriteCode(code, length);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryWrite(DateTime value) => TryWrite(value.ToBinary());
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryWrite(TimeSpan value) => TryWrite(value.Ticks);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryWrite(double value) =>
         Room > 0 && BinaryPrimitives.TryWriteDoubleBigEndian(_rest[1..], value) && TryWriteCode(MessagePackCode.Float64, sizeof(double));
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryWrite(decimal value) => TryWriteMemory(value);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryWrite(Guid value) => TryWriteMemory(value);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryWrite(string? value)
     {
-        if (Room < 2)
-            return false;
         if (value is null)
-            return TryWriteCode(MessagePackCode.Nil, 0);
-        if (value.Length <= MessagePackRange.MaxFixStringLength && Ascii.FromUtf16(value, _rest[1..], out _) == OperationStatus.Done)
-            return TryWriteCode((byte)(MessagePackCode.MinFixStr + value.Length), value.Length);
-        return TryWriteAnyText(value);
+            return Room > 0 && TryWriteCode(MessagePackCode.Nil, 0);
+        return TryWriteShort(value) || (WriteAnyText(value, _rest) is > 0 and var length && Take(length));
     }
 
-    private bool TryWriteAnyText(string value)
+    /// <summary>Writes a text if it is short and plain.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool TryWriteShort(string value)
     {
-        var length = value.Length <= byte.MaxValue ? Encoding.UTF8.GetByteCount(value) : int.MaxValue;
-        if (length > byte.MaxValue)
-            return false;
-        var head = length > MessagePackRange.MaxFixStringLength ? 2 : 1;
-        _rest[1] = (byte)length;
-        if (Utf8.FromUtf16(value, _rest[head..], out _, out _, replaceInvalidSequences: false) != OperationStatus.Done)
-            return false;
-        return TryWriteCode(head == 2 ? MessagePackCode.Str8 : (byte)(MessagePackCode.MinFixStr + length), head - 1 + length);
+        var fits = value.Length <= MessagePackRange.MaxFixStringLength && value.Length < Room;
+        return fits && PlainText.TryCopyPlain(value, _rest[1..]) && TryWriteCode((byte)(MessagePackCode.MinFixStr + value.Length), value.Length);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private bool TryWriteMemory<T>(T value)
+    public bool TryWriteMemory<T>(T value)
         where T : unmanaged
     {
         var size = Unsafe.SizeOf<T>();
@@ -101,6 +104,19 @@ internal ref struct FlatOutput(Span<byte> target)
         _rest[1] = (byte)size;
         MemoryMarshal.Write(_rest[2..], in value);
         return TryWriteCode(MessagePackCode.Bin8, 1 + size);
+    }
+
+    /// <summary>Returns the length with the header; 0: the text isn't written.</summary>
+    private static int WriteAnyText(string value, Span<byte> target)
+    {
+        var length = value.Length <= byte.MaxValue ? Encoding.UTF8.GetByteCount(value) : int.MaxValue;
+        if (length > byte.MaxValue || target.Length < 2)
+            return 0;
+        var head = length > MessagePackRange.MaxFixStringLength ? 2 : 1;
+        target[0] = head == 2 ? MessagePackCode.Str8 : (byte)(MessagePackCode.MinFixStr + length);
+        target[1] = (byte)length;
+        var status = Utf8.FromUtf16(value, target[head..], out _, out _, replaceInvalidSequences: false);
+        return status == OperationStatus.Done ? head + length : 0;
     }
 
     /// <summary>Puts a code in front of so many bytes that are already written.</summary>

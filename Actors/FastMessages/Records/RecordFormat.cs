@@ -9,7 +9,7 @@ namespace ActorUdp.FastMessages.Records;
 /// Messages of a type as MessagePack: a map from names to values, so that versions of the type may have different members.
 /// </summary>
 /// <typeparam name="T">The type.</typeparam>
-internal sealed class RecordFormat<T> : MessageFormat
+internal sealed class RecordFormat<T> : MessageFormat, IPayloadReader
 {
     // Buffers of large messages aren't kept.
     private const int MaximumKept = 1 << 20;
@@ -45,7 +45,7 @@ internal sealed class RecordFormat<T> : MessageFormat
     public override string Schema => _schema.Text;
 
     /// <inheritdoc/>
-    public override FormattedMessage Serialize(object message)
+    public override LentMessage Lend(object message)
     {
         var buffer = _buffer ?? new ArrayBufferWriter<byte>(1 << 10);
 
@@ -59,17 +59,31 @@ internal sealed class RecordFormat<T> : MessageFormat
         writer.Flush();
         _buffer = buffer.Capacity <= MaximumKept ? buffer : null;
         return options.Problem is { } problem
-            ? new(null, _self, problem)
-            : new(Payloads.Copy(buffer.WrittenSpan), options.Parts.Count == 0 ? _self : [this, .. options.Parts]);
+            ? new(default, _self, problem)
+            : new(buffer.WrittenMemory, options.Parts.Count == 0 ? _self : [this, .. options.Parts]);
     }
 
     /// <inheritdoc/>
-    public override object Deserialize(byte[] bytes)
+    public override object Deserialize(byte[] bytes) => Read(new ArraySegment<byte>(bytes));
+
+    /// <inheritdoc/>
+    public object Read(ArraySegment<byte> bytes)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new MessagePackReader(bytes.AsMemory());
         using var options = RecordOptions.Rent(_actors, _formats);
-        options.Input.Bytes = bytes;
+        options.Message = bytes;
         return _formatter.Deserialize(ref reader, options) ?? throw new MessagePackSerializationException("the message is null");
+    }
+
+    /// <inheritdoc/>
+    public object Read(ReadOnlySpan<byte> bytes)
+    {
+        // MessagePack can't read a span.
+        var copy = ArrayPool<byte>.Shared.Rent(bytes.Length);
+        bytes.CopyTo(copy);
+        var message = Read(new ArraySegment<byte>(copy, 0, bytes.Length));
+        ArrayPool<byte>.Shared.Return(copy);
+        return message;
     }
 
     /// <inheritdoc/>

@@ -146,10 +146,10 @@ internal sealed class RecordFormatter<T> : IMessagePackFormatter<T?>, IPrepared
     {
         var input = Expression.Variable(typeof(DirectInput), "input");
         var end = Expression.Label();
-        Expression takeOver = Expression.Call(input, nameof(DirectInput.TakeOver), null, _reader);
+        Expression message = Expression.Property(Expression.Convert(_options, typeof(RecordOptions)), nameof(RecordOptions.Message));
+        Expression takeOver = Expression.Assign(input, Expression.Call(typeof(DirectInput), nameof(DirectInput.TakeOver), null, _reader, message));
         Expression handBack = Expression.Call(input, nameof(DirectInput.HandBack), null, _reader);
-        Expression own = Expression.Property(Expression.Convert(_options, typeof(RecordOptions)), nameof(RecordOptions.Input));
-        List<Expression> body = [Expression.Assign(input, own), takeOver];
+        List<Expression> body = [takeOver];
         foreach (var (i, value) in values.Index())
         {
             Expression isNext = Expression.AndAlso(

@@ -30,8 +30,8 @@ internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
     /// <summary>The formats of the objects inside this message whose types it names.</summary>
     public List<MessageFormat> Parts { get; } = [];
 
-    /// <summary>Has the message that is read.</summary>
-    public DirectInput Input { get; } = new();
+    /// <summary>The message that is read.</summary>
+    public ArraySegment<byte> Message { get; set; }
 
     /// <summary>Whether to find out where a problem is.</summary>
     public bool Locates { get; set; }
@@ -53,7 +53,7 @@ internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
         _written.Clear();
         _read.Clear();
         Parts.Clear();
-        Input.Bytes = [];
+        Message = default;
         (Problem, _unfit, _depth) = (null, null, 0);
         _idle = this;
     }
@@ -103,6 +103,9 @@ internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
 
     /// <summary>An object was read.</summary>
     public void Remember(object value) => _read.Add(value);
+
+    /// <summary>Several objects were read.</summary>
+    public void RememberAll(ReadOnlySpan<object> values) => _read.AddRange(values);
 
     /// <summary>Returns an object that was read before.</summary>
     public object Find(int number) => _read[number - 1];

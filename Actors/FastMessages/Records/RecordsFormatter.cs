@@ -15,6 +15,8 @@ internal sealed class RecordsFormatter<T>(RecordFormatter<T> single) : IMessageP
     // Enough for most items. The writer gives all the room that it has.
     private const int LeastRoom = 512;
 
+    private readonly bool _isSealed = typeof(T).IsSealed;
+
     public void Serialize(ref MessagePackWriter writer, List<T?>? value, MessagePackSerializerOptions options)
     {
         if (value is null)
@@ -50,41 +52,39 @@ internal sealed class RecordsFormatter<T>(RecordFormatter<T> single) : IMessageP
         return items;
     }
 
-    private static int WriteRun(ref MessagePackWriter writer, FlatCode<T> flat, ReadOnlySpan<T?> items, RecordOptions state)
+    private static int ReadRun(ref MessagePackReader reader, FlatCode<T> flat, Span<T?> items, RecordOptions state)
+    {
+        var source = state.Message.AsSpan((int)reader.Consumed);
+        var count = 0;
+        var consumed = 0;
+        for (; count < items.Length && flat.TryRead(source[consumed..], out var length) is { } item; count++)
+        {
+            items[count] = item;
+            consumed += length;
+        }
+        if (count == 0)
+            return 0;
+        state.RememberAll(ReadOnlySpan<object>.CastUp<T>(items[..count]!));
+        reader.ReadRaw(consumed);
+        return count;
+    }
+
+    private int WriteRun(ref MessagePackWriter writer, FlatCode<T> flat, ReadOnlySpan<T?> items, RecordOptions state)
     {
         var target = writer.GetSpan(LeastRoom);
-        var output = new FlatOutput(target);
         var count = 0;
         var written = 0;
         foreach (var item in items)
         {
-            var isWritten = item?.GetType() == typeof(T) && flat.TryWrite(ref output, item);
-            if (!isWritten || !state.TryAddFlat(item!))
+            if (item is null || (!_isSealed && item.GetType() != typeof(T)))
+                break;
+            var length = flat.TryWrite(target[written..], item);
+            if (length == 0 || !state.TryAddFlat(item))
                 break;
             count++;
-            written = target.Length - output.Room;
+            written += length;
         }
         writer.Advance(written);
-        return count;
-    }
-
-    private static int ReadRun(ref MessagePackReader reader, FlatCode<T> flat, Span<T?> items, RecordOptions state)
-    {
-        var input = state.Input;
-        input.TakeOver(ref reader);
-        var count = 0;
-        for (; count < items.Length; count++)
-        {
-            var start = input.Position;
-            if (flat.TryRead(input) is not { } item)
-            {
-                input.Position = start;
-                break;
-            }
-            items[count] = item;
-            state.Remember(item);
-        }
-        input.HandBack(ref reader);
         return count;
     }
 

@@ -13,7 +13,7 @@ namespace ActorUdp.Remote;
 /// Akka's default serializer with the same identifier and the same bytes, only faster. Akka's configuration names it, so that Akka also uses it for
 /// messages inside others and for persisted events.
 /// </summary>
-internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer
+internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadReader
 {
     // Messages and stored events contain it, also if Akka's configuration doesn't.
     private const int DefaultIdentifier = 1;
@@ -118,15 +118,16 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer
     }
 
     public override object FromBinary(byte[] bytes, Type type) => bytes == _whoReads ? this
-        : HasAkkasSettings(out var converters) && TryRead(JsonInput.Rent(system, bytes, converters)) is (true, var message) ? message!
+        : HasAkkasSettings(out var converters) && TryRead(JsonInput.Rent(system, new ArraySegment<byte>(bytes), converters)) is (true, var message) ? message!
         : ReadWithNewtonsoft(bytes, type);
 
-    /// <summary>Reads a message without a manifest as Akka would, but usually without an array.</summary>
-    public object Read(ReadOnlySpan<byte> bytes) => HasAkkasSettings(out var converters)
-        && Serialization.WithTransport(system, (Json: this, Input: JsonInput.Rent(system, bytes, converters)), static state => state.Json.TryRead(state.Input))
-            is (true, var message)
-            ? message!
-            : Serialization.WithTransport(system, (Json: this, Bytes: bytes.ToArray()), static state => state.Json.ReadWithNewtonsoft(state.Bytes, null));
+    /// <inheritdoc/>
+    public object Read(ArraySegment<byte> bytes) =>
+        HasAkkasSettings(out var converters) ? Read(JsonInput.Rent(system, bytes, converters), bytes) : ReadCopy(bytes);
+
+    /// <inheritdoc/>
+    public object Read(ReadOnlySpan<byte> bytes) =>
+        HasAkkasSettings(out var converters) ? Read(JsonInput.Rent(system, bytes, converters), bytes) : ReadCopy(bytes);
 
     private static int IdentifierIn(Config config) => config.GetConfig("akka.actor.serialization-identifiers")?.AsEnumerable()
         .FirstOrDefault(row => Type.GetType(row.Key) == typeof(NewtonSoftJsonSerializer)).Value?.GetInt() ?? DefaultIdentifier;
@@ -238,6 +239,15 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer
             return default;
         }
     }
+
+    private object Read(JsonInput input, ReadOnlySpan<byte> bytes)
+    {
+        var (isRead, message) = Serialization.WithTransport(system, (Json: this, Input: input), static state => state.Json.TryRead(state.Input));
+        return isRead ? message! : ReadCopy(bytes);
+    }
+
+    private object ReadCopy(ReadOnlySpan<byte> bytes) =>
+        Serialization.WithTransport(system, (Json: this, Bytes: bytes.ToArray()), static state => state.Json.ReadWithNewtonsoft(state.Bytes, null));
 
     private object ReadWithNewtonsoft(byte[] bytes, Type? type)
     {

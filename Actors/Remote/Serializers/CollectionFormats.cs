@@ -34,7 +34,7 @@ internal sealed class ItemsFormat<T>(JsonFormats formats, Type type, byte[] name
 
     public override void Write(JsonOutput output, object value, bool hasNumber)
     {
-        if (!output.TryEnter(value))
+        if (!output.TryEnter(value, this))
             return;
         WriteHead(output, 0);
         output.WriteRaw(",\"$values\":["u8);
@@ -101,7 +101,7 @@ internal sealed class DictionaryFormat<TKey, T>(JsonFormats formats, Type type, 
 
     public override void Write(JsonOutput output, object value, bool hasNumber)
     {
-        if (output.TryWriteReference(value, hasNumber) || !output.TryEnter(value))
+        if (output.TryWriteReference(value, hasNumber) || !output.TryEnter(value, this))
             return;
         WriteHead(output, hasNumber ? output.Graph.Count : 0);
         foreach ((var key, var item) in (Dictionary<TKey, T>)value)

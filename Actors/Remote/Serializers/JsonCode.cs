@@ -74,6 +74,47 @@ internal static class JsonCode
             : Expression.Convert(Expression.Call(slot, nameof(JsonSlot.Read), null, input), type);
     }
 
+    /// <summary>Creates the code that writes the value of a member while a <see cref="JsonPen"/> is lowered. It isn't null.</summary>
+    public static Expression WriteMember(JsonFormats formats, Expression output, Expression pen, Expression value, bool hasNumber)
+    {
+        var type = DirectTypeOf(formats, value.Type);
+        if (type is not null)
+            return Expression.Call(pen, typeof(JsonPen).GetMethod(nameof(JsonPen.Write), [type])!, Expression.Convert(value, type));
+        return Lifted(pen, Write(formats, output, value, hasNumber));
+    }
+
+    /// <summary>Creates the code that reads the value of a member into a variable while a <see cref="JsonScanner"/> is lowered.</summary>
+    public static Expression ReadMember(JsonFormats formats, Expression input, Expression scanner, Expression value)
+    {
+        var type = DirectTypeOf(formats, value.Type);
+        if (type is not null)
+            return Expression.Assign(value, Expression.ConvertChecked(Expression.Call(scanner, $"Read{type.Name}", null), value.Type));
+        return Lifted(scanner, Expression.Assign(value, Read(formats, input, value.Type)));
+    }
+
+    /// <summary>Creates the code that lifts a pen or a scanner while other code runs.</summary>
+    public static Expression Lifted(Expression tool, Expression code) =>
+        Expression.Block(Expression.Call(tool, nameof(JsonPen.Lift), null), code, Expression.Call(tool, nameof(JsonPen.Lower), null));
+
+    /// <summary>Returns up to eight bytes as a number. The first one is the lowest.</summary>
+    public static ulong WordOf(ReadOnlySpan<byte> bytes)
+    {
+        var word = 0UL;
+        for (var i = 0; i < bytes.Length; i++)
+            word |= (ulong)bytes[i] << (8 * i);
+        return word;
+    }
+
+    /// <summary>The type as which pens and scanners handle a value; null: they don't.</summary>
+    private static Type? DirectTypeOf(JsonFormats formats, Type type)
+    {
+        if (!IsSupported(formats, type))
+            return null;
+        if (type == typeof(string) || type == typeof(int) || type == typeof(long) || type == typeof(decimal))
+            return type;
+        return IsLikeLong(type) && Type.GetTypeCode(type) != TypeCode.UInt64 ? typeof(long) : null;
+    }
+
     private static bool IsLikeLong(Type type) => type.IsEnum || Type.GetTypeCode(type)
         is TypeCode.SByte or TypeCode.Byte or TypeCode.Int16 or TypeCode.UInt16 or TypeCode.UInt32;
 

@@ -15,7 +15,13 @@ internal abstract class JsonFormat(Type type, byte[]? name = null, params IEnume
 
     public Type Type => type;
 
+    /// <summary>The type as a number, which is cheaper to store.</summary>
+    public nint Handle { get; } = type.TypeHandle.Value;
+
     public byte[] Name { get; } = name ?? [];
+
+    /// <summary>Whether an object of this type may say that it equals one of another type.</summary>
+    public bool MayEqualOthers { get; } = PlainCode.MayEqualOtherTypes(type);
 
     /// <summary>Whether a converter takes the type or one of its parts. The answer can change between messages.</summary>
     public bool IsConverted(List<JsonConverter> converters)
@@ -45,16 +51,9 @@ internal abstract class JsonFormat(Type type, byte[]? name = null, params IEnume
     /// <summary>Writes the beginning of an object, up to the name of its type.</summary>
     protected void WriteHead(JsonOutput output, int number)
     {
-        if (number == 0)
-        {
-            output.WriteRaw("{\"$type\":\""u8);
-        }
-        else
-        {
-            output.WriteRaw("{\"$id\":\""u8);
-            output.Write((long)number);
-            output.WriteRaw("\",\"$type\":\""u8);
-        }
+        var pen = output.LowerPen();
+        pen.WriteHead(number);
+        pen.Lift();
         output.WriteRaw(Name);
     }
 }
@@ -106,7 +105,7 @@ internal sealed class SurrogatedFormat(JsonFormats formats, Type type) : JsonFor
 
     public override void Write(JsonOutput output, object value, bool hasNumber)
     {
-        if (output.TryEnter(value))
+        if (output.TryEnter(value, this))
         {
             var replaced = value is IActorRef actor ? ForeignActor.Reachable(output.System, actor) : (ISurrogated)value;
             _surrogate.Write(output, replaced.ToSurrogate(output.System), hasNumber: true);

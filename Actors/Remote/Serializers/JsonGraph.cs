@@ -21,6 +21,7 @@ internal sealed class JsonGraph
     private const int Spread = 4;
 
     private readonly Held[] _path = new Held[MaximumDepth];
+    private readonly Level[] _levels = new Level[MaximumDepth];
     private Held[] _objects = new Held[Few];
 
     // The numbers by the objects' hash codes; 0: free. Empty for few objects.
@@ -79,18 +80,27 @@ internal sealed class JsonGraph
     }
 
     /// <summary>Begins an object. Returns false if it's inside itself or too deep.</summary>
-    public bool TryEnter(object value)
+    public bool TryEnter(object value, JsonFormat format)
+    {
+        if (!MayEnter(value, format))
+            return false;
+        _levels[_depth] = new(format.Handle, format.MayEqualOthers);
+        _path[_depth++].Value = value;
+        return true;
+    }
+
+    /// <summary>The same for an object that contains no others, and needs no <see cref="Leave"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool MayEnter(object value, JsonFormat format)
     {
         for (var i = 0; i < _depth; i++)
         {
             // Not the reference: Newtonsoft takes an object for one around it if they are equal.
-            if (_path[i].Value!.Equals(value))
+            var level = _levels[i];
+            if ((level.MayEqualOthers || level.Type == format.Handle) && _path[i].Value!.Equals(value))
                 return false;
         }
-        if (_depth == MaximumDepth)
-            return false;
-        _path[_depth++].Value = value;
-        return true;
+        return _depth < MaximumDepth;
     }
 
     public void Leave() => _path[--_depth].Value = null;
@@ -108,6 +118,7 @@ internal sealed class JsonGraph
         _depth = 0;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ref int SlotOf(object value)
     {
         for (var index = RuntimeHelpers.GetHashCode(value); ; index++)
@@ -118,9 +129,11 @@ internal sealed class JsonGraph
         }
     }
 
-    // An array of objects would check the type of each one that is stored.
-    private record struct Held(object? Value);
+    private readonly record struct Level(nint Type, bool MayEqualOthers);
 }
+
+/// <summary>An item of an array. An array of objects would check the type of each one that is stored.</summary>
+internal record struct Held(object? Value);
 
 /// <summary>The objects of a message that were read with a number. Others can refer to them. Owned by one thread.</summary>
 internal sealed class JsonReferences
@@ -129,8 +142,8 @@ internal sealed class JsonReferences
     private const int MinimumLength = 8;
 
     // Larger arrays are pooled, because allocating them causes full garbage collections.
-    private readonly object?[] _few = new object?[256];
-    private object?[] _objects;
+    private readonly Held[] _few = new Held[256];
+    private Held[] _objects;
     private int _count;
 
     public JsonReferences() => _objects = _few;
@@ -139,25 +152,19 @@ internal sealed class JsonReferences
     /// <param name="number">The number, from 1.</param>
     /// <param name="value">The object.</param>
     /// <param name="messageLength">Limits the number.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryAdd(int number, object value, int messageLength)
     {
         if (number > _objects.Length && number <= messageLength / MinimumLength)
-        {
-            var larger = ArrayPool<object?>.Shared.Rent(Math.Max(number, 2 * _objects.Length));
-            var count = _count;
-            Array.Clear(larger);
-            Array.Copy(_objects, larger, count);
-            Clear();
-            (_objects, _count) = (larger, count);
-        }
-        if (number <= 0 || number > _objects.Length || _objects[number - 1] is not null)
+            Grow(number);
+        if (number <= 0 || number > _objects.Length || _objects[number - 1].Value is not null)
             return false;
-        _objects[number - 1] = value;
+        _objects[number - 1].Value = value;
         _count = Math.Max(_count, number);
         return true;
     }
 
-    public object? Find(int number) => number > 0 && number <= _count ? _objects[number - 1] : null;
+    public object? Find(int number) => number > 0 && number <= _count ? _objects[number - 1].Value : null;
 
     public void Clear()
     {
@@ -165,8 +172,18 @@ internal sealed class JsonReferences
         _count = 0;
         if (_objects != _few)
         {
-            ArrayPool<object?>.Shared.Return(_objects);
+            ArrayPool<Held>.Shared.Return(_objects);
             _objects = _few;
         }
+    }
+
+    private void Grow(int length)
+    {
+        var larger = ArrayPool<Held>.Shared.Rent(Math.Max(length, 2 * _objects.Length));
+        var count = _count;
+        Array.Clear(larger);
+        Array.Copy(_objects, larger, count);
+        Clear();
+        (_objects, _count) = (larger, count);
     }
 }

@@ -2,7 +2,6 @@ using System.Buffers.Text;
 using System.Globalization;
 using System.Numerics;
 using System.Runtime.CompilerServices;
-using System.Runtime.Intrinsics;
 using System.Text;
 using System.Text.Json;
 using Newtonsoft.Json;
@@ -23,11 +22,12 @@ internal sealed class JsonInput : IDisposable
 
     private readonly JsonReferences _objects = new();
 
-    // A copy of the message ends where this array ends, so that its length also limits the reading.
+    // For a copy of the message.
     private byte[] _buffer = [];
     private byte[] _bytes = _ends;
     private int _start;
     private int _at;
+    private int _end;
     private int _depth;
 
     private JsonInput()
@@ -56,34 +56,37 @@ internal sealed class JsonInput : IDisposable
     public bool HasSkippedCode { get; private set; }
 
     /// <summary>Whether the message ended after the last value.</summary>
-    public bool IsAtEnd => _at == _bytes.Length;
+    public bool IsAtEnd => _at == _end;
 
-    public byte Next => _bytes[_at];
+    public byte Next => Rest[0];
 
     public bool IsAtNull => Next == 'n';
 
-    public ReadOnlySpan<byte> Rest => _bytes.AsSpan(_at);
+    public ReadOnlySpan<byte> Rest
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => _bytes.AsSpan(_at, _end - _at);
+    }
 
     /// <summary>Returns this thread's input. While it's in use, a message inside the message gets another one.</summary>
-    public static JsonInput Rent(ExtendedActorSystem system, byte[] bytes, List<JsonConverter>? converters)
+    public static JsonInput Rent(ExtendedActorSystem system, ArraySegment<byte> bytes, List<JsonConverter>? converters)
     {
         var input = _idle ?? new JsonInput();
         _idle = null;
         input.System = system;
         input.Converters = converters;
-        input._bytes = bytes;
+        input.Begin(bytes);
         return input;
     }
 
     /// <summary>The same for a message without an array of its own.</summary>
     public static JsonInput Rent(ExtendedActorSystem system, ReadOnlySpan<byte> bytes, List<JsonConverter>? converters)
     {
-        var input = Rent(system, _ends, converters);
+        var input = Rent(system, new ArraySegment<byte>(_ends), converters);
         if (input._buffer.Length < bytes.Length)
             input._buffer = new byte[BitOperations.RoundUpToPowerOf2((uint)bytes.Length)];
-        input._bytes = input._buffer;
-        input._at = input._start = input._buffer.Length - bytes.Length;
-        bytes.CopyTo(input._buffer.AsSpan(input._start));
+        bytes.CopyTo(input._buffer);
+        input.Begin(new(input._buffer, 0, bytes.Length));
         return input;
     }
 
@@ -105,17 +108,16 @@ internal sealed class JsonInput : IDisposable
         HasFailed = false;
         HasSkippedCode = false;
         RunsCode = false;
-        _bytes = _ends;
-        _at = _start = 0;
+        Begin(_ends);
         _depth = 0;
         _idle = _buffer.Length > JsonOutput.MaximumKept ? null : this;
     }
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public void Fail()
     {
         HasFailed = true;
-        _bytes = _ends;
-        _at = _start = 0;
+        Begin(_ends);
     }
 
     public T? Fail<T>()
@@ -127,6 +129,7 @@ internal sealed class JsonInput : IDisposable
 
     /// <summary>Returns false if code of the application must not run yet.</summary>
     /// <param name="isPlain">Whether the application can't notice that the code runs.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryRunCode(bool isPlain)
     {
         if (!isPlain && !RunsCode)
@@ -151,7 +154,7 @@ internal sealed class JsonInput : IDisposable
     /// <returns>The object.</returns>
     public object Remember(int number, object value)
     {
-        if (number != 0 && !_objects.TryAdd(number, value, _bytes.Length - _start))
+        if (number != 0 && !_objects.TryAdd(number, value, _end - _start))
             Fail();
         return value;
     }
@@ -170,12 +173,27 @@ internal sealed class JsonInput : IDisposable
 
     public void Skip(int bytes) => _at += bytes;
 
+    /// <summary>All of the message is read, except so many bytes.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void ContinueBefore(int rest) => _at = _end - rest;
+
     /// <summary>Continues after some bytes. Fails if others are next.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Expect(ReadOnlySpan<byte> expected)
     {
         if (!TrySkip(expected))
             Fail();
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool TryEndObject() => TrySkip("}"u8);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public JsonScanner LowerScanner()
+    {
+        var scanner = new JsonScanner(this);
+        scanner.Lower();
+        return scanner;
     }
 
     public bool TryReadNull() => IsAtNull && TrySkip("null"u8);
@@ -201,11 +219,10 @@ internal sealed class JsonInput : IDisposable
             return null;
         }
         rest = rest[1..];
-        if (LengthOfShortText(rest) is >= 0 and var length)
+        if (PlainText.LengthOf(rest) is >= 0 and var length)
         {
-            // It is the same as UTF-8 for these bytes, and needn't check them again.
             _at += length + 2;
-            return Encoding.Latin1.GetString(rest[..length]);
+            return PlainText.Create(rest[..length]);
         }
         return ReadAnyText(rest);
     }
@@ -222,9 +239,10 @@ internal sealed class JsonInput : IDisposable
 
     public long ReadInt64()
     {
-        var (value, length) = JsonNumber.ReadPositive(Rest);
-        _at += length;
-        return length > 0 ? value : ReadAnyInt64();
+        var scanner = LowerScanner();
+        var value = scanner.ReadInt64();
+        scanner.Lift();
+        return value;
     }
 
     public ulong ReadUInt64()
@@ -251,9 +269,9 @@ internal sealed class JsonInput : IDisposable
 
     public int ReadInt32()
     {
-        Expect("{\"$\":\"I"u8);
-        var value = checked((int)ReadInt64());
-        Expect("\"}"u8);
+        var scanner = LowerScanner();
+        var value = scanner.ReadInt32();
+        scanner.Lift();
         return value;
     }
 
@@ -264,16 +282,10 @@ internal sealed class JsonInput : IDisposable
 
     public decimal ReadDecimal()
     {
-        var mark = "{\"$\":\"M"u8;
-        if (Rest.StartsWith(mark) && JsonNumber.ReadShort(Rest[mark.Length..], out var value) is > 0 and var length)
-        {
-            _at += mark.Length + length;
-            Expect("\"}"u8);
-            return value;
-        }
-        return decimal.TryParse(MarkedNumber('M'), NumberStyles.Number, NumberFormatInfo.InvariantInfo, out value)
-            ? value
-            : Fail<decimal>();
+        var scanner = LowerScanner();
+        var value = scanner.ReadDecimal();
+        scanner.Lift();
+        return value;
     }
 
     // Akka's converter doesn't know the nullable types.
@@ -308,18 +320,29 @@ internal sealed class JsonInput : IDisposable
 
     public DateTimeOffset ReadDateTimeOffset() => JsonTime.TryRead(SimpleText(), out DateTimeOffset value) ? value : Fail<DateTimeOffset>();
 
-    /// <summary>Finds the quotation mark within one vector. Returns -1 unless only unescaped ASCII precedes it.</summary>
-    private static int LengthOfShortText(ReadOnlySpan<byte> text)
-    {
-        if (text.Length < Vector128<byte>.Count)
-            return -1;
-        var start = Vector128.Create(text);
-        var quotes = Vector128.Equals(start, Vector128.Create((byte)'"'));
-        var escapes = Vector128.Equals(start, Vector128.Create((byte)'\\'));
+    /// <summary>Reads a decimal that is too unusual for a scanner.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public decimal ParseDecimal() =>
+        decimal.TryParse(MarkedNumber('M'), NumberStyles.Number, NumberFormatInfo.InvariantInfo, out var value) ? value : Fail<decimal>();
 
-        // Bytes beyond ASCII have their highest bit set, too.
-        var first = BitOperations.TrailingZeroCount((quotes | escapes | start).ExtractMostSignificantBits());
-        return first < Vector128<byte>.Count && text[first] == '"' ? first : -1;
+    /// <summary>The same for an integer.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public long ParseInt64()
+    {
+        if (!Utf8Parser.TryParse(Rest, out long value, out var length)
+            || Rest[..length] is [(byte)'+', ..] or [(byte)'0', _, ..] or [(byte)'-', (byte)'0', _, ..])
+        {
+            return Fail<long>();
+        }
+        _at += length;
+        return value;
+    }
+
+    private void Begin(ArraySegment<byte> bytes)
+    {
+        _bytes = bytes.Array!;
+        _at = _start = bytes.Offset;
+        _end = bytes.Offset + bytes.Count;
     }
 
     private string? ReadAnyText(ReadOnlySpan<byte> rest)
@@ -337,17 +360,6 @@ internal sealed class JsonInput : IDisposable
         reader.Read();
         _at += (int)reader.BytesConsumed;
         return reader.GetString();
-    }
-
-    private long ReadAnyInt64()
-    {
-        if (!Utf8Parser.TryParse(Rest, out long value, out var length)
-            || Rest[..length] is [(byte)'+', ..] or [(byte)'0', _, ..] or [(byte)'-', (byte)'0', _, ..])
-        {
-            return Fail<long>();
-        }
-        _at += length;
-        return value;
     }
 
     private ReadOnlySpan<byte> NumberToken()

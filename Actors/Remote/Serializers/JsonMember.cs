@@ -17,7 +17,7 @@ internal sealed record JsonMember(Type Owner, JsonProperty Contract, MemberInfo 
     private const BindingFlags Own = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     /// <summary>The name in messages, with the comma before and the colon after it.</summary>
-    public JsonName Name { get; } = new(Encoding.UTF8.GetBytes($",{JsonConvert.ToString(Contract.PropertyName!)}:"));
+    public byte[] Name { get; } = Encoding.UTF8.GetBytes($",{JsonConvert.ToString(Contract.PropertyName!)}:");
 
     public Type Type => Contract.PropertyType!;
 

@@ -19,13 +19,20 @@ internal sealed class JsonName(byte[] bytes)
     /// <summary>Whether a text begins with this name.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool Begins(ReadOnlySpan<byte> text) =>
-        Length <= Short && text.Length >= Short ? (Vector128.Create(text) & _mask) == _start : text.StartsWith(bytes);
+        Length <= Short && text.Length >= Short ? (Vector128.Create(text) & _mask) == _start : BeginsAny(text);
 
     /// <summary>Writes the name. It may also change the bytes behind it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void CopyTo(Span<byte> target)
     {
         if (Length > Short || !_start.TryCopyTo(target))
-            bytes.CopyTo(target);
+            CopyAny(target);
     }
+
+    // Generated code is shorter and faster without these two.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private bool BeginsAny(ReadOnlySpan<byte> text) => text.StartsWith(bytes);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void CopyAny(Span<byte> target) => bytes.CopyTo(target);
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Newtonsoft.Json;
 
 namespace ActorUdp.Remote.Serializers;
@@ -29,36 +30,40 @@ internal static class JsonNumber
             && double.TryParse(token, NumberStyles.Float, CultureInfo.InvariantCulture, out value));
 
     /// <summary>Reads up to 18 digits, the first of which isn't 0. The length is 0 if the bytes begin with anything else.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static (long Value, int Length) ReadPositive(ReadOnlySpan<byte> bytes)
     {
-        var (value, length) = (0L, 0);
-        for (; length < bytes.Length && char.IsAsciiDigit((char)bytes[length]); length++)
-            value = (10 * value) + (bytes[length] - '0');
+        var (value, length) = ReadDigits(bytes, 0, 0);
         return length is > 0 and <= 18 && bytes[0] != '0' ? (value, length) : default;
     }
 
     /// <summary>Reads a decimal like -12.50 with up to 18 digits. .NET's parser takes several times as long.</summary>
-    /// <returns>Its length; 0 if the bytes begin with anything else.</returns>
-    public static int ReadShort(ReadOnlySpan<byte> bytes, out decimal value)
+    /// <returns>Its length is 0 if the bytes begin with anything else.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static (long Digits, byte Scale, bool IsNegative, int Length) ReadShort(ReadOnlySpan<byte> bytes)
     {
         var start = bytes is [(byte)'-', ..] ? 1 : 0;
-        var (digits, point, end) = (0L, 0, start);
-        for (; end < bytes.Length; end++)
+        var (digits, point) = ReadDigits(bytes, start, 0);
+        var (end, scale) = (point, 0);
+        if (point > start && point < bytes.Length && bytes[point] == '.')
         {
-            if (char.IsAsciiDigit((char)bytes[end]))
-                digits = (10 * digits) + (bytes[end] - '0');
-            else if (bytes[end] == '.' && point == 0 && end > start)
-                point = end + 1;
-            else
-                break;
+            (digits, end) = ReadDigits(bytes, point + 1, digits);
+            scale = end - point - 1;
         }
         var fits = digits != 0 && end - start <= 18;
-        value = fits ? new decimal((int)digits, (int)(digits >> 32), 0, start == 1, (byte)(point == 0 ? 0 : end - point)) : 0;
-        return fits ? end : 0;
+        return (digits, (byte)scale, start == 1, fits ? end : 0);
     }
 
     /// <summary>Writes a decimal as .NET does, and returns its length. The target must have room for each decimal.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Write(decimal value, Span<byte> target)
+    {
+        var bits = Unsafe.BitCast<decimal, DecimalBits>(value);
+        var isUsual = bits is { High: 0, Low: < Digits.Limit, Flags: >= 1 << DecimalBits.ScaleShift and < Digits.Step << DecimalBits.ScaleShift };
+        return isUsual ? Digits.Write((uint)bits.Low, bits.Flags >> DecimalBits.ScaleShift, target) : WriteAny(value, target);
+    }
+
+    private static int WriteAny(decimal value, Span<byte> target)
     {
         Span<int> bits = [0, 0, 0, 0];
         decimal.GetBits(value, bits);
@@ -80,6 +85,15 @@ internal static class JsonNumber
         for (int first = 0, last = length - 1; first < last; first++, last--)
             (target[first], target[last]) = (target[last], target[first]);
         return length;
+    }
+
+    /// <summary>Appends the digits from an offset on to a value. Also returns where they end.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static (long Value, int End) ReadDigits(ReadOnlySpan<byte> bytes, int at, long value)
+    {
+        for (; (uint)at < (uint)bytes.Length && (uint)(bytes[at] - '0') is <= 9 and var digit; at++)
+            value = (10 * value) + digit;
+        return (value, at);
     }
 
     /// <summary>Reads digits that <see cref="double"/> represents exactly, so that one division gives the nearest value.</summary>
@@ -106,5 +120,11 @@ internal static class JsonNumber
         value = digits / _powers[token.Length - point - 1];
         value = isNegative ? -value : value;
         return true;
+    }
+
+    /// <summary>The layout of a decimal, which .NET shares with COM. The flags are negative for a negative number.</summary>
+    private readonly record struct DecimalBits(int Flags, uint High, ulong Low)
+    {
+        public const int ScaleShift = 16;
     }
 }

@@ -24,11 +24,8 @@ internal sealed class JsonOutput : IDisposable
     // The longest number is a decimal with 31 characters. The text around a value of Akka's converter has 9.
     private const int MaximumNumber = 64;
 
-    // For so few characters, one loop is faster than a search and a copy with vectors.
-    private const int ShortText = 12;
-
     private static readonly SearchValues<char> _plain =
-        SearchValues.Create([.. Enumerable.Range(0, 128).Select(c => (char)c).Where(IsPlain)]);
+        SearchValues.Create([.. Enumerable.Range(0, 128).Select(c => (char)c).Where(PlainText.IsPlain)]);
 
     private static readonly SearchValues<char> _escaped =
         SearchValues.Create([.. Enumerable.Range(0, ' ').Select(c => (char)c), '"', '\\', '\u0085', '\u2028', '\u2029']);
@@ -106,12 +103,18 @@ internal sealed class JsonOutput : IDisposable
         _length += bytes.Length;
     }
 
+    /// <summary>Returns the rest of the buffer, which has at least this length.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public void WriteName(JsonName name)
+    public Span<byte> Reserve(int length)
     {
-        name.CopyTo(Reserve(name.Length));
-        _length += name.Length;
+        if (_buffer.Length - _length < length)
+            Grow(length);
+        return _buffer.AsSpan(_length);
     }
+
+    /// <summary>All of the buffer is written, except so many bytes.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void EndBefore(int free) => _length = _buffer.Length - free;
 
     /// <summary>Writes bytes as a text in Base64.</summary>
     public void WriteBase64(ReadOnlySpan<byte> bytes)
@@ -123,12 +126,21 @@ internal sealed class JsonOutput : IDisposable
         _length += written + 2;
     }
 
+    /// <summary>Returns a pen for one value.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public JsonPen LowerPen()
+    {
+        var pen = new JsonPen(this, JsonPen.RoomOfValue);
+        pen.Lower();
+        return pen;
+    }
+
     public void WriteNull() => WriteRaw("null"u8);
 
     /// <summary>Begins an object. Fails if it's inside itself or too deep.</summary>
-    public bool TryEnter(object value)
+    public bool TryEnter(object value, JsonFormat format)
     {
-        HasFailed |= !Graph.TryEnter(value);
+        HasFailed |= !Graph.TryEnter(value, format);
         return !HasFailed;
     }
 
@@ -137,14 +149,13 @@ internal sealed class JsonOutput : IDisposable
     /// <summary>Writes only the number of an object that occurred before. Returns false for others.</summary>
     /// <param name="value">The object.</param>
     /// <param name="hasNumber">Whether it otherwise gets the next number.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryWriteReference(object value, bool hasNumber)
     {
         var number = hasNumber ? Graph.FindOrAdd(value) : Graph.NumberOf(value);
         if (number == 0)
             return false;
-        WriteRaw("{\"$ref\":\""u8);
-        Write((long)number);
-        WriteRaw("\"}"u8);
+        WriteReference(number);
         return true;
     }
 
@@ -160,11 +171,7 @@ internal sealed class JsonOutput : IDisposable
 
     public void Write(char value) => Write(value.ToString());
 
-    public void Write(long value)
-    {
-        Utf8Formatter.TryFormat(value, Reserve(MaximumNumber), out var written);
-        _length += written;
-    }
+    public void Write(long value) => _length += Digits.Write(value, Reserve(MaximumNumber));
 
     public void Write(ulong value)
     {
@@ -187,12 +194,11 @@ internal sealed class JsonOutput : IDisposable
         WriteFloat<double>(value);
     }
 
-    // Akka's converter marks these types, because Newtonsoft reads each number as a long, double or decimal if the type isn't known.
     public void Write(int value)
     {
-        WriteRaw("{\"$\":\"I"u8);
-        Write((long)value);
-        WriteRaw("\"}"u8);
+        var pen = LowerPen();
+        pen.Write(value);
+        pen.Lift();
     }
 
     public void Write(float value)
@@ -205,9 +211,9 @@ internal sealed class JsonOutput : IDisposable
 
     public void Write(decimal value)
     {
-        WriteRaw("{\"$\":\"M"u8);
-        _length += JsonNumber.Write(value, Reserve(MaximumNumber));
-        WriteRaw("\"}"u8);
+        var pen = LowerPen();
+        pen.Write(value);
+        pen.Lift();
     }
 
     // The converter doesn't know the nullable types.
@@ -233,29 +239,23 @@ internal sealed class JsonOutput : IDisposable
 
     private static bool IsRented(int size) => size is > MaximumKept and <= MaximumRented;
 
-    private static bool IsPlain(char letter) => letter is >= ' ' and <= '~' and not ('"' or '\\');
-
-    private static bool TryCopyPlain(string text, Span<byte> target)
+    private void WriteReference(int number)
     {
-        for (var i = 0; i < text.Length; i++)
-        {
-            if (!IsPlain(text[i]))
-                return false;
-            target[i] = (byte)text[i];
-        }
-        return true;
+        WriteRaw("{\"$ref\":\""u8);
+        Write((long)number);
+        WriteRaw("\"}"u8);
     }
 
     /// <returns>False if the text needs more than one byte for a character.</returns>
     private bool TryWritePlain(string text)
     {
-        var isLong = text.Length > ShortText;
+        var isLong = text.Length > PlainText.Maximum;
         if (isLong && text.AsSpan().ContainsAnyExcept(_plain))
             return false;
         var target = Reserve(text.Length + 2);
         if (isLong)
             Ascii.FromUtf16(text, target[1..], out _);
-        else if (!TryCopyPlain(text, target[1..]))
+        else if (!PlainText.TryCopyPlain(text, target[1..]))
             return false;
         target[0] = (byte)'"';
         target[text.Length + 1] = (byte)'"';
@@ -343,14 +343,6 @@ internal sealed class JsonOutput : IDisposable
         value.TryFormat(target[1..], out var written, format, CultureInfo.InvariantCulture);
         target[1 + written] = (byte)'"';
         _length += 2 + written;
-    }
-
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private Span<byte> Reserve(int length)
-    {
-        if (_buffer.Length - _length < length)
-            Grow(length);
-        return _buffer.AsSpan(_length);
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Util;
 
 namespace ActorUdp.Remote.Serializers;
@@ -15,6 +16,9 @@ internal sealed class JsonSlot(JsonFormats formats, Type declared)
     private readonly Type _allowed = typeof(ISurrogated).IsAssignableFrom(declared) ? typeof(object) : declared;
     private readonly bool _isSealed = formats.IsSealed(declared);
 
+    // An array or a delegate may also be one for derived types.
+    private readonly bool _hasOneType = declared is { IsSealed: true, IsArray: false } && !declared.IsSubclassOf(typeof(Delegate));
+
     // The last ones. Most places always contain the same type.
     private JsonFormat? _written;
     private JsonFormat? _read;
@@ -28,7 +32,7 @@ internal sealed class JsonSlot(JsonFormats formats, Type declared)
             return;
         }
         var format = _written;
-        if (format is null || format.Type != value.GetType())
+        if (format is null || (!_hasOneType && format.Type != value.GetType()))
         {
             format = formats.Of(value.GetType());
             if (format is null || (_isSealed && declared != value.GetType()))
@@ -45,6 +49,7 @@ internal sealed class JsonSlot(JsonFormats formats, Type declared)
     }
 
     /// <summary>Reads an object of any type that the place allows.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public object? Read(JsonInput input)
     {
         var value = input.Next == '{' ? ReadObject(input) : ReadSimple(input);
@@ -76,22 +81,18 @@ internal sealed class JsonSlot(JsonFormats formats, Type declared)
 
     private object? ReadObject(JsonInput input)
     {
+        var scanner = input.LowerScanner();
         var number = 0;
-        if (input.TrySkip("{\"$id\":\""u8))
+        if (scanner.TrySkip("{\"$id\":\""u8))
         {
-            number = (int)Math.Min(input.ReadInt64(), int.MaxValue);
-            input.Expect("\",\"$type\":\""u8);
+            number = (int)Math.Min(scanner.ReadInt64(), int.MaxValue);
+            scanner.Expect("\",\"$type\":\""u8);
         }
-        else if (input.TrySkip("{\"$ref\":\""u8))
+        else if (!scanner.TrySkip("{\"$type\":\""u8))
         {
-            number = (int)Math.Min(input.ReadInt64(), int.MaxValue);
-            input.Expect("\"}"u8);
-            return input.Find(number);
+            return ReadWithoutType(input);
         }
-        else if (!input.TrySkip("{\"$type\":\""u8))
-        {
-            return _isRestored ? ReadMarked(input) : input.Fail<object>();
-        }
+        scanner.Lift();
         var format = _read;
         if (format is null || !input.TrySkip(format.Name))
         {
@@ -103,6 +104,15 @@ internal sealed class JsonSlot(JsonFormats formats, Type declared)
         return input.Converters is { } converters && format.IsConverted(converters)
             ? input.Fail<object>()
             : format.Read(input, number);
+    }
+
+    private object? ReadWithoutType(JsonInput input)
+    {
+        if (!input.TrySkip("{\"$ref\":\""u8))
+            return _isRestored ? ReadMarked(input) : input.Fail<object>();
+        var number = (int)Math.Min(input.ReadInt64(), int.MaxValue);
+        input.Expect("\"}"u8);
+        return input.Find(number);
     }
 
     /// <summary>Reads an int, float or decimal.</summary>

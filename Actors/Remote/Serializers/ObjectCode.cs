@@ -12,14 +12,24 @@ internal static class ObjectCode
 {
     private const BindingFlags All = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
-    /// <summary>Creates the code that writes all members that don't have their default value.</summary>
-    public static Action<JsonOutput, object> Write(JsonFormats formats, JsonObjectContract contract, List<JsonMember> members)
+    /// <summary>Creates the code that writes an object with a number, and with all members that don't have their default value.</summary>
+    public static Action<JsonOutput, object, int> Write(JsonFormats formats, JsonObjectContract contract, byte[] name, List<JsonMember> members)
     {
         var output = Expression.Parameter(typeof(JsonOutput));
         var boxed = Expression.Parameter(typeof(object));
         var instance = Expression.Variable(contract.UnderlyingType);
         var end = Expression.Label();
-        var code = new List<Expression> { Expression.Assign(instance, Expression.Convert(boxed, contract.UnderlyingType)) };
+        var number = Expression.Parameter(typeof(int));
+        var pen = Expression.Variable(typeof(JsonPen));
+        var room = name.Length + JsonPen.RoomOfValue + members.Sum(member => member.Name.Length + JsonPen.RoomOfValue);
+        List<Expression> code =
+        [
+            Expression.Assign(instance, Expression.Convert(boxed, contract.UnderlyingType)),
+            Expression.Assign(pen, Expression.New(typeof(JsonPen).GetConstructors()[0], output, Expression.Constant(room))),
+            Expression.Call(pen, nameof(JsonPen.Lower), null),
+            Expression.Call(pen, nameof(JsonPen.WriteHead), null, number),
+            JsonPen.Write(pen, name),
+        ];
         foreach (var member in members.Where(member => member.Contract.Readable))
         {
             // Newtonsoft gives objects no number if it can't read them again.
@@ -37,12 +47,12 @@ internal static class ObjectCode
                 Expression.Assign(value, get),
                 Expression.IfThen(
                     HasValue(value),
-                    Expression.Block(
-                        Expression.Call(output, nameof(JsonOutput.WriteName), null, Expression.Constant(member.Name)),
-                        JsonCode.Write(formats, output, value, hasNumber)))));
+                    Expression.Block(JsonPen.Write(pen, member.Name), JsonCode.WriteMember(formats, output, pen, value, hasNumber)))));
         }
+        code.Add(JsonPen.Write(pen, "}"u8.ToArray()));
+        code.Add(Expression.Call(pen, nameof(JsonPen.Lift), null));
         code.Add(Expression.Label(end));
-        return Expression.Lambda<Action<JsonOutput, object>>(Expression.Block([instance], code), output, boxed).Compile();
+        return Expression.Lambda<Action<JsonOutput, object, int>>(Expression.Block([instance, pen], code), output, boxed, number).Compile();
     }
 
     /// <summary>Creates the code that reads an object. Returns null if only Newtonsoft can create it.</summary>
@@ -64,7 +74,6 @@ internal static class ObjectCode
         var input = Expression.Parameter(typeof(JsonInput));
         var number = Expression.Parameter(typeof(int));
         var instance = Expression.Variable(contract.UnderlyingType);
-        var index = Expression.Variable(typeof(int));
         ParameterExpression[] values = [.. members.Select(member => Expression.Variable(member.Type))];
         ParameterExpression[] isRead = [.. members.Select(_ => Expression.Variable(typeof(bool)))];
         Expression[] arguments = [.. parameters.Select((parameter, i) =>
@@ -84,46 +93,34 @@ internal static class ObjectCode
             create = Expression.Block(create, remember);
             done = Boxed(instance);
         }
-        SwitchCase[] cases = [.. members.Select((member, i) =>
+        var loop = ReadMembers(contract, members, input, (scanner, i) =>
         {
-            Expression read = Expression.Assign(values[i], JsonCode.Read(formats, input, member.Type));
-            return Expression.SwitchCase(
-                isFirst && !member.Contract.Writable && !JsonCode.IsSimple(Nullable.GetUnderlyingType(member.Type) ?? member.Type)
-                    ? Expression.Call(input, nameof(JsonInput.SkipValue), null)
-                    : Expression.Block(typeof(void), isFirst
-                        ? [CheckGetter(member), read, Set(member, i)]
-                        : [read, Expression.Assign(isRead[i], Expression.Constant(true))]),
-                Expression.Constant(i));
-        })];
-        var end = Expression.Label();
-        Expression next = Expression.Call(Expression.Constant(new MemberNames(contract, members)), nameof(MemberNames.Next), null, input, index);
-        Expression loop = Expression.Loop(
-            Expression.Block(
-                Expression.Assign(index, next),
-                cases.Length == 0
-                    ? Expression.Break(end)
-                    : Expression.Switch(typeof(void), index, Expression.Break(end), null, cases)),
-            end);
+            var member = members[i];
+            if (isFirst && !member.Contract.Writable && !JsonCode.IsSimple(Nullable.GetUnderlyingType(member.Type) ?? member.Type))
+                return JsonCode.Lifted(scanner, Expression.Call(input, nameof(JsonInput.SkipValue), null));
+            var read = JsonCode.ReadMember(formats, input, scanner, values[i]);
+            return isFirst
+                ? Expression.Block(CheckGetter(scanner, member), read, Set(member, i))
+                : Expression.Block(read, Expression.Assign(isRead[i], Expression.Constant(true)));
+        });
         Expression[] setters = [.. members.Select((member, i) =>
             member.Parameter < 0 ? Expression.IfThen(isRead[i], Set(member, i)) : (Expression)Expression.Empty())];
         var result = Expression.Label(typeof(object));
         Expression stop = Expression.IfThen(
             Expression.Property(input, nameof(JsonInput.HasFailed)),
             Expression.Return(result, Expression.Constant(null)));
-        Expression[] code = isFirst
-            ? [Expression.Assign(index, Expression.Constant(-1)), create, loop]
-            : [Expression.Assign(index, Expression.Constant(-1)), loop, stop, create, .. setters];
-        Expression body = Expression.Block([instance, index, .. values, .. isRead], [.. code, Expression.Label(result, done)]);
+        Expression[] code = isFirst ? [create, loop] : [loop, stop, create, .. setters];
+        Expression body = Expression.Block([instance, .. values, .. isRead], [.. code, Expression.Label(result, done)]);
         return Expression.Lambda<Func<JsonInput, int, object?>>(body, input, number).Compile();
 
         Expression RunsCode(bool isPlain) => isPlain && isSurrogate
             ? Expression.Constant(true)
             : Expression.Call(input, nameof(JsonInput.TryRunCode), null, Expression.Constant(isPlain));
 
-        Expression CheckGetter(JsonMember member) => member.IsReadBeforeSet
-            ? Expression.IfThen(
+        Expression CheckGetter(Expression scanner, JsonMember member) => member.IsReadBeforeSet
+            ? JsonCode.Lifted(scanner, Expression.IfThen(
                 Expression.AndAlso(Expression.Not(Expression.Property(input, nameof(JsonInput.IsAtNull))), RunsCode(false)),
-                Expression.Call(Expression.Constant(member.Contract.ValueProvider), nameof(IValueProvider.GetValue), null, instance))
+                Expression.Call(Expression.Constant(member.Contract.ValueProvider), nameof(IValueProvider.GetValue), null, instance)))
             : Expression.Empty();
 
         // Newtonsoft doesn't set default values.
@@ -131,6 +128,35 @@ internal static class ObjectCode
             Expression.AndAlso(
                 Expression.AndAlso(RunsCode(member.HasPlainComparison), HasValue(values[i])), RunsCode(member.HasPlainSetter)),
             Store(member, instance, values[i]));
+    }
+
+    /// <summary>Creates the code that reads members until the object ends. Akka writes them in the order of the contract.</summary>
+    /// <param name="contract">The contract.</param>
+    /// <param name="members">Its members.</param>
+    /// <param name="input">The input.</param>
+    /// <param name="readValue">Gets the scanner and the index of a member, and creates the code for what follows its name.</param>
+    private static BlockExpression ReadMembers(
+        JsonObjectContract contract, List<JsonMember> members, Expression input, Func<Expression, int, Expression> readValue)
+    {
+        var scanner = Expression.Variable(typeof(JsonScanner));
+        var last = Expression.Variable(typeof(int));
+        var end = Expression.Label();
+        List<Expression> round = [Expression.Call(scanner, nameof(JsonScanner.Lower), null)];
+        foreach (var (i, member) in members.Index())
+        {
+            Expression index = Expression.Constant(i);
+            Expression isNext = Expression.AndAlso(Expression.LessThan(last, index), JsonScanner.TrySkip(scanner, member.Name));
+            round.Add(Expression.IfThen(isNext, Expression.Block(readValue(scanner, i), Expression.Assign(last, index))));
+        }
+        round.Add(Expression.Call(scanner, nameof(JsonScanner.Lift), null));
+        round.Add(Expression.IfThen(Expression.Call(input, nameof(JsonInput.TryEndObject), null), Expression.Break(end)));
+        Expression isSkipped = Expression.Call(Expression.Constant(new MemberNames(contract)), nameof(MemberNames.TrySkipUnknown), null, input);
+        round.Add(Expression.IfThen(Expression.Not(isSkipped), Expression.Break(end)));
+        return Expression.Block(
+            [scanner, last],
+            Expression.Assign(scanner, Expression.New(typeof(JsonScanner).GetConstructors()[0], input)),
+            Expression.Assign(last, Expression.Constant(-1)),
+            Expression.Loop(Expression.Block(round), end));
     }
 
     private static Expression Store(JsonMember member, Expression instance, Expression value)

@@ -5,9 +5,12 @@ namespace ActorUdp.Remote.Serializers;
 
 /// <summary>A class with members.</summary>
 internal sealed class ObjectFormat(
-    Type type, byte[] name, List<JsonMember> members, Action<JsonOutput, object> write, Func<JsonInput, int, object?>? read)
+    Type type, byte[] name, List<JsonMember> members, Action<JsonOutput, object, int> write, Func<JsonInput, int, object?>? read)
     : JsonFormat(type, name, members.Select(member => member.Type))
 {
+    // Such an object contains no others.
+    private readonly bool _isFlat = members.All(member => JsonCode.IsSimple(member.Type));
+
     /// <summary>Returns null if the contract has something that this class doesn't support.</summary>
     public static ObjectFormat? Create(JsonFormats formats, JsonObjectContract contract, byte[] name)
     {
@@ -20,18 +23,22 @@ internal sealed class ObjectFormat(
                 return null;
             members.Add(member);
         }
-        var write = ObjectCode.Write(formats, contract, members);
+        var write = ObjectCode.Write(formats, contract, name, members);
         return new ObjectFormat(contract.UnderlyingType, name, members, write, ObjectCode.Read(formats, contract, members));
     }
 
     public override void Write(JsonOutput output, object value, bool hasNumber)
     {
-        if (output.TryWriteReference(value, hasNumber) || !output.TryEnter(value))
+        if (output.TryWriteReference(value, hasNumber))
             return;
-        WriteHead(output, hasNumber ? output.Graph.Count : 0);
-        write(output, value);
-        output.WriteRaw("}"u8);
-        output.Leave();
+        if (!(_isFlat ? output.Graph.MayEnter(value, this) : output.TryEnter(value, this)))
+        {
+            output.Fail();
+            return;
+        }
+        write(output, value, hasNumber ? output.Graph.Count : 0);
+        if (!_isFlat)
+            output.Leave();
     }
 
     public override object? Read(JsonInput input, int number)

@@ -27,6 +27,15 @@ internal static class PlainCode
     /// <summary>Whether values of a type are compared and hashed without code that the application has written.</summary>
     public static bool HasPlainEquality(Type type) => HasPlainEquality(type, 0);
 
+    /// <summary>Returns false if <see cref="object.Equals(object)"/> is that of .NET or of a record, which refuse objects of other types.</summary>
+    public static bool MayEqualOtherTypes(Type type)
+    {
+        var methods = type.GetMethods(All).Where(method => method.Name == nameof(Equals));
+        var isRecord = type.IsSealed && type.BaseType == typeof(object);
+        return !methods.All(method =>
+            method.DeclaringType == typeof(object) || (isRecord && method.IsDefined(typeof(CompilerGeneratedAttribute))));
+    }
+
     /// <summary>Whether code runs when an object is collected. It would also run for objects that are read again.</summary>
     public static bool HasFinalizer(Type type) => type.GetMethod("Finalize", All, [])?.DeclaringType != typeof(object);
 

@@ -131,14 +131,11 @@ internal sealed class InboundConnection
         set => _lanes.IsPaused = value;
     }
 
-    /// <summary>
-    /// Returns the length of the beginning of a large message that the application wants separately, because it keeps the rest.
-    /// It gets the first bytes of the message. 0: not separately.
-    /// </summary>
-    public Func<ReadOnlySpan<byte>, int>? HeadLength
+    /// <summary>Gets the first bytes of a large message, and says whether the application keeps a part of it.</summary>
+    public Func<ReadOnlySpan<byte>, Separation>? Separate
     {
-        get => _lanes.HeadLength;
-        set => _lanes.HeadLength = value;
+        get => _lanes.Separate;
+        set => _lanes.Separate = value;
     }
 
     /// <summary>Whether the last datagram was full, so that more are about to follow.</summary>
@@ -297,6 +294,9 @@ internal sealed class InboundConnection
         _nextNumber++;
         return writer.Finish();
     }
+
+    /// <inheritdoc cref="ReceiveLanes.HasNews"/>
+    internal bool HasNews => _lanes.HasNews;
 
     /// <summary>Returns the next message, by priority of the lanes.</summary>
     /// <param name="message">The message. Its payload is valid until the next call.</param>

@@ -7,8 +7,16 @@ namespace ActorUdp.Protocol;
 internal readonly record struct InboundMessage(int Lane, ChannelKind Kind, ReadOnlyMemory<byte> Payload)
 {
     /// <summary>
-    /// The beginning of a large message, if the application separates it (<see cref="InboundConnection.HeadLength"/>). The
+    /// The beginning of a large message, if the application separates it (<see cref="InboundConnection.Separate"/>). The
     /// payload is then the rest, in an array of its own that remains valid.
     /// </summary>
     public ReadOnlyMemory<byte> Head { get; init; }
 }
+
+/// <summary>How the application wants a large message. The default is in one piece, which it doesn't keep.</summary>
+/// <param name="Head">The length of the beginning that it wants separately, because it keeps the rest.</param>
+/// <param name="MayBeRented">
+/// Whether that rest may be at the beginning of a longer array from <see cref="System.Buffers.ArrayPool{T}.Shared"/>, which the
+/// application returns. That is faster than a new array, whose memory isn't in the processor's cache.
+/// </param>
+internal readonly record struct Separation(int Head, bool MayBeRented);

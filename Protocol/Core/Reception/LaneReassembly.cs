@@ -56,6 +56,9 @@ internal sealed class LaneReassembly
     /// <summary>Whether a message uses memory that other lanes may wait for.</summary>
     public bool IsAssembling => _assembly.IsActive;
 
+    /// <summary>Whether all that has arrived in order belongs to a message that isn't complete.</summary>
+    public bool AwaitsRest => _assembly.IsActive && _assembly.Missing > 0 && Unread == 0;
+
     /// <summary>Bytes received in order and not consumed.</summary>
     public long Unread => _contiguous - _consumed;
 
@@ -104,9 +107,9 @@ internal sealed class LaneReassembly
 
     /// <summary>Returns the next message.</summary>
     /// <param name="payload">The message, valid until <see cref="Release"/>.</param>
-    /// <param name="headLength">See <see cref="InboundConnection.HeadLength"/>.</param>
+    /// <param name="separate">See <see cref="InboundConnection.Separate"/>.</param>
     /// <returns>False if it is not complete, or after a violation.</returns>
-    public bool TryCut(out ReadOnlyMemory<byte> payload, Func<ReadOnlySpan<byte>, int>? headLength = null)
+    public bool TryCut(out ReadOnlyMemory<byte> payload, Func<ReadOnlySpan<byte>, Separation>? separate = null)
     {
         payload = default;
         Head = default;
@@ -120,7 +123,7 @@ internal sealed class LaneReassembly
             return false;
         if (length > (ulong)_maximumMessage)
             return Violate(Verdict.MessageTooLarge);
-        return TryCutRecord(headerLength, (int)length, headLength, out payload);
+        return TryCutRecord(headerLength, (int)length, separate, out payload);
     }
 
     /// <summary>
@@ -223,7 +226,7 @@ internal sealed class LaneReassembly
     }
 
     private bool TryCutRecord(
-        int headerLength, int length, Func<ReadOnlySpan<byte>, int>? headLength, out ReadOnlyMemory<byte> payload)
+        int headerLength, int length, Func<ReadOnlySpan<byte>, Separation>? separate, out ReadOnlyMemory<byte> payload)
     {
         payload = default;
         var start = _consumed + headerLength;
@@ -238,13 +241,13 @@ internal sealed class LaneReassembly
                 _waitingSince = _memory.Completed;
                 return false;
             }
-            var head = length < ChunkBuffer.ChunkSize || _contiguous == start
-                ? 0
-                : headLength?.Invoke(_chunks.Slice(start, (int)Math.Min(length, _contiguous - start)).Span) ?? 0;
+            var (head, mayBeRented) = length < ChunkBuffer.ChunkSize || _contiguous == start || separate is null
+                ? default
+                : separate(_chunks.Slice(start, (int)Math.Min(length, _contiguous - start)).Span);
             _head = head == 0 ? [] : new byte[head];
             _chunks.Read(start, _head);
             Consume(start + head);
-            _assembly.Begin(length - head, isKept: head > 0);
+            _assembly.Begin(length - head, isKept: head > 0, mayBeRented);
             return TryAssemble(out payload);
         }
         if (end > _contiguous)

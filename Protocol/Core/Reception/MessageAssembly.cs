@@ -12,10 +12,14 @@ internal sealed class MessageAssembly
     // Larger buffers are rarely reused, so the pool doesn't keep them.
     private const int PooledMaximum = 16 << 20;
 
+    // Many messages may wait for the application. The pool would keep much memory for larger ones.
+    private const int HandedOverMaximum = 64 << 10;
+
     private const int FirstSize = ChunkBuffer.ChunkSize * 2;
 
     private byte[] _buffer = [];
     private bool _isKept;
+    private bool _isExact;
     private int _length;
     private int _filled;
 
@@ -43,11 +47,13 @@ internal sealed class MessageAssembly
     /// <summary>Begins a message.</summary>
     /// <param name="length">Its length.</param>
     /// <param name="isKept">Whether the application keeps the memory. It then gets an array of this length.</param>
-    public void Begin(int length, bool isKept = false)
+    /// <param name="mayBeRented">Whether it also accepts a longer array from the pool.</param>
+    public void Begin(int length, bool isKept = false, bool mayBeRented = false)
     {
         if (isKept)
             Release();
         _isKept = isKept;
+        _isExact = isKept && !(mayBeRented && length <= HandedOverMaximum);
         IsActive = true;
         _length = length;
         _filled = 0;
@@ -95,11 +101,11 @@ internal sealed class MessageAssembly
     private void Grow(int needed)
     {
         var size = (int)Math.Min(_length, Math.Max(Math.Max(needed, _last), Math.Max(FirstSize, _filled * 2L)));
-        var grown = size <= PooledMaximum && !_isKept
+        var grown = size <= PooledMaximum && !_isExact
             ? ArrayPool<byte>.Shared.Rent(size)
             : GC.AllocateUninitializedArray<byte>(size);
         _buffer.AsSpan(0, _filled).CopyTo(grown);
-        if (!_isKept)
+        if (!_isExact)
             Return(_buffer);
         _buffer = grown;
     }

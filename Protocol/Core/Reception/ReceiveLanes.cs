@@ -25,6 +25,7 @@ internal sealed class ReceiveLanes
     private int _current;
     private int _turn;
     private bool _isTrimmed = true;
+    private bool _hasNews;
 
     // Contains each ordinary lane that may have a message, or memory to release.
     private LaneSet _busy;
@@ -55,12 +56,15 @@ internal sealed class ReceiveLanes
     /// <summary>Returns whether the messages of a lane must wait. Null: they never do.</summary>
     public Func<int, bool>? IsPaused { get; set; }
 
-    /// <summary>See <see cref="InboundConnection.HeadLength"/>.</summary>
-    public Func<ReadOnlySpan<byte>, int>? HeadLength { get; set; }
+    /// <summary>See <see cref="InboundConnection.Separate"/>.</summary>
+    public Func<ReadOnlySpan<byte>, Separation>? Separate { get; set; }
 
     public UnreliableInbox Unreliable => _unreliable;
 
     public long Delivered { get; private set; }
+
+    /// <summary>Whether anything has arrived since the last empty poll, other than parts of messages that remain incomplete.</summary>
+    public bool HasNews => _hasNews || !_unreliable.IsEmpty;
 
     public LaneReassembly this[int lane] => _streams[lane];
 
@@ -102,6 +106,7 @@ internal sealed class ReceiveLanes
     public void OnArrival(int lane)
     {
         _isTrimmed = false;
+        _hasNews |= !_streams[lane].AwaitsRest;
         if (lane >= LaneIds.FirstOrdinary)
             _busy.Add(lane - LaneIds.FirstOrdinary);
     }
@@ -145,6 +150,7 @@ internal sealed class ReceiveLanes
         BeginTurn(NextOf(_current));
         if (TryCut(LaneIds.Bulk, out message, ref violation))
             return true;
+        _hasNews = false;
         if (!_isTrimmed)
             Trim();
         return false;
@@ -184,7 +190,7 @@ internal sealed class ReceiveLanes
         var stream = _streams[lane];
 
         // A paused lane may wait for another one, so it must not keep the memory that this one needs.
-        if ((stream.IsAssembling || IsPaused?.Invoke(lane) != true) && stream.TryCut(out var payload, HeadLength))
+        if ((stream.IsAssembling || IsPaused?.Invoke(lane) != true) && stream.TryCut(out var payload, Separate))
         {
             message = new InboundMessage(lane, ChannelKinds.Of(lane), payload) { Head = stream.Head };
             _polled = stream;

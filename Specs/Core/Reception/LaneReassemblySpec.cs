@@ -38,6 +38,29 @@ public class LaneReassemblySpec
         Assert.Equal(1, messages);
     }
 
+    [Theory]
+    [InlineData(20_000, true)]
+    [InlineData(60_000, true)]
+    [InlineData(70_000, false)]
+    public void The_rest_of_a_message_is_only_in_a_longer_array_if_it_is_small_enough(int length, bool isRented)
+    {
+        var stream = new LaneReassembly(Window, Window, 8 << 20);
+        var sent = RandomNumberGenerator.GetBytes(length);
+        var log = Records([sent]);
+        ReadOnlyMemory<byte> message = default;
+        for (var at = 0; at < log.Length; at += 1_400)
+        {
+            stream.Write(at, log.AsSpan(at, Math.Min(1_400, log.Length - at)));
+            var awaitsRest = stream.AwaitsRest;
+            Assert.False(stream.TryCut(out message, _ => new(40, MayBeRented: true)) && awaitsRest);
+            stream.Window.Announce(stream.Consumed);
+        }
+
+        Assert.True(MemoryMarshal.TryGetArray(message, out var rest));
+        Assert.Equal(sent[40..], rest.ToArray());
+        Assert.Equal(isRented, rest.Array!.Length > rest.Count);
+    }
+
     [Fact]
     public void The_beginning_of_large_messages_is_separated_and_the_rest_is_an_array_of_its_own()
     {
@@ -49,7 +72,7 @@ public class LaneReassemblySpec
         for (var at = 0; at < log.Length; at += 1_400)
         {
             stream.Write(at, log.AsSpan(at, Math.Min(1_400, log.Length - at)));
-            while (stream.TryCut(out var message, first => first.Length < 40 ? 0 : 40))
+            while (stream.TryCut(out var message, first => new(first.Length < 40 ? 0 : 40, MayBeRented: false)))
             {
                 received.Add([.. stream.Head.Span, .. message.Span]);
                 if (stream.Head.Length > 0)

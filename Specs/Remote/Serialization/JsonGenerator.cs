@@ -85,7 +85,7 @@ internal sealed class JsonGenerator
             [typeof(ulong)] = () => (ulong)Long(),
             [typeof(float)] = () => (float)Double(),
             [typeof(double)] = () => Double(),
-            [typeof(decimal)] = () => Often ? new decimal(_random.Next(), _random.Next(), _random.Next(2), Often, (byte)_random.Next(29)) : Pick(_decimals),
+            [typeof(decimal)] = () => Often ? Decimal() : Pick(_decimals),
             [typeof(Half)] = () => (Half)Double(),
             [typeof(BigInteger)] = () => new BigInteger(Long()) * Long(),
             [typeof(DateTime)] = () => Time(),
@@ -223,6 +223,11 @@ internal sealed class JsonGenerator
     };
 
     private long Long() => Often ? _random.NextInt64(-1L << _random.Next(63), 1L << _random.Next(62)) : Pick(_numbers);
+
+    // Those with few digits have code of their own.
+    private decimal Decimal() => Often
+        ? new(_random.Next(1 << _random.Next(31)), 0, 0, !Often, (byte)_random.Next(10))
+        : new(_random.Next(), _random.Next(), _random.Next(2), Often, (byte)_random.Next(29));
 
     private double Double() => _random.Next(3) switch
     {

@@ -11,6 +11,9 @@ internal interface IMessageFormats
     /// <param name="serialized">The result.</param>
     /// <returns>False if each process gets the message in the default format.</returns>
     bool TrySerialize(object message, KnownPeer peer, out SerializedMessage serialized);
+
+    /// <summary>Returns what reads the messages with a serializer's ID and manifest; null: only Akka does.</summary>
+    IPayloadReader? ReaderOf(int serializer, string manifest);
 }
 
 /// <summary>A serialized message.</summary>
@@ -19,6 +22,11 @@ internal interface IMessageFormats
 /// <param name="Payload">The bytes.</param>
 internal readonly record struct SerializedMessage(int Serializer, string Manifest, byte[] Payload)
 {
+    /// <summary>
+    /// The bytes, if they are in a buffer that this thread uses for its next message. <see cref="Payload"/> is then empty.
+    /// </summary>
+    public ReadOnlyMemory<byte>? Lent { get; init; }
+
     /// <summary>The only process that may get the message in this format; null: any.</summary>
     public Incarnation? Reader { get; init; }
 

@@ -9,7 +9,7 @@ namespace ActorUdp.Remote.Messages;
 /// affects only itself. Owned by a lane.
 /// </summary>
 internal sealed class Delivery(
-    InboundPeer peer, MessageReceiver receiver, RemoteRefs refs, DirectProtobuf protobuf, ITraces? traces, ITestLinks? testLinks)
+    InboundPeer peer, MessageReceiver receiver, RemoteRefs refs, MessageEncoder encoder, ITraces? traces, ITestLinks? testLinks)
 {
     // Only Terminated waits for markers, which contains one path. Flow control doesn't count messages that wait.
     private const int MaximumSetAside = 4 << 10;
@@ -73,7 +73,7 @@ internal sealed class Delivery(
                 return;
             }
             var from = message.Sender?.Actor(refs, _temporary) ?? _local.System.DeadLetters;
-            Dispatch(message.Recipient, message.Type, message.Message!, from, message.Payload.Length, message.Trace);
+            Dispatch(message.Recipient, message.Type, message.Message!, from, message.Payload.Count, message.Trace);
         }
         catch (Exception e)
         {
@@ -84,7 +84,7 @@ internal sealed class Delivery(
     /// <summary>Deserializes a payload. Thread-safe.</summary>
     public object Deserialize(InboundPart type, byte[] payload) => Nesting.IsTooDeep(payload)
         ? throw new SerializationException("messages are nested too deeply")
-        : type.Deserialize(_local.System, protobuf, payload);
+        : type.Deserialize(_local.System, encoder.Protobuf, payload, encoder.Formats);
 
     public void DropInvalid(int length)
     {

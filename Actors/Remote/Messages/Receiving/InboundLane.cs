@@ -180,7 +180,7 @@ internal sealed class InboundLane : IRunnable
             delivered(_isControl);
             return Stop.None;
         }
-        var stop = batch.Payload is null ? ProcessRecords(batch) : Process(batch.Buffer.AsSpan(0, batch.Used), batch.Payload);
+        var stop = batch.Payload.Array is null ? ProcessRecords(batch) : Process(batch.Buffer.AsSpan(0, batch.Used), batch.Payload);
         if (stop != Stop.None)
             return stop;
         _current = default;
@@ -195,7 +195,7 @@ internal sealed class InboundLane : IRunnable
         while (_position < batch.Used)
         {
             VarInt.TryRead(batch.Buffer.AsSpan(_position), out var length, out var header);
-            var stop = Process(batch.Buffer.AsSpan(_position + header, (int)length), payload: null);
+            var stop = Process(batch.Buffer.AsSpan(_position + header, (int)length), payload: default);
             if (stop != Stop.None)
                 return stop;
             _position += header + (int)length;
@@ -208,7 +208,7 @@ internal sealed class InboundLane : IRunnable
     /// <param name="bytes">The record.</param>
     /// <param name="payload">Its payload, if that is large and has an array of its own.</param>
     /// <returns>What the record must wait for. Then it is read again later.</returns>
-    private Stop Process(ReadOnlySpan<byte> bytes, byte[]? payload)
+    private Stop Process(ReadOnlySpan<byte> bytes, ArraySegment<byte> payload)
     {
         while (!_ahead.HasRoom)
         {
@@ -217,7 +217,7 @@ internal sealed class InboundLane : IRunnable
         }
 
         // Almost all records are ordinary messages whose header only has known numbers.
-        if (payload is null && _headers.ReadKnown(bytes, out var parts) is > 0 and var header)
+        if (payload.Array is null && _headers.ReadKnown(bytes, out var parts) is > 0 and var header)
         {
             PassOnFromBuffer(parts, bytes[header..]);
             return Stop.None;
@@ -225,7 +225,10 @@ internal sealed class InboundLane : IRunnable
         var record = InboundWireRecord.Read(bytes);
         if (KeepOrder(record) is { } stop)
             return stop;
-        PassOn(record, payload, bytes.Length);
+        if (payload.Count < payload.Array?.Length)
+            PassOnRented(record, payload, bytes.Length);
+        else
+            PassOn(record, _headers.PartsOf(record), payload.Array, bytes.Length);
         return Stop.None;
     }
 
@@ -260,15 +263,36 @@ internal sealed class InboundLane : IRunnable
     private void PassOnFromBuffer(in MessageParts parts, ReadOnlySpan<byte> payload)
     {
         if (!_isControl && _ahead.MustAdd(parts.Type))
-            _ahead.Add(new(parts.Recipient, parts.Sender, parts.Type, Payloads.Copy(payload)) { Copied = payload.Length });
+            _ahead.Add(PendingMessage.Copy(parts, payload));
         else
             _delivery.FromBuffer(parts.Recipient, parts.Sender, parts.Type, payload);
     }
 
-    /// <summary>Passes on any other message: one that is large, compressed or traced, has new numbers, or concerns a checkpoint.</summary>
-    private void PassOn(in InboundWireRecord record, byte[]? payload, int length)
+    /// <summary>Passes on a message whose payload is in a rented array, and sees to it that the array is returned.</summary>
+    private void PassOnRented(in InboundWireRecord record, ArraySegment<byte> payload, int length)
     {
-        if (_headers.PartsOf(record) is not var (recipient, sender, type)
+        var found = _headers.PartsOf(record);
+        var isOrdinary = record is { Kind: WireRecordKind.Message, Trace: [], Length: 0 };
+        if (!isOrdinary || found is not { Type.Reader: { } reader } parts)
+        {
+            PassOn(record, found, Payloads.Copy(payload), length);
+        }
+        else if (!_isControl && _ahead.MustAdd(parts.Type))
+        {
+            _ahead.Add(PendingMessage.Rented(parts, payload, reader));
+            return;
+        }
+        else
+        {
+            _delivery.FromBuffer(parts.Recipient, parts.Sender, parts.Type, payload);
+        }
+        ArrayPool<byte>.Shared.Return(payload.Array!);
+    }
+
+    /// <summary>Passes on any other message: one that is large, compressed or traced, has new numbers, or concerns a checkpoint.</summary>
+    private void PassOn(in InboundWireRecord record, MessageParts? parts, byte[]? payload, int length)
+    {
+        if (parts is not var (recipient, sender, type)
             || (record.Length > 0 && !_peer.TryDecompress(payload ?? record.Payload, record.Length, out payload)))
         {
             _delivery.DropInvalid(length);

@@ -86,6 +86,9 @@ internal sealed class InboundPart
     /// <summary>Which actors this part may keep in memory.</summary>
     public Keeping Keeps { get; init; }
 
+    /// <summary>Reads each payload of this type without an array for it; null if nothing is known to.</summary>
+    public IPayloadReader? Reader => _details?.Reader;
+
     /// <summary>How long messages of this type take.</summary>
     public ref DeserializationCost Cost => ref More.Cost;
 
@@ -108,7 +111,7 @@ internal sealed class InboundPart
         && !uid.ContainsAnyExceptInRange((byte)'0', (byte)'9');
 
     /// <summary>Reads a payload of this type. Thread-safe.</summary>
-    public object Deserialize(ActorSystem system, DirectProtobuf protobuf, byte[] payload)
+    public object Deserialize(ActorSystem system, DirectProtobuf protobuf, byte[] payload, IMessageFormats? formats = null)
     {
         if (IsBytes)
             return payload;
@@ -117,7 +120,9 @@ internal sealed class InboundPart
         {
             More.WasRead = true;
             More.Parser = message is IBufferMessage read ? protobuf.ParserOf(read, Serializer) : null;
-            More.Json = Manifest.Length == 0 ? AkkaJsonSerializer.ReaderOf(message, Serializer, system.Serialization) : null;
+            More.Reader = Manifest.Length == 0
+                ? AkkaJsonSerializer.ReaderOf(message, Serializer, system.Serialization)
+                : formats?.ReaderOf(Serializer, Manifest);
         }
         return message;
     }
@@ -126,9 +131,9 @@ internal sealed class InboundPart
     /// <returns>False if that needs <see cref="Deserialize"/>.</returns>
     public bool TryRead(ReadOnlySpan<byte> payload, [NotNullWhen(true)] out object? message)
     {
-        if (_details?.Json is { } json)
+        if (Reader is { } reader)
         {
-            message = json.Read(payload);
+            message = reader.Read(payload);
             return true;
         }
         message = null;
@@ -224,7 +229,7 @@ internal sealed class InboundPart
         public InboundPart? LocalParent;
         public DeserializationCost Cost;
         public MessageParser? Parser;
-        public AkkaJsonSerializer? Json;
+        public IPayloadReader? Reader;
         public Backoff Attempts;
         public bool WasRead;
     }

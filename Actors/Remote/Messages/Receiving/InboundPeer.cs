@@ -40,7 +40,7 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
         _local = local;
         _lanes = new InboundLane?[LaneIds.FirstOrdinary + link.Connection.Peer.OrdinaryLanes];
         link.Connection.IsPaused = id => _lanes[id] is { Queue.IsFull: true };
-        link.Connection.HeadLength = InboundWireRecord.HeaderLength;
+        link.Connection.Separate = InboundWireRecord.Separate;
         if (previous is not null)
         {
             _earlierLanes = previous._lanes.Length;

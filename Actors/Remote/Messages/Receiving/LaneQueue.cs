@@ -42,7 +42,7 @@ internal sealed class LaneQueue(InboundLink link)
         {
             Flush();
             MemoryMarshal.TryGetArray(record.Payload, out var payload);
-            _filling = new Batch { Buffer = head.Array, Used = head.Count, Payload = payload.Array };
+            _filling = new Batch { Buffer = head.Array, Used = head.Count, Payload = payload };
             Flush();
             return;
         }
@@ -112,12 +112,14 @@ internal sealed class LaneQueue(InboundLink link)
     {
         public byte[]? Buffer;
         public int Used;
-        public byte[]? Payload;
+
+        /// <summary>If it doesn't fill its array, that is rented.</summary>
+        public ArraySegment<byte> Payload;
         public Action<bool>? Delivered;
 
         public readonly bool IsEmpty => Buffer is null && Delivered is null;
 
         /// <summary>The memory that it occupies, which can be much more than a small record uses.</summary>
-        public readonly long Size => Buffer!.Length + (Payload?.Length ?? 0);
+        public readonly long Size => Buffer!.Length + (Payload.Array?.Length ?? 0);
     }
 }

@@ -41,7 +41,7 @@ internal sealed class MessageReceiver(
         // 4. Deserialize. If that is slow, other threads help with the next messages (ReadAhead).
         // 5. Find the actors (Delivery.Dispatch).
         // 6. Apply Akka's rules for untrusted mode, selections and system messages, and tell the recipient (Delivery.Tell).
-        var delivery = new Delivery(peer, this, refs, encoder.Protobuf, traces, testLinks);
+        var delivery = new Delivery(peer, this, refs, encoder, traces, testLinks);
         return new InboundLane(peer, isControl, refs.Local, queue, headers, delivery) { HasTraces = traces is not null };
     }
 

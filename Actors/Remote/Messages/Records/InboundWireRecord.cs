@@ -1,5 +1,6 @@
 using ActorUdp.Endpoints;
 using ActorUdp.Messaging;
+using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Remote.Messages;
@@ -104,10 +105,14 @@ internal readonly ref struct InboundWireRecord
         };
     }
 
-    /// <summary>The number of bytes before the payload; 0 if the record has none or isn't valid.</summary>
-    public static int HeaderLength(ReadOnlySpan<byte> bytes)
+    /// <summary>Separates the header of a large record from its payload, unless the record has none or isn't valid.</summary>
+    public static Separation Separate(ReadOnlySpan<byte> beginning)
     {
-        var record = Read(bytes);
-        return record.IsValid && record.Kind < WireRecordKind.Marker ? bytes.Length - record.Payload.Length : 0;
+        var record = Read(beginning);
+        if (!record.IsValid || record.Kind >= WireRecordKind.Marker)
+            return default;
+
+        // Only the lane knows the type. It copies a payload that looks like JSON but needs an array of its own.
+        return new(beginning.Length - record.Payload.Length, MayBeRented: record.Payload.StartsWith("{\"$"u8));
     }
 }

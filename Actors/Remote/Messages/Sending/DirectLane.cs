@@ -9,7 +9,7 @@ namespace ActorUdp.Remote.Messages;
 /// Copies an ordinary message from a serializer's buffer into a lane's send queue, without allocating memory. What it refuses
 /// becomes an <see cref="OutboundWireRecord"/>.
 /// </summary>
-internal readonly struct DirectLane(RemotePeer peer, int lane)
+internal readonly struct DirectLane(RemotePeer peer, int lane, Incarnation? reader = null)
 {
     /// <returns>Null if the message has a trace, or needs the sender's turn.</returns>
     public static DirectLane? For(RemotePeer peer, in Outgoing outgoing, int lane)
@@ -19,9 +19,14 @@ internal readonly struct DirectLane(RemotePeer peer, int lane)
         return outgoing.Message is ISystemMessage ? null : new(peer, lane);
     }
 
+    /// <summary>The same lane for a message in a format that only this process is known to accept.</summary>
+    public DirectLane OnlyFor(Incarnation? process) => new(peer, lane, process);
+
     public bool TrySend(ReadOnlySpan<byte> payload, EnvelopePart type, EnvelopePart? sender, UdpActorRef recipient)
     {
         var known = peer.Snapshot;
+        if (reader is not null && reader.Uid != known.Terms.Uid)
+            return false;
 
         // Larger ones are compressed, or change their lane.
         var limit = known.Terms.Allows(Features.Compression) ? PayloadCompressor.MinimumLength : SideLanes.LargeMessage;

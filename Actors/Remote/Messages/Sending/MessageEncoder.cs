@@ -25,6 +25,8 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
 
     public DirectProtobuf Protobuf => field ??= new DirectProtobuf(local.System);
 
+    public IMessageFormats? Formats => formats;
+
     /// <summary>Whether this node accepts messages in other formats than the default.</summary>
     public bool AcceptsFormats => formats is not null;
 
@@ -45,7 +47,7 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
     /// <param name="sender">Its sender.</param>
     /// <param name="recipient">Its recipient.</param>
     /// <param name="peer">The node, whose process determines the format.</param>
-    /// <param name="direct">The lane that is offered JSON before it is copied into an array; null: none.</param>
+    /// <param name="direct">The lane that is offered a payload before it is copied into an array; null: none.</param>
     /// <param name="record">The record, if the result is <see cref="EncodeResult.AsRecord"/>.</param>
     /// <param name="size">The bytes of the payload.</param>
     public EncodeResult Encode(
@@ -71,6 +73,14 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
                 {
                     serialized = Serialize(message, serializer);
                 }
+            }
+            else if (serialized.Lent is { Span: var lent })
+            {
+                size = lent.Length;
+                var type = TypePart.Of(serialized.Serializer, serialized.Manifest);
+                if (direct is { } lane && TrySend(lent, type, sender, recipient, lane.OnlyFor(serialized.Reader)))
+                    return EncodeResult.IntoLane;
+                serialized = serialized with { Payload = Payloads.Copy(lent) };
             }
             size = serialized.Payload.Length;
             if (size > MaximumMessage && serialized.Choice is null)

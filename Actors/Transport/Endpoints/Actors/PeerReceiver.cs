@@ -109,8 +109,10 @@ internal sealed class PeerReceiver(
             if (!_link.Inbox.TryNext(out var datagram, out var path))
                 return false;
             Services.Counters.Count(connection.OnDatagram(new(datagram, now, path)));
-            messages.PassOn();
-            if (_link.Inbox.IsInTrain)
+            var isInTrain = _link.Inbox.IsInTrain;
+            if (connection.HasNews || !isInTrain)
+                messages.PassOn();
+            if (isInTrain)
                 continue;
             trains++;
             if (IsLong(trains, now))
