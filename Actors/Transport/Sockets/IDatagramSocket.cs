@@ -92,7 +92,7 @@ internal interface IDatagramHandler
 {
     /// <summary>A datagram was received. The span and the address are only valid during the call.</summary>
     /// <param name="datagram">The datagram.</param>
-    /// <param name="source">The source address. Not set by connected sockets.</param>
+    /// <param name="source">The source address.</param>
     /// <param name="memory">
     /// The receive buffer, if keeping a reference to it is cheaper than copying the datagram. Otherwise null.
     /// </param>

@@ -29,7 +29,7 @@ internal class ManagedUdpSocket : UdpSocket
     {
         _maximumDatagram = maximumDatagram + 1;
         _pool = pool;
-        _source = new SocketAddress(LocalEndPoint.AddressFamily);
+        _source = NewSource();
 
         // Nobody may wait for a full send buffer, or for a datagram that the system has dropped because of a wrong checksum.
         socket.Blocking = false;

@@ -105,6 +105,9 @@ internal abstract class UdpSocket : IDatagramSocket
             UnixSocketFile.Remove(unix);
     }
 
+    /// <summary>Creates the source address of received datagrams. The system only fills it in if the socket isn't connected.</summary>
+    protected SocketAddress NewSource() => IsConnected ? Socket.RemoteEndPoint!.Serialize() : new(Socket.AddressFamily);
+
     /// <summary>
     /// Receiving failed. Usually, the error is an ICMP message about a sent datagram, and the next call works. Systems differ in
     /// their errors, so receiving only ends if errors repeat, or if the socket was closed.

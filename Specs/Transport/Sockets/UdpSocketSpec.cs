@@ -49,6 +49,20 @@ public sealed class UdpSocketSpec : IDisposable
     }
 
     [Theory]
+    [MemberData(nameof(Implementations))]
+    public async Task A_connected_socket_names_the_source_of_its_datagrams(bool batches)
+    {
+        using var listener = UdpSocket.Bind(_anyPort, Buffers(batches), 65_507);
+        using var dialer = UdpSocket.Connect(listener.LocalEndPoint, Buffers(batches), 65_507);
+        var recorder = Recorder.On(dialer);
+
+        Assert.Equal(SocketError.Success, listener.SendTo(Bytes(10), Address(dialer)));
+
+        var (_, source) = await recorder.Next();
+        Assert.Equal(listener.LocalEndPoint, source);
+    }
+
+    [Theory]
     [MemberData(nameof(Kinds))]
     public async Task A_train_arrives_with_its_parts(bool batches, bool isUnix)
     {

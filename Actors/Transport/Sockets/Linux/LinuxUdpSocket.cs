@@ -51,7 +51,7 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
         _poller = buffers.Poller!;
         _pool = buffers.Pool;
         _sender = new TrainSender(buffers.Calls, socket.SafeHandle);
-        _source = SourceOf(socket, connected, LocalEndPoint, buffers.Options);
+        _source = NewSource(buffers.Options);
         _segmentationRefused = buffers.SegmentationRefused;
         _overflowed = buffers.Overflowed;
         _batchesRefused = buffers.BatchesRefused;
@@ -171,12 +171,12 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
         }
     }
 
-    private static SocketAddress SourceOf(Socket socket, bool connected, IPEndPoint local, SocketOptions options)
+    private SocketAddress NewSource(SocketOptions options)
     {
-        var any = new SocketAddress(socket.AddressFamily);
-        if (connected || !PacketInformation.IsNeeded(local))
+        var any = NewSource();
+        if (IsConnected || !PacketInformation.IsNeeded(LocalEndPoint))
             return any;
-        PacketInformation.Enable(socket, options);
+        PacketInformation.Enable(Socket, options);
         return new PathAddress(any.Family, any.Size);
     }
 
