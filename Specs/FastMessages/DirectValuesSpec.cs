@@ -14,6 +14,24 @@ public sealed class DirectValuesSpec
     private readonly RecordFormat<Values> _format = new(new ActorPaths(null!), null);
     private readonly Random _random = new(1);
 
+    [Theory]
+    [InlineData(byte.MaxValue)]
+    [InlineData(sbyte.MinValue)]
+    [InlineData(short.MinValue)]
+    [InlineData(ushort.MaxValue)]
+    [InlineData(uint.MaxValue)]
+    [InlineData(ulong.MaxValue)]
+    [InlineData(float.MaxValue)]
+    [InlineData('é')]
+    [InlineData(Unsigned.Last)]
+    public void A_member_of_each_other_simple_type_returns_unchanged<T>(T value)
+    {
+        var format = new RecordFormat<List<One<T>>>(new ActorPaths(null!), null);
+        List<One<T>> items = [new(value), new(default!)];
+
+        Assert.Equal(items, format.Deserialize(format.Serialize(items).Bytes!));
+    }
+
     [Fact]
     public void Any_values_have_the_same_bytes_and_return_unchanged()
     {
@@ -124,6 +142,14 @@ public sealed class DirectValuesSpec
         ADurationWithANameOfMoreThanOneVector = new(DrawNumber()),
         Small = (short)DrawNumber(),
     };
+
+    public enum Unsigned : uint
+    {
+        None,
+        Last = uint.MaxValue,
+    }
+
+    public sealed record One<T>(T Value);
 
     public sealed record Lists
     {

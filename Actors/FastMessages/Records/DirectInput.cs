@@ -26,7 +26,10 @@ internal ref struct DirectInput(ReadOnlySpan<byte> source)
     public static Type PlainTypeOf(Type type) => type.IsEnum ? Enum.GetUnderlyingType(type) : type;
 
     /// <summary>The method that reads a value of a type; null if there is none.</summary>
-    public static MethodInfo? ReaderOf(Type type) => typeof(DirectInput).GetMethod(nameof(TryRead), [PlainTypeOf(type).MakeByRefType()]);
+    /// <remarks>.NET's own search would take the method for an <see cref="int"/> for a <see cref="uint"/>.</remarks>
+    public static MethodInfo? ReaderOf(Type type) => Array.Find(
+        typeof(DirectInput).GetMethods(),
+        method => method.Name == nameof(TryRead) && method.GetParameters()[0].ParameterType.GetElementType() == PlainTypeOf(type));
 
     /// <summary>Continues where the reader of a message is.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

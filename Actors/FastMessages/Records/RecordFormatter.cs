@@ -17,6 +17,7 @@ internal sealed class RecordFormatter<T> : IMessagePackFormatter<T?>, IPrepared
     private static readonly ParameterExpression _options = Expression.Parameter(typeof(MessagePackSerializerOptions), "options");
 
     private readonly bool _mayBeDerived = !typeof(T).IsValueType && !typeof(T).IsSealed;
+    private readonly Lock _preparing = new();
     private RecordMember[] _members = [];
     private Write _write = null!;
     private Read _read = null!;
@@ -76,14 +77,12 @@ internal sealed class RecordFormatter<T> : IMessagePackFormatter<T?>, IPrepared
     /// <inheritdoc/>
     public void Prepare()
     {
-        if (_read is not null)
-            return;
-        var shape = RecordShape.Of(typeof(T));
-        RecordMember[] members = [.. shape.Members.Where(member => member.IsWritten)];
-        var names = new MemberNames(members.Select(member => member.Name));
-        (_members, _write) = (members, CreateWrite(members, names));
-        _flat = new(() => FlatCode<T>.Create(shape.Constructor, members));
-        Volatile.Write(ref _read, CreateRead(shape.Constructor, members, names));
+        // Each thread that sends the first message would generate the same code.
+        lock (_preparing)
+        {
+            if (_read is null)
+                Generate();
+        }
     }
 
     private static Write CreateWrite(RecordMember[] members, MemberNames names)
@@ -185,4 +184,14 @@ internal sealed class RecordFormatter<T> : IMessagePackFormatter<T?>, IPrepared
 
     private static ConstantExpression FormatterOf(Type type) =>
         Expression.Constant(RecordResolver.FormatterOf(type), typeof(IMessagePackFormatter<>).MakeGenericType(type));
+
+    private void Generate()
+    {
+        var shape = RecordShape.Of(typeof(T));
+        RecordMember[] members = [.. shape.Members.Where(member => member.IsWritten)];
+        var names = new MemberNames(members.Select(member => member.Name));
+        (_members, _write) = (members, CreateWrite(members, names));
+        _flat = new(() => FlatCode<T>.Create(shape.Constructor, members));
+        _read = CreateRead(shape.Constructor, members, names);
+    }
 }
