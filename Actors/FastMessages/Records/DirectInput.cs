@@ -11,7 +11,7 @@ namespace ActorUdp.FastMessages.Records;
 
 /// <summary>
 /// Reads names and the usual values straight from a message's array, which is faster than with a <see cref="MessagePackReader"/>.
-/// A method that returns false has read nothing, and the reader then decides. It is a local variable of generated code, and all methods
+/// A method that returns false has read nothing, and the reader then decides. It is a local variable of generated code, and its methods
 /// are inlined, so that the position stays in registers.
 /// </summary>
 internal ref struct DirectInput(ReadOnlySpan<byte> source)
@@ -32,16 +32,13 @@ internal ref struct DirectInput(ReadOnlySpan<byte> source)
         method => method.Name == nameof(TryRead) && method.GetParameters()[0].ParameterType.GetElementType() == PlainTypeOf(type));
 
     /// <summary>Continues where the reader of a message is.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static DirectInput TakeOver(ref MessagePackReader reader, ArraySegment<byte> message) => new(message.AsSpan((int)reader.Consumed));
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public static DirectInput TakeOver(ref MessagePackReader reader, MessagePackSerializerOptions options) =>
+        new(((RecordOptions)options).Message.AsSpan((int)reader.Consumed));
 
     /// <summary>Lets the reader continue where this object is.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public readonly void HandBack(ref MessagePackReader reader)
-    {
-        if (Consumed > 0)
-            Skip(ref reader, Consumed);
-    }
+    public readonly void HandBack(ref MessagePackReader reader) => Skip(ref reader, Consumed);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TrySkip(JsonName expected) => expected.Begins(_rest) && Take(expected.Length);
@@ -96,7 +93,11 @@ internal ref struct DirectInput(ReadOnlySpan<byte> source)
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static void Skip(ref MessagePackReader reader, int length) => reader.ReadRaw(length);
+    private static void Skip(ref MessagePackReader reader, int length)
+    {
+        if (length > 0)
+            reader.ReadRaw(length);
+    }
 
     /// <summary>The length is 0 if something else is next.</summary>
     private static (string? Text, int Length) ReadText(ReadOnlySpan<byte> rest)

@@ -145,8 +145,7 @@ internal sealed class RecordFormatter<T> : IMessagePackFormatter<T?>, IPrepared
     {
         var input = Expression.Variable(typeof(DirectInput), "input");
         var end = Expression.Label();
-        Expression message = Expression.Property(Expression.Convert(_options, typeof(RecordOptions)), nameof(RecordOptions.Message));
-        Expression takeOver = Expression.Assign(input, Expression.Call(typeof(DirectInput), nameof(DirectInput.TakeOver), null, _reader, message));
+        Expression takeOver = Expression.Assign(input, Expression.Call(typeof(DirectInput), nameof(DirectInput.TakeOver), null, _reader, _options));
         Expression handBack = Expression.Call(input, nameof(DirectInput.HandBack), null, _reader);
         List<Expression> body = [takeOver];
         foreach (var (i, value) in values.Index())

@@ -17,7 +17,7 @@ namespace ActorUdp.Remote.Serializers;
 /// <param name="compilesAtOnce">Whether a message waits for the compiler. Otherwise, Newtonsoft continues meanwhile.</param>
 internal sealed class JsonFormats(IContractResolver contracts, int patience, Func<bool> compilesAtOnce)
 {
-    /// <summary>Compiling takes about as long as Newtonsoft needs for so many messages.</summary>
+    /// <summary>Compiling takes some ten milliseconds, which a type with fewer messages never gains back.</summary>
     public const int DefaultPatience = 200;
 
     // Other nodes can name any type.
