@@ -36,7 +36,8 @@ internal sealed class PackedFormat<T> : MessageFormat
         MemoryPackSerializer.Deserialize<T>(bytes, _options) ?? throw new MemoryPackSerializationException("the message is null");
 
     /// <inheritdoc/>
-    public override void Write(ref MessagePackWriter writer, object value, MessagePackSerializerOptions options) => writer.Write(Lend(value).Bytes.Span);
+    public override void Write(ref MessagePackWriter writer, object value, MessagePackSerializerOptions options) =>
+        writer.Write(Lend(value).Bytes.Span);
 
     /// <inheritdoc/>
     public override object Read(ref MessagePackReader reader, MessagePackSerializerOptions options) => Deserialize(reader.ReadBytes()!.Value.ToArray());

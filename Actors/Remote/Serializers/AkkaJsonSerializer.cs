@@ -117,9 +117,15 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
         }
     }
 
-    public override object FromBinary(byte[] bytes, Type type) => bytes == _whoReads ? this
-        : HasAkkasSettings(out var converters) && TryRead(JsonInput.Rent(system, new ArraySegment<byte>(bytes), converters)) is (true, var message) ? message!
-        : ReadWithNewtonsoft(bytes, type);
+    public override object FromBinary(byte[] bytes, Type type)
+    {
+        if (bytes == _whoReads)
+            return this;
+        if (!HasAkkasSettings(out var converters))
+            return ReadWithNewtonsoft(bytes, type);
+        var (isRead, message) = TryRead(JsonInput.Rent(system, new ArraySegment<byte>(bytes), converters));
+        return isRead ? message! : ReadWithNewtonsoft(bytes, type);
+    }
 
     /// <inheritdoc/>
     public object Read(ArraySegment<byte> bytes) =>

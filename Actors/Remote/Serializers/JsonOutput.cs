@@ -119,8 +119,8 @@ internal sealed class JsonOutput : IDisposable
     /// <summary>Writes bytes as a text in Base64.</summary>
     public void WriteBase64(ReadOnlySpan<byte> bytes)
     {
-        // With room for the end of the message, so that a large buffer needn't grow again.
-        var target = Reserve(Base64.GetMaxEncodedToUtf8Length(bytes.Length) + 1_024);
+        // With room for the end of the message and for pens, so that a large buffer needn't grow again.
+        var target = Reserve(Base64.GetMaxEncodedToUtf8Length(bytes.Length) + 8_192);
         Base64.EncodeToUtf8(bytes, target[1..], out _, out var written);
         target[0] = target[written + 1] = (byte)'"';
         _length += written + 2;

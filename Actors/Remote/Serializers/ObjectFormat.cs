@@ -31,7 +31,8 @@ internal sealed class ObjectFormat(
     {
         if (output.TryWriteReference(value, hasNumber))
             return;
-        if (!(_isFlat ? output.Graph.MayEnter(value, this) : output.TryEnter(value, this)))
+        var isEntered = _isFlat ? output.Graph.MayEnter(value, this) : output.TryEnter(value, this);
+        if (!isEntered)
         {
             output.Fail();
             return;
