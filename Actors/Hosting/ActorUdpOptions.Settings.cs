@@ -72,6 +72,9 @@ public sealed partial class ActorUdpOptions
     /// <inheritdoc cref="UdpSettings.FastMessages"/>
     public TextList? FastMessages { get; set; }
 
+    /// <inheritdoc cref="UdpSettings.ThreadSafeSerializers"/>
+    public TextList? ThreadSafeSerializers { get; set; }
+
     /// <inheritdoc cref="UdpSettings.FastFailover"/>
     public bool? FastFailover { get; set; }
 

@@ -122,6 +122,13 @@ public sealed record UdpSettings : ProtocolSettings
     [TextSetting("fast-messages", TextKind.Names, "none")]
     public TextList FastMessages { get; init; } = [];
 
+    /// <summary>
+    /// The application's serializers that may be called from several threads at once, by their names in
+    /// <c>akka.actor.serializers</c>. Only for Akka.Remote.
+    /// </summary>
+    [TextSetting("thread-safe-serializers", TextKind.Names, "none")]
+    public TextList ThreadSafeSerializers { get; init; } = [];
+
     /// <summary>Whether an Akka cluster removes a member at once when most members can prove that its process has ended.</summary>
     [Setting("fast-failover")]
     public bool FastFailover { get; init; }
