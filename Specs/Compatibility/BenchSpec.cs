@@ -3,12 +3,13 @@ using System.Text.Json.Nodes;
 namespace ActorUdp.Specs.Compatibility;
 
 /// <summary>A tiny run of <c>bench remote --vs-release</c>. The figures aren't checked.</summary>
+[Trait("Runs", "Audit")]
 public class BenchSpec
 {
     [Fact]
-    public async Task The_bench_runs_with_the_assemblies_of_the_newest_release()
+    public async Task The_bench_runs_with_the_assemblies_of_the_last_release()
     {
-        var release = await Builds.Release(Builds.Versions.Last());
+        var release = await Builds.Last;
 
         var output = await Builds.RunAsync(
             Builds.Script, "bench", "remote", "--vs-release", release.Version, "--part", "one-way", "--runs", "2",

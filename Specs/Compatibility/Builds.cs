@@ -37,18 +37,13 @@ internal static class Builds
     /// <summary>The repository's script for this system.</summary>
     public static string Script => Path.Combine(Readme.Repository, OperatingSystem.IsWindows() ? "actorudp.cmd" : "actorudp");
 
-    /// <summary>The versions of all releases, the oldest first.</summary>
-    public static IEnumerable<string> Versions => _releases.Keys;
-
-    /// <summary>The same for a theory. The version in the names of its cases lets a filter select one release.</summary>
-    public static TheoryData<string> Releases => [.. Versions];
+    /// <summary>The last release, with a program that was compiled with its packages.</summary>
+    public static Task<Build> Last => Release(Harness.Release.All[^1].Version);
 
     /// <summary>Today's product, with a program that was compiled with its packages.</summary>
     public static Task<Build> Today => _today.Value;
 
-    /// <summary>A release and all later ones, for a theory.</summary>
-    public static TheoryData<string> Since(string first) => [.. Versions.SkipWhile(version => version != first)];
-
+    /// <summary>Any release. The program of one before the last only has the part <c>store</c>.</summary>
     public static Task<Build> Release(string version) => _releases[version].Value;
 
     /// <summary>Runs a command to its end and returns its output. Fails with the output if the exit code isn't 0.</summary>
@@ -71,12 +66,12 @@ internal static class Builds
         return (exitCode, output + errors);
     }
 
-    /// <summary>A program that was compiled with a release, and runs with today's assemblies.</summary>
-    public static async Task<Build> ReplaceAssembliesAsync(string version)
+    /// <summary>A program that was compiled with the last release, and runs with today's assemblies.</summary>
+    public static async Task<Build> ReplaceAssembliesAsync()
     {
-        var old = await Release(version);
+        var old = await Last;
         var today = await Today;
-        var program = Path.Combine(_artifacts, "replaced", version);
+        var program = Path.Combine(_artifacts, "replaced");
         BuiltFolder.Copy(today.Program, program);
         File.Copy(Path.Combine(old.Program, Build.ProgramName), Path.Combine(program, Build.ProgramName), overwrite: true);
         return today with { Program = program };
@@ -98,7 +93,8 @@ internal static class Builds
     private static async Task<Build> BuildAsync(Release release)
     {
         await release.BuildAsync();
-        return await CompleteAsync(release.Folder, release.Version, release.Source, release.Packages);
+        var onlyStores = release != Harness.Release.All[^1];
+        return await CompleteAsync(release.Folder, release.Version, release.Source, release.Packages, onlyStores);
     }
 
     private static async Task<Build> BuildTodayAsync()
@@ -113,18 +109,18 @@ internal static class Builds
         var folder = Path.Combine(_artifacts, "today", version);
         if (!Directory.Exists(folder))
             BuiltFolder.Clear(Path.GetDirectoryName(folder)!);
-        return await CompleteAsync(folder, version, Readme.Repository, packages);
+        return await CompleteAsync(folder, version, Readme.Repository, packages, onlyStores: false);
     }
 
     /// <summary>Unpacks the command, and compiles the program with the packages.</summary>
-    private static async Task<Build> CompleteAsync(string folder, string version, string source, string packages)
+    private static async Task<Build> CompleteAsync(string folder, string version, string source, string packages, bool onlyStores)
     {
         var command = Path.Combine(folder, "command");
         await BuiltFolder.EnsureAsync(
             command, () => ZipFile.ExtractToDirectoryAsync(Path.Combine(packages, $"ActorUdp.Cli.{version}.nupkg"), command));
 
         // The program may have changed since the release was built, and other clones may have another one.
-        var program = Path.Combine(folder, $"program-{HashOfProgram()}");
+        var program = Path.Combine(folder, $"program-{HashOfProgram()}{(onlyStores ? "-stores" : "")}");
         var binaries = Path.Combine(program, "bin", "ActorUdp.Compatibility.Program", "release");
         await BuiltFolder.EnsureAsync(program, async () =>
         {
@@ -135,8 +131,9 @@ internal static class Builds
             }
             await RunAsync(
                 "dotnet", "build", _program, "-c", "Release", "-nologo", "-v", "quiet", "-p:RunAnalyzers=false", "-p:NuGetAudit=false",
-                $"-p:ActorUdpVersion={version}", $"-p:ActorUdpPackages={packages}", $"-p:ArtifactsPath={program}");
-            if (OperatingSystem.IsLinux())
+                $"-p:ActorUdpVersion={version}", $"-p:ActorUdpPackages={packages}", $"-p:ArtifactsPath={program}",
+                $"-p:OnlyStores={onlyStores}");
+            if (OperatingSystem.IsLinux() && !onlyStores)
                 await RunAsync(Path.Combine(Readme.Repository, "Specs", "precompile"), Path.GetDirectoryName(_artifacts)!, binaries);
         });
         Directory.SetLastWriteTimeUtc(program, DateTime.UtcNow);

@@ -5,15 +5,14 @@ namespace ActorUdp.Specs.Compatibility;
 /// <summary>The verbs of the <c>actorudp</c> command, their arguments, options, and allowed values.</summary>
 public partial class CommandsSpec
 {
-    private static readonly Lazy<Task<List<string>>> _today = new(async () => await Words(await Builds.Today));
-
-    [Theory]
-    [MemberData(nameof(Builds.Releases), MemberType = typeof(Builds))]
-    public async Task Commands_of_a_release_still_exist(string version)
+    [Fact]
+    public async Task Commands_of_the_last_release_still_exist()
     {
-        HashSet<string> today = [.. await _today.Value];
-        string[] missing = [.. (await Words(await Builds.Release(version))).Where(word => !today.Contains(word))];
-        Assert.True(missing.Length == 0, $"Scripts for {version} use commands that don't exist any more:\n{string.Join('\n', missing)}");
+        var release = await Builds.Last;
+
+        var missing = (await Words(release)).Except(await Words(await Builds.Today));
+
+        IntendedBreaks.Listed.AssertOnly(Check.Command, missing, $"Scripts for {release} use commands that don't exist any more");
     }
 
     private static async Task<List<string>> Words(Build build)

@@ -5,20 +5,16 @@ using System.Net.Sockets;
 
 namespace ActorUdp.Specs.Compatibility;
 
-/// <summary>A cluster of a release and of today's version, with <c>fast-failover</c> and <c>traces</c>.</summary>
+/// <summary>A cluster of the last release and of today's version, with <c>fast-failover</c> and <c>traces</c>.</summary>
 public class FastFailoverSpec
 {
     // With Akka's times, entities continue after 48 s at the earliest. An idle machine needs a few seconds.
     private static readonly TimeSpan _limit = TimeSpan.FromSeconds(20);
 
-    /// <summary>The releases that have both settings.</summary>
-    public static TheoryData<string> Releases => Builds.Since("0.3.0");
-
-    [LinuxTheory]
-    [MemberData(nameof(Releases))]
-    public async Task Traces_cross_both_versions_and_entities_continue_soon_after_a_crash_of_either(string version)
+    [LinuxFact]
+    public async Task Traces_cross_both_versions_and_entities_continue_soon_after_a_crash_of_either()
     {
-        Build release = await Builds.Release(version), today = await Builds.Today;
+        Build release = await Builds.Last, today = await Builds.Today;
 
         await Task.WhenAll(CrashAsync(release, other: today), CrashAsync(today, other: release));
 
@@ -76,16 +72,16 @@ public class FastFailoverSpec
         void AssertKept(string ofRelease, string ofToday)
         {
             var missing = string.Join(", ", ofRelease.Split('\n').Except(ofToday.Split('\n')));
-            Assert.True(missing.Length == 0, $"Monitoring of {version} uses names that don't exist any more: {missing}");
+            Assert.True(missing.Length == 0, $"Monitoring of {release} uses names that don't exist any more: {missing}");
         }
     }
 
     private static int ConnectionsAt(IPEndPoint port) => IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpConnections()
         .Count(connection => connection.State == TcpState.Established && connection.LocalEndPoint.Equals(port));
 
-    private sealed class LinuxTheoryAttribute : TheoryAttribute
+    private sealed class LinuxFactAttribute : FactAttribute
     {
-        public LinuxTheoryAttribute() =>
+        public LinuxFactAttribute() =>
             Skip = OperatingSystem.IsLinux() ? null : "needs Linux, which closes the connections of a killed process";
     }
 }

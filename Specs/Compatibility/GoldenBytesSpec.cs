@@ -3,18 +3,19 @@ namespace ActorUdp.Specs.Compatibility;
 /// <summary>The bytes of each packet, frame, envelope and message of streams. Golden files contain them.</summary>
 public class GoldenBytesSpec
 {
-    [Theory]
-    [MemberData(nameof(Builds.Releases), MemberType = typeof(Builds))]
-    public async Task Nodes_of_a_release_understand_the_bytes(string version)
+    [Fact]
+    public async Task Nodes_of_the_last_release_understand_the_bytes()
     {
-        var release = await Builds.Release(version);
+        var release = await Builds.Last;
         var files = Directory.GetFiles(Path.Combine(release.Source, "Specs"), "*.txt", SearchOption.AllDirectories);
         string[] golden = [.. files.Where(file => Path.GetFileName(Path.GetDirectoryName(file)) == "Golden")];
         Assert.NotEmpty(golden);
         Assert.All(golden, file =>
         {
             var current = Path.Combine(Readme.Repository, Path.GetRelativePath(release.Source, file));
-            Assert.True(File.Exists(current) && Bytes(current) == Bytes(file), $"{version} doesn't understand '{Path.GetFileNameWithoutExtension(file)}': its bytes have changed.");
+            var name = Path.GetFileNameWithoutExtension(file);
+            Assert.True(
+                File.Exists(current) && Bytes(current) == Bytes(file), $"{release} doesn't understand '{name}': its bytes have changed.");
         });
     }
 

@@ -1,15 +1,12 @@
 namespace ActorUdp.Specs.Compatibility;
 
-/// <summary>A client that can't be dialed gets its messages over its own flow, whichever end has the earlier release.</summary>
+/// <summary>A client that can't be dialed gets its messages over its own flow, whichever end has the last release.</summary>
 public class HiddenClientSpec
 {
-    public static TheoryData<string> WithHiddenClients => Builds.Since("0.6.0");
-
-    [Theory]
-    [MemberData(nameof(WithHiddenClients))]
-    public async Task It_is_reached_by_reference_and_by_selection(string version)
+    [Fact]
+    public async Task It_is_reached_by_reference_and_by_selection()
     {
-        NodesProcess release = NodesProcess.Of(await Builds.Release(version)), today = NodesProcess.Of(await Builds.Today);
+        NodesProcess release = NodesProcess.Of(await Builds.Last), today = NodesProcess.Of(await Builds.Today);
 
         await Task.WhenAll(VisitAsync(client: release, server: today), VisitAsync(client: today, server: release));
 

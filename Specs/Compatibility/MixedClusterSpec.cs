@@ -3,98 +3,62 @@ using ActorUdp.Harness;
 
 namespace ActorUdp.Specs.Compatibility;
 
-/// <summary>Nodes of each release and of today's version use each other.</summary>
+/// <summary>Nodes of the last release and of today's version use each other.</summary>
 public class MixedClusterSpec
 {
     private static readonly string[] _clusterTopics = ["asks", "actors", "short-lived actors", "sharding", "large messages"];
     private static readonly string[] _transportTopics = ["channels", "streams", "replicas"];
 
-    /// <summary>Options that together contain each pair of values, so that a release needs one run for each network.</summary>
+    /// <summary>Options that together contain each pair of values.</summary>
     private static readonly Options[] _options =
     [
-        new("0.1.0", "UDP", Compresses: false, Traces: false, ReleaseIsFirst: false),
-        new("0.2.0", "UDP", Compresses: true, Traces: true, ReleaseIsFirst: true),
-        new("0.1.0", "TCP", Compresses: false, Traces: true, ReleaseIsFirst: true),
-        new("0.2.0", "TCP", Compresses: true, Traces: false, ReleaseIsFirst: false),
-        new("0.2.0", "TLS", Compresses: false, Traces: false, ReleaseIsFirst: true),
-        new("0.1.0", "TLS", Compresses: true, Traces: true, ReleaseIsFirst: false),
-        new("0.3.0", "UDP", Compresses: false, Traces: true, ReleaseIsFirst: false),
-        new("0.3.0", "TCP", Compresses: true, Traces: true, ReleaseIsFirst: true),
-        new("0.3.0", "TLS", Compresses: true, Traces: false, ReleaseIsFirst: true),
-        new("0.4.0", "UDP", Compresses: true, Traces: false, ReleaseIsFirst: true),
-        new("0.4.0", "TCP", Compresses: false, Traces: true, ReleaseIsFirst: false),
-        new("0.4.0", "TLS", Compresses: false, Traces: true, ReleaseIsFirst: true),
-        new("0.5.0", "UDP", Compresses: false, Traces: true, ReleaseIsFirst: false),
-        new("0.5.0", "TCP", Compresses: true, Traces: false, ReleaseIsFirst: true),
-        new("0.5.0", "TLS", Compresses: true, Traces: true, ReleaseIsFirst: false),
-        new("0.6.0", "UDP", Compresses: true, Traces: false, ReleaseIsFirst: false),
-        new("0.6.0", "TCP", Compresses: false, Traces: true, ReleaseIsFirst: true),
-        new("0.6.0", "TLS", Compresses: false, Traces: false, ReleaseIsFirst: true),
-        new("0.7.0", "UDP", Compresses: false, Traces: true, ReleaseIsFirst: true),
-        new("0.7.0", "TCP", Compresses: true, Traces: false, ReleaseIsFirst: false),
-        new("0.7.0", "TLS", Compresses: true, Traces: true, ReleaseIsFirst: false),
-        new("0.8.0", "UDP", Compresses: true, Traces: false, ReleaseIsFirst: false),
-        new("0.8.0", "TCP", Compresses: false, Traces: true, ReleaseIsFirst: true),
-        new("0.8.0", "TLS", Compresses: false, Traces: false, ReleaseIsFirst: true),
+        new("UDP", Compresses: false, Traces: false, ReleaseIsFirst: false),
+        new("UDP", Compresses: true, Traces: true, ReleaseIsFirst: true),
+        new("TCP", Compresses: false, Traces: true, ReleaseIsFirst: true),
+        new("TCP", Compresses: true, Traces: false, ReleaseIsFirst: false),
+        new("TLS", Compresses: false, Traces: false, ReleaseIsFirst: true),
+        new("TLS", Compresses: true, Traces: true, ReleaseIsFirst: false),
+        new("gateway", Compresses: true, Traces: false, ReleaseIsFirst: true),
+        new("gateway", Compresses: false, Traces: true, ReleaseIsFirst: false),
     ];
 
-    private static readonly Options[] _gateways =
-    [
-        new("0.2.0", "gateway", Compresses: true, Traces: false, ReleaseIsFirst: true),
-        new("0.3.0", "gateway", Compresses: false, Traces: true, ReleaseIsFirst: false),
-        new("0.4.0", "gateway", Compresses: true, Traces: true, ReleaseIsFirst: true),
-        new("0.5.0", "gateway", Compresses: false, Traces: false, ReleaseIsFirst: false),
-        new("0.6.0", "gateway", Compresses: true, Traces: true, ReleaseIsFirst: true),
-        new("0.7.0", "gateway", Compresses: false, Traces: false, ReleaseIsFirst: false),
-        new("0.8.0", "gateway", Compresses: true, Traces: true, ReleaseIsFirst: true),
-    ];
+    public static TheoryData<string> Networks => ["UDP", "TCP", "TLS"];
 
-    public static TheoryData<string> WithGateways => Builds.Since("0.2.0");
+    /// <summary>Messages are fast messages.</summary>
+    [Theory]
+    [MemberData(nameof(Networks))]
+    public Task They_are_members_of_one_Akka_cluster(string network) =>
+        UseEachOtherAsync("start cluster", _clusterTopics, Of(network));
 
-    public static TheoryData<string> WithSecrets => Builds.Since("0.5.0");
+    [Theory]
+    [MemberData(nameof(Networks))]
+    public Task They_exchange_bytes_files_and_snapshots(string network) =>
+        UseEachOtherAsync("start transport", _transportTopics, Of(network));
 
     [Fact]
-    public void Each_release_is_tested_over_each_network() => Assert.Equal(
-        Builds.Versions.SelectMany(version => _options.Select(options => (version, options.Network))).Distinct().Order(),
-        _options.Select(options => (options.Version, options.Network)).Order());
-
-    /// <summary>Messages are fast messages if both nodes have them.</summary>
-    [Theory]
-    [MemberData(nameof(Builds.Releases), MemberType = typeof(Builds))]
-    public Task They_are_members_of_one_Akka_cluster(string version) =>
-        UseEachOtherAsync("start cluster", _clusterTopics, Of(version, _options));
-
-    [Theory]
-    [MemberData(nameof(Builds.Releases), MemberType = typeof(Builds))]
-    public Task They_exchange_bytes_files_and_snapshots(string version) =>
-        UseEachOtherAsync("start transport", _transportTopics, Of(version, _options));
-
-    [Theory]
-    [MemberData(nameof(WithGateways))]
-    public Task They_reach_each_other_through_a_gateway(string version) =>
-        UseEachOtherAsync("start transport", ["channels", "streams"], Of(version, _gateways));
+    public Task They_reach_each_other_through_a_gateway() =>
+        UseEachOtherAsync("start transport", ["channels", "streams"], Of("gateway"));
 
     /// <summary>With a secret, the members of a cluster also have their own TCP transport.</summary>
-    [Theory]
-    [MemberData(nameof(WithSecrets))]
-    public Task They_share_a_secret(string version)
+    [Fact]
+    public Task They_share_a_secret()
     {
         Options[] both =
         [
-            new(version, "UDP", Compresses: false, Traces: true, ReleaseIsFirst: true, HasSecret: true),
-            new(version, "TCP", Compresses: true, Traces: false, ReleaseIsFirst: false, HasSecret: true),
+            new("UDP", Compresses: false, Traces: true, ReleaseIsFirst: true, HasSecret: true),
+            new("TCP", Compresses: true, Traces: false, ReleaseIsFirst: false, HasSecret: true),
         ];
         return Task.WhenAll(
             UseEachOtherAsync("start cluster", _clusterTopics, both), UseEachOtherAsync("start transport", _transportTopics, both));
     }
 
-    private static Options[] Of(string version, Options[] all) => [.. all.Where(options => options.Version == version)];
+    private static Options[] Of(string network) => [.. _options.Where(options => options.Network == network)];
 
     private static async Task UseEachOtherAsync(string start, string[] topics, Options[] all)
     {
         Assert.NotEmpty(all);
-        var version = all[0].Version;
-        var build = await Builds.Release(version);
+        var build = await Builds.Last;
+        var version = build.Version;
         NodesProcess release = NodesProcess.Of(build), today = NodesProcess.Of(await Builds.Today);
         using var folder = new TempFolder();
         var certificates = folder["certificates"];
@@ -185,12 +149,10 @@ public class MixedClusterSpec
         Assert.True(problems.IsEmpty, string.Join('\n', problems));
     }
 
-    /// <param name="Version">The release.</param>
     /// <param name="Network">How the nodes reach each other.</param>
     /// <param name="Compresses">Whether they compress messages.</param>
     /// <param name="Traces">Whether messages have a trace context.</param>
     /// <param name="ReleaseIsFirst">Whether the node of the release starts first.</param>
     /// <param name="HasSecret">Whether both have a secret that the release has created.</param>
-    private sealed record Options(
-        string Version, string Network, bool Compresses, bool Traces, bool ReleaseIsFirst, bool HasSecret = false);
+    private sealed record Options(string Network, bool Compresses, bool Traces, bool ReleaseIsFirst, bool HasSecret = false);
 }

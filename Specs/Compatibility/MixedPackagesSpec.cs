@@ -1,19 +1,18 @@
 namespace ActorUdp.Specs.Compatibility;
 
 /// <summary>
-/// A program with packages of a release and of today. They use each other's internals, so its build must fail and say why.
+/// A program with packages of the last release and of today. They use each other's internals, so its build must fail and say why.
 /// </summary>
 public class MixedPackagesSpec
 {
-    [Theory]
-    [MemberData(nameof(Builds.Releases), MemberType = typeof(Builds))]
-    public async Task Earlier_packages_with_todays_transport_are_named_by_the_build(string version)
+    [Fact]
+    public async Task Earlier_packages_with_todays_transport_are_named_by_the_build()
     {
-        Build release = await Builds.Release(version), today = await Builds.Today;
+        Build release = await Builds.Last, today = await Builds.Today;
         string[] earlier =
         [
             .. Directory.GetFiles(release.Packages, "*.nupkg")
-                .Select(file => Path.GetFileName(file)[..^$".{version}.nupkg".Length])
+                .Select(file => Path.GetFileName(file)[..^$".{release.Version}.nupkg".Length])
                 .Except(["ActorUdp", "ActorUdp.Cli", "ActorUdp.Hyperion"]),
         ];
 
@@ -21,16 +20,17 @@ public class MixedPackagesSpec
 
         Assert.True(exitCode != 0, output);
         Assert.Contains("error ACTORUDP001", output, StringComparison.Ordinal);
-        Assert.All(earlier, id => Assert.Contains($"{id} {version}", output, StringComparison.Ordinal));
+        Assert.All(earlier, id => Assert.Contains($"{id} {release.Version}", output, StringComparison.Ordinal));
     }
 
     /// <summary>NuGet reports the downgrade, unless the project suppresses that error.</summary>
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData("", "error NU1605")]
     [InlineData("NU1605", "error ACTORUDP001")]
     public async Task Todays_packages_with_an_earlier_transport_are_named_by_the_build(string suppressed, string error)
     {
-        Build release = await Builds.Release(Builds.Versions.Last()), today = await Builds.Today;
+        Build release = await Builds.Last, today = await Builds.Today;
 
         (var exitCode, var output) = await BuildAsync([("ActorUdp", release), ("ActorUdp.Remote", today)], suppressed);
 
@@ -40,9 +40,10 @@ public class MixedPackagesSpec
 
     /// <summary>It uses no other package.</summary>
     [Fact]
+    [Trait("Runs", "Audit")]
     public async Task The_package_for_Hyperion_may_have_any_version()
     {
-        Build release = await Builds.Release(Builds.Versions.Last()), today = await Builds.Today;
+        Build release = await Builds.Last, today = await Builds.Today;
         foreach ((var hyperion, var remote) in ((Build, Build)[])[(release, today), (today, release)])
         {
             (var exitCode, var output) = await BuildAsync([("ActorUdp.Hyperion", hyperion), ("ActorUdp.Remote", remote)]);

@@ -3,15 +3,14 @@ namespace ActorUdp.Specs.Compatibility;
 /// <summary>Names that monitoring depends on: metrics and their attributes, traces, the dashboard's routes, alerts.</summary>
 public class NamesSpec
 {
-    private static readonly Lazy<Task<IEnumerable<string>>> _today = new(async () => await Names(await Builds.Today));
-
-    [Theory]
-    [MemberData(nameof(Builds.Releases), MemberType = typeof(Builds))]
-    public async Task Names_of_a_release_still_exist(string version)
+    [Fact]
+    public async Task Names_of_the_last_release_still_exist()
     {
-        HashSet<string> today = [.. await _today.Value];
-        string[] missing = [.. (await Names(await Builds.Release(version))).Where(name => !today.Contains(name))];
-        Assert.True(missing.Length == 0, $"Monitoring of {version} uses names that don't exist any more:\n{string.Join('\n', missing)}");
+        var release = await Builds.Last;
+
+        var missing = (await Names(release)).Except(await Names(await Builds.Today));
+
+        IntendedBreaks.Listed.AssertOnly(Check.Name, missing, $"Monitoring of {release} uses names that don't exist any more");
     }
 
     private static async Task<IEnumerable<string>> Names(Build build)

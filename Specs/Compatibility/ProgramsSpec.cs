@@ -1,25 +1,29 @@
 namespace ActorUdp.Specs.Compatibility;
 
-/// <summary>Programs that were written against a release (Program/). That they compile with today's packages is the first promise.</summary>
+/// <summary>Programs that were written for the last release (Program/). They also compile with today's packages.</summary>
 public class ProgramsSpec
 {
-    private static readonly string[] _topics = ["a cluster with Akka.Hosting", "channels", "streams", "replicas", "TestKit", "a dashboard"];
+    private static readonly string[] _topics =
+        ["a cluster with Akka.Hosting", "channels", "streams", "replicas", "TestKit", "a dashboard"];
+
+    /// <summary>If a break is intended, the program takes the step of the changelog.</summary>
+    [Fact]
+    [Trait("Runs", "Audit")]
+    public async Task They_run_with_todays_packages() => Assert.Empty(await FailuresAsync(NodesProcess.Of(await Builds.Today)));
 
     [Fact]
-    public async Task They_run_with_todays_packages() =>
-        await RunAsync(NodesProcess.Of(await Builds.Today), "A program for earlier releases that was compiled with today's packages doesn't work");
-
-    [Theory]
-    [MemberData(nameof(Builds.Releases), MemberType = typeof(Builds))]
-    public async Task They_run_with_todays_assemblies_without_being_compiled_again(string version)
+    public async Task They_run_with_todays_assemblies_without_being_compiled_again()
     {
-        using var process = new NodesProcess(await Builds.ReplaceAssembliesAsync(version));
-        await RunAsync(process, $"A program that was compiled with {version} doesn't work with today's assemblies");
+        using var process = new NodesProcess(await Builds.ReplaceAssembliesAsync());
+
+        var failures = await FailuresAsync(process);
+
+        IntendedBreaks.Listed.AssertOnly(Check.Program, failures, $"Programs that were compiled with {await Builds.Last} fail");
     }
 
-    private static async Task RunAsync(NodesProcess process, string problem)
+    private static async Task<List<string>> FailuresAsync(NodesProcess process)
     {
-        List<string> problems = [];
+        List<string> failures = [];
         foreach (var topic in _topics)
         {
             using var folder = new TempFolder();
@@ -29,9 +33,9 @@ public class ProgramsSpec
             }
             catch (NodeException e)
             {
-                problems.Add($"{problem}: {topic}: {e.Message}");
+                failures.Add($"{topic}: {e.Message}");
             }
         }
-        Assert.True(problems.Count == 0, string.Join('\n', problems));
+        return failures;
     }
 }

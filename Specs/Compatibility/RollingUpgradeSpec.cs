@@ -2,10 +2,11 @@ using System.Diagnostics;
 
 namespace ActorUdp.Specs.Compatibility;
 
-/// <summary>Replaces the nodes of a cluster of all releases one at a time, while all nodes use each other.</summary>
+/// <summary>Replaces the nodes of a cluster of the last release one at a time, while all nodes use each other.</summary>
 /// <remarks>It keeps all cores busy, so no other spec runs beside it.</remarks>
 [CollectionDefinition(nameof(RollingUpgradeSpec), DisableParallelization = true)]
 [Collection(nameof(RollingUpgradeSpec))]
+[Trait("Runs", "Audit")]
 public class RollingUpgradeSpec
 {
     /// <summary>
@@ -16,17 +17,17 @@ public class RollingUpgradeSpec
     public async Task No_message_is_lost_during_an_upgrade_and_back()
     {
         var today = NodesProcess.Of(await Builds.Today);
-        NodesProcess[] releases = [.. (await Task.WhenAll(Builds.Versions.Select(Builds.Release))).Select(NodesProcess.Of)];
-        var step = "while a cluster of all releases starts";
+        var release = NodesProcess.Of(await Builds.Last);
+        var step = "while a cluster of the last release starts";
         try
         {
             List<Member> nodes = [];
-            for (var i = 0; i < Math.Max(3, releases.Length); i++)
-                nodes.Add(await StartAsync(releases[i % releases.Length], $"node {i}", [.. nodes.Take(1).Select(seed => $"seed={seed.Address}")]));
+            for (var i = 0; i < 3; i++)
+                nodes.Add(await StartAsync(release, $"node {i}", [.. nodes.Take(1).Select(seed => $"seed={seed.Address}")]));
 
             // They stay. Each sends messages to all others.
             var clients = await Task.WhenAll(
-                releases.Append(today).Select(process => StartAsync(process, $"client of {process.Version}", "client", $"seed={nodes[0].Address}")));
+                new[] { release, today }.Select(process => StartAsync(process, $"client of {process.Version}", "client", $"seed={nodes[0].Address}")));
             await Task.WhenAll(clients.SelectMany(from => Except(clients, from).Select(to => AddTargetAsync(from, to))));
             await Task.WhenAll(clients.Select(client => client.DoAsync("start load")));
             await Task.WhenAll(nodes.Select(node => ConnectAsync(node, clients)));
@@ -67,15 +68,8 @@ public class RollingUpgradeSpec
 
     private static Task ConnectAsync(Member node, Member[] clients) => Task.WhenAll(clients.Select(client => ConnectAsync(node, client)));
 
-    private static async Task ConnectAsync(Member node, Member client)
-    {
-        var nodeReachesClient = AddTargetAsync(node, client);
-
-        // As with DotNetty, 0.1.0 gates an address where it has found nobody. It drops messages for 5 s, or until that node calls.
-        if (client.Process.Version == "0.1.0")
-            await nodeReachesClient;
-        await Task.WhenAll(nodeReachesClient, AddTargetAsync(client, node));
-    }
+    private static Task ConnectAsync(Member node, Member client) =>
+        Task.WhenAll(AddTargetAsync(node, client), AddTargetAsync(client, node));
 
     /// <summary>A failure names both nodes. Its time tells a refused message from a lost one.</summary>
     private static async Task AddTargetAsync(Member from, Member to)

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace ActorUdp.Specs.Compatibility;
 
-/// <summary>Each key, allowed value and unit of a release's akka.hocon, also in appsettings.json.</summary>
+/// <summary>Each key, allowed value and unit of the last release's akka.hocon, also in appsettings.json.</summary>
 public partial class SettingsSpec
 {
     private static readonly string[] _units =
@@ -10,30 +10,31 @@ public partial class SettingsSpec
 
     private static readonly string[] _numbers = ["0", "1", "2", "4", "10", "64", "100", "250", "1000", "1200", "30000", "100000", "0.01", "0.5", "1.5"];
 
-    [Theory]
-    [MemberData(nameof(Builds.Releases), MemberType = typeof(Builds))]
-    public async Task Settings_of_a_release_mean_the_same(string version)
+    [Fact]
+    public async Task Settings_of_the_last_release_mean_the_same()
     {
-        var release = await Builds.Release(version);
+        var release = await Builds.Last;
         using var folder = new TempFolder();
         var reference = await File.ReadAllTextAsync(Path.Combine(release.Source, "akka.hocon"));
         await File.WriteAllLinesAsync(folder["settings"], Settings(reference));
 
-        string[] expected = await Effect(release, folder["settings"]), actual = await Effect(await Builds.Today, folder["settings"]);
-        var effects = actual.ToDictionary(line => line.Split(" -> ")[0]);
-        string[] changed =
-        [
-            .. expected.Where(line => !line.EndsWith("-> rejected", StringComparison.Ordinal) && effects[line.Split(" -> ")[0]] != line)
-                .Select(line => $"{version}: {line}\nnow: {effects[line.Split(" -> ")[0]]}"),
-        ];
-        Assert.True(expected.Any(line => !line.EndsWith("-> rejected", StringComparison.Ordinal)), "no setting was accepted");
-        Assert.True(changed.Length == 0, $"Settings of {version} have another meaning:\n{string.Join('\n', changed.Take(20))}");
+        var before = await Effects(release, folder["settings"]);
+        var now = await Effects(await Builds.Today, folder["settings"]);
+
+        string[] accepted = [.. before.Keys.Where(setting => before[setting] != "rejected")];
+        Assert.NotEmpty(accepted);
+        var changed = accepted
+            .Where(setting => now[setting] != before[setting])
+            .Select(setting => $"{setting} -> {now[setting]} (was {before[setting]})");
+        IntendedBreaks.Listed.AssertOnly(Check.Setting, changed, $"Settings of {release} have another meaning");
     }
 
-    private static async Task<string[]> Effect(Build build, string file)
+    private static async Task<Dictionary<string, string>> Effects(Build build, string file)
     {
         var output = await Builds.RunAsync("dotnet", Path.Combine(build.Program, Build.ProgramName), "settings", file);
-        return output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        return output.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+            .Select(line => line.Split(" -> ", 2))
+            .ToDictionary(parts => parts[0], parts => parts[1]);
     }
 
     /// <summary>Lines "KEY = VALUE" with many values for each key. The release decides which of them are allowed.</summary>

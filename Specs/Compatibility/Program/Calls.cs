@@ -13,9 +13,7 @@ internal static class Calls
     [
         "ActorUdp", "ActorUdp.Protocol", "ActorUdp.Remote", "ActorUdp.Hosting", "ActorUdp.Hyperion", "ActorUdp.Dashboard", "ActorUdp.Consensus",
         "ActorUdp.TestKit", "ActorUdp.Simulation",
-#if SINCE_0_2
         "ActorUdp.FastMessages",
-#endif
     ];
 
     public static int Run()

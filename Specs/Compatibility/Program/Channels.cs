@@ -34,9 +34,7 @@ internal static class Channels
             await EchoAsync(udp.Open(peer, kind, "echo", replies.Name), replies, [[], [1], Text(2_000), Noise(100_000)]);
         await EchoAsync(udp.Open(peer, ChannelKind.Ordinary, "echo", replies.Name), replies, Enumerable.Range(0, 2_000).Select(BitConverter.GetBytes));
         await EchoAsync(udp.Open(peer, ChannelKind.Bulk, "echo", replies.Name), replies, [Noise(Large), Text(Large)]);
-#if SINCE_0_2
         await EchoBatchesAsync(udp, peer);
-#endif
         await SendUnreliablyAsync(udp.Open(peer, ChannelKind.Unreliable, "echo", replies.Name), replies);
 
         Expect.That(await udp.FlushAsync(peer, TimeSpan.FromMinutes(1)), "the peer didn't acknowledge all messages");
@@ -86,7 +84,6 @@ internal static class Channels
         }
     }
 
-#if SINCE_0_2
     /// <summary>Sends messages in batches, and receives the replies in batches.</summary>
     private static async Task EchoBatchesAsync(UdpTransport udp, PeerAddress peer)
     {
@@ -111,7 +108,6 @@ internal static class Channels
         Expect.That(await done.Task.Arrives("the reply to the last message of a batch"), "the replies to a batch came in another order");
         udp.Unregister(name);
     }
-#endif
 
     private static async Task SendUnreliablyAsync(PeerChannel channel, Inbox replies)
     {

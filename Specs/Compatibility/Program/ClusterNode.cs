@@ -62,9 +62,7 @@ internal sealed class ClusterNode : INode
         var customers = host.Services.GetRequiredService<IRequiredActor<Customer>>().ActorRef;
         Orders = new Orders(_system, customers);
         Load = new Load(_system, customers);
-#if SINCE_0_3
         Failovers = new Failovers(_system);
-#endif
     }
 
     public string Address => Cluster.Get(_system).SelfAddress.ToString();
@@ -74,9 +72,7 @@ internal sealed class ClusterNode : INode
     /// <summary>What this node sends while others are replaced.</summary>
     public Load Load { get; }
 
-#if SINCE_0_3
     public Failovers Failovers { get; }
-#endif
 
     public static async Task<ClusterNode> StartAsync(NodeOptions options)
     {
@@ -88,43 +84,28 @@ internal sealed class ClusterNode : INode
         builder.Services.AddHealthChecks();
         builder.Services.AddAkka("shop", akka => akka
             .AddHocon(options.HasFastFailover ? Settings : $"{Settings}\n{Intervals}", HoconAddMode.Prepend)
-            .AddHocon(
-                $"""
-                akka.remote.dot-netty.tcp.public-port = {options.PublicPort}
-                akka.remote.use-passive-connections = {(options.IsProxied ? "off" : "on")}
-                {(options.HasPathTcp ? "actor-udp.path = tcp" : "")}
-                """,
-                HoconAddMode.Prepend)
             .WithRemoting("127.0.0.1", port)
             .WithClustering(new ClusterOptions { Roles = [options.IsClient ? "web" : CustomersExtensions.Role] })
             .WithActorUdp(udp =>
             {
                 udp.Tls = options.Tls;
-#if SINCE_0_3
                 udp.FastFailover = options.HasFastFailover;
                 udp.Traces = options.Traces;
-#endif
                 udp.Settings = settings => settings with
                 {
                     Compression = options.Compresses ? Compression.Lz4 : Compression.Off,
                     TlsAllowCompression = options.Compresses,
                     ResetSecret = options.Secret,
-#if SINCE_0_3
                     FastFailoverPort = options.FastFailoverPort,
-#endif
-#if SINCE_0_5
                     TlsSecretFile = options.SecretFile,
-#endif
                 };
             })
-#if SINCE_0_2
             .WithFastMessages(options.IsFast ? new[] { typeof(Order).Assembly } : [])
-#endif
             .WithActors((system, _) => system.ActorOf(Props.Create(() => new Clerk()), "clerk"))
             .WithCustomers(options.IsClient));
         var host = builder.Build();
         await host.StartAsync();
-        var node = new ClusterNode(host, occupied, options.UsesTcp || options.IsProxied ? RemotePath.Tcp : RemotePath.Udp);
+        var node = new ClusterNode(host, occupied, options.UsesTcp ? RemotePath.Tcp : RemotePath.Udp);
         await node.JoinAsync(options.Seed);
         return node;
     }
@@ -152,23 +133,13 @@ internal sealed class ClusterNode : INode
             await CheckHealthAsync();
     }
 
-    /// <summary>Waits until a peer doesn't answer on any path.</summary>
-    public async Task MissAsync(string peer)
-    {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        while (RemotePeerStatus.Of(_system).Any(known => $"{known.Address}" == peer && known.Path != RemotePath.None))
-            await Task.Delay(20, timeout.Token);
-    }
-
     public async Task StopAsync()
     {
         // Leaves the cluster, and hands its shards over.
         await _host.StopAsync();
         _host.Dispose();
         _occupied?.Dispose();
-#if SINCE_0_3
         Failovers.Dispose();
-#endif
     }
 
     private async Task CheckHealthAsync()

@@ -1,4 +1,3 @@
-#if SINCE_0_3
 using System.Diagnostics.Metrics;
 using ActorUdp.Remote;
 using Akka.Actor;
@@ -62,4 +61,3 @@ internal sealed class Failovers : IDisposable
         }
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if SINCE_0_2
 using Akka.Actor;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -28,4 +27,3 @@ internal sealed class Gateway(WebApplication application)
         await application.DisposeAsync();
     }
 }
-#endif

@@ -15,19 +15,11 @@ internal sealed class NodeOptions(IReadOnlyList<string> words)
 
     public bool UsesTcp => words.Contains("tcp");
 
-    /// <summary>Whether a member of a cluster has <c>path = tcp</c>.</summary>
-    public bool HasPathTcp => words.Contains("path-tcp");
-
-    /// <summary>Whether a proxy for TCP is between the node and the peers that it uses.</summary>
-    public bool IsProxied => words.Contains("proxied");
-
-    public int PublicPort => int.Parse(Value("public-port") ?? "0");
-
     public bool Compresses => words.Contains("compression");
 
     public bool Traces => words.Contains("traces");
 
-    /// <summary>Whether messages between actors are fast messages, if the version has them.</summary>
+    /// <summary>Whether messages between actors are fast messages.</summary>
     public bool IsFast => words.Contains("fast");
 
     /// <summary>Whether the node has <c>fast-failover</c>, and no other intervals than that brings.</summary>

@@ -62,9 +62,6 @@ internal static class Nodes
             case "use":
                 await _nodes[name].UseAsync(arguments[0], arguments[1]);
                 return "";
-            case "miss":
-                await Cluster(name).MissAsync(arguments[0]);
-                return "";
             case "stop":
                 _nodes.TryRemove(name, out var node);
                 await node!.StopAsync();
@@ -127,10 +124,8 @@ internal static class Nodes
                 return $"{await Cluster(name).Orders.FindEntityAsync(arguments[0])}";
             case "reach entity":
                 return await Cluster(name).Orders.ReachEntityAsync(int.Parse(arguments[0]));
-#if SINCE_0_3
             case "wait for failover":
                 return string.Join('\n', await Cluster(name).Failovers.WaitAsync(arguments[0]));
-#endif
             default:
                 throw new ArgumentException($"unknown command '{command}'");
         }

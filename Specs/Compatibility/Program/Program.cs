@@ -8,6 +8,7 @@ internal static class Program
         "names" => await Names.Run(),
         "nodes" => await Nodes.RunAsync(),
         "settings" => Settings.Run(args[1]),
+        "store" => await Storing.Main(args),
         _ => throw new ArgumentException($"unknown part '{args[0]}'"),
     };
 }

@@ -1,10 +1,8 @@
 using ActorUdp.Configuration;
 using Akka.Configuration;
-#if SINCE_0_2
 using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-#endif
 
 namespace ActorUdp.Compatibility;
 
@@ -19,14 +17,11 @@ internal static class Settings
         foreach (var line in File.ReadLines(file))
         {
             Console.WriteLine($"{line} -> {Try(line, () => ConfigurationFactory.ParseString($"actor-udp {{ {line} }}"))}");
-#if SINCE_0_2
             Console.WriteLine($"appsettings.json: {line} -> {Try(line, () => ReadSection(line))}");
-#endif
         }
         return 0;
     }
 
-#if SINCE_0_2
     /// <summary>The same setting in appsettings.json, with the spelling of .NET.</summary>
     private static Config ReadSection(string line)
     {
@@ -36,7 +31,6 @@ internal static class Settings
         var configuration = new ConfigurationBuilder().AddInMemoryCollection([new(path, value)]).Build();
         return new AkkaConfigurationBuilder(new ServiceCollection(), "shop").WithActorUdp(configuration.GetSection("ActorUdp")).Configuration.Value;
     }
-#endif
 
     private static string Try(string line, Func<Config> read)
     {

@@ -12,9 +12,7 @@ internal sealed class TransportNode : INode
     private readonly ActorSystem _system;
     private readonly Consensus _consensus;
     private readonly Channel<PeerEvent> _events = Channel.CreateUnbounded<PeerEvent>();
-#if SINCE_0_2
     private Gateway? _gateway;
-#endif
 
     private TransportNode(NodeOptions options, ActorSystem system)
     {
@@ -29,11 +27,7 @@ internal sealed class TransportNode : INode
 
     public UdpTransport Udp { get; }
 
-#if SINCE_0_2
     public string Address => _gateway?.Address ?? Udp.LocalAddress.ToString();
-#else
-    public string Address => Udp.LocalAddress.ToString();
-#endif
 
     public static async Task<TransportNode> StartAsync(NodeOptions options)
     {
@@ -49,9 +43,7 @@ internal sealed class TransportNode : INode
             TlsAllowCompression = options.Compresses,
             TlsEnabled = options.Tls is not null,
             StreamRateLimit = options.StreamRateLimit,
-#if SINCE_0_5
             TlsSecretFile = options.SecretFile,
-#endif
 
             // For busy machines.
             HandshakeTimeout = TimeSpan.FromSeconds(30),
@@ -63,9 +55,7 @@ internal sealed class TransportNode : INode
         var system = ActorSystem.Create("orders", setup);
         await UdpTransport.Get(system).Bound;
         var node = new TransportNode(options, system);
-#if SINCE_0_2
         node._gateway = options.HasGateway ? await Gateway.StartAsync(system) : null;
-#endif
         return node;
     }
 
@@ -127,9 +117,7 @@ internal sealed class TransportNode : INode
     public async Task StopAsync()
     {
         await CoordinatedShutdown.Get(_system).Run(CoordinatedShutdown.ActorSystemTerminateReason.Instance);
-#if SINCE_0_2
         await (_gateway?.StopAsync() ?? Task.CompletedTask);
-#endif
     }
 
     private sealed class Listener : ReceiveActor
