@@ -138,8 +138,6 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
             node.Local.System.SystemActorOf(OrdinaryDispatcher.For(AkkaProps.Create<NodeFilter.Actor>()), LeaveQuestions.Recipient);
             if (GracePeriodNote.For(node.Local.Settings) is { } note)
                 node.Local.Log.Info(note);
-            foreach (var wait in LongWaits.Of(node.Local.Settings))
-                node.Local.Log.Info(wait);
         }
         if (!node.Local.Settings.FastFailover)
             return;
