@@ -113,7 +113,7 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
         if (!settings.LosslessHandOff || !node.Local.Checks.Works(HandOffInternals.Feature(node.Local.System), Consequence))
             return Features.None;
         if (MessageHolding.IsOn(settings))
-            _holding = new MessageHolding(node.Local, this, node.Shards, node.Traces, node.Quarantines.Removed, node.Encoder);
+            _holding = new MessageHolding(node.Local, this, node.Shards, node.Traces, node.Quarantines.Removed, node.TurnEncoder);
         _handOff = new LosslessHandOff(node.Local, settings, node.Peers, node.Traces)
         {
             BeforeFilter = _holding is null ? null : _holding.Wrap,

@@ -59,23 +59,24 @@ internal sealed class NodeWiring
         // Sending.
         Ways = new(Peers, flowChoice);
         Encoder = new(local, deadLetters, _formats);
+        TurnEncoder = new(Refs.Serializers, Encoder, Peers.Turns);
         var queues = new PeerQueues(local, flowChoice, _akka, deadLetters);
-        Sender = new(local, Ways, Encoder, queues, deadLetters);
+        Sender = new(local, Ways, Encoder, TurnEncoder, queues, deadLetters);
 
         // Features.
         Ports = new(local);
         Traces = ActorTraces.Create(system);
-        TestLinks = ObservedAdapters.Install(local, new(local, Peers, Quarantines, Events, deadLetters, Ways, Sender));
+        TestLinks = ObservedAdapters.Install(local, new(local, Peers, Quarantines, Events, deadLetters, Ways, TurnEncoder, Sender));
         Liveness = new(local, Peers, Departed, Quarantines, TestLinks, () => Cluster?.Members);
         Cluster = hasCluster ? new(this) : null;
         Refs.Filter = Cluster;
         Statuses = new(local, Peers, Flows, Departed, Liveness, Cluster);
 
         // Receiving, and links.
-        _receiver = new(Refs, Flows, Encoder, Traces, TestLinks);
+        _receiver = new(Refs, Flows, Peers.Turns, Encoder, Traces, TestLinks);
         var reports = new NodeReports(local, Events, Departed, Quarantines, Cluster, TestLinks);
         var shortcuts = new Shortcuts(local);
-        Links = new(Refs, Peers, Encoder, Flows, mover, _akka, Departed, Quarantines, Passive, reports, Ports, Cluster)
+        Links = new(Refs, Peers, TurnEncoder, Flows, mover, _akka, Departed, Quarantines, Passive, reports, Ports, Cluster)
         {
             Shortcuts = shortcuts,
         };
@@ -122,6 +123,8 @@ internal sealed class NodeWiring
 
     public MessageEncoder Encoder { get; }
 
+    public TurnEncoder TurnEncoder { get; }
+
     public MessageSender Sender { get; }
 
     public PortChecker Ports { get; }
@@ -146,7 +149,7 @@ internal sealed class NodeWiring
     public static NodeWiring? Of(ActorSystem system) => ((system as ExtendedActorSystem)?.Provider as IWiredProvider)?.Wiring;
 
     /// <summary>Starts the transport. Akka's own remoting has started.</summary>
-    /// <exception cref="ConfigurationException">Akka lacks something that the node can't do without.</exception>
+    /// <exception cref="ConfigurationException">A setting is invalid, or Akka lacks something that the node needs.</exception>
     public void Open()
     {
         const string Remedy = "Use an earlier Akka, or upgrade ActorUdp.";
@@ -160,6 +163,7 @@ internal sealed class NodeWiring
             _formats?.Start(Refs, Peers, Encoder, Sender);
             UdpTransport.Get(Local.System);
             StartLifecycle();
+            Refs.Serializers.CheckNames();
             TestLinks?.Start();
             _statistics = MessageStatistics.Create(Local, Cluster);
             Sender.Statistics = _statistics;
@@ -187,6 +191,7 @@ internal sealed class NodeWiring
     {
         Local.Checks.CompareVersions();
         RemotingInternals.Warn(Local.System, Local.Checks);
+        SerializerInternals.Warn(Local.Checks);
         JsonInternals.Warn(Local.System, Local.Checks);
         if (Encoder.AcceptsFormats)
             FastMessagesInternals.Warn(Local.Checks);
@@ -228,7 +233,7 @@ internal sealed class NodeWiring
 
     private void StartLifecycle()
     {
-        var props = AkkaProps.Create(() => new NodeLifecycle(Local, Peers, Sender.Shards, _akka, Quarantines, Events));
+        var props = AkkaProps.Create(() => new NodeLifecycle(Local, Peers, Sender, _akka, Quarantines, Events));
         _lifecycle = Local.System.SystemActorOf(OrdinaryDispatcher.For(props), "actor-udp-remoting");
         Quarantines.Announcer = _lifecycle;
     }

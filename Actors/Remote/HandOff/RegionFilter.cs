@@ -123,7 +123,7 @@ internal sealed class RegionFilter(
 
     public bool MakesProgress(IActorRef home, long since) =>
         peers.Find(home.Path.Address) is { Snapshot: { Responds: true, Link: { } link } } peer
-        && (link.Connection.Heard.At.Value > since || (link.Connection.IsDrained && !peer.Forwarded.IsEmpty));
+        && (link.Connection.Heard.At.Value > since || (link.Connection.IsDrained && peer.HasUnserialized));
 
     public bool TryAnnounceLeave()
     {

@@ -15,6 +15,7 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
     public const string Singleton = "";
 
     private const int RememberedHomes = 100;
+    private const long FirstGuess = 1 << 10;
     private const string Question = "actor-udp-home";
 
     private static readonly TimeSpan _interval = TimeSpan.FromMilliseconds(100);
@@ -34,6 +35,12 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
 
     // That of the last message of the application. Most actors get few types.
     private Type? _ordinary;
+
+    // The home of the message that may be held next.
+    private IActorRef? _lastHome;
+
+    // Stands for the size of a message that can't be measured, because the actor must not wait for a serializer.
+    private long _lastSize = FirstGuess;
 
     // Whether there is work before the next message of the inner queue: a poll, or released messages.
     private volatile bool _hasWork;
@@ -126,6 +133,7 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
     {
         if (_isPassingOn || MustEnd)
             return false;
+        _lastHome = home;
         if (!_homes.TryHold(shard, home, envelope, Now))
             return false;
         FollowHomes();
@@ -144,7 +152,11 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
     // A new process at its address would answer the transport, too.
     void IHoldingActor<Envelope, IActorRef>.Ask(IActorRef home) => home.Tell(new Identify(Question), _self);
 
-    long IHoldingActor<Envelope, IActorRef>.SizeOf(Envelope message) => _holding.SizeOf(message.Message);
+    long IHoldingActor<Envelope, IActorRef>.SizeOf(Envelope message)
+    {
+        _lastSize = _holding.SizeOf(message.Message, _lastHome!) ?? _lastSize;
+        return _lastSize;
+    }
 
     void IHoldingActor<Envelope, IActorRef>.Release(List<HeldMessage> messages)
     {

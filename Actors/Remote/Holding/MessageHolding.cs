@@ -20,13 +20,13 @@ internal sealed class MessageHolding
     private readonly IShards _shards;
     private readonly ITraces? _traces;
     private readonly BlockedIncarnations _removed;
-    private readonly MessageEncoder _encoder;
+    private readonly TurnEncoder _encoder;
 
     // The silent members, and the queues that hold messages.
     private int _reasons;
 
     public MessageHolding(
-        LocalNode local, IMembers members, IShards shards, ITraces? traces, BlockedIncarnations removed, MessageEncoder encoder)
+        LocalNode local, IMembers members, IShards shards, ITraces? traces, BlockedIncarnations removed, TurnEncoder encoder)
     {
         Local = local;
         _members = members;
@@ -69,15 +69,18 @@ internal sealed class MessageHolding
             ? new Wrapped(this, mailbox, kind == FilteredActor.Proxy, HandOffInternals.BufferSizeOf(props))
             : mailbox;
 
-    /// <summary>Estimates the memory of a message from its serialized form, in bytes. The result is positive.</summary>
-    public long SizeOf(object message)
+    /// <summary>Estimates the memory of a message from its serialized form, in bytes.</summary>
+    /// <returns>A positive number; null if its serializer is busy with another message for the home's node.</returns>
+    public long? SizeOf(object message, IActorRef home)
     {
         const int Overhead = 64;
+        if (!AkkaAddresses.TryToPeer(home.Path.Address, out var node))
+            return Overhead;
         try
         {
             // An object needs about twice as much as its payload.
-            var payload = _encoder.SerializeByDefault(message).Payload;
-            return Overhead + (message is byte[]? payload.Length : 2L * payload.Length);
+            var payload = _encoder.TryMeasure(message, node);
+            return Overhead + (message is byte[]? payload : 2L * payload);
         }
         catch (Exception)
         {

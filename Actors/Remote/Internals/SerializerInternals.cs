@@ -17,9 +17,10 @@ internal static class SerializerInternals
         "The search for the application's serializers",
         AkkaEntry.Field(typeof(Serialization), ById, typeof(Dictionary<int, Serializer>)),
         AkkaEntry.Field(typeof(Serialization), ByName, typeof(Dictionary<string, Serializer>)),
-        AkkaEntry.Type(Hyperion, "Akka.Serialization.Hyperion"),
 
-        // OwnSerializerSpec checks it.
+        // With another name, its messages would only be slower on a node with serializers of the application.
+        AkkaEntry.Later($"the type {Hyperion}", "Akka.Serialization.Hyperion"),
+
         AkkaEntry.Later("serializers for JSON, Hyperion, Protobuf, bytes and primitives that call no other serializer"));
 
     /// <summary>Akka's own table, which the application may add to. Null: this version has none.</summary>

@@ -11,7 +11,7 @@ namespace ActorUdp.Remote.Messages;
 /// deployed actors have stopped: after Akka's remoting, or directly before it if connections use TCP.
 /// </summary>
 internal sealed class NodeLifecycle(
-    LocalNode local, RemotePeers peers, ShardOrder shards, AkkaCalls akka, Quarantines quarantines, LifecycleEvents events)
+    LocalNode local, RemotePeers peers, MessageSender sender, AkkaCalls akka, Quarantines quarantines, LifecycleEvents events)
     : UntypedActor
 {
     // How long the shutdown waits at most until a node has said which formats it accepts, in nanoseconds.
@@ -121,7 +121,9 @@ internal sealed class NodeLifecycle(
         await FlushAsync(HasPath).ConfigureAwait(false);
         local.IsShutDown = true;
         foreach (var peer in peers)
-            shards.GiveUp(peer, Rejection.ShuttingDown);
+            sender.Shards.GiveUp(peer, Rejection.ShuttingDown);
+        foreach (var turn in peers.Turns.All())
+            sender.Serializers.GiveUp(turn, Rejection.ShuttingDown);
         core.Services.BeginShutdown();
         foreach (var link in core.Outbound.Where(link => link.Connection.State != OutboundState.Established || !HasPath(link)))
             link.Drop(UndeliveredReason.Closed);

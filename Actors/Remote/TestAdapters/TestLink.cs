@@ -10,7 +10,7 @@ namespace ActorUdp.Remote.TestAdapters;
 /// <remarks>The nodes have had contact if they were connected before the first command.</remarks>
 internal sealed class TestLink(
     LocalNode local, RemotePeers peers, Quarantines quarantines, LifecycleEvents events, DeadLetterLog deadLetters,
-    WayChooser ways, MessageSender next, PeerAddress name, bool hadContact) : ITestLink
+    WayChooser ways, TurnEncoder encoder, MessageSender next, PeerAddress name, bool hadContact) : ITestLink
 {
     // About what Akka's envelope adds to a message: two paths and a type.
     private const int EnvelopeSize = 150;
@@ -23,6 +23,7 @@ internal sealed class TestLink(
     private (ThrottleMode Mode, double Loss) _send = (Unthrottled.Instance, 0), _receive = (Unthrottled.Instance, 0);
     private volatile bool _isAssociated = hadContact;
     private long _gatedUntil = long.MinValue;
+    private volatile int _lastSize;
 
     public LinkThrottle Outbound { get; } = new(local);
 
@@ -126,7 +127,9 @@ internal sealed class TestLink(
     {
         try
         {
-            return EnvelopeSize + local.System.Serialization.Serialize(message).Length;
+            // While the application's serializer is busy, the message counts as the last one did.
+            _lastSize = encoder.TryMeasure(message, name) ?? _lastSize;
+            return EnvelopeSize + _lastSize;
         }
         catch (Exception)
         {

@@ -13,7 +13,7 @@ namespace ActorUdp.Remote.TestAdapters;
 /// </remarks>
 internal sealed class TestLinks(
     LocalNode local, RemotePeers peers, Quarantines quarantines, LifecycleEvents events, DeadLetterLog deadLetters,
-    WayChooser ways, MessageSender next) : ITestLinks
+    WayChooser ways, TurnEncoder encoder, MessageSender next) : ITestLinks
 {
     private readonly ConcurrentDictionary<PeerAddress, TestLink> _links = new();
 
@@ -55,7 +55,7 @@ internal sealed class TestLinks(
     private TestLink Open(PeerAddress name, string change)
     {
         local.Log.Info("A test changes the link to {Node}: {Change}.", name.HostAndPort, change);
-        return _links.GetOrAdd(name, new TestLink(local, peers, quarantines, events, deadLetters, ways, next, name, IsConnected(name)));
+        return _links.GetOrAdd(name, new TestLink(local, peers, quarantines, events, deadLetters, ways, encoder, next, name, IsConnected(name)));
     }
 
     private bool IsConnected(PeerAddress name) => !peers.At(name).Any(peer => peer.Snapshot.IsPlain)

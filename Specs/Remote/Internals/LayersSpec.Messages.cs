@@ -29,7 +29,7 @@ public sealed partial class LayersSpec
         select $"{use.File} uses {use.Used}");
 
     [Theory]
-    [InlineData("Sending", "MessageSender", "WayChooser ShardOrder MessageEncoder LaneOrder PeerQueues")]
+    [InlineData("Sending", "MessageSender", "WayChooser ShardOrder SerializerOrder MessageEncoder LaneOrder PeerQueues")]
     [InlineData("Receiving", "MessageReceiver", "LaneQueue InboundLane HeaderReader Delivery")]
     public void One_file_shows_the_stages_of_a_direction(string folder, string first, string stages) =>
         Assert.Subset(_usedFiles.Value[$"{folder}/{first}.cs"], stages.Split(' ').Select(name => $"{folder}/{name}.cs").ToHashSet());
@@ -43,6 +43,7 @@ public sealed partial class LayersSpec
 
     [Theory]
     [InlineData("ShardOrder", "MessageEncoder LaneOrder PeerQueues WayChooser")]
+    [InlineData("SerializerOrder", "ShardOrder MessageEncoder LaneOrder PeerQueues WayChooser")]
     [InlineData("MessageEncoder", "MessageSender ShardOrder LaneOrder PeerQueues")]
     [InlineData("LaneOrder", "MessageSender ShardOrder MessageEncoder WayChooser")]
     [InlineData("PeerQueues", "MessageSender ShardOrder MessageEncoder LaneOrder")]

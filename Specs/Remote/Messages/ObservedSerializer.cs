@@ -19,6 +19,9 @@ internal sealed class ObservedSerializer(ExtendedActorSystem system) : Serialize
         }
         """;
 
+    /// <summary>For specs about calls in parallel.</summary>
+    public const string ParallelSettings = $"{Settings}\nactor-udp.thread-safe-serializers = [observed]";
+
     public override int Identifier => Id;
 
     public override bool IncludeManifest => false;

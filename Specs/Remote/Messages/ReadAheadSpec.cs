@@ -11,7 +11,7 @@ public sealed class ReadAheadSpec : IAsyncLifetime
 
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
-    private readonly RemoteNode _node = RemoteNode.Start("node", settings: ObservedSerializer.Settings);
+    private readonly RemoteNode _node = RemoteNode.Start("node", settings: ObservedSerializer.ParallelSettings);
     private readonly HostilePeer _peer;
     private readonly TestProbe _probe;
     private readonly ManualResetEventSlim _haveArrived = new();

@@ -14,11 +14,13 @@ public sealed class ShardOrderSpec
 
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
-    [Fact]
-    public async Task Each_shard_keeps_its_order_with_mixed_sizes_slow_serializers_overload_and_moves()
+    [Theory]
+    [InlineData(ObservedSerializer.Settings)]
+    [InlineData(ObservedSerializer.ParallelSettings)]
+    public async Task Each_shard_keeps_its_order_with_mixed_sizes_slow_serializers_overload_and_moves(string serializer)
     {
         var random = new Random((int)SpecSeed.Value);
-        var settings = $"actor-udp {{ ordinary-lanes = {2 << random.Next(4)}, send-queue.ordinary = 256 KiB }}";
+        var settings = $"{serializer}\nactor-udp {{ ordinary-lanes = {2 << random.Next(4)}, send-queue.ordinary = 256 KiB }}";
         await using RemoteNode first = Start(settings), second = Start(settings);
         var (received, strategy) = (new ConcurrentQueue<(string Shard, int Number)>(), new Swapping());
         var regions = new List<IActorRef>();
@@ -70,7 +72,6 @@ public sealed class ShardOrderSpec
               failure-detector.acceptable-heartbeat-pause = 60 s
               sharding { state-store-mode = ddata, retry-interval = 200 ms, rebalance-interval = 100 ms }
             }
-            {{ObservedSerializer.Settings}}
             {{settings}}
             """,
         isClustered: true);

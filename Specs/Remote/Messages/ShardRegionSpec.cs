@@ -74,7 +74,7 @@ public sealed class ShardRegionSpec : IAsyncLifetime
               failure-detector.acceptable-heartbeat-pause = 60 s
               sharding { role = host, retry-interval = 200 ms }
             }
-            {{ObservedSerializer.Settings}}
+            {{ObservedSerializer.ParallelSettings}}
             """,
         isClustered: true);
 

@@ -201,7 +201,7 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
               failure-detector.acceptable-heartbeat-pause = 60 s
               sharding { role = host, state-store-mode = ddata }
             }
-            {{ObservedSerializer.Settings}}
+            {{ObservedSerializer.ParallelSettings}}
             {{settings}}
             """,
         isClustered: true);

@@ -9,7 +9,7 @@ namespace ActorUdp.Remote.Messages;
 /// ends, each peer is retired, or moves to a new link. Owned by the link's sender.
 /// </summary>
 internal sealed class AkkaLink(
-    OutboundLink link, LinkFlows flows, RemoteRefs refs, RemotePeers peers, MessageEncoder encoder, DepartedNodes departed,
+    OutboundLink link, LinkFlows flows, RemoteRefs refs, RemotePeers peers, TurnEncoder encoder, DepartedNodes departed,
     Quarantines quarantines, PassiveConnections passive, Lifetimes lifetimes, NodeReports reports, IMembers? members)
     : LinkPeers(link), IAkkaLink
 {
@@ -277,7 +277,10 @@ internal sealed class AkkaLink(
     private bool SendWaiting(RemotePeer peer, RouteWork work, MonotonicNanos now)
     {
         var queue = peer.OverflowQueue;
-        if (queue.Move(Link.Route.State))
+
+        // Akka's own remoting must not call a serializer that is still busy with an earlier message for this node.
+        var isPostponed = Link.Route.State == RouteState.Plain && peer.HasWaiting && peer.Turn.Postpones(peer);
+        if (!isPostponed && queue.Move(Link.Route.State))
             return true;
         if (queue.SystemMessages > _local.Limits.SystemMessages && Uid.IsKnown)
         {
@@ -305,7 +308,7 @@ internal sealed class AkkaLink(
         var refuses = hasNeverAnswered && queue.SystemMessages >= _local.Limits.SystemMessages;
         if (refuses != peer.Snapshot.RefusesSystemMessages)
             peer.Snapshot = peer.Snapshot with { RefusesSystemMessages = refuses };
-        if (encoder.AcceptsFormats && peer.HasWaiting)
+        if (peer.HasWaiting && encoder.MayRenew)
             RenewOutdated(peer);
         if (queue.HasSentSystemMessage && Link.Connection.IsDrained)
             queue.HasSentSystemMessage = false;
@@ -342,6 +345,7 @@ internal sealed class AkkaLink(
         peer.Snapshot = known with
         {
             State = state,
+            IsLeftToAkka = state == RouteState.Plain || (known.IsLeftToAkka && !state.IsConnected()),
             Terms = terms,
             EndPoint = Link.Socket.EndPoint,
             Incarnation = isOther ? new Incarnation(peer, terms.Uid, terms.Features) { Lifetime = lifetimes.OfNewProcess(peer, Link) } : known.Incarnation,

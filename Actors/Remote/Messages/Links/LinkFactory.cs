@@ -6,7 +6,7 @@ namespace ActorUdp.Remote.Messages;
 
 /// <summary>Creates Akka's parts of each link that the transport dials. Thread-safe.</summary>
 internal sealed class LinkFactory(
-    RemoteRefs refs, RemotePeers peers, MessageEncoder encoder, FlowTable flows, FlowMover mover, AkkaCalls akka, DepartedNodes departed,
+    RemoteRefs refs, RemotePeers peers, TurnEncoder encoder, FlowTable flows, FlowMover mover, AkkaCalls akka, DepartedNodes departed,
     Quarantines quarantines, PassiveConnections passive, NodeReports reports, IPortChecker ports, IMembers? members) : ILinkParts
 {
     private readonly Lifetimes _lifetimes = new(refs.Local, ports);

@@ -8,7 +8,7 @@ namespace ActorUdp.Remote.Messages;
 /// Messages that no process has received: another one has replaced the one that they were sent to. Their records use numbers of a connection that has
 /// ended, so they are read and written again.
 /// </summary>
-internal sealed class UnreadMessages(RemoteRefs refs, MessageEncoder encoder, OutboundLink link, RemotePeer peer)
+internal sealed class UnreadMessages(RemoteRefs refs, TurnEncoder encoder, OutboundLink link, RemotePeer peer)
 {
     private readonly Asker? _asker = peer.Snapshot.Incarnation?.Lifetime.LatestAsker;
 
@@ -48,7 +48,7 @@ internal sealed class UnreadMessages(RemoteRefs refs, MessageEncoder encoder, Ou
         var temporary = new TemporaryActors(refs, _ => _asker);
         try
         {
-            var message = PartOf(record.Type, headings).Deserialize(refs.Local.System, encoder.Protobuf, PayloadOf(record));
+            var message = Deserialize(PartOf(record.Type, headings), PayloadOf(record));
             var sender = record.Sender.IsNone ? null : PartOf(record.Sender, senders).Actor(refs, temporary);
             var recipient = (UdpActorRef)PartOf(record.Recipient, headings).Actor(refs, temporary);
             var trace = TraceFormat.Read(record.Trace);
@@ -67,6 +67,16 @@ internal sealed class UnreadMessages(RemoteRefs refs, MessageEncoder encoder, Ou
             peer.OverflowQueue.TryPost(_ => peer.Snapshot.Link!.Events.Publish(lost, refusal: null));
             return new() { Kind = WireRecordKind.Message };
         }
+    }
+
+    private object Deserialize(InboundPart type, byte[] payload)
+    {
+        if (!type.NeedsTurn(refs.Serializers, isControl: false))
+            return type.Deserialize(refs.Local.System, encoder.Protobuf, payload);
+
+        // The lanes may be reading messages of the next process.
+        lock (peer.Turn.Reading)
+            return type.Deserialize(refs.Local.System, encoder.Protobuf, payload);
     }
 
     private byte[] PayloadOf(in InboundWireRecord record)

@@ -1,5 +1,6 @@
 using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
+using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
 
@@ -19,6 +20,9 @@ internal sealed class OverflowQueue(
 
     // Messages that other threads serialize, the oldest request first.
     private readonly Queue<(int Lane, Task<Waiting<OutboundWireRecord>[]> Records)> _prepared = new();
+
+    // One lane after the other, because each would occupy a thread while it waits for the application's serializer.
+    private readonly OrderedCalls _preparing = new(work => local.Messages.Execute(work));
 
     // Why no other object takes the messages after this one is closed.
     private Rejection? _refusal;
@@ -77,13 +81,13 @@ internal sealed class OverflowQueue(
         Pause(lane);
         var records = new TaskCompletionSource<Waiting<OutboundWireRecord>[]>();
         _prepared.Enqueue((lane, records.Task));
-        local.Messages.Execute(new ActionRunnable(() =>
+        _preparing.Add(() =>
         {
             Waiting<OutboundWireRecord>[] created = [.. create];
             Array.ForEach(created, waiting => limits.TryReserve(waiting.Message, isForced: true));
             records.SetResult(created);
             Wake();
-        }));
+        });
     }
 
     /// <summary>Puts the prepared messages into their lanes.</summary>
@@ -288,7 +292,7 @@ internal sealed class OverflowQueue(
         bool IsOutdated(Waiting<OutboundWireRecord> waiting) => waiting.Message.Reader is { } reader && reader.Uid != current.Uid;
     }
 
-    private long QueuedBytes(Endpoints.OutboundLink link) => Enumerable.Range(0, local.Protocol.LaneCount).Sum(link.Connection.QueuedBytes);
+    private long QueuedBytes(OutboundLink link) => Enumerable.Range(0, local.Protocol.LaneCount).Sum(link.Connection.QueuedBytes);
 
     // A flow only leads to its own process.
     private ProcessWay WayOf(in OutboundWireRecord record) => peer.Process is null ? Processes.WayOf(record.Process) : ProcessWay.Address;

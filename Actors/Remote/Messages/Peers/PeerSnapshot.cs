@@ -39,6 +39,12 @@ internal sealed record PeerSnapshot
     /// <summary>Whether too many of them wait for a first answer. There is no process yet that could be quarantined.</summary>
     public bool RefusesSystemMessages { get; init; }
 
+    /// <summary>
+    /// Whether Akka's own remoting may still be serializing messages for the node: it carries them, or has done so since the last
+    /// connection.
+    /// </summary>
+    public bool IsLeftToAkka { get; init; }
+
     public bool IsConnected => State.IsConnected();
 
     public bool Responds => State.Responds();

@@ -19,14 +19,17 @@ internal sealed class RemotePeer : KnownPeer
     /// <param name="address">The address of the actor system.</param>
     /// <param name="introducer">The connection whose messages name it; null if the application does.</param>
     /// <param name="process">The process whose flow the link uses; null: the link dials the address.</param>
+    /// <param name="turns">Has the turn of its node.</param>
     /// <param name="createQueue">Creates its overflow queue.</param>
     public RemotePeer(
-        LocalNode local, Address address, Introducer? introducer, PeerProcess? process, Func<KnownPeer, OverflowQueue> createQueue)
+        LocalNode local, Address address, Introducer? introducer, PeerProcess? process, SerializerTurns turns,
+        Func<KnownPeer, OverflowQueue> createQueue)
         : base(address, process)
     {
         _local = local;
         _introducer = introducer;
         Handle = new(this);
+        Turn = turns.Of(Name);
         OverflowQueue = createQueue(this);
     }
 
@@ -42,7 +45,16 @@ internal sealed class RemotePeer : KnownPeer
 
     public OverflowQueue OverflowQueue { get; }
 
-    public ForwardedMessages Forwarded { get; } = new();
+    /// <summary>Counts the messages in the queues of shards.</summary>
+    public UnserializedMessages Forwarded { get; } = new();
+
+    public SerializerTurn Turn { get; }
+
+    /// <summary>Whether messages wait for a serializer.</summary>
+    public bool HasUnserialized => !Forwarded.IsEmpty || !Turn.Waiting.IsEmpty;
+
+    /// <summary>The <see cref="OutboundWireRecord.Reader"/> of records that no process may get as they are.</summary>
+    public Incarnation NoProcess => field ??= new(this, uid: 0, features: default);
 
     public ReportedFacts Reported => Owner.Checked(_reported);
 
@@ -147,28 +159,13 @@ internal sealed class RemotePeer : KnownPeer
     public bool IsSending(Func<OutboundLink, bool> includes)
     {
         var known = Snapshot;
-        var waits = !Forwarded.IsEmpty || HasWaiting;
+        var waits = HasUnserialized || HasWaiting;
         if (!known.IsConnected)
             return waits && (known.IsPlain || Array.Exists(Dialers, dialer => dialer.LastTurn >= Now - Recently));
         if (known is not { Responds: true, Link: { Connection.State: OutboundState.Established } link })
             return false;
         return includes(link) && (waits || !link.Connection.IsDrained);
     }
-}
-
-/// <summary>Counts the messages that shard regions have forwarded to a peer, until they are serialized.</summary>
-internal sealed class ForwardedMessages
-{
-    /// <summary>Taken for each change.</summary>
-    public Lock Lock { get; } = new();
-
-    /// <summary>Any thread may read it.</summary>
-    public int Count { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
-
-    public bool IsEmpty => Count == 0;
-
-    /// <summary>Whether the peer is retired, and takes no more.</summary>
-    public bool IsClosed { get; set; }
 }
 
 /// <summary>What the log has said about a peer, and needn't repeat. Owned by the sender's turn.</summary>

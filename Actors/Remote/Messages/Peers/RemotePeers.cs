@@ -16,6 +16,11 @@ internal sealed class RemotePeers(LocalNode local, DepartedNodes departed, DeadL
 
     public WaitingMemory Memory { get; } = new();
 
+    public SerializerTurns Turns { get; } = new();
+
+    /// <summary>How many messages wait for a serializer.</summary>
+    public long Unserialized => this.Sum(peer => (long)peer.Forwarded.Count) + Turns.All().Sum(turn => (long)turn.Waiting.Count);
+
     public RemotePeer? Find(Address address) => _peers.GetValueOrDefault(address);
 
     /// <summary>The peers with a host and port, once the sender of its link has taken them.</summary>
@@ -64,7 +69,7 @@ internal sealed class RemotePeers(LocalNode local, DepartedNodes departed, DeadL
 
     private RemotePeer Create(Address address, Introducer? introducer, PeerProcess? process)
     {
-        var peer = new RemotePeer(local, address, introducer, process, CreateQueue);
+        var peer = new RemotePeer(local, address, introducer, process, Turns, CreateQueue);
         peer.AbsenceTimes.OnAllPaths = departed.LeftAt(peer.Name) ?? PeerSnapshot.Never;
         return peer;
     }

@@ -24,11 +24,11 @@ internal sealed class Delivery(
     /// <summary>Delivers a message whose payload has an array of its own, or that concerns a checkpoint.</summary>
     public void FromArray(
         WireRecordKind kind, ulong checkpoint, InboundPart recipient, InboundPart? sender, InboundPart type, byte[] payload,
-        MessageTrace? trace)
+        MessageTrace? trace, bool isInTurn = false)
     {
         try
         {
-            var message = type.IsBytes ? payload : Deserialize(type, payload);
+            var message = isInTurn ? DeserializeInTurn(type, payload) : Deserialize(type, payload);
             var from = sender?.Actor(refs, _temporary) ?? _local.System.DeadLetters;
             if (kind == WireRecordKind.MessageAfterMarker && payload.Length <= MaximumSetAside)
                 SetAside(checkpoint, recipient.Actor(refs, _temporary), recipient, message, from);
@@ -45,6 +45,11 @@ internal sealed class Delivery(
                 peer.Open(checkpoint);
         }
     }
+
+    /// <summary>Delivers a message for which the lane has its node's turn.</summary>
+    public void InTurn(PendingMessage message) => FromArray(
+        message.Kind, message.Checkpoint, message.Recipient, message.Sender, message.Type, message.Payload.Array!, message.Trace,
+        isInTurn: true);
 
     /// <summary>Delivers an ordinary message from the lane's buffer.</summary>
     public void FromBuffer(InboundPart recipient, InboundPart? sender, InboundPart type, ReadOnlySpan<byte> payload)
@@ -82,7 +87,7 @@ internal sealed class Delivery(
     }
 
     /// <summary>Deserializes a payload. Thread-safe.</summary>
-    public object Deserialize(InboundPart type, byte[] payload) => Nesting.IsTooDeep(payload)
+    public object Deserialize(InboundPart type, byte[] payload) => !type.IsBytes && Nesting.IsTooDeep(payload)
         ? throw new SerializationException("messages are nested too deeply")
         : type.Deserialize(_local.System, encoder.Protobuf, payload, encoder.Formats);
 
@@ -90,6 +95,12 @@ internal sealed class Delivery(
     {
         _local.Counters.Count(Verdict.BadEnvelope);
         Drop(MessageDropReason.BadEnvelope, $"{length} bytes");
+    }
+
+    private object DeserializeInTurn(InboundPart type, byte[] payload)
+    {
+        lock (peer.Turn.Reading)
+            return Deserialize(type, payload);
     }
 
     private void SetAside(ulong marker, IInternalActorRef recipient, InboundPart named, object message, IActorRef sender) =>

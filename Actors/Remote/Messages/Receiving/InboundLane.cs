@@ -8,6 +8,7 @@ namespace ActorUdp.Remote.Messages;
 /// <summary>
 /// Delivers the messages of a lane in order. The transport's thread adds records in batches. An executor's thread deserializes them and
 /// delivers them, so that lanes work in parallel and a slow serializer delays only its lane. Others help with slow messages.
+/// For the serializers of the application, the lanes of a node take turns.
 /// </summary>
 internal sealed class InboundLane : IRunnable
 {
@@ -16,6 +17,8 @@ internal sealed class InboundLane : IRunnable
     private readonly Delivery _delivery;
     private readonly DeliveryExecutor _executor;
     private readonly ReadAhead _ahead;
+    private readonly SerializerRule _serializers;
+    private readonly LaneTurn _turn;
     private int _isScheduled;
     private int _observers;
     private ulong _marker;
@@ -29,15 +32,18 @@ internal sealed class InboundLane : IRunnable
     // The latch or barrier at which the lane has stopped.
     private ulong _checkpoint;
 
-    public InboundLane(InboundPeer peer, bool isControl, LocalNode local, LaneQueue queue, HeaderReader headers, Delivery delivery)
+    public InboundLane(InboundPeer peer, bool isControl, RemoteRefs refs, LaneQueue queue, HeaderReader headers, Delivery delivery)
     {
+        var local = refs.Local;
         _peer = peer;
         _isControl = isControl;
         Queue = queue;
         Headers = headers;
         _delivery = delivery;
         _executor = isControl ? local.Control : local.Messages;
-        _ahead = new ReadAhead(peer, this, delivery, _executor, local.Network.IsSimulated);
+        _serializers = refs.Serializers;
+        _turn = new LaneTurn(peer.Turn.Lanes, Schedule, isControl);
+        _ahead = new ReadAhead(peer, this, _turn, delivery, _executor, local.Network.IsSimulated);
     }
 
     /// <summary>What a lane waits for. Whoever ends the wait schedules the lane again.</summary>
@@ -115,6 +121,8 @@ internal sealed class InboundLane : IRunnable
         }
         finally
         {
+            _turn.Release();
+
             // Afterwards, another thread may run the lane.
             Origin.Current = null;
             Interlocked.Exchange(ref _isScheduled, 0);
@@ -125,7 +133,7 @@ internal sealed class InboundLane : IRunnable
         {
             Stop.Records => !Queue.IsEmpty,
             Stop.EarlierConnection => !_peer.MustWait(_isControl),
-            Stop.Deserializer => awaited.Message!.IsDeserialized,
+            Stop.Deserializer => awaited.Message!.IsDeserialized || _turn.IsGranted,
             Stop.Latch => IsOpen(awaited.Checkpoint),
             Stop.Barrier => HasReached(awaited.Lane, awaited.Checkpoint),
             _ => true,
@@ -263,10 +271,21 @@ internal sealed class InboundLane : IRunnable
     /// <summary>Passes on an ordinary message. It is only copied if other threads help to deserialize it.</summary>
     private void PassOnFromBuffer(in MessageParts parts, ReadOnlySpan<byte> payload)
     {
-        if (!_isControl && _ahead.MustAdd(parts.Type))
+        if (parts.Type.NeedsTurn(_serializers, _isControl))
+            PassOnInTurn(new(parts.Recipient, parts.Sender, parts.Type, payload.ToArray()) { NeedsTurn = true });
+        else if (!_isControl && _ahead.MustAdd(parts.Type))
             _ahead.Add(PendingMessage.Copy(parts, payload));
         else
             _delivery.FromBuffer(parts.Recipient, parts.Sender, parts.Type, payload);
+    }
+
+    /// <summary>Passes on a message that may reach a serializer of the application.</summary>
+    private void PassOnInTurn(PendingMessage message)
+    {
+        if (_ahead.IsEmpty && _turn.TryTake())
+            _delivery.InTurn(message);
+        else
+            _ahead.Add(message);
     }
 
     /// <summary>Passes on a message whose payload is in a rented array, and sees to it that the array is returned.</summary>
@@ -307,9 +326,25 @@ internal sealed class InboundLane : IRunnable
         var copied = (payload is null ? record.Payload.Length : (int)record.Length) + (2 * record.Trace.Length);
         payload ??= record.Payload.ToArray();
         var trace = HasTraces ? TraceFormat.Read(record.Trace) : null;
-        if (record.Kind == WireRecordKind.Message && !_isControl && _ahead.MustAdd(type))
+
+        // A deployment uses the control lane, but has arguments of the application.
+        if (type.NeedsTurn(_serializers, _isControl && record.Kind != WireRecordKind.MessageForLatch))
+        {
+            PassOnInTurn(new(recipient, sender, type, payload)
+            {
+                NeedsTurn = true,
+                Kind = record.Kind,
+                Checkpoint = record.Checkpoint,
+                Trace = trace,
+            });
+        }
+        else if (record.Kind == WireRecordKind.Message && !_isControl && _ahead.MustAdd(type))
+        {
             _ahead.Add(new PendingMessage(recipient, sender, type, payload) { Copied = copied, Trace = trace });
+        }
         else
+        {
             _delivery.FromArray(record.Kind, record.Checkpoint, recipient, sender, type, payload, trace);
+        }
     }
 }

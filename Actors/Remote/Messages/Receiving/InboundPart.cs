@@ -48,6 +48,7 @@ internal sealed class InboundPart
     private IInternalActorRef? _actor;
     private WeakReference<IInternalActorRef>? _weakActor;
     private bool _isLocal;
+    private bool _isReaderChecked;
     private bool? _isCaller;
     private Details? _details;
 
@@ -66,7 +67,7 @@ internal sealed class InboundPart
     public string Manifest => More.Manifest ??= Encoding.UTF8.GetString(Bytes.AsSpan(Math.Min(Bytes.Length, sizeof(int))));
 
     /// <summary>Whether messages of this type are byte arrays, which need no deserialization.</summary>
-    public bool IsBytes { get; }
+    public bool IsBytes { get; private set; }
 
     /// <summary>The actor, if it is known, runs at this node, and gets all messages in its mailbox.</summary>
     public ActorRefWithCell? LocalActor
@@ -109,6 +110,15 @@ internal sealed class InboundPart
         && name.IndexOfAnyExcept(_plain) is > 0 and var end
         && name[end..] is [(byte)'#', .. { Length: <= MaximumUidDigits } uid]
         && !uid.ContainsAnyExceptInRange((byte)'0', (byte)'9');
+
+    /// <summary>Whether messages of this type need their node's turn. Called for each, before it is deserialized.</summary>
+    /// <inheritdoc cref="SerializerRule.NeedsTurnToRead" path="/param[@name='isControl']"/>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool NeedsTurn(SerializerRule rule, bool isControl)
+    {
+        var isReadDirectly = IsBytes ? _isReaderChecked : Reader is not null;
+        return !isReadDirectly && AskRule(rule, isControl);
+    }
 
     /// <summary>Reads a payload of this type. Thread-safe.</summary>
     public object Deserialize(ActorSystem system, DirectProtobuf protobuf, byte[] payload, IMessageFormats? formats = null)
@@ -175,6 +185,17 @@ internal sealed class InboundPart
         if (resolved is ActorRefWithCell { IsLocal: true } or RemoteActorRef)
             Remember(resolved);
         return resolved;
+    }
+
+    private bool AskRule(SerializerRule rule, bool isControl)
+    {
+        var reader = rule.ReaderOf(Serializer);
+
+        // A serializer of the application may have the ID of that for byte arrays.
+        if (IsBytes && reader is not null)
+            IsBytes = SerializerKinds.Of(reader) != SerializerKind.OfApplication;
+        _isReaderChecked = true;
+        return rule.NeedsTurnToRead(reader, isControl);
     }
 
     private void Remember(IInternalActorRef actor)

@@ -30,14 +30,17 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
     /// <param name="local">This node.</param>
     /// <param name="link">The connection.</param>
     /// <param name="process">The dialer's process; null if messages never use its flow.</param>
+    /// <param name="turn">That of the dialer's node.</param>
     /// <param name="previous">
     /// The last connection of the same incarnation; null if there is none. What has arrived on it is delivered first, even if it hasn't ended.
     /// </param>
-    public InboundPeer(MessageReceiver receiver, LocalNode local, InboundLink link, PeerProcess? process, InboundPeer? previous)
+    public InboundPeer(
+        MessageReceiver receiver, LocalNode local, InboundLink link, PeerProcess? process, SerializerTurn turn, InboundPeer? previous)
         : base(link, process)
     {
         _receiver = receiver;
         _local = local;
+        Turn = turn;
         _lanes = new InboundLane?[LaneIds.FirstOrdinary + link.Connection.Peer.OrdinaryLanes];
         link.Connection.IsPaused = id => _lanes[id] is { Queue.IsFull: true };
         link.Connection.Separate = (id, beginning) => HeaderReader.Separate(beginning, _lanes[id]?.Headers);
@@ -48,6 +51,8 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
             previous.AfterDelivery(OnEarlierDelivered);
         }
     }
+
+    public SerializerTurn Turn { get; }
 
     public long NextTimeout => _pace.NextTimeout;
 

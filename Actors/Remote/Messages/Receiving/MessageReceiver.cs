@@ -5,7 +5,7 @@ namespace ActorUdp.Remote.Messages;
 
 /// <summary>Builds the stages of receiving for each connection, and passes its messages to them. Thread-safe.</summary>
 internal sealed class MessageReceiver(
-    RemoteRefs refs, FlowTable flows, MessageEncoder encoder, ITraces? traces, ITestLinks? testLinks)
+    RemoteRefs refs, FlowTable flows, SerializerTurns turns, MessageEncoder encoder, ITraces? traces, ITestLinks? testLinks)
 {
     // The last connection of each dialer, until it has ended and all its messages are delivered. A dialer that gives up a
     // connection begins another one without closing it.
@@ -21,7 +21,7 @@ internal sealed class MessageReceiver(
         // That message can arrive after those of the connection's successor.
         var latest = _latest.GetValueOrDefault(DialerOf(link));
         var isLatest = latest is null || latest.Link.AcceptedAt <= link.AcceptedAt;
-        var peer = new InboundPeer(this, refs.Local, link, flows.ProcessOf(link), isLatest ? latest : null);
+        var peer = new InboundPeer(this, refs.Local, link, flows.ProcessOf(link), turns.Of(link.Peer), isLatest ? latest : null);
         flows.OnOpened(peer);
         if (isLatest)
             _latest[DialerOf(link)] = peer;
@@ -38,11 +38,12 @@ internal sealed class MessageReceiver(
         // 3. Read the header: recipient, sender and type.
         var headers = new HeaderReader(_keptSenders);
 
-        // 4. Deserialize. If that is slow, other threads help with the next messages (ReadAhead).
+        // 4. Deserialize. If that is slow, other threads help with the next messages (ReadAhead). If it may call a serializer of
+        //    the application, the node's lanes take turns instead (LaneTurn).
         // 5. Find the actors (Delivery.Dispatch).
         // 6. Apply Akka's rules for untrusted mode, selections and system messages, and tell the recipient (Delivery.Tell).
         var delivery = new Delivery(peer, this, refs, encoder, traces, testLinks);
-        return new InboundLane(peer, isControl, refs.Local, queue, headers, delivery) { HasTraces = traces is not null };
+        return new InboundLane(peer, isControl, refs, queue, headers, delivery) { HasTraces = traces is not null };
     }
 
     /// <summary>All messages of a connection that has ended are delivered.</summary>

@@ -8,9 +8,10 @@ namespace ActorUdp.Remote.Messages;
 /// <summary>
 /// The messages that a lane has read ahead, because their deserialization takes long. Other threads of the lane's executor help with it.
 /// The lane's thread deserializes what nobody has taken, and delivers the messages in order, so that nothing depends on a thread that may
-/// not run. Owned by the lane, except for <see cref="Run"/>.
+/// not run. A message also waits here for its node's turn, and is then the last one. Owned by the lane, except for <see cref="Run"/>.
 /// </summary>
-internal sealed class ReadAhead(Origin origin, InboundLane lane, Delivery delivery, ExecutorService executor, bool isSimulated) : IRunnable
+internal sealed class ReadAhead(
+    Origin origin, InboundLane lane, LaneTurn turn, Delivery delivery, ExecutorService executor, bool isSimulated) : IRunnable
 {
     private const int MaximumMessages = 256;
 
@@ -35,11 +36,13 @@ internal sealed class ReadAhead(Origin origin, InboundLane lane, Delivery delive
     public bool IsEmpty => _messages.Count == 0;
 
     /// <summary>Whether the lane may read another message before it delivers one of these. Many fast messages aren't worth reading ahead.</summary>
-    public bool HasRoom => _messages.Count == 0
-        || (_messages.Count < MaximumMessages && _copied < MaximumCopied && _expected >= _messages.Count * DeserializationCost.Slow);
+    public bool HasRoom => _last is null || (!_last.NeedsTurn && IsWorthMore);
 
-    /// <summary>The message that another thread deserializes while the lane can't continue; null: none.</summary>
+    /// <summary>The message that another thread deserializes, or that needs the turn, while the lane can't continue; null: none.</summary>
     public PendingMessage? Awaited => _awaited;
+
+    private bool IsWorthMore =>
+        _messages.Count < MaximumMessages && _copied < MaximumCopied && _expected >= _messages.Count * DeserializationCost.Slow;
 
     /// <summary>Whether a message must be added, and not delivered at once: it is behind others, slow, or to be measured.</summary>
     /// <remarks>A simulated network measures nothing, because a run must not depend on the speed of the machine.</remarks>
@@ -52,7 +55,7 @@ internal sealed class ReadAhead(Origin origin, InboundLane lane, Delivery delive
         _messages.Enqueue(message);
         _copied += message.Copied;
         _expected += message.Expected;
-        if (!message.Type.IsBytes)
+        if (!message.Type.IsBytes && !message.NeedsTurn)
         {
             _untaken.Enqueue(message);
             RequestHelp(message.Expected);
@@ -69,35 +72,31 @@ internal sealed class ReadAhead(Origin origin, InboundLane lane, Delivery delive
     }
 
     /// <summary>Delivers the next message.</summary>
-    /// <returns>False if another thread still deserializes it. That thread continues the lane.</returns>
+    /// <returns>False if another thread still deserializes it, or has the turn. That thread continues the lane.</returns>
     public bool TryDeliver()
     {
         var next = _messages.Peek();
-        while (!next.IsDeserialized)
+        if (!(next.NeedsTurn ? turn.TryTake() : TryDeserializeUntil(next)))
         {
-            if (!_untaken.TryDequeue(out var untaken))
-            {
-                _awaited = next;
-                return false;
-            }
-            untaken.Deserialize(delivery);
+            _awaited = next;
+            return false;
         }
         _awaited = null;
         _messages.Dequeue();
         _last = _messages.Count == 0 ? null : _last;
         _copied -= next.Copied;
         _expected -= next.Expected;
-        if (!next.Type.IsBytes)
-            next.Type.Cost.Add(next.Elapsed);
-        delivery.FromReadAhead(next);
-        next.Release();
+        if (next.NeedsTurn)
+            delivery.InTurn(next);
+        else
+            DeliverDeserialized(next);
         if (next.Buffers > 0)
             lane.Queue.Release(next.Buffers);
         return true;
     }
 
     /// <summary>Delivers all messages.</summary>
-    /// <returns>False if another thread still deserializes one of them.</returns>
+    /// <returns>False if another thread still deserializes one of them, or has the turn.</returns>
     public bool TryDeliverAll()
     {
         while (_messages.Count > 0)
@@ -145,6 +144,25 @@ internal sealed class ReadAhead(Origin origin, InboundLane lane, Delivery delive
 
     public void Execute() => Run();
 
+    private bool TryDeserializeUntil(PendingMessage next)
+    {
+        while (!next.IsDeserialized)
+        {
+            if (!_untaken.TryDequeue(out var untaken))
+                return false;
+            untaken.Deserialize(delivery);
+        }
+        return true;
+    }
+
+    private void DeliverDeserialized(PendingMessage message)
+    {
+        if (!message.Type.IsBytes)
+            message.Type.Cost.Add(message.Elapsed);
+        delivery.FromReadAhead(message);
+        message.Release();
+    }
+
     /// <summary>
     /// Requests another thread if there is enough work besides the message that the lane takes next. A thread without work spins for some ten
     /// microseconds before it sleeps, and waking it takes time, too.
@@ -173,6 +191,14 @@ internal sealed record PendingMessage(InboundPart Recipient, InboundPart? Sender
 
     /// <summary>How much memory the payload needs in addition to the lane's buffers.</summary>
     public int Copied { get; init; }
+
+    /// <summary>Whether only the lane's thread deserializes it, in its node's turn. The payload is then an array of its own.</summary>
+    public bool NeedsTurn { get; init; }
+
+    /// <summary>Only a message that needs the turn may concern a checkpoint.</summary>
+    public WireRecordKind Kind { get; init; } = WireRecordKind.Message;
+
+    public ulong Checkpoint { get; init; }
 
     /// <summary>The trace that it continues; null: none.</summary>
     public MessageTrace? Trace { get; init; }

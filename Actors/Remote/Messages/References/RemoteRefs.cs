@@ -7,6 +7,8 @@ internal sealed class RemoteRefs(LocalNode local, LaneChoice lanes)
 
     public LaneChoice Lanes => lanes;
 
+    public SerializerRule Serializers { get; } = new(local.System, () => local.Settings.ThreadSafeSerializers);
+
     /// <summary>Akka passes each message for a reference to this object.</summary>
     public RemoteTransport Transport => field ??= ((IRemoteActorRefProvider)local.Provider).Transport;
 

@@ -9,14 +9,14 @@ namespace ActorUdp.Remote.Messages;
 /// </summary>
 /// <remarks>
 /// <para>
-/// <b>A message can wait</b> in the queue of its shard, for a serializer (step 2); in the peer's overflow queue, for a connection,
-/// for room or for its format (step 6); and in the connection's send queue, for the network. One for a node without ActorUdp can
-/// wait in <see cref="AkkaCalls"/> and in Akka instead. Only a test's throttle, and fast failover's hand-over of a singleton, hold a
-/// message before it gets here.
+/// <b>A message can wait</b> for a serializer, in the queue of its shard (step 2) and of its lane (step 3); in the peer's overflow
+/// queue, for a connection, for room or for its format (step 7); and in the connection's send queue, for the network. One for a node
+/// without ActorUdp can wait in <see cref="AkkaCalls"/> and in Akka instead. Only a test's throttle, and fast failover's hand-over of
+/// a singleton, hold a message before it gets here.
 /// </para>
 /// <para>
 /// <b>Messages to one actor keep their order</b>, because they have one lane, and each queue has an order for each lane. No message
-/// skips a queue in which an earlier one of its lane or shard waits. Steps 2 and 5 add the order between shards and lanes. Waiting
+/// skips a queue in which an earlier one of its lane or shard waits. Steps 2, 3 and 6 add the order between shards and lanes. Waiting
 /// messages move to another connection under the peer's <see cref="RemotePeer.RedirectLock"/>, before new ones go there.
 /// </para>
 /// </remarks>
@@ -24,21 +24,27 @@ internal sealed class MessageSender
 {
     private readonly WayChooser _ways;
     private readonly MessageEncoder _encoder;
+    private readonly TurnEncoder _inTurn;
     private readonly LaneOrder _lanes;
     private readonly PeerQueues _queues;
     private readonly DeadLetterLog _deadLetters;
 
-    public MessageSender(LocalNode local, WayChooser ways, MessageEncoder encoder, PeerQueues queues, DeadLetterLog deadLetters)
+    public MessageSender(
+        LocalNode local, WayChooser ways, MessageEncoder encoder, TurnEncoder inTurn, PeerQueues queues, DeadLetterLog deadLetters)
     {
         _ways = ways;
         Shards = new(local, deadLetters, this);
+        Serializers = new(local, deadLetters, this);
         _encoder = encoder;
+        _inTurn = inTurn;
         _lanes = new(local, queues);
         _queues = queues;
         _deadLetters = deadLetters;
     }
 
     public ShardOrder Shards { get; }
+
+    public SerializerOrder Serializers { get; }
 
     /// <summary>Null if they are off, and until the transport has started.</summary>
     public IStatistics? Statistics { get; set; }
@@ -59,20 +65,22 @@ internal sealed class MessageSender
             Continue(peer, outgoing);
     }
 
-    /// <summary>Sends a message that follows no shard any more, on this thread.</summary>
+    /// <summary>Sends a message that follows no shard any more.</summary>
     public void Continue(RemotePeer peer, in Outgoing outgoing)
     {
         var (message, sender, recipient, sequence) = outgoing;
         var lane = recipient.LaneFor(message);
 
-        // 3. A node without ActorUdp gets the message through Akka's own remoting, which serializes it.
-        if (peer.Snapshot.IsPlain && _queues.TryPassToAkka(peer, outgoing, lane))
-        {
-            Statistics?.OnSerialized(outgoing, size: 0);
+        // 3. Only one thread at a time calls the application's serializers for a node. It continues with what is queued here.
+        var needsTurn = _inTurn.NeedsTurn(message, recipient, lane, out _);
+        if (Serializers.TryAdd(peer.Turn, outgoing, lane, needsTurn))
             return;
-        }
 
-        // 4. Encode. A small message that needs no more steps is written straight into the send queue.
+        // 4. A node without ActorUdp gets the message through Akka's own remoting, which serializes it.
+        if (peer.Snapshot.IsPlain && TryPassToAkka(peer, outgoing, lane))
+            return;
+
+        // 5. Encode. A small message that needs no more steps is written straight into the send queue.
         var isAside = _lanes.IsAside(peer, sequence);
         var direct = isAside ? null : DirectLane.For(peer, outgoing, lane);
         if (message is IBufferMessage protobuf && direct is { } open
@@ -84,20 +92,49 @@ internal sealed class MessageSender
         EncodeAndQueue(peer, outgoing, lane, direct, isAside);
     }
 
+    /// <summary>Sends a message that has waited in step 3, on this thread.</summary>
+    public void ContinueInTurn(in Outgoing outgoing)
+    {
+        var (message, sender, recipient, sequence) = outgoing;
+        var lane = recipient.LaneFor(message);
+
+        // Meanwhile, the peer may have retired, or a flow may have replaced it.
+        var peer = _ways.PeerOf(recipient);
+        if (peer.Snapshot.IsPlain && TryPassToAkka(peer, outgoing, lane))
+            return;
+        var record = _inTurn.Encode(message, sender, recipient, peer, out var size);
+        Statistics?.OnSerialized(outgoing, size);
+        if (record.Payload is not null)
+            Queue(peer, outgoing, ref record, lane, _lanes.IsAside(peer, sequence));
+    }
+
+    private bool TryPassToAkka(RemotePeer peer, in Outgoing outgoing, int lane)
+    {
+        if (!_queues.TryPassToAkka(peer, outgoing, lane))
+            return false;
+        Statistics?.OnSerialized(outgoing, size: 0);
+        return true;
+    }
+
     // A method of its own, so that a message without a record needn't clear the stack for several of them.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void EncodeAndQueue(RemotePeer peer, in Outgoing outgoing, int lane, DirectLane? direct, bool isAside)
     {
-        var (message, sender, recipient, sequence) = outgoing;
+        var (message, sender, recipient, _) = outgoing;
         var result = _encoder.Encode(message, sender, recipient, peer, direct, out var record, out var size);
         Statistics?.OnSerialized(outgoing, size);
-        if (result != EncodeResult.AsRecord)
-            return;
+        if (result == EncodeResult.AsRecord)
+            Queue(peer, outgoing, ref record, lane, isAside);
+    }
+
+    private void Queue(RemotePeer peer, in Outgoing outgoing, ref OutboundWireRecord record, int lane, bool isAside)
+    {
+        var (message, sender, recipient, sequence) = outgoing;
         if (record.Payload!.Length >= PayloadCompressor.MinimumLength)
             record = _encoder.Compress(peer, record, lane);
 
-        // 5. Keep the order between lanes, if the message concerns several.
-        // 6. Queue it, on the connection if the way is free, and in the overflow queue otherwise.
+        // 6. Keep the order between lanes, if the message concerns several.
+        // 7. Queue it, on the connection if the way is free, and in the overflow queue otherwise.
         var refusal = LaneOrder.Concerns(record, sequence, isAside)
             ? _lanes.Send(peer, record, sequence, lane)
             : _queues.Queue(peer, record, lane);

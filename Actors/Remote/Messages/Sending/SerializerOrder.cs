@@ -1,0 +1,55 @@
+using System.Runtime.CompilerServices;
+using ActorUdp.Protocol.Wire;
+using Akka.Dispatch.SysMsg;
+
+namespace ActorUdp.Remote.Messages;
+
+/// <summary>
+/// Queues the messages that need their node's <see cref="SerializerTurn"/>, and those that must follow them. One thread at a time
+/// continues with them. Each lane has a queue, so messages to one actor keep their order, and a backlog only delays its own lane.
+/// Thread-safe.
+/// </summary>
+/// <param name="local">This node.</param>
+/// <param name="deadLetters">Gets the messages that are given up.</param>
+/// <param name="next">Continues with a message when it is its turn.</param>
+internal sealed class SerializerOrder(LocalNode local, DeadLetterLog deadLetters, MessageSender next)
+{
+    // The key of the queue for remote deployments. They use the control lane, but heartbeats must not follow them.
+    private const int Deployments = -1;
+
+    private readonly ConditionalWeakTable<SerializerTurn, LaneQueues> _queues = [];
+
+    /// <returns>False if the message needn't wait, so that the caller sends it.</returns>
+    public bool TryAdd(SerializerTurn turn, in Outgoing outgoing, int lane, bool needsTurn) =>
+        (needsTurn || !turn.Waiting.IsEmpty) && QueuesOf(turn).TryAdd(outgoing, lane, needsTurn);
+
+    /// <summary>Makes dead letters of the messages that no thread has begun to serialize.</summary>
+    public void GiveUp(SerializerTurn turn, Rejection why) => QueuesOf(turn).GiveUp(why);
+
+    private LaneQueues QueuesOf(SerializerTurn turn) =>
+        _queues.TryGetValue(turn, out var queues) ? queues : _queues.GetOrAdd(turn, new LaneQueues(local, deadLetters, turn, next));
+
+    private sealed class LaneQueues(LocalNode local, DeadLetterLog deadLetters, SerializerTurn turn, MessageSender next)
+        : OutgoingQueues<int>(local, deadLetters, turn.Waiting, maximumServed: 1)
+    {
+        public bool TryAdd(in Outgoing outgoing, int lane, bool needsTurn)
+        {
+            // The last message of an actor must not overtake the others.
+            if (outgoing.Message is DeathWatchNotification && TryFollow(outgoing, static _ => true))
+                return true;
+            var key = outgoing.Recipient.IsDaemon ? Deployments : lane;
+            return (needsTurn || MustFollow(key)) && TryAdd(key, outgoing);
+        }
+
+        // Later messages may refer to an actor that a deployment creates.
+        protected override bool IsUrgent(int key) => key == Deployments;
+
+        protected override void Continue(in Outgoing message) => next.ContinueInTurn(message);
+
+        private bool MustFollow(int key)
+        {
+            lock (turn.Waiting.Lock)
+                return HasQueue(key) || (key != LaneIds.Control && HasQueue(Deployments));
+        }
+    }
+}
