@@ -38,7 +38,7 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
     /// <summary>Encodes a waiting message again, for another process or connection.</summary>
     /// <returns>A record without a payload if the message has become a dead letter.</returns>
     public OutboundWireRecord EncodeAgain(object message, IActorRef? sender, UdpActorRef recipient, KnownPeer peer) =>
-        Encode(message, sender, recipient, peer, direct: null, out var record, out _) == EncodeResult.AsRecord
+        Encode(message, sender, recipient, peer, direct: null, found: null, out var record, out _) == EncodeResult.AsRecord
             ? record
             : new() { Kind = WireRecordKind.Message };
 
@@ -48,11 +48,12 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
     /// <param name="recipient">Its recipient.</param>
     /// <param name="peer">The node, whose process determines the format.</param>
     /// <param name="direct">The lane that is offered a payload before it is copied into an array; null: none.</param>
+    /// <param name="found">Akka's serializer for the message, if the caller has looked it up.</param>
     /// <param name="record">The record, if the result is <see cref="EncodeResult.AsRecord"/>.</param>
     /// <param name="size">The bytes of the payload.</param>
     public EncodeResult Encode(
-        object message, IActorRef? sender, UdpActorRef recipient, KnownPeer peer, DirectLane? direct, out OutboundWireRecord record,
-        out int size)
+        object message, IActorRef? sender, UdpActorRef recipient, KnownPeer peer, DirectLane? direct, Serializer? found,
+        out OutboundWireRecord record, out int size)
     {
         record = default;
         size = 0;
@@ -60,7 +61,7 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
         {
             if (formats is null || !formats.TrySerialize(message, peer, out var serialized))
             {
-                var serializer = local.System.Serialization.FindSerializerFor(message);
+                var serializer = found ?? local.System.Serialization.FindSerializerFor(message);
                 if (direct is { } lane && serializer is AkkaJsonSerializer { IncludeManifest: false } json)
                 {
                     using var text = Serialization.WithTransport(local.System, (json, message), static state => state.json.Write(state.message));
@@ -162,13 +163,17 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
 
     private SerializedMessage Serialize(object message, Serializer serializer)
     {
-        if (message is byte[] bytes && serializer is ByteArraySerializer)
+        if (message is byte[] bytes && serializer.GetType() == typeof(ByteArraySerializer))
             return new(serializer.Identifier, "", bytes);
 
         // It needs no address, which others put into references to actors.
         if (serializer is PrimitiveSerializers primitive)
             return new(primitive.Identifier, primitive.Manifest(message), primitive.ToBinary(message));
         var payload = Serialization.WithTransport(local.System, (serializer, message), static state => state.serializer.ToBinary(state.message));
+
+        // The application's serializer may use the array again in its next call.
+        if (SerializerKinds.Of(serializer) == SerializerKind.OfApplication)
+            payload = Payloads.Copy(payload);
         return new(serializer.Identifier, Serialization.ManifestFor(serializer, message) ?? "", payload);
     }
 

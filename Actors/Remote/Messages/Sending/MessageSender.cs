@@ -121,7 +121,7 @@ internal sealed class MessageSender
     private void EncodeAndQueue(RemotePeer peer, in Outgoing outgoing, int lane, DirectLane? direct, bool isAside)
     {
         var (message, sender, recipient, _) = outgoing;
-        var result = _encoder.Encode(message, sender, recipient, peer, direct, out var record, out var size);
+        var result = _encoder.Encode(message, sender, recipient, peer, direct, found: null, out var record, out var size);
         Statistics?.OnSerialized(outgoing, size);
         if (result == EncodeResult.AsRecord)
             Queue(peer, outgoing, ref record, lane, isAside);

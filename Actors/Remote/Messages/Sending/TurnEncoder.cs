@@ -34,7 +34,7 @@ internal sealed class TurnEncoder(SerializerRule rule, MessageEncoder encoder, S
             // Within the turn, because the peer's sender passes nothing to Akka until that has ended.
             if (peer.Snapshot.IsLeftToAkka)
                 return Unserialized(message, sender, recipient, peer);
-            var result = encoder.Encode(message, sender, recipient, peer, direct: null, out var record, out size);
+            var result = encoder.Encode(message, sender, recipient, peer, direct: null, found: null, out var record, out size);
             return result == EncodeResult.AsRecord ? record : new() { Kind = WireRecordKind.Message };
         }
         finally
