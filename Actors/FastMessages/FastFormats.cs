@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using System.Runtime.Serialization;
+using ActorUdp.FastMessages.Contracts;
 using ActorUdp.FastMessages.Packed;
 using ActorUdp.FastMessages.Records;
 using ActorUdp.Remote.Messages;
@@ -44,10 +45,14 @@ internal sealed class FastFormats : IFormatPackage
         _system = system;
         _selection = new MessageSelection(system.Settings.Config.GetStringList(MessageSelection.Key, []));
         _actors = new ActorPaths(system);
+        Json = new DefaultJson(system);
         _log = TransportLog.Of(system);
         _all.Add(system, this);
         system.Settings.InjectTopLevelFallback(FastSerializer.Configuration);
     }
+
+    /// <summary>The serializer that the formats take the place of.</summary>
+    public DefaultJson Json { get; }
 
     /// <summary>The formats of an actor system, which creates its serializers several times.</summary>
     public static FastFormats Of(ActorSystem system) => _all.TryGetValue(system, out var formats)
@@ -71,14 +76,24 @@ internal sealed class FastFormats : IFormatPackage
         if (type.IsOrdinary || _actors.Encoder is not { } encoder)
             return false;
         var content = type.Container is null ? message : ContentOf(message, ref type);
-        if (content is null)
+
+        // An extension may add a binding at any time.
+        if (content is null || !Json.IsFor(content.GetType()))
             return false;
         var reader = peer.Snapshot.Reader;
         List<FormatOffer>? offers = null;
         foreach (var format in reader is { AcceptsFormats: false } ? [] : type.Formats)
         {
-            if (format.IsInexact || reader?.AnswerOf(format).IsNo == true || Lend(content, format) is not { Problem: null } lent)
+            if (format.IsInexact || reader?.AnswerOf(format).IsNo == true)
                 continue;
+            var lent = Lend(content, format);
+            if (lent.Problem is not null)
+            {
+                // After another format, the next one may still fit.
+                if (format == type.Formats[^1] && format.TryReport())
+                    _log.Warning("Some messages of type {MessageType} keep Akka's format: {Reason}.", format.Type, lent.Problem);
+                continue;
+            }
             if (Array.Exists(lent.Formats, static part => part.MustVerify()))
                 VerifyLater(format, lent.Formats, lent.Bytes.Keep());
             var isAccepted = offers is null && reader is not null && IsAccepted(reader, lent.Formats) == true;
@@ -174,7 +189,9 @@ internal sealed class FastFormats : IFormatPackage
         {
             if (!_accepted.TryGetValue(manifest, out var format))
                 format = Find(manifest);
-            return format?.Understands(schema) == true && ReferenceEquals(_accepted.GetOrAdd(manifest, format), format);
+            if (format is null || !format.Understands(schema))
+                return false;
+            return Json.FindChange(format.Types) is null && ReferenceEquals(_accepted.GetOrAdd(manifest, format), format);
         }
         catch (Exception e)
         {
@@ -204,7 +221,7 @@ internal sealed class FastFormats : IFormatPackage
     {
         if (Container.Of(type) is { } container)
             return new MessageType([], container);
-        if (!_selection.Includes(type) || HasOwnSerializer(type))
+        if (!_selection.Includes(type) || !Json.IsFor(type))
             return MessageType.Ordinary;
         List<string> problems = [];
         MessageFormat?[] formats =
@@ -221,12 +238,6 @@ internal sealed class FastFormats : IFormatPackage
     private bool IsAllowed(Type type) =>
         (RecordSchema.IsCommon(type) || _selection.Includes(type))
         && (type.IsSZArray ? IsAllowed(type.GetElementType()!) : Array.TrueForAll(type.GetGenericArguments(), IsAllowed));
-
-    /// <summary>
-    /// Whether <c>akka.actor.serialization-bindings</c> contains a serializer for the type, which may know more than its public members.
-    /// </summary>
-    private bool HasOwnSerializer(Type type) =>
-        !ReferenceEquals(_system.Serialization.FindSerializerForType(type), _system.Serialization.FindSerializerForType(typeof(object)));
 
     private MessageFormat? ExaminePart(Type part) => TypeOf(part).Formats is [.., var last] ? last
         : !RecordSchema.IsOpen(part) && RecordSchema.IsCommon(part) && IsAllowed(part) ? Create(typeof(RecordFormat<>), part, [])
@@ -270,19 +281,20 @@ internal sealed class FastFormats : IFormatPackage
 
     private FormattedMessage Lend(object message, MessageFormat format)
     {
-        FormattedMessage formatted;
+        if (Json.FindChange(format.Types) is { } change)
+            return new(default, [], change);
         try
         {
-            formatted = format.Lend(message);
+            var formatted = format.Lend(message);
+
+            // The further formats are those of objects whose types are only known now.
+            return Json.FindChange(formatted.Formats.AsSpan(1)) is { } inner ? new(default, [], inner) : formatted;
         }
         catch (Exception e)
         {
             // Members of the application's types may throw anything.
-            formatted = new(default, [], e.Message);
+            return new(default, [], e.Message);
         }
-        if (formatted.Problem is not null && format.TryReport())
-            _log.Warning("Some messages of type {MessageType} keep Akka's format: {Reason}.", format.Type, formatted.Problem);
-        return formatted;
     }
 
     private MessageFormat? Find(string manifest)

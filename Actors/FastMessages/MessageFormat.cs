@@ -1,3 +1,4 @@
+using ActorUdp.FastMessages.Contracts;
 using ActorUdp.Remote.Serializers;
 using MessagePack;
 
@@ -37,6 +38,9 @@ internal abstract class MessageFormat(char prefix, Type type)
 
     /// <summary>Describes the members, so that another node can find out whether it understands the messages.</summary>
     public abstract string Schema { get; }
+
+    /// <summary>The types inside messages, without those that have a format of their own.</summary>
+    public abstract ContainedTypes Types { get; }
 
     /// <summary>Returns whether this is the first report.</summary>
     public bool TryReport() => !Interlocked.Exchange(ref _isReported, true);

@@ -132,6 +132,8 @@ internal sealed class Comparison
         Regex regex => (regex.ToString(), regex.Options),
         Delegate method => method.Method,
         JToken or JsonElement => value.ToString(),
+        Memory<byte> bytes => Convert.ToHexString(bytes.Span),
+        ReadOnlyMemory<byte> bytes => Convert.ToHexString(bytes.Span),
         Type or CultureInfo or Enum => value,
         IEnumerable or Exception or DictionaryEntry => null,
         _ when value.GetType() is not { IsGenericType: false } type || !IsOfFramework(type) => null,
@@ -203,7 +205,7 @@ internal sealed class Comparison
         return text.Length <= MaximumText ? text : $"{text[..MaximumText]}…";
     }
 
-    private static string NameOf(Type type) => type.IsGenericType
+    public static string NameOf(Type type) => type.IsGenericType
         ? $"{type.Name.Split('`')[0]}<{string.Join(", ", type.GetGenericArguments().Select(NameOf))}>"
         : type.Name;
 

@@ -1,4 +1,8 @@
 using System.Collections.Concurrent;
+using ActorUdp.FastMessages;
+using ActorUdp.Remote;
+using ActorUdp.Remote.Messages;
+using Akka.Actor.Setup;
 using Akka.Serialization;
 
 namespace ActorUdp.Specs.FastMessages;
@@ -24,14 +28,28 @@ internal sealed class Node : IAsyncDisposable
 
     public Address Address => ((ExtendedActorSystem)System).Provider.DefaultAddress;
 
+    /// <summary>The settings of the default serializer.</summary>
+    public Newtonsoft.Json.JsonSerializerSettings JsonSettings =>
+        ((NewtonSoftJsonSerializer)System.Serialization.FindSerializerForType(typeof(object))).Settings;
+
     /// <summary>Receives an event for each message that this node can't read.</summary>
     public TestProbe Dropped { get; }
+
+    private TestProbe Inbox => field ??= Probe("inbox");
 
     public static Node Start(string settings = "", int port = 0, Config? fallback = null) =>
         new(ActorSystem.Create("shop", Configuration(settings, port).WithFallback(fallback ?? Config.Empty)));
 
+    /// <summary>Starts a node with ActorUdp's own JSON serializer, which doesn't count messages.</summary>
+    public static Node StartWithOwnJson(string settings, params Setup[] setups)
+    {
+        var config = AkkaJsonSerializer.Configuration.WithFallback(Configuration(settings, port: 0));
+        return new(ActorSystem.Create("shop", ActorSystemSetup.Create([BootstrapSetup.Create().WithConfig(config), .. setups])));
+    }
+
     private static Config Configuration(string settings, int port) => ConfigurationFactory.ParseString($$"""
         {{settings}}
+        actor-udp.thread-safe-serializers = [json]
         akka {
           loglevel = WARNING
           stdout-loglevel = OFF
@@ -72,6 +90,26 @@ internal sealed class Node : IAsyncDisposable
         return await probe.ExpectMsgAsync<T>(Timeout);
     }
 
+    /// <summary>Sends a message to another node. Returns what arrives, or the event that says why nothing does.</summary>
+    public async Task<object> Send(Node other, object message)
+    {
+        var inbox = other.Inbox;
+        System.EventStream.Subscribe(inbox, typeof(MessageDropped));
+        System.EventStream.Subscribe(inbox, typeof(Akka.Event.DeadLetter));
+        other.System.EventStream.Subscribe(inbox, typeof(MessageDropped));
+        InboxOf(other).Tell(message);
+        return await inbox.ExpectMsgAsync<object>(Timeout);
+    }
+
+    /// <summary>The format in which another node gets a message after <see cref="Send"/>.</summary>
+    public WireFormat FormatOf(Node other, object message)
+    {
+        var isSelected = FastFormats.Of(System).TrySerialize(message, InboxOf(other).Peer, out var serialized);
+        if (!isSelected || serialized.Serializer != FastSerializer.Id)
+            return WireFormat.Default;
+        return serialized.Manifest[0] == 'P' ? WireFormat.MemoryPack : WireFormat.MessagePack;
+    }
+
     /// <summary>Waits until messages to another node, and back, no longer take the default format.</summary>
     public async Task UsesFastFormat<T>(Node other, T message, Func<T, T, bool>? isEqual = null)
         where T : class
@@ -92,6 +130,8 @@ internal sealed class Node : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await System.Terminate().WaitAsync(Timeout);
 
+    private UdpActorRef InboxOf(Node other) => (UdpActorRef)Resolve(other, other.Inbox.Ref.Path.ToStringWithoutAddress()[1..]);
+
     private sealed class EchoActor : UntypedActor
     {
         protected override void OnReceive(object message) => Sender.Tell(message);
@@ -110,4 +150,11 @@ internal sealed class Node : IAsyncDisposable
             return base.ToBinary(obj);
         }
     }
+}
+
+public enum WireFormat
+{
+    Default,
+    MessagePack,
+    MemoryPack,
 }

@@ -39,11 +39,17 @@ public sealed partial class PackedFormatSpec
         Assert.Equal(schemas[0], PackedSchema.Of(typeof(SameAsFirst)));
     }
 
-    [Theory]
-    [InlineData(typeof(PackedNode))]
-    [InlineData(typeof(WithBase))]
-    public void Types_with_cycles_or_derived_objects_are_refused(Type type) =>
-        Assert.Throws<UnfitTypeException>(() => PackedSchema.Of(type));
+    [Fact]
+    public void Types_with_cycles_are_refused() => Assert.Throws<UnfitTypeException>(() => PackedSchema.Of(typeof(PackedNode)));
+
+    [Fact]
+    public void Messages_with_derived_objects_are_refused()
+    {
+        var format = new PackedFormat<WithBase>(new ActorPaths(null!), null);
+
+        Assert.NotNull(format.Serialize(new WithBase(new PackedBase(1))));
+        Assert.Null(format.Serialize(new WithBase(new PackedDerived(1, 2))));
+    }
 
     [MemoryPackable]
     public sealed partial record First(int A, int B, Inner C);

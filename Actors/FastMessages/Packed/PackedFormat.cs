@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using ActorUdp.FastMessages.Contracts;
 using ActorUdp.Remote.Serializers;
 using MemoryPack;
 using MessagePack;
@@ -12,40 +13,55 @@ internal sealed class PackedFormat<T> : MessageFormat
 {
     private readonly MemoryPackSerializerOptions _options;
     private readonly MessageFormat[] _self;
+    private readonly PackedSchema _schema;
+    private readonly ValueCheck? _check;
+    private readonly DefaultJson? _json;
 
     /// <param name="actors">References to actors.</param>
-    /// <param name="formats">Not used: MemoryPack has its own format for objects inside messages.</param>
+    /// <param name="formats">Has the node's settings for JSON; null: there are none.</param>
     /// <exception cref="UnfitTypeException">The type can contain itself, or something that can't be sent without a loss.</exception>
     public PackedFormat(ActorPaths actors, FastFormats? formats)
         : base('P', typeof(T))
     {
-        _ = formats;
+        _json = formats?.Json;
         _self = [this];
         ActorRefPacker.Register();
         _options = MemoryPackSerializerOptions.Default with { ServiceProvider = actors };
-        Schema = PackedSchema.Of(typeof(T));
+        _schema = new(typeof(T));
+        _check = new PackedValues(_json).CheckOf(typeof(T));
     }
 
     /// <inheritdoc/>
-    public override string Schema { get; }
+    public override string Schema => _schema.Hash;
 
     /// <inheritdoc/>
-    public override FormattedMessage Lend(object message) =>
-        new(LentBytes.InOwnArray(MemoryPackSerializer.Serialize((T)message, _options)), _self);
+    public override ContainedTypes Types => _schema.Types;
 
     /// <inheritdoc/>
-    public override object Deserialize(byte[] bytes) =>
-        MemoryPackSerializer.Deserialize<T>(bytes, _options) ?? throw new MemoryPackSerializationException("the message is null");
+    public override FormattedMessage Lend(object message) => _check?.Invoke(message) is { } problem
+        ? new(default, _self, problem)
+        : new(LentBytes.InOwnArray(MemoryPackSerializer.Serialize((T)message, _options)), _self);
+
+    /// <inheritdoc/>
+    public override object Deserialize(byte[] bytes)
+    {
+        var message = Read(bytes);
+        return _json?.FindChange(Types) is null ? message : _json.Pass(message);
+    }
 
     /// <inheritdoc/>
     public override void Write(ref MessagePackWriter writer, object value, MessagePackSerializerOptions options) =>
         writer.Write(Lend(value).Bytes.Span);
 
     /// <inheritdoc/>
-    public override object Read(ref MessagePackReader reader, MessagePackSerializerOptions options) => Deserialize(reader.ReadBytes()!.Value.ToArray());
+    public override object Read(ref MessagePackReader reader, MessagePackSerializerOptions options) =>
+        Read(reader.ReadBytes()!.Value.ToArray());
 
     /// <inheritdoc/>
     public override bool Understands(string schema) => schema == Schema;
+
+    private object Read(byte[] bytes) =>
+        MemoryPackSerializer.Deserialize<T>(bytes, _options) ?? throw new MemoryPackSerializationException("the message is null");
 }
 
 /// <summary>Writes references to actors as their paths. Members need <see cref="MemoryPackAllowSerializeAttribute"/>.</summary>

@@ -1,11 +1,13 @@
+using ActorUdp.FastMessages.Contracts;
 using MessagePack;
 using MessagePack.Formatters;
 
 namespace ActorUdp.FastMessages.Records;
 
 /// <summary>
-/// The formatter of members that are declared as an interface of collections, such as <see cref="IReadOnlyList{T}"/>. The collection arrives with the type
-/// that it had, or if that is a rare one, as a <see cref="List{T}"/>, <see cref="HashSet{T}"/> or <see cref="Dictionary{TKey, TValue}"/>.
+/// The formatter of members that are declared as an interface of collections, such as <see cref="IReadOnlyList{T}"/>. The
+/// collection arrives with the type that it had. Only a <see cref="RareCollection"/> may arrive as a <see cref="List{T}"/>,
+/// <see cref="HashSet{T}"/> or <see cref="Dictionary{TKey, TValue}"/>.
 /// </summary>
 /// <typeparam name="T">The interface.</typeparam>
 internal sealed class CollectionFormatter<T> : IMessagePackFormatter<T?>
@@ -29,6 +31,13 @@ internal sealed class CollectionFormatter<T> : IMessagePackFormatter<T?>
         var position = Array.IndexOf(_types, value.GetType());
         if (position < 0)
         {
+            var state = (RecordOptions)options;
+            if (RareCollection.FindChange(value, state.Formats?.Json) is { } problem)
+            {
+                state.Fail(value, problem);
+                writer.WriteNil();
+                return;
+            }
             position = Array.FindIndex(_types, type => type is not null);
             collection = Activator.CreateInstance(_types[position]!, value)!;
         }

@@ -1,4 +1,4 @@
-using System.Reflection;
+using ActorUdp.FastMessages.Contracts;
 using MessagePack;
 using MessagePack.Formatters;
 
@@ -12,11 +12,7 @@ namespace ActorUdp.FastMessages.Records;
 /// <param name="inner">Writes and reads the content.</param>
 internal sealed class KeyedFormatter<T>(IMessagePackFormatter<T> inner) : IMessagePackFormatter<T?>
 {
-    private static readonly Func<T, object> _comparerOf =
-        (typeof(T).GetProperty("Comparer") ?? typeof(T).GetProperty("KeyComparer"))!.GetMethod!.CreateDelegate<Func<T, object>>();
-
-    private static readonly Type[] _usual = (Type[])typeof(KeyedFormatter<T>).GetMethod(nameof(UsualComparers), BindingFlags.NonPublic | BindingFlags.Static)!
-        .MakeGenericMethod(typeof(T).GetGenericArguments()[0]).Invoke(null, null)!;
+    private readonly ValueCheck _checkComparer = Comparers.CheckOf(typeof(T))!;
 
     /// <inheritdoc/>
     public void Serialize(ref MessagePackWriter writer, T? value, MessagePackSerializerOptions options)
@@ -27,9 +23,8 @@ internal sealed class KeyedFormatter<T>(IMessagePackFormatter<T> inner) : IMessa
             writer.WriteNil();
             return;
         }
-        var comparer = _comparerOf(value).GetType();
-        if (Array.IndexOf(_usual, comparer) < 0)
-            state.Fail(value, $"has the comparer {comparer}");
+        if (_checkComparer(value) is { } problem)
+            state.Fail(value, problem);
         if (state.TryEnter(ref writer, value))
         {
             inner.Serialize(ref writer, value, options);
@@ -48,12 +43,4 @@ internal sealed class KeyedFormatter<T>(IMessagePackFormatter<T> inner) : IMessa
             state.Remember(value);
         return value;
     }
-
-    /// <summary>Those that collections have by default, and after this formatter has read them.</summary>
-    private static Type[] UsualComparers<TKey>()
-        where TKey : notnull =>
-    [
-        EqualityComparer<TKey>.Default.GetType(), new HashSet<TKey>().Comparer.GetType(), Comparer<TKey>.Default.GetType(), StringComparer.Ordinal.GetType(),
-        RecordSecurity.Instance.GetEqualityComparer<TKey>().GetType(),
-    ];
 }

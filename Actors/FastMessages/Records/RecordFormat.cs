@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
+using ActorUdp.FastMessages.Contracts;
 using ActorUdp.Remote.Serializers;
 using MessagePack;
 using MessagePack.Formatters;
@@ -45,6 +47,9 @@ internal sealed class RecordFormat<T> : MessageFormat, IPayloadReader
     public override string Schema => _schema.Text;
 
     /// <inheritdoc/>
+    public override ContainedTypes Types => _schema.Types;
+
+    /// <inheritdoc/>
     public override FormattedMessage Lend(object message)
     {
         var buffer = _buffer ?? new ArrayBufferWriter<byte>(1 << 10);
@@ -72,7 +77,12 @@ internal sealed class RecordFormat<T> : MessageFormat, IPayloadReader
         var reader = new MessagePackReader(bytes.AsMemory());
         using var options = RecordOptions.Rent(_actors, _formats);
         options.Message = bytes;
-        return _formatter.Deserialize(ref reader, options) ?? throw new MessagePackSerializationException("the message is null");
+        object message = _formatter.Deserialize(ref reader, options)
+            ?? throw new MessagePackSerializationException("the message is null");
+        if (_formats?.Json is not { } json)
+            return message;
+        var change = json.FindChange(Types) ?? json.FindChange(CollectionsMarshal.AsSpan(options.Parts));
+        return change is null ? message : json.Pass(message);
     }
 
     /// <inheritdoc/>

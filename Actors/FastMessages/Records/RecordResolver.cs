@@ -1,4 +1,5 @@
 using System.Reflection;
+using ActorUdp.FastMessages.Contracts;
 using MessagePack;
 using MessagePack.Formatters;
 using MessagePack.ImmutableCollection;
@@ -51,17 +52,20 @@ internal sealed class RecordResolver : IFormatterResolver
             if (RecordSchema.IsOpen(typeof(T)))
                 return new InnerMessageFormatter<T>()!;
             if (OfRecords() is { } records)
-                return records;
+                return Exact(records);
+            if (!typeof(T).IsEnum && !RecordSchema.IsCommon(typeof(T)))
+                return new RecordFormatter<T>()!;
 
             // Formatters for optional values use that of the value.
             var known = Nullable.GetUnderlyingType(typeof(T)) is null
                 ? _others.Select(resolver => resolver.GetFormatter<T>()).FirstOrDefault(formatter => formatter is not null)
                 : null;
-            known ??= typeof(T).IsArray || typeof(T).IsEnum || RecordSchema.IsCommon(typeof(T))
-                ? DynamicGenericResolver.Instance.GetFormatter<T>()
-                : new RecordFormatter<T>()!;
-            return RecordSchema.HasKeys(typeof(T)) ? new KeyedFormatter<T>(known!)! : known;
+            known ??= DynamicGenericResolver.Instance.GetFormatter<T>()!;
+            return Exact(RecordSchema.HasKeys(typeof(T)) ? new KeyedFormatter<T>(known)! : known);
         }
+
+        private static IMessagePackFormatter<T> Exact(IMessagePackFormatter<T> formatter) =>
+            ValueChecks.MayBeDerived(typeof(T)) ? new ExactFormatter<T>(formatter) : formatter;
 
         private static IMessagePackFormatter<T>? OfRecords()
         {

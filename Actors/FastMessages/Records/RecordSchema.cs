@@ -2,12 +2,16 @@ using System.Collections.Immutable;
 using System.Collections.ObjectModel;
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using ActorUdp.FastMessages.Contracts;
+using ActorUdp.Remote.Internals;
+using MessagePack;
 
 namespace ActorUdp.FastMessages.Records;
 
 /// <summary>
 /// All members of a type of message, including those inside others, and the kinds of their values. Two versions of a type
-/// understand each other if the members that both have are of the same kinds. Immutable.
+/// understand each other if the members that both have are of the same kinds, and if both nodes have the same version of
+/// MessagePack. Immutable.
 /// </summary>
 internal sealed class RecordSchema
 {
@@ -16,6 +20,9 @@ internal sealed class RecordSchema
 
     /// <summary>The first line. Release 0.2.0 has another format for objects, and none.</summary>
     private const string Version = "2\n";
+
+    /// <summary>Begins the names of lines that describe no member. No member's name has such a character.</summary>
+    private const char Remark = '\u0001';
 
     private const int MaximumMembers = 1_000;
 
@@ -63,6 +70,7 @@ internal sealed class RecordSchema
     // The names of members, with those that contain them, and their kinds.
     private readonly Dictionary<string, string> _kinds = new(StringComparer.Ordinal);
     private readonly Stack<(Type Type, string Name)> _outer = new();
+    private readonly HashSet<Type> _types = [];
 
     /// <exception cref="UnfitTypeException">
     /// Messages of the type may contain something that can't be sent without a loss.
@@ -70,11 +78,15 @@ internal sealed class RecordSchema
     public RecordSchema(Type type)
     {
         Add(type, "");
+        _kinds.Add($"{Remark}MessagePack", Libraries.VersionOf(typeof(MessagePackWriter)));
+        Types = new(_types);
         Text = Version + string.Join('\n', _kinds.Select(member => $"{member.Key}\t{member.Value}"));
     }
 
     /// <summary>For other nodes.</summary>
     public string Text { get; }
+
+    public ContainedTypes Types { get; }
 
     /// <summary>The types with a <see cref="RecordShape"/>.</summary>
     public HashSet<Type> Objects { get; } = [];
@@ -139,8 +151,9 @@ internal sealed class RecordSchema
 
     private void Add(Type type, string name)
     {
-        if (_kinds.Count == MaximumMembers)
+        if (_kinds.Count >= MaximumMembers)
             throw new UnfitTypeException($"it has more than {MaximumMembers} members");
+        _types.Add(type);
         if (_values.TryGetValue(type, out var value))
         {
             _kinds.Add(name, value);
@@ -175,6 +188,16 @@ internal sealed class RecordSchema
         _kinds.Add(name, kind);
         for (var i = 0; i < arguments.Length; i++)
             Add(arguments[i], $"{name}[{(arguments.Length == 1 ? "" : i)}]");
+        var collections = IsOpenCollection(type) ? CollectionsOf(type) : [type];
+        _types.UnionWith(collections.OfType<Type>());
+
+        // MessagePack 3.0.3 to 3.1.1 writes this list in another way, and a node with release 0.9.0 doesn't name its version.
+        if (collections.Contains(typeof(List<byte>)))
+            _kinds[$"{name}[]"] = "byte";
+
+        // JSON has the names of keys, so it survives a change of their numbers.
+        if (kind.EndsWith("map", StringComparison.Ordinal) && arguments[0].IsEnum)
+            _kinds.Add($"{Remark}{name}[0]", EnumValues.Of(arguments[0]));
     }
 
     private void AddObject(Type type, string name)
@@ -223,7 +246,7 @@ internal sealed class RecordSchema
 
     private static bool IsTuple(Type type) => type.IsAssignableTo(typeof(ITuple)) && type.GetGenericArguments().Length < 8 && IsOfFramework(type);
 
-    private static bool IsOfFramework(Type type) => type.Namespace?.Split('.')[0] is nameof(System) or nameof(Microsoft) or nameof(Akka);
+    private static bool IsOfFramework(Type type) => Libraries.IsOfDotNet(type) || ActorInternals.IsOfAkka(type);
 
     private static string NameOf(string name) => name.Length == 0 ? "it" : name;
 

@@ -1,8 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Akka.Util;
+using ActorUdp.FastMessages.Contracts;
 using Newtonsoft.Json;
-using Newtonsoft.Json.Converters;
 using Newtonsoft.Json.Serialization;
 
 namespace ActorUdp.FastMessages.Records;
@@ -20,26 +19,14 @@ internal sealed record RecordShape(ConstructorInfo? Constructor, IReadOnlyList<R
 
     private const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
-    private static readonly Resolver _resolver = new();
-    private static readonly DiscriminatedUnionConverter _unions = new();
-
     /// <exception cref="UnfitTypeException">The type has settings for JSON, or can't be created from its members.</exception>
     public static RecordShape Of(Type type)
     {
-        if (_unions.CanConvert(type))
-            throw new UnfitTypeException($"{type} is an F# union");
-        if (type.IsAssignableTo(typeof(ISurrogated))
-            || _resolver.ResolveContract(type) is not JsonObjectContract contract
-            || contract.Converter is not null
-            || contract.ExtensionDataGetter is not null
-            || contract.OnSerializingCallbacks.Count + contract.OnSerializedCallbacks.Count > 0
-            || contract.OnDeserializingCallbacks.Count + contract.OnDeserializedCallbacks.Count > 0)
-        {
-            throw new UnfitTypeException($"{type} is no plain object: it is a collection, or has its own way to be serialized");
-        }
-        JsonProperty[] properties = [.. contract.Properties.Where(property => !property.Ignored && property.Readable)];
-        if (Array.Find(properties, HasSettings) is { } special)
-            throw new UnfitTypeException($"{type}.{special.UnderlyingName} has attributes or methods for JSON");
+        var properties = PlainContracts.MembersOf(type);
+
+        // A schema separates names by such characters.
+        if (Array.Find(properties, property => property.PropertyName!.Any(char.IsControl)) is { } special)
+            throw new UnfitTypeException($"{type}.{special.UnderlyingName} has a control character in its name for JSON");
         var constructor = ConstructorOf(type, properties);
         var parameters = constructor?.GetParameters() ?? [];
         RecordMember[] members = [.. properties.Select(property => MemberOf(property, parameters))];
@@ -49,18 +36,12 @@ internal sealed record RecordShape(ConstructorInfo? Constructor, IReadOnlyList<R
                 $"the parameter {missing.Name} of the constructor of {type} has no property with the same name and type");
         }
 
-        var hidden = HiddenState.Find(type, [.. members.Where(member => member.IsWritten).Select(member => member.Member)]);
+        var written = members.Where(member => member.IsWritten).Select(member => member.Member);
+        var hidden = HiddenState.Find(type, [.. written, .. PlainContracts.IgnoredOf(type)]);
         return hidden is null
             ? new RecordShape(constructor, members)
             : throw new UnfitTypeException($"{type} would lose its field {hidden.Name}, for which there is no public member that can be set");
     }
-
-    private static bool HasSettings(JsonProperty property) =>
-        property.Converter is not null
-        || property.ItemConverter is not null
-        || property.ShouldSerialize is not null
-        || property.GetIsSpecified is not null
-        || property.PropertyName!.Any(char.IsControl);
 
     private static ConstructorInfo? ConstructorOf(Type type, JsonProperty[] properties)
     {
@@ -78,25 +59,13 @@ internal sealed record RecordShape(ConstructorInfo? Constructor, IReadOnlyList<R
 
     private static RecordMember MemberOf(JsonProperty property, ParameterInfo[] parameters)
     {
-        // The declaring type knows private setters.
-        var member = property.DeclaringType!.GetMember(property.UnderlyingName!, MemberTypes.Property | MemberTypes.Field, Instance)[0];
+        var member = PlainContracts.MemberOf(property);
         var parameter = Array.Find(parameters, p => Fits(p, StringComparison.Ordinal))
             ?? Array.Find(parameters, p => Fits(p, StringComparison.OrdinalIgnoreCase));
         return new RecordMember(property.PropertyName!, member, property.PropertyType!, parameter?.Position ?? -1, property.Writable);
 
         bool Fits(ParameterInfo candidate, StringComparison comparison) =>
             string.Equals(candidate.Name, property.UnderlyingName, comparison) && candidate.ParameterType.IsAssignableFrom(property.PropertyType);
-    }
-
-    /// <summary>Like that of Akka's default serializer, which also uses private setters.</summary>
-    private sealed class Resolver : DefaultContractResolver
-    {
-        protected override JsonProperty CreateProperty(MemberInfo member, MemberSerialization memberSerialization)
-        {
-            var property = base.CreateProperty(member, memberSerialization);
-            property.Writable |= member is PropertyInfo { CanWrite: true };
-            return property;
-        }
     }
 }
 

@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace ActorUdp.FastMessages;
+namespace ActorUdp.FastMessages.Contracts;
 
 /// <summary>Finds what a message would lose.</summary>
 internal static class HiddenState
@@ -9,7 +9,7 @@ internal static class HiddenState
 
     /// <summary>Returns a field of a type whose value isn't the one of a member that messages contain; null: there is none.</summary>
     /// <param name="type">The type.</param>
-    /// <param name="written">The properties and fields that messages contain.</param>
+    /// <param name="written">The properties and fields that messages contain, or that the application ignores.</param>
     public static FieldInfo? Find(Type type, IReadOnlyCollection<MemberInfo> written)
     {
         for (var declaring = type; declaring is not null && declaring != typeof(object); declaring = declaring.BaseType)

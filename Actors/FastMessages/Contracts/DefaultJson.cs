@@ -1,0 +1,160 @@
+using System.Text.RegularExpressions;
+using ActorUdp.Remote;
+using ActorUdp.Remote.Internals;
+using ActorUdp.Remote.Serializers;
+using Akka.Serialization;
+using Newtonsoft.Json;
+using Newtonsoft.Json.Converters;
+using Newtonsoft.Json.Serialization;
+
+namespace ActorUdp.FastMessages.Contracts;
+
+/// <summary>
+/// A node's default serializer. A binary format only takes its place for types that it would write and read with their plain
+/// contracts. The application can change its settings at any time, so they are read for each message. Thread-safe.
+/// </summary>
+internal sealed partial class DefaultJson(ExtendedActorSystem system)
+{
+    private static readonly string _timeFormat = new JsonSerializerSettings().DateFormatString;
+
+    private Found? _found;
+
+    private Serializer Serializer
+    {
+        get
+        {
+            // Akka creates its serializers again when an extension adds settings.
+            var all = system.Serialization;
+            var found = _found;
+            if (!ReferenceEquals(found?.All, all))
+                _found = found = new(all, all.FindSerializerForType(typeof(object)));
+            return found.Default;
+        }
+    }
+
+    /// <summary>Whether messages of a type get this serializer, and no other from <c>serialization-bindings</c>.</summary>
+    public bool IsFor(Type message) => ReferenceEquals(system.Serialization.FindSerializerForType(message), Serializer);
+
+    /// <summary>Returns why this serializer may give other values than a binary format; null: it doesn't.</summary>
+    public string? FindChange(ContainedTypes types)
+    {
+        if (Serializer is not NewtonSoftJsonSerializer json)
+            return "the default serializer isn't Akka's JSON";
+        try
+        {
+            var defaults = JsonConvert.DefaultSettings?.Invoke();
+            return FindInSettings(json.Settings, types)
+                ?? (defaults is null ? null : FindInSettings(defaults, types))
+                ?? FindInContracts(json.Settings, types);
+        }
+        catch (Exception e)
+        {
+            // Converters, resolvers and binders of the application may throw anything.
+            return e.Message;
+        }
+    }
+
+    /// <summary>Like the other overload, for the types of several formats.</summary>
+    public string? FindChange(ReadOnlySpan<MessageFormat> formats)
+    {
+        foreach (var format in formats)
+        {
+            if (FindChange(format.Types) is { } change)
+                return change;
+        }
+        return null;
+    }
+
+    /// <summary>
+    /// Writes a received message and reads it again. That applies the settings that this node has got since it accepted the
+    /// message's format.
+    /// </summary>
+    public object Pass(object message) => Serialization.WithTransport(system, (Serializer, message), static state =>
+    {
+        var bytes = state.Serializer.ToBinary(state.message);
+        return state.Serializer.FromBinary(bytes, state.message.GetType());
+    });
+
+    private static string? FindInSettings(JsonSerializerSettings settings, ContainedTypes types)
+    {
+        if (types.HasTimes && !KeepsTimes(settings))
+            return "the settings for JSON change times";
+        if (types.HasFloats && settings.FloatFormatHandling == FloatFormatHandling.DefaultValue)
+            return "the settings for JSON change numbers";
+        if (settings.ReferenceResolverProvider is not null)
+            return "the settings for JSON have a resolver for references";
+        if (settings.SerializationBinder is { } binder && FindRefused(binder, types) is { } refused)
+            return $"the binder for JSON doesn't keep {refused}";
+        var converters = settings.Converters;
+        for (var i = 0; i < converters?.Count; i++)
+        {
+            if (!IsOfAkka(converters[i]) && FindConverted(converters[i], types) is { } converted)
+                return $"{converters[i].GetType()} converts {converted}";
+        }
+        return null;
+    }
+
+    private static bool KeepsTimes(JsonSerializerSettings settings) => settings.DateFormatString == _timeFormat && settings is
+    {
+        DateFormatHandling: DateFormatHandling.IsoDateFormat,
+        DateTimeZoneHandling: DateTimeZoneHandling.RoundtripKind,
+    };
+
+    // They convert numbers, references to actors, and types that have no binary format.
+    private static bool IsOfAkka(JsonConverter converter) => converter is NumberConverter or UnionConverter
+        || converter.GetType() == typeof(DiscriminatedUnionConverter)
+        || JsonInternals.IsConverter(converter.GetType());
+
+    private static Type? FindConverted(JsonConverter converter, ContainedTypes types)
+    {
+        foreach (var contract in types.Contracts)
+        {
+            if (converter.CanConvert(contract.UnderlyingType))
+                return contract.UnderlyingType;
+        }
+        return null;
+    }
+
+    private static Type? FindRefused(ISerializationBinder binder, ContainedTypes types)
+    {
+        if (ReferenceEquals(types.AllowedBy, binder))
+            return null;
+        foreach (var type in types.Contracts.Where(HasName).Select(contract => contract.UnderlyingType))
+        {
+            binder.BindToName(type, out var assembly, out var name);
+            if (binder.BindToType(WithoutVersions(assembly), WithoutVersions(name)!) != type)
+                return type;
+        }
+        types.AllowedBy = binder;
+        return null;
+    }
+
+    /// <summary>Whether JSON contains the name of the type.</summary>
+    private static bool HasName(JsonContract contract)
+    {
+        var type = contract.UnderlyingType;
+        var isOnlyDeclared = type.IsAbstract || type == typeof(object) || Nullable.GetUnderlyingType(type) is not null;
+        return contract is JsonContainerContract && !isOnlyDeclared;
+    }
+
+    private static string? FindInContracts(JsonSerializerSettings settings, ContainedTypes types)
+    {
+        if (settings.ContractResolver is WatchedResolver { IsUnchanged: true })
+            return null;
+        var resolver = settings.ContractResolver ?? JsonSerializer.CreateDefault(settings).ContractResolver;
+        foreach (var plain in types.Contracts)
+        {
+            if (PlainContracts.FindDifference(plain, resolver.ResolveContract(plain.UnderlyingType)) is { } difference)
+                return difference;
+        }
+        return null;
+    }
+
+    // Newtonsoft leaves them out.
+    private static string? WithoutVersions(string? name) => name is null ? null : Versions().Replace(name, "");
+
+    [GeneratedRegex(@", (Version|Culture|PublicKeyToken)=[^,\]]*", RegexOptions.CultureInvariant)]
+    private static partial Regex Versions();
+
+    private sealed record Found(Serialization All, Serializer Default);
+}

@@ -1,0 +1,13 @@
+using MemoryPack;
+
+// An application's namespace that looks like one of .NET.
+namespace SystemMonitor;
+
+[MemoryPackable]
+public sealed partial record Disk(int Used, int Free);
+
+public static partial class NextVersion
+{
+    [MemoryPackable]
+    public sealed partial record Disk(int Free, int Used);
+}
