@@ -22,6 +22,9 @@ internal sealed record MessageFormat(string Name, Func<long, object> Create, str
     /// <summary>ActorUdp.FastMessages, for types without attributes.</summary>
     public static readonly MessageFormat Fast = new("messagepack", Order.Create, SelectNamespaceOf<Order>());
 
+    /// <summary>A serializer of the application, with default settings.</summary>
+    public static readonly MessageFormat Own = new("own", Order.Create, Bind<Order>(NameOf<OrderSerializer>())) { RivalName = "own" };
+
     private static readonly string _text = string.Concat(Enumerable.Repeat("0123456789", 10));
 
     /// <summary>A short text, with Akka's serializer for texts.</summary>
@@ -37,8 +40,13 @@ internal sealed record MessageFormat(string Name, Func<long, object> Create, str
         new("hyperion", Order.Create, Bind<Order>("Akka.Serialization.HyperionSerializer, Akka.Serialization.Hyperion")),
         Fast,
         new("memorypack", PackedOrder.Create, SelectNamespaceOf<PackedOrder>()),
+        Own,
+        Own with { Name = "own-parallel", Hocon = $"{Own.Hocon}\nactor-udp.thread-safe-serializers = [measured]" },
         Bytes(RecordSize),
     ];
+
+    /// <summary>The format with which DotNetty is measured beside this one, in the parts with the record.</summary>
+    public string RivalName { get; private init; } = "default";
 
     /// <summary>Byte arrays.</summary>
     public static MessageFormat Bytes(int size) => new(BytesName, number =>

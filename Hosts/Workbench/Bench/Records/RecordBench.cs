@@ -4,8 +4,9 @@ using ActorUdp.Security;
 namespace ActorUdp.Workbench.Bench.Records;
 
 /// <summary>
-/// Compares a record in several formats over ActorUdp with the same record over DotNetty, in Akka's default format, and over
-/// Orleans. Small Protobuf messages are also compared with Proto.Actor.
+/// Compares a record in several formats over ActorUdp with the same record over DotNetty, in Akka's default format or with
+/// the application's serializer, and over Orleans.
+/// Small Protobuf messages are also compared with Proto.Actor.
 /// </summary>
 /// <param name="options">The number and length of runs, and the settings. With a release, that is the only rival.</param>
 /// <param name="formats">The formats of ActorUdp's messages.</param>
@@ -60,7 +61,9 @@ internal sealed class RecordBench(BenchOptions options, IReadOnlyList<MessageFor
         var usable = options.Entities == 0 ? formats : formats.Intersect([MessageFormat.Default, MessageFormat.Fast]);
         foreach (var format in part.Format is { } only ? [only] : usable)
             yield return options with { Main = Subject.AkkaUdp, Format = format.Name };
-        yield return options with { Main = Subject.Akka, Format = (part.Format ?? MessageFormat.Default).Name };
+        var rivals = usable.Select(format => format.RivalName).Prepend(MessageFormat.Default.Name).Distinct();
+        foreach (var rival in part.Format is null ? rivals : [part.Format.Name])
+            yield return options with { Main = Subject.Akka, Format = rival };
 
         // The other frameworks would be measured without TLS. Calls of Orleans are usually answered.
         if (_options.TlsFolder is not null || part == RecordPart.WithSecret)

@@ -43,6 +43,8 @@ internal sealed record RecordReport(BenchOptions Options, IReadOnlyList<RecordRe
                 [part.Key.Title, "format", "mean", .. rivals, "CPU µs each", "thread", "collections: sender", "receiver", "paused ms: sender", "receiver"],
                 part.Select(ToRow));
         }
+        if (Results.Any(result => result is { Transport: Subject.Akka, Format: "own" }))
+            Output.Line("own, own-parallel: a serializer of the application, compared with DotNetty with the same serializer");
         Output.Line("±: the standard error of a ratio");
         Output.Line("thread: µs for each on the transport's own thread, at the sender and the receiver; known only on Linux");
         Output.Line("collections: of generations 0, 1 and 2 in a run; those of 1 and 2 also count for the younger ones");
@@ -70,10 +72,19 @@ internal sealed record RecordReport(BenchOptions Options, IReadOnlyList<RecordRe
 
     /// <returns>The ratio of ActorUdp to another transport in the same part. Null: there is nothing to compare.</returns>
     private Ratio? RatioTo(string rival, RecordResult result, Func<SubjectFigures, IReadOnlyList<double>> runs) =>
-        result.IsOwn && Results.FirstOrDefault(other => other.Part == result.Part && other.Name == rival
-            && (other.Figures.Release is null || other.Format == result.Format)) is { } found
+        result.IsOwn && Results.FirstOrDefault(other => other.Part == result.Part && other.Name == rival && IsRival(other, result))
+            is { } found
             ? Ratio.Of(runs(result.Figures), runs(found.Figures))
             : null;
+
+    private static bool IsRival(RecordResult other, RecordResult own)
+    {
+        if (other.Figures.Release is not null)
+            return other.Format == own.Format;
+        if (other.Transport != Subject.Akka || own.Part.Format is not null)
+            return true;
+        return other.Format == MessageFormat.Of(own.Format!).RivalName;
+    }
 
     public static string NameOf(Subject transport) => transport switch
     {

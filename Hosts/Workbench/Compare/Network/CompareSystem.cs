@@ -33,6 +33,7 @@ internal static class CompareSystem
         // Only the shared socket has the given address. For other sockets, the system would choose one.
         var own = Records with { Main = options.Transport, Settings = options.IsListener ? "actor-udp.send-socket = shared" : "" };
         var hocon = $$"""
+            {{MessageFilter.Settings}}
             akka.loglevel = OFF
             akka.log-serializer-override-on-start = off
             akka.remote {

@@ -16,6 +16,9 @@ internal sealed class MessageFilter : SerializerWithStringManifest
     // Such a message may contain another one, so this also limits their depth.
     private const int MaximumLookup = 1_024;
 
+    // Those of the filters in Create.
+    private static readonly int[] _identifiers = [0, 1, 2, 3, 4, 6, 16, 17, 22, 9_000];
+
     private readonly Lazy<Serializer> _original;
     private readonly Func<byte[], string, bool> _accepts;
 
@@ -32,7 +35,11 @@ internal sealed class MessageFilter : SerializerWithStringManifest
 
     /// <summary>Replaces all serializers for reading. No type is bound to a filter, so writing doesn't change.</summary>
     public static SerializationSetup Setup { get; } = SerializationSetup.Create(system =>
-        [.. Create(system).Select(filter => SerializerDetails.Create($"filter-{filter.Identifier}", filter, []))]);
+        [.. Create(system).Select(filter => SerializerDetails.Create(NameOf(filter.Identifier), filter, []))]);
+
+    /// <summary>Lets ActorUdp call the filters in parallel, as it calls the serializers that they replace.</summary>
+    public static string Settings { get; } =
+        $"actor-udp.thread-safe-serializers = [{string.Join(", ", _identifiers.Select(NameOf))}]";
 
     public override int Identifier { get; }
 
@@ -44,6 +51,8 @@ internal sealed class MessageFilter : SerializerWithStringManifest
     public override string Manifest(object o) => throw new NotSupportedException("A filter only reads.");
 
     public override byte[] ToBinary(object obj) => throw new NotSupportedException("A filter only reads.");
+
+    private static string NameOf(int identifier) => $"filter-{identifier}";
 
     private static MessageFilter[] Create(ExtendedActorSystem system)
     {
