@@ -47,6 +47,8 @@ internal sealed class RemoteNode : IAsyncDisposable
     /// <summary>Starts a node with a whole configuration.</summary>
     public static RemoteNode Start(string name, Config config) => Start(name, ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config)));
 
+    public static RemoteNode Start(string name, ActorSystemSetup setup) => new(ActorSystem.Create(name, setup));
+
     public static Config Configuration(Remoting remoting, int port, bool isClustered)
     {
         var provider = remoting switch
@@ -124,8 +126,6 @@ internal sealed class RemoteNode : IAsyncDisposable
     }
 
     public async ValueTask DisposeAsync() => await System.Terminate().WaitAsync(_timeout);
-
-    private static RemoteNode Start(string name, ActorSystemSetup setup) => new(ActorSystem.Create(name, setup));
 
     /// <summary>Replies with each message.</summary>
     public sealed class EchoActor : UntypedActor
