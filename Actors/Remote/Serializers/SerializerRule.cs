@@ -68,8 +68,7 @@ internal sealed class SerializerRule(ActorSystem system, Func<TextList> listed)
     }
 
     /// <summary>Akka's serializer for an ID from the network. Null: none is known.</summary>
-    public Serializer? ReaderOf(int identifier) =>
-        Current.ById is { } serializers && serializers.TryGetValue(identifier, out var reader) ? reader : null;
+    public Serializer? ReaderOf(int identifier) => Find(Current.ById, identifier);
 
     /// <param name="message">The message.</param>
     /// <param name="writer">The result of <see cref="WriterOf"/>.</param>
@@ -101,6 +100,20 @@ internal sealed class SerializerRule(ActorSystem system, Func<TextList> listed)
         return kind == SerializerKind.OfApplication && IsUnlisted(reader!);
     }
 
+    private static Serializer? Find<TKey>(Dictionary<TKey, Serializer>? serializers, TKey key)
+        where TKey : notnull
+    {
+        try
+        {
+            return serializers is not null && serializers.TryGetValue(key, out var found) ? found : null;
+        }
+        catch (Exception)
+        {
+            // Akka's tables have no lock, and the application is adding a serializer just now.
+            return null;
+        }
+    }
+
     /// <summary>The only part of a message that its serializer passes to another one. Null: that isn't known.</summary>
     private static object? ContentOf(object message, Serializer writer)
     {
@@ -118,7 +131,7 @@ internal sealed class SerializerRule(ActorSystem system, Func<TextList> listed)
         var names = listed();
         for (var i = 0; i < names.Count; i++)
         {
-            if (Current.ByName?.GetValueOrDefault(names[i]) == own)
+            if (Find(Current.ByName, names[i]) == own)
                 return false;
         }
         if (!_hasUnlisted)
@@ -139,7 +152,7 @@ internal sealed class SerializerRule(ActorSystem system, Func<TextList> listed)
             if (byId.Values.Concat(byName.Values).Any(one => SerializerKinds.Of(one) == SerializerKind.OfApplication && IsUnlisted(one)))
                 return true;
         }
-        catch (InvalidOperationException)
+        catch (Exception)
         {
             // The application is adding a serializer just now.
             return true;

@@ -189,6 +189,25 @@ public sealed class OwnSerializerSpec : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_message_is_only_measured_or_encoded_again_in_the_turn_of_its_node()
+    {
+        RemoteNode a = Start("a"), b = Start("b");
+        var recipient = (UdpActorRef)InboxesOnOwnLanes(a, b, count: 1)[0].Remote;
+        await BlockAsync(CallsOf(a).Writing, () => recipient.Tell(Parcel.Of(1)));
+        var (encoder, peer) = (NodeWiring.Of(a.System)!.TurnEncoder, NodeWiring.Of(a.System)!.Peers.Find(b.Address)!);
+        var again = new Thread(() => encoder.EncodeAgain(Parcel.Of(2), sender: null, recipient, peer));
+
+        again.Start();
+
+        Assert.Null(encoder.TryMeasure(Parcel.Of(3), peer.Name));
+        Assert.Equal(3, encoder.TryMeasure(new byte[3], peer.Name));
+        await Eventually.Holds(() => again.ThreadState != ThreadState.Running, () => "The thread neither waits nor ends.");
+        _mayEnd.SetResult();
+        Assert.True(again.Join(_timeout));
+        Assert.Equal(0, CallsOf(a).Writing.Overlaps);
+    }
+
+    [Fact]
     public async Task A_listed_serializer_is_called_by_Tell_and_by_several_lanes_at_once()
     {
         RemoteNode a = Start("a", Listed), b = Start("b", Listed);

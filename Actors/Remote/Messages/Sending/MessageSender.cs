@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using ActorUdp.Messaging;
+using Akka.Serialization;
 using Google.Protobuf;
 
 namespace ActorUdp.Remote.Messages;
@@ -72,7 +73,7 @@ internal sealed class MessageSender
         var lane = recipient.LaneFor(message);
 
         // 3. Only one thread at a time calls the application's serializers for a node. It continues with what is queued here.
-        var needsTurn = _inTurn.NeedsTurn(message, recipient, lane, out _);
+        var needsTurn = _inTurn.NeedsTurn(message, recipient, lane, out var serializer);
         if (Serializers.TryAdd(peer.Turn, outgoing, lane, needsTurn))
             return;
 
@@ -89,7 +90,7 @@ internal sealed class MessageSender
             Statistics?.OnSerialized(outgoing, length);
             return;
         }
-        EncodeAndQueue(peer, outgoing, lane, direct, isAside);
+        EncodeAndQueue(peer, outgoing, lane, serializer, direct, isAside);
     }
 
     /// <summary>Sends a message that has waited in step 3, on this thread.</summary>
@@ -118,10 +119,11 @@ internal sealed class MessageSender
 
     // A method of its own, so that a message without a record needn't clear the stack for several of them.
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private void EncodeAndQueue(RemotePeer peer, in Outgoing outgoing, int lane, DirectLane? direct, bool isAside)
+    private void EncodeAndQueue(
+        RemotePeer peer, in Outgoing outgoing, int lane, Serializer? serializer, DirectLane? direct, bool isAside)
     {
         var (message, sender, recipient, _) = outgoing;
-        var result = _encoder.Encode(message, sender, recipient, peer, direct, found: null, out var record, out var size);
+        var result = _encoder.Encode(message, sender, recipient, peer, direct, serializer, out var record, out var size);
         Statistics?.OnSerialized(outgoing, size);
         if (result == EncodeResult.AsRecord)
             Queue(peer, outgoing, ref record, lane, isAside);
