@@ -66,7 +66,8 @@ internal sealed class NodeWiring
         // Features.
         Ports = new(local);
         Traces = ActorTraces.Create(system);
-        TestLinks = ObservedAdapters.Install(local, new(local, Peers, Quarantines, Events, deadLetters, Ways, TurnEncoder, Sender));
+        TestLinks = ObservedAdapters.Install(
+            local, new(local, Peers, Quarantines, Events, deadLetters, Ways, TurnEncoder, Sender));
         Liveness = new(local, Peers, Departed, Quarantines, TestLinks, () => Cluster?.Members);
         Cluster = hasCluster ? new(this) : null;
         Refs.Filter = Cluster;

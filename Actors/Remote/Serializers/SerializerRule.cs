@@ -4,11 +4,11 @@ using Akka.Serialization;
 
 namespace ActorUdp.Remote.Serializers;
 
-/// <summary>Decides which messages need their node's turn, because a serializer of the application may be called. Thread-safe.</summary>
+/// <summary>Decides which messages may reach an application's serializer, and so need their node's turn. Thread-safe.</summary>
 /// <remarks>
 /// Akka.Remote has one actor that serializes for each other node, and one that deserializes. The application's serializers get no
-/// more calls at once here, unless they are listed as thread-safe. Akka's composite serializers may call any of them. So on a node
-/// that has one, their messages need the turn, too, unless it is known what they contain.
+/// more calls at once here, unless they are listed as thread-safe. Akka's composite serializers may call any of them. So on a
+/// node that has one, their messages need the turn, too, unless it is known what they contain.
 /// </remarks>
 /// <param name="system">The actor system.</param>
 /// <param name="listed">Returns <c>actor-udp.thread-safe-serializers</c>.</param>
@@ -149,7 +149,8 @@ internal sealed class SerializerRule(ActorSystem system, Func<TextList> listed)
             return _hasUnlisted;
         try
         {
-            if (byId.Values.Concat(byName.Values).Any(one => SerializerKinds.Of(one) == SerializerKind.OfApplication && IsUnlisted(one)))
+            var all = byId.Values.Concat(byName.Values);
+            if (all.Any(one => SerializerKinds.Of(one) == SerializerKind.OfApplication && IsUnlisted(one)))
                 return true;
         }
         catch (Exception)

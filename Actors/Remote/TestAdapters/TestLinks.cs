@@ -55,7 +55,8 @@ internal sealed class TestLinks(
     private TestLink Open(PeerAddress name, string change)
     {
         local.Log.Info("A test changes the link to {Node}: {Change}.", name.HostAndPort, change);
-        return _links.GetOrAdd(name, new TestLink(local, peers, quarantines, events, deadLetters, ways, encoder, next, name, IsConnected(name)));
+        return _links.GetOrAdd(
+            name, new TestLink(local, peers, quarantines, events, deadLetters, ways, encoder, next, name, IsConnected(name)));
     }
 
     private bool IsConnected(PeerAddress name) => !peers.At(name).Any(peer => peer.Snapshot.IsPlain)

@@ -27,7 +27,8 @@ public sealed class OwnSerializerRandomSpec
     private enum Registration { Hocon, Setup, AtRunTime }
 
     [Fact]
-    public Task Messages_arrive_unchanged_and_in_order_and_no_calls_overlap() => RunAsync(0, Remoting.Udp, Remoting.Udp, messages: 600);
+    public Task Messages_arrive_unchanged_and_in_order_and_no_calls_overlap() =>
+        RunAsync(0, Remoting.Udp, Remoting.Udp, messages: 600);
 
     [Theory]
     [Trait("Category", "Slow")]
@@ -56,7 +57,8 @@ public sealed class OwnSerializerRandomSpec
             await a.Reaches(b);
         TestProbe[] inboxes = [.. Enumerable.Range(0, random.Next(2, 12)).Select(_ => b.Probe())];
         var senders = random.Next(2, 7);
-        Step[][] plans = [.. Enumerable.Range(0, senders).Select(sender => Draw(random, sender, messages / senders, inboxes.Length))];
+        Step[][] plans =
+            [.. Enumerable.Range(0, senders).Select(sender => Draw(random, sender, messages / senders, inboxes.Length))];
         string[] paths = [.. inboxes.Select(inbox => inbox.Ref.Path.ToStringWithAddress(b.Address))];
 
         foreach (var plan in plans)
@@ -73,7 +75,8 @@ public sealed class OwnSerializerRandomSpec
 
     private static RemoteNode Start(string name, Remoting remoting, Registration registration, string settings)
     {
-        var config = ConfigurationFactory.ParseString((registration == Registration.Hocon ? OwnSerializer.Settings : "") + settings)
+        var own = registration == Registration.Hocon ? OwnSerializer.Settings : "";
+        var config = ConfigurationFactory.ParseString(own + settings)
             .WithFallback(RemoteNode.Configuration(remoting, port: 0, isClustered: false))
             .WithFallback(ClusterSharding.DefaultConfig())
             .WithFallback(DistributedPubSub.DefaultConfig());

@@ -136,7 +136,8 @@ public sealed class OwnSerializerSpec : IAsyncLifetime
 
         _ = a.System.Terminate();
 
-        await lost.FishForMessageAsync(seen => endsInTime ? seen is Terminated : seen is DeadLetter { Message: Parcel }, _timeout);
+        await lost.FishForMessageAsync(
+            seen => endsInTime ? seen is Terminated : seen is DeadLetter { Message: Parcel }, _timeout);
         _mayEnd.SetResult();
         for (var number = 1; number <= 2 && endsInTime; number++)
             await ExpectAsync(inbox.Probe, number);

@@ -6,8 +6,9 @@ namespace ActorUdp.Remote.Messages;
 
 /// <summary>Creates Akka's parts of each link that the transport dials. Thread-safe.</summary>
 internal sealed class LinkFactory(
-    RemoteRefs refs, RemotePeers peers, TurnEncoder encoder, FlowTable flows, FlowMover mover, AkkaCalls akka, DepartedNodes departed,
-    Quarantines quarantines, PassiveConnections passive, NodeReports reports, IPortChecker ports, IMembers? members) : ILinkParts
+    RemoteRefs refs, RemotePeers peers, TurnEncoder encoder, FlowTable flows, FlowMover mover, AkkaCalls akka,
+    DepartedNodes departed, Quarantines quarantines, PassiveConnections passive, NodeReports reports, IPortChecker ports,
+    IMembers? members) : ILinkParts
 {
     private readonly Lifetimes _lifetimes = new(refs.Local, ports);
     private readonly ReachedPorts _reached = new();

@@ -1,12 +1,12 @@
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// Lets one thread at a time serialize for another node, and one deserialize, as in Akka.Remote. It only concerns the messages that
-/// the <see cref="SerializerRule"/> names. All peers and connections with the node's host and port share it. Thread-safe.
+/// Lets one thread at a time serialize for another node, and one deserialize, as in Akka.Remote. It only concerns the messages
+/// that the <see cref="SerializerRule"/> names. All peers and connections with the node's host and port share it. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Messages wait in <see cref="Waiting"/> and lanes in <see cref="Lanes"/>, without a thread. The locks are for the rare work beside
-/// those: messages that are serialized again for another process, or only measured.
+/// Messages wait in <see cref="Waiting"/> and lanes in <see cref="Lanes"/>, without a thread. The locks are for the rare work
+/// beside those: messages that are serialized again for another process, or only measured.
 /// </remarks>
 internal sealed class SerializerTurn
 {

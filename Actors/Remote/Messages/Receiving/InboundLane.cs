@@ -32,7 +32,8 @@ internal sealed class InboundLane : IRunnable
     // The latch or barrier at which the lane has stopped.
     private ulong _checkpoint;
 
-    public InboundLane(InboundPeer peer, bool isControl, RemoteRefs refs, LaneQueue queue, HeaderReader headers, Delivery delivery)
+    public InboundLane(
+        InboundPeer peer, bool isControl, RemoteRefs refs, LaneQueue queue, HeaderReader headers, Delivery delivery)
     {
         var local = refs.Local;
         _peer = peer;

@@ -35,7 +35,8 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
     /// The last connection of the same incarnation; null if there is none. What has arrived on it is delivered first, even if it hasn't ended.
     /// </param>
     public InboundPeer(
-        MessageReceiver receiver, LocalNode local, InboundLink link, PeerProcess? process, SerializerTurn turn, InboundPeer? previous)
+        MessageReceiver receiver, LocalNode local, InboundLink link, PeerProcess? process, SerializerTurn turn,
+        InboundPeer? previous)
         : base(link, process)
     {
         _receiver = receiver;

@@ -6,9 +6,10 @@ using ActorUdp.Endpoints;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// The messages that a lane has read ahead, because their deserialization takes long. Other threads of the lane's executor help with it.
-/// The lane's thread deserializes what nobody has taken, and delivers the messages in order, so that nothing depends on a thread that may
-/// not run. A message also waits here for its node's turn, and is then the last one. Owned by the lane, except for <see cref="Run"/>.
+/// The messages that a lane has read ahead, because their deserialization takes long. Other threads of the lane's executor help
+/// with it. The lane's thread deserializes what nobody has taken, and delivers the messages in order, so that nothing depends on
+/// a thread that may not run. A message also waits here for its node's turn, and is then the last one. Owned by the lane, except
+/// for <see cref="Run"/>.
 /// </summary>
 internal sealed class ReadAhead(
     Origin origin, InboundLane lane, LaneTurn turn, Delivery delivery, ExecutorService executor, bool isSimulated) : IRunnable
@@ -38,7 +39,7 @@ internal sealed class ReadAhead(
     /// <summary>Whether the lane may read another message before it delivers one of these. Many fast messages aren't worth reading ahead.</summary>
     public bool HasRoom => _last is null || (!_last.NeedsTurn && IsWorthMore);
 
-    /// <summary>The message that another thread deserializes, or that needs the turn, while the lane can't continue; null: none.</summary>
+    /// <summary>The message for which the lane waits: for another thread, or for the turn. Null: none.</summary>
     public PendingMessage? Awaited => _awaited;
 
     private bool IsWorthMore =>
@@ -192,7 +193,7 @@ internal sealed record PendingMessage(InboundPart Recipient, InboundPart? Sender
     /// <summary>How much memory the payload needs in addition to the lane's buffers.</summary>
     public int Copied { get; init; }
 
-    /// <summary>Whether only the lane's thread deserializes it, in its node's turn. The payload is then an array of its own.</summary>
+    /// <summary>Whether only the lane's thread deserializes it, in its node's turn. Its array isn't rented.</summary>
     public bool NeedsTurn { get; init; }
 
     /// <summary>Only a message that needs the turn may concern a checkpoint.</summary>

@@ -10,15 +10,16 @@ namespace ActorUdp.Remote.Messages;
 /// </summary>
 /// <remarks>
 /// <para>
-/// <b>A message can wait</b> for a serializer, in the queue of its shard (step 2) and of its lane (step 3); in the peer's overflow
-/// queue, for a connection, for room or for its format (step 7); and in the connection's send queue, for the network. One for a node
-/// without ActorUdp can wait in <see cref="AkkaCalls"/> and in Akka instead. Only a test's throttle, and fast failover's hand-over of
-/// a singleton, hold a message before it gets here.
+/// <b>A message can wait</b> for a serializer, in the queue of its shard (step 2) and of its lane (step 3); in the peer's
+/// overflow queue, for a connection, for room or for its format (step 7); and in the connection's send queue, for the network.
+/// One for a node without ActorUdp can wait in <see cref="AkkaCalls"/> and in Akka instead. Only a test's throttle, and fast
+/// failover's hand-over of a singleton, hold a message before it gets here.
 /// </para>
 /// <para>
-/// <b>Messages to one actor keep their order</b>, because they have one lane, and each queue has an order for each lane. No message
-/// skips a queue in which an earlier one of its lane or shard waits. Steps 2, 3 and 6 add the order between shards and lanes. Waiting
-/// messages move to another connection under the peer's <see cref="RemotePeer.RedirectLock"/>, before new ones go there.
+/// <b>Messages to one actor keep their order</b>, because they have one lane, and each queue has an order for each lane. No
+/// message skips a queue in which an earlier one of its lane or shard waits. Steps 2, 3 and 6 add the order between shards and
+/// lanes. Waiting messages move to another connection under the peer's <see cref="RemotePeer.RedirectLock"/>, before new ones go
+/// there.
 /// </para>
 /// </remarks>
 internal sealed class MessageSender
@@ -31,7 +32,8 @@ internal sealed class MessageSender
     private readonly DeadLetterLog _deadLetters;
 
     public MessageSender(
-        LocalNode local, WayChooser ways, MessageEncoder encoder, TurnEncoder inTurn, PeerQueues queues, DeadLetterLog deadLetters)
+        LocalNode local, WayChooser ways, MessageEncoder encoder, TurnEncoder inTurn, PeerQueues queues,
+        DeadLetterLog deadLetters)
     {
         _ways = ways;
         Shards = new(local, deadLetters, this);

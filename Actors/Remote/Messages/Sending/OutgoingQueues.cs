@@ -4,16 +4,16 @@ using ActorUdp.Endpoints;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// Messages that wait until the executor has serialized them. Each key has a queue while it has messages, and the queues take turns.
-/// Like a mailbox, they have no limit. Thread-safe.
+/// Messages that wait until the executor has serialized them. Each key has a queue while it has messages, and the queues take
+/// turns. Like a mailbox, they have no limit. Thread-safe.
 /// </summary>
 /// <typeparam name="TKey">Identifies messages that must stay in order.</typeparam>
 /// <param name="local">This node.</param>
 /// <param name="deadLetters">Gets the messages that are given up.</param>
 /// <param name="waiting">Counts the messages until they have reached the next queue, and has the lock.</param>
 /// <param name="maximumServed">How many queues are served at once.</param>
-internal abstract class OutgoingQueues<TKey>(LocalNode local, DeadLetterLog deadLetters, UnserializedMessages waiting, int maximumServed)
-    : IRunnable
+internal abstract class OutgoingQueues<TKey>(
+    LocalNode local, DeadLetterLog deadLetters, UnserializedMessages waiting, int maximumServed) : IRunnable
     where TKey : struct
 {
     // So many messages are sent before other work gets the thread.
@@ -128,7 +128,7 @@ internal abstract class OutgoingQueues<TKey>(LocalNode local, DeadLetterLog dead
         return true;
     }
 
-    /// <summary>Lets a message follow those that wait in some queues now. Later messages of these queues don't wait for it.</summary>
+    /// <summary>Lets a message follow those that wait in some queues now. Their later messages don't wait for it.</summary>
     /// <returns>False if there is no such queue.</returns>
     protected bool TryFollow(in Outgoing message, Func<TKey, bool> includes)
     {

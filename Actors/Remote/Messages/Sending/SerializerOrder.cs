@@ -27,7 +27,9 @@ internal sealed class SerializerOrder(LocalNode local, DeadLetterLog deadLetters
     public void GiveUp(SerializerTurn turn, Rejection why) => QueuesOf(turn).GiveUp(why);
 
     private LaneQueues QueuesOf(SerializerTurn turn) =>
-        _queues.TryGetValue(turn, out var queues) ? queues : _queues.GetOrAdd(turn, new LaneQueues(local, deadLetters, turn, next));
+        _queues.TryGetValue(turn, out var queues)
+            ? queues
+            : _queues.GetOrAdd(turn, new LaneQueues(local, deadLetters, turn, next));
 
     private sealed class LaneQueues(LocalNode local, DeadLetterLog deadLetters, SerializerTurn turn, MessageSender next)
         : OutgoingQueues<int>(local, deadLetters, turn.Waiting, maximumServed: 1)

@@ -70,10 +70,11 @@ internal sealed class TurnEncoder(SerializerRule rule, MessageEncoder encoder, S
     }
 
     /// <summary>
-    /// A record for Akka's own remoting, which may be calling the serializer now. No process may get its payload, so it is encoded
-    /// again if one with ActorUdp answers instead.
+    /// A record for Akka's own remoting, which may be calling the serializer now. No process may get its payload, so it is
+    /// encoded again if one with ActorUdp answers instead.
     /// </summary>
-    private static OutboundWireRecord Unserialized(object message, IActorRef? sender, UdpActorRef recipient, RemotePeer peer) => new()
+    private static OutboundWireRecord Unserialized(
+        object message, IActorRef? sender, UdpActorRef recipient, RemotePeer peer) => new()
     {
         Kind = WireRecordKind.Message,
         Message = message,

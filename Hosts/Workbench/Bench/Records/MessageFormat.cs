@@ -23,7 +23,8 @@ internal sealed record MessageFormat(string Name, Func<long, object> Create, str
     public static readonly MessageFormat Fast = new("messagepack", Order.Create, SelectNamespaceOf<Order>());
 
     /// <summary>A serializer of the application, with default settings.</summary>
-    public static readonly MessageFormat Own = new("own", Order.Create, Bind<Order>(NameOf<OrderSerializer>())) { RivalName = "own" };
+    public static readonly MessageFormat Own =
+        new("own", Order.Create, Bind<Order>(NameOf<OrderSerializer>())) { RivalName = "own" };
 
     private static readonly string _text = string.Concat(Enumerable.Repeat("0123456789", 10));
 

@@ -72,8 +72,8 @@ internal sealed record RecordReport(BenchOptions Options, IReadOnlyList<RecordRe
 
     /// <returns>The ratio of ActorUdp to another transport in the same part. Null: there is nothing to compare.</returns>
     private Ratio? RatioTo(string rival, RecordResult result, Func<SubjectFigures, IReadOnlyList<double>> runs) =>
-        result.IsOwn && Results.FirstOrDefault(other => other.Part == result.Part && other.Name == rival && IsRival(other, result))
-            is { } found
+        result.IsOwn
+        && Results.FirstOrDefault(other => other.Part == result.Part && other.Name == rival && IsRival(other, result)) is { } found
             ? Ratio.Of(runs(result.Figures), runs(found.Figures))
             : null;
 
