@@ -140,7 +140,7 @@ internal sealed class BatchQueue
             _buffer = ArrayPool<byte>.Shared.Rent(BatchSize);
         }
         var written = BatchFormat.WriteHeader(_buffer.AsSpan(_length), header, size);
-        content.Write(_buffer.AsSpan(_length + written, size));
+        MessageContent.Write(content, _buffer.AsSpan(_length + written, size));
         _length += written + size;
         _bytes += written + size;
     }

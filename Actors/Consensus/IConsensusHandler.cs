@@ -1,7 +1,7 @@
-
 namespace ActorUdp.Consensus;
 
 /// <summary>The consensus engine, which gets messages and failures from a <see cref="ConsensusTransport"/>.</summary>
+/// <remarks>No method has a default, so the compiler finds one with a wrong signature.</remarks>
 public interface IConsensusHandler
 {
     /// <summary>
@@ -22,22 +22,23 @@ public interface IConsensusHandler
 
     /// <summary>
     /// A replica wants to send a snapshot, or to continue with one. Return false if this node doesn't have the receiving replica, or if the
-    /// replica already has the log entries. Calls may come at the same time, and may block.
+    /// replica already has the log entries. An engine without snapshots always returns false. Calls may come at the same time,
+    /// and may block.
     /// </summary>
     /// <param name="snapshot">The snapshot.</param>
-    bool AcceptsSnapshot(Snapshot snapshot) => false;
+    bool AcceptsSnapshot(Snapshot snapshot);
 
     /// <summary>
     /// A snapshot has arrived. Its files are stored durably, and are removed when the task completes: move or load them before.
     /// The sender then gets the status <see cref="SnapshotStatus.Delivered"/>, or <see cref="SnapshotStatus.Refused"/> if the
-    /// task fails.
+    /// task fails. It doesn't get <see cref="SnapshotStatus.Delivered"/> if the token was cancelled meanwhile.
     /// </summary>
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="cancellationToken">
     /// Cancelled if the transport is closed, if the sender cancels the snapshot, or if a newer one waits. Closing the transport
     /// waits for the task.
     /// </param>
-    ValueTask OnSnapshotAsync(ReceivedSnapshot snapshot, CancellationToken cancellationToken) => ValueTask.CompletedTask;
+    ValueTask OnSnapshotAsync(ReceivedSnapshot snapshot, CancellationToken cancellationToken);
 }
 
 /// <summary>A peer that doesn't answer, or that has lost messages.</summary>

@@ -11,8 +11,21 @@ public interface IMessageContent
     /// <summary>
     /// Writes the message. Other messages to the same peer wait meanwhile, so it must be fast and must not send messages itself.
     /// </summary>
-    /// <param name="target">Has <see cref="Size"/> bytes, which contain anything.</param>
+    /// <param name="target">Has <see cref="Size"/> bytes, which are all 0.</param>
     void Write(Span<byte> target);
+}
+
+/// <summary>Calls <see cref="IMessageContent.Write"/>.</summary>
+internal static class MessageContent
+{
+    /// <summary>The target may have other data of this process, and an application's content may leave bytes out.</summary>
+    public static void Write<TContent>(in TContent content, Span<byte> target)
+        where TContent : IMessageContent, allows ref struct
+    {
+        if (typeof(TContent) != typeof(CopiedContent))
+            target.Clear();
+        content.Write(target);
+    }
 }
 
 /// <summary>Content that already is bytes.</summary>

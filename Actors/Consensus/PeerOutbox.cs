@@ -166,7 +166,7 @@ internal sealed class PeerOutbox
     {
         var buffer = GC.AllocateUninitializedArray<byte>(BatchFormat.MaximumHeader + size);
         var written = BatchFormat.WriteHeader(buffer, header, size);
-        content.Write(buffer.AsSpan(written, size));
+        MessageContent.Write(content, buffer.AsSpan(written, size));
         var length = written + size;
         return new BatchQueue.Batch(buffer, length) { Compressed = channel.Compress(buffer.AsSpan(0, length)) };
     }

@@ -1,8 +1,8 @@
 namespace ActorUdp.Specs.Compatibility;
 
 /// <summary>
-/// Calls of each public method of the last release compile with today's packages. <see cref="PackagesSpec"/> finds missing members;
-/// this finds calls that have become ambiguous.
+/// Calls of each public method of the last release compile with today's packages. <see cref="PackagesSpec"/> finds missing
+/// members; this finds calls that have become ambiguous.
 /// </summary>
 public class CallsSpec
 {

@@ -15,7 +15,8 @@ public class GoldenBytesSpec
             var current = Path.Combine(Readme.Repository, Path.GetRelativePath(release.Source, file));
             var name = Path.GetFileNameWithoutExtension(file);
             Assert.True(
-                File.Exists(current) && Bytes(current) == Bytes(file), $"{release} doesn't understand '{name}': its bytes have changed.");
+                File.Exists(current) && Bytes(current) == Bytes(file),
+                $"{release} doesn't understand '{name}': its bytes have changed.");
         });
     }
 

@@ -56,7 +56,9 @@ internal sealed partial class IntendedBreaks
             lines.Length == 0 ? [] : lines.Select(line => $"  {NameOf(check)}: {line}").Prepend(title);
     }
 
-    /// <summary>The steps that don't begin exactly one item under "Before you upgrade", in the changelog's first section.</summary>
+    /// <summary>
+    /// The steps that don't begin exactly one item under "Before you upgrade", in the changelog's first section.
+    /// </summary>
     public IEnumerable<string> StepsMissingIn(string changelog)
     {
         var section = changelog.ReplaceLineEndings("\n").Split("\n## ")[1];
@@ -96,7 +98,8 @@ internal sealed partial class IntendedBreaks
 
     private sealed record Entry(Check Check, string Pattern)
     {
-        private readonly Regex _regex = new($@"^{string.Join(".*", Pattern.Split('*').Select(Regex.Escape))}\z", RegexOptions.Singleline);
+        private readonly Regex _regex =
+            new($@"^{string.Join(".*", Pattern.Split('*').Select(Regex.Escape))}\z", RegexOptions.Singleline);
 
         public bool Matches(string difference) => _regex.IsMatch(difference.Trim());
     }

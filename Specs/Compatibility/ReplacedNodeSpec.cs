@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace ActorUdp.Specs.Compatibility;
 
-/// <summary>A node of the last release is replaced by one of today's version, or the other way round, while its peer runs.</summary>
+/// <summary>
+/// A node of the last release is replaced by one of today's version, or the other way round, while its peer runs.
+/// </summary>
 public class ReplacedNodeSpec
 {
     /// <summary>The length of the content that Program/Transfer.cs sends.</summary>
@@ -10,7 +12,9 @@ public class ReplacedNodeSpec
 
     private const string Secret = "secret=a long secret of the release";
 
-    /// <summary>The content can't be read twice, so it can only be completed if each receiver continues where the previous one ended.</summary>
+    /// <summary>
+    /// The content can't be read twice, so it can only be completed if each receiver continues where the previous one ended.
+    /// </summary>
     [Fact]
     public async Task Streams_and_snapshots_continue_when_their_receiver_is_replaced()
     {

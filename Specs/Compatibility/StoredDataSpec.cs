@@ -51,7 +51,8 @@ public class StoredDataSpec
         async Task<long> StoreAsync(Build build, string share)
         {
             var program = Path.Combine(build.Program, Build.ProgramName);
-            return long.Parse(await Builds.RunAsync("dotnet", program, "store", kind, share, folder.Path), CultureInfo.InvariantCulture);
+            var output = await Builds.RunAsync("dotnet", program, "store", kind, share, folder.Path);
+            return long.Parse(output, CultureInfo.InvariantCulture);
         }
     }
 

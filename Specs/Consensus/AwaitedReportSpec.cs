@@ -43,5 +43,10 @@ public sealed class AwaitedReportSpec
             Unreachable.TrySetResult();
             Volatile.Write(ref _callingThread, 0);
         }
+
+        public bool AcceptsSnapshot(Snapshot snapshot) => false;
+
+        public ValueTask OnSnapshotAsync(ReceivedSnapshot snapshot, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
     }
 }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using ActorUdp.TestKit;
 
 namespace ActorUdp.Specs.Consensus;
@@ -33,6 +34,21 @@ public sealed class MessagesSpec : IDisposable
         Assert.Equal(Enumerable.Range(0, 20), b.Messages.Where(message => message.Traffic == TrafficClass.Heartbeat).Select(message => (int)message.Payload[0]));
         Assert.Equal(big, Assert.Single(b.Messages, message => message.Traffic == TrafficClass.Replication).Payload);
         Assert.All(b.Messages, message => Assert.Equal((a.Address, 1ul, 1ul, 2ul), (message.Peer, message.Shard, message.From, message.To)));
+    }
+
+    /// <summary>The buffers of batches come from a pool, so they contain other data of the process.</summary>
+    [Fact]
+    public async Task Bytes_that_a_message_does_not_write_arrive_as_zeros()
+    {
+        (var a, var b) = Pair();
+        var used = ArrayPool<byte>.Shared.Rent(BatchQueue.BatchSize);
+        used.AsSpan().Fill(7);
+        ArrayPool<byte>.Shared.Return(used);
+
+        a.Transport.Send(new MessageHeader(1, 1, 2, TrafficClass.Replication), new Unwritten());
+
+        await b.Gets(1);
+        Assert.Equal(new byte[100], b.Messages.Single().Payload);
     }
 
     [Fact]
@@ -206,6 +222,15 @@ public sealed class MessagesSpec : IDisposable
         public int Size => sizeof(int);
 
         public void Write(Span<byte> target) => BitConverter.TryWriteBytes(target, value);
+    }
+
+    private readonly struct Unwritten : IMessageContent
+    {
+        public int Size => 100;
+
+        public void Write(Span<byte> target)
+        {
+        }
     }
 
     private readonly struct Broken : IMessageContent

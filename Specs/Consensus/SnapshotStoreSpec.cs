@@ -44,6 +44,18 @@ public sealed class SnapshotStoreSpec : IDisposable
         Assert.Equal([1, 2], _replica.Content);
     }
 
+    /// <summary>An engine may just return when its token is cancelled, without having loaded the files.</summary>
+    [Fact]
+    public async Task A_snapshot_is_not_confirmed_if_its_engine_was_told_to_stop()
+    {
+        using var closing = new CancellationTokenSource();
+        _replica.Installing = closing.Cancel;
+        await using var target = await _store.OpenAsync(Offer(1, new SnapshotFile("main", 1)), default);
+        await target.WriteAsync(new byte[1], default);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => target.CompleteAsync(default, closing.Token).AsTask());
+    }
+
     [Fact]
     public async Task Content_that_is_shorter_than_its_files_is_refused()
     {
@@ -168,6 +180,8 @@ public sealed class SnapshotStoreSpec : IDisposable
 
         public List<byte> Content { get; } = [];
 
+        public Action? Installing { get; set; }
+
         public void OnMessages(in MessageBatch batch)
         {
         }
@@ -180,6 +194,7 @@ public sealed class SnapshotStoreSpec : IDisposable
 
         public ValueTask OnSnapshotAsync(ReceivedSnapshot snapshot, CancellationToken cancellationToken)
         {
+            Installing?.Invoke();
             Content.AddRange(snapshot.Files.SelectMany(File.ReadAllBytes));
             return ValueTask.CompletedTask;
         }

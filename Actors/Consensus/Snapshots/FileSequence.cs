@@ -4,13 +4,13 @@ using Microsoft.Win32.SafeHandles;
 namespace ActorUdp.Consensus;
 
 /// <summary>A file as it was when its snapshot began.</summary>
-internal readonly record struct SourceFile(string Path, long Length, DateTime Changed)
+internal readonly record struct SourceFile(string Path, long Length, DateTime Changed, bool IsPublic)
 {
     /// <exception cref="IOException">The file doesn't exist.</exception>
     public static SourceFile At(string path)
     {
         var file = LinkedFile.At(path);
-        return new SourceFile(path, file.Length, file.LastWriteTimeUtc);
+        return new SourceFile(path, file.Length, file.LastWriteTimeUtc, Readers.IsPublic(file));
     }
 }
 

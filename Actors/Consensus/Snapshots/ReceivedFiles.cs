@@ -10,7 +10,9 @@ namespace ActorUdp.Consensus;
 /// the snapshot anyway: each file then has its name at once.
 /// </param>
 /// <param name="flushes">Flushes single files. After <see cref="Dispose"/>, some may still run.</param>
-internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? hiddenId, FileFlushes flushes) : IDisposable
+/// <param name="isPublic">Whether other accounts may read the files.</param>
+internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? hiddenId, FileFlushes flushes, bool isPublic)
+    : IDisposable
 {
     // Null if each file is flushed. Each flush waits for the device, but that of the whole disk also waits for the files of others.
     private readonly WholeDisk? _disk = files.Length > SnapshotFormat.FewFiles ? WholeDisk.TryOpen(Path.GetDirectoryName(folder)!) : null;
@@ -64,7 +66,7 @@ internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? h
     public void Complete(CancellationToken cancellationToken)
     {
         // Only empty files and one of unknown length are left.
-        Directory.CreateDirectory(folder);
+        Readers.CreateFolder(folder, isPublic);
         while (_complete < files.Length)
         {
             if (OpenNext() < files[_complete].Length)
@@ -115,11 +117,11 @@ internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? h
         var path = IncompletePathOf(file);
         var parent = file.IsFolder ? path : Path.GetDirectoryName(path)!;
         if (parent != _existingFolder)
-            Directory.CreateDirectory(parent);
+            Readers.CreateFolder(parent, isPublic);
         _existingFolder = parent;
         try
         {
-            _file = file.IsFolder ? null : new FileWriter(path, _isBegun ? FileMode.Open : FileMode.CreateNew);
+            _file = file.IsFolder ? null : new FileWriter(path, _isBegun ? FileMode.Open : FileMode.CreateNew, isPublic);
             return _file?.Length ?? 0;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException && !_isBegun && Path.Exists(path))

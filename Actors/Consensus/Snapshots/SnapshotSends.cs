@@ -54,7 +54,8 @@ internal sealed class SnapshotSends(UdpTransport udp, ReplicaRegistry replicas, 
             var metadata = hasList
                 ? SnapshotFormat.WriteForList(snapshot, source.Entries, list.Length)
                 : SnapshotFormat.Write(snapshot, source.Entries);
-            var stream = Options(metadata, progress) with { ContentId = source.IdWith(metadata, list) };
+            var id = source.IdWith(metadata, list);
+            var stream = Options(metadata, progress) with { ContentId = id, IsPublic = source.IsPublic };
             using var content = source.Open(list);
             return await SendAsync(
                 snapshot, (peer, name, token) => udp.SendStreamAsync(peer, name, content, stream, token), cancellationToken).ConfigureAwait(false);

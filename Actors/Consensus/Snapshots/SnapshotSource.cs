@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using ActorUdp.Streams;
 
 namespace ActorUdp.Consensus;
 
@@ -14,6 +15,9 @@ internal sealed class SnapshotSource
     /// <summary>The files and the empty folders.</summary>
     public IReadOnlyList<SnapshotFile> Entries => _entries;
 
+    /// <summary>Whether everybody may read all files, and all folders that the receiver gets.</summary>
+    public bool IsPublic { get; private set; } = true;
+
     /// <summary>The files get their plain names. If two have the same, all get their paths below the folder that contains them all.</summary>
     /// <exception cref="IOException">A file doesn't exist.</exception>
     public static SnapshotSource OfFiles(string[] paths, CancellationToken cancellationToken)
@@ -26,6 +30,8 @@ internal sealed class SnapshotSource
             cancellationToken.ThrowIfCancellationRequested();
             source.AddFile(path, arePlain ? Path.GetFileName(path) : path[rootLength..].Replace(Path.DirectorySeparatorChar, '/'));
         }
+        if (!arePlain && source.IsPublic)
+            source.IsPublic = SubfoldersOf(paths, rootLength).All(folder => Readers.IsPublic(new DirectoryInfo(folder)));
         return source;
     }
 
@@ -63,9 +69,21 @@ internal sealed class SnapshotSource
         return paths[0].AsSpan(0, common).LastIndexOf(Path.DirectorySeparatorChar) + 1;
     }
 
+    private static HashSet<string> SubfoldersOf(string[] paths, int rootLength)
+    {
+        HashSet<string> folders = [];
+        foreach (var path in paths)
+        {
+            for (var parent = Path.GetDirectoryName(path); parent?.Length > rootLength; parent = Path.GetDirectoryName(parent))
+                folders.Add(parent);
+        }
+        return folders;
+    }
+
     private void AddFile(string path, string name)
     {
         var file = SourceFile.At(path);
+        IsPublic &= file.IsPublic;
         _files.Add(file);
         _entries.Add(new SnapshotFile(name, file.Length));
     }
@@ -74,6 +92,7 @@ internal sealed class SnapshotSource
     {
         // A path that is too long is an entry, so that the limit names it.
         var children = prefix.Length > FileList.MaximumPath ? [] : folder.GetFileSystemInfos("*", _everything);
+        IsPublic &= Readers.IsPublic(folder);
         if (children.Length == 0 && prefix.Length > 0)
             _entries.Add(new SnapshotFile(prefix, Length: 0));
         foreach (var child in children.OrderBy(child => child.Name, StringComparer.Ordinal))

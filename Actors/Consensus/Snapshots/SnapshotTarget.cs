@@ -17,7 +17,9 @@ internal sealed class SnapshotTarget(
     : StreamTarget
 {
     // Null until the list is complete.
-    private ReceivedFiles? _files = metadata.Files is { } named ? new(part.Path, named, offer.ContentId, flushes) : null;
+    private ReceivedFiles? _files =
+        metadata.Files is { } named ? new(part.Path, named, offer.ContentId, flushes, part.IsPublic) : null;
+
     private FileWriter? _list;
     private List<SourceFile> _stored = [];
 
@@ -42,7 +44,7 @@ internal sealed class SnapshotTarget(
             CloseFiles();
             throw;
         }
-        Directory.CreateDirectory(part.Path);
+        Readers.CreateFolder(part.Path, part.IsPublic);
     }
 
     public override Stream? OpenStored() => _stored.Count == 0 ? null : new FileSequence(head: default, _stored, keepsOpen: false);
@@ -73,6 +75,9 @@ internal sealed class SnapshotTarget(
         {
             throw new EngineFailedException(nameof(handler.OnSnapshotAsync), e);
         }
+
+        // An engine that was told to stop may have returned without taking the snapshot.
+        cancellationToken.ThrowIfCancellationRequested();
         part.Discard();
     }
 
@@ -114,7 +119,7 @@ internal sealed class SnapshotTarget(
     /// <returns>How many of the bytes belong to the list.</returns>
     private int WriteList(ReadOnlySpan<byte> bytes)
     {
-        _list ??= new FileWriter(ListPath, FileMode.OpenOrCreate);
+        _list ??= new FileWriter(ListPath, FileMode.OpenOrCreate, part.IsPublic);
         var length = (int)Math.Min(bytes.Length, metadata.ListLength - _list.Length);
         _list.Write(bytes[..length]);
         if (_list.Length == metadata.ListLength)
@@ -128,7 +133,7 @@ internal sealed class SnapshotTarget(
     private ReceivedFiles ReadList()
     {
         var files = FileList.Read(File.ReadAllBytes(ListPath), offer.Length!.Value - metadata.ListLength);
-        return new ReceivedFiles(Path.Combine(part.Path, "files"), files, hiddenId: null, flushes);
+        return new ReceivedFiles(Path.Combine(part.Path, "files"), files, hiddenId: null, flushes, part.IsPublic);
     }
 
     private void CloseFiles()

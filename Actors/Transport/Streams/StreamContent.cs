@@ -14,6 +14,9 @@ internal abstract class StreamContent : IAsyncDisposable
     /// <summary>Identifies the content; null if nothing does.</summary>
     public virtual Guid? Id => null;
 
+    /// <summary>Whether everybody may read the source. False if that isn't known.</summary>
+    public virtual bool IsPublic => false;
+
     /// <summary>Completes when code of the application that outlasts <see cref="DisposeAsync"/> has ended, with its exception.</summary>
     public Task Stopped { get; protected set; } = Task.CompletedTask;
 
@@ -50,6 +53,7 @@ internal sealed class FileContent : StreamContent
         }
         _changed = File.GetLastWriteTimeUtc(_handle);
         Length = RandomAccess.GetLength(_handle);
+        IsPublic = Readers.IsPublic(_handle);
         var identity = Encoding.UTF8.GetBytes($"{Path.GetFileName(path)}\n{Length}\n{_changed.Ticks}");
         Id = new Guid(SHA256.HashData(identity).AsSpan(0, 16));
     }
@@ -57,6 +61,8 @@ internal sealed class FileContent : StreamContent
     public override long Length { get; }
 
     public override Guid? Id { get; }
+
+    public override bool IsPublic { get; }
 
     public override ValueTask<int> ReadAsync(Memory<byte> target, CancellationToken cancellationToken)
     {
@@ -104,6 +110,10 @@ internal sealed class ReaderContent(Stream stream) : StreamContent
     private readonly long _start = stream.CanSeek ? stream.Position : 0;
 
     public override long Length { get; } = stream.CanSeek ? stream.Length - stream.Position : StreamFrame.Offer.UnknownLength;
+
+    // A derived class may decrypt its file, and the mode of a pipe says nothing about its content.
+    public override bool IsPublic { get; } =
+        stream.GetType() == typeof(FileStream) && stream.CanSeek && Readers.IsPublic(((FileStream)stream).SafeFileHandle);
 
     public override ValueTask<int> ReadAsync(Memory<byte> target, CancellationToken cancellationToken) =>
         stream.ReadAtLeastAsync(target, target.Length, throwOnEndOfStream: false, cancellationToken);

@@ -21,6 +21,12 @@ public sealed record StreamOptions
     /// </summary>
     public IProgress<long>? Progress { get; init; }
 
+    /// <summary>
+    /// Lets other accounts of the receiving machine read the content, as far as they may read any new file there. Otherwise, they
+    /// only may if the content is a file on Unix that everybody may read.
+    /// </summary>
+    public bool IsPublic { get; init; }
+
     /// <summary>Limits the rate of all streams that use the same object. In addition, <c>stream-rate-limit</c> applies.</summary>
     public StreamRateLimit? RateLimit { get; init; }
 

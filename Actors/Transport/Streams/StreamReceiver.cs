@@ -186,6 +186,7 @@ public sealed class StreamReceiver : IAsyncDisposable
                 host,
                 new StreamOffer(content, peer, offer.Name, offer.Length < 0 ? null : offer.Length, offer.Metadata)
                 {
+                    IsPublic = (offer.Attempt & StreamFrame.Offer.PublicBit) != 0,
                     Lifetime = TransientId.LifetimeOf(offer.Content),
                 },
                 new IncomingStream(offer, isLarge ? LargeWindow : SmallWindow),

@@ -44,7 +44,10 @@ internal sealed class StreamSend : IAsyncDisposable
         _limits = options.RateLimit is null ? [hostLimit] : [hostLimit, options.RateLimit];
         var giveUp = options.GiveUpTimeout ?? node.Settings.GiveUpTimeout;
         var contentId = options.ContentId ?? content.Id ?? TransientId.Create(Guid.NewGuid(), giveUp);
-        _stream = new OutgoingStream(id, contentId, name, content.Length, options.Metadata, giveUp, _started);
+        _stream = new OutgoingStream(id, contentId, name, content.Length, options.Metadata, giveUp, _started)
+        {
+            IsPublic = options.IsPublic || content.IsPublic,
+        };
         _window = new StreamWindow(id, content, ChunkLength(_limits), OnContentFailed);
         _life = new SignOfLife(id, channel, _started);
         _ticks = node.Clock.Provider.CreateTimer(_ => OnTick(), null, _tick, _tick);

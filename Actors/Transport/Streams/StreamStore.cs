@@ -66,6 +66,11 @@ public abstract class StreamTarget : IAsyncDisposable
 /// <param name="Metadata">Bytes of the sending application.</param>
 public sealed record StreamOffer(Guid ContentId, PeerAddress Peer, string Name, long? Length, ReadOnlyMemory<byte> Metadata)
 {
+    /// <summary>
+    /// Whether the sender says that everybody may read the content. If not, a store must keep it from other accounts.
+    /// </summary>
+    public bool IsPublic { get; init; }
+
     /// <inheritdoc cref="TransientId.LifetimeOf"/>
     internal TimeSpan? Lifetime { get; init; }
 }

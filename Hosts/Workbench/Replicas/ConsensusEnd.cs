@@ -78,6 +78,11 @@ internal sealed class ConsensusEnd : IConsensusHandler
     {
     }
 
+    public bool AcceptsSnapshot(Snapshot snapshot) => false;
+
+    public ValueTask OnSnapshotAsync(ReceivedSnapshot snapshot, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
+
     private static void Pause(MessageResult result) => Thread.Sleep(result == MessageResult.QueueFull
         ? PauseMilliseconds
         : throw new CommandException($"a message between replicas was not accepted: {result}"));

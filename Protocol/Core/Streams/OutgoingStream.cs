@@ -83,12 +83,17 @@ internal sealed class OutgoingStream
     /// <summary>The number of offers.</summary>
     public uint Attempts { get; private set; }
 
+    /// <summary>Whether the offers say that everybody may read the content.</summary>
+    public bool IsPublic { get; init; }
+
     /// <summary>Null until the stream has ended.</summary>
     public StreamOutcome? Outcome { get; private set; }
 
     /// <summary>When <see cref="PollFrame"/> must be called without other events.</summary>
     public MonotonicNanos NextTimeout =>
         _state == State.Offering ? _offerAt : Earlier((_waiting ?? LastContact) + _giveUp, LastContact + QueryInterval);
+
+    private uint OfferedAttempt => IsPublic ? Attempts | StreamFrame.Offer.PublicBit : Attempts;
 
     private MonotonicNanos LastContact => _heard > _asked ? _heard : _asked;
 
@@ -107,7 +112,7 @@ internal sealed class OutgoingStream
                 _offered = now;
                 OnAsked(now);
                 Attempts++;
-                return new StreamFrame.Offer(Id, Attempts, _content, _length, _name, _metadata);
+                return new StreamFrame.Offer(Id, OfferedAttempt, _content, _length, _name, _metadata);
             case State.Streaming when !_hash.IsEmpty && Position == _length:
                 _state = State.Finishing;
                 OnAsked(now);
@@ -152,7 +157,7 @@ internal sealed class OutgoingStream
         _waiting = null;
         switch (frame)
         {
-            case StreamFrame.Accept accept when _state == State.Offered && accept.Attempt == Attempts:
+            case StreamFrame.Accept accept when _state == State.Offered && accept.Attempt == OfferedAttempt:
                 OnAccept(accept);
                 break;
             case StreamFrame.Progress progress when _state is State.Streaming or State.Finishing && progress.Stored <= Position:

@@ -173,7 +173,9 @@ internal abstract record StreamFrame(Guid Id)
 
     /// <summary>Sender: begins a stream, or continues it after the connection was lost.</summary>
     /// <param name="Id">The stream.</param>
-    /// <param name="Attempt">Counts the offers of a stream. The answer repeats it.</param>
+    /// <param name="Attempt">
+    /// Counts the offers of a stream, and may have the <see cref="PublicBit"/>. The answer repeats it.
+    /// </param>
     /// <param name="Content">Identifies the content, so that a new send can continue where an earlier one ended.</param>
     /// <param name="Length">The number of bytes, or <see cref="UnknownLength"/>.</param>
     /// <param name="Name">The name.</param>
@@ -183,6 +185,9 @@ internal abstract record StreamFrame(Guid Id)
     {
         /// <summary>The content's end isn't known yet.</summary>
         public const long UnknownLength = -1;
+
+        /// <summary>The bit of <see cref="Attempt"/> which says that everybody may read the content.</summary>
+        public const uint PublicBit = 1u << 31;
     }
 
     /// <summary>Receiver: chunks may follow.</summary>

@@ -5,8 +5,9 @@ using Akka.Actor;
 namespace ActorUdp.Compatibility;
 
 /// <summary>
-/// <c>store file|snapshot part|rest FOLDER</c>: one node sends the file <c>film</c> of the folder to another one. With <c>part</c>, the
-/// process ends when a third is stored, and prints the stored bytes. With <c>rest</c>, it prints the bytes that were sent.
+/// <c>store file|snapshot part|rest FOLDER</c>: one node sends the file <c>film</c> of the folder to another one. With
+/// <c>part</c>, the process ends when a third is stored, and prints the stored bytes. With <c>rest</c>, it prints the bytes that
+/// were sent.
 /// </summary>
 /// <remarks>Each release compiles this file alone, so it only uses the API of the first one.</remarks>
 internal static class Storing

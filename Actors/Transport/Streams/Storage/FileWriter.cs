@@ -12,9 +12,9 @@ internal sealed class FileWriter : IDisposable
 
     private long _flushed;
 
-    public FileWriter(string path, FileMode mode)
+    public FileWriter(string path, FileMode mode, bool isPublic)
     {
-        Handle = File.OpenHandle(path, mode, FileAccess.ReadWrite, FileShare.None);
+        Handle = Readers.OpenFile(path, mode, isPublic);
         try
         {
             Length = mode == FileMode.CreateNew ? 0 : RandomAccess.GetLength(Handle);

@@ -61,7 +61,7 @@ internal sealed class ExistingFile(string path) : StreamTarget
 /// <param name="idle">The other parts of the folder.</param>
 internal sealed class IncompleteFile(Part part, string finalPath, Action<SafeFileHandle> flushToDisk, IdleParts idle) : StreamTarget
 {
-    private readonly FileWriter _file = new(part.Path, FileMode.OpenOrCreate);
+    private readonly FileWriter _file = new(part.Path, FileMode.OpenOrCreate, part.IsPublic);
     private bool _isStored;
 
     public override Stream? OpenStored()

@@ -24,10 +24,14 @@ internal sealed class Part : IDisposable
         _name = name;
         _wait = wait;
         _lifetime = offer.Lifetime;
+        IsPublic = offer.IsPublic;
         Path = idle.PathOf(name, offer.ContentId);
     }
 
     public string Path { get; }
+
+    /// <inheritdoc cref="StreamOffer.IsPublic"/>
+    public bool IsPublic { get; }
 
     /// <summary>Takes the part for some content, and waits until the disk has space for the rest of it.</summary>
     /// <remarks><c>space</c> is what all of the content takes on the disk, as far as that is known.</remarks>
@@ -43,6 +47,10 @@ internal sealed class Part : IDisposable
             idle.Forget(part.Path);
             if (idle.IsDiscarded(part.Path))
                 idle.Discard(part.Path);
+
+            // The source may have been public in an earlier attempt, or an earlier release has created the part.
+            if (!part.IsPublic)
+                Readers.MakePrivate(part.Path);
             var stored = IdleParts.SizeOf(part.Path);
             part._hasContent = stored > 0;
             idle.Room.OnStored(part.Path, stored);

@@ -5,7 +5,8 @@ namespace ActorUdp;
 
 /// <summary>
 /// Stores streams as files of a folder. A file appears under its name when it is complete, verified and durable. Files are never
-/// replaced. Incomplete ones are hidden, and kept so that their senders can continue after a restart. Thread-safe.
+/// replaced. Incomplete ones are hidden, and kept so that their senders can continue after a restart. Other accounts can only
+/// read a file if it is <see cref="StreamOffer.IsPublic">public</see>. Thread-safe.
 /// </summary>
 public sealed class StreamFolder : StreamStore
 {

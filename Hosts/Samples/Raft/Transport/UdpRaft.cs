@@ -74,6 +74,12 @@ internal sealed class UdpRaft(PeerCalls calls, string[] nodes, int self) : IComm
         // The engine detects missing heartbeats itself.
     }
 
+    // This engine doesn't send its snapshots through the consensus transport.
+    public bool AcceptsSnapshot(Snapshot snapshot) => false;
+
+    public ValueTask OnSnapshotAsync(ReceivedSnapshot snapshot, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
+
     public async Task<HandshakeResponse> Handshake(RaftManager manager, RaftNode node, HandshakeRequest request)
     {
         var answer = await CallAsync(
