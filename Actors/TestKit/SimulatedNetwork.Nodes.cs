@@ -21,6 +21,7 @@ public sealed partial class SimulatedNetwork
     private readonly List<Error> _errors = [];
     private InvalidOperationException? _refusal;
     private readonly ConcurrentQueue<HostedNode> _hosts = [];
+    private readonly ConcurrentQueue<Task> _clients = [];
     private readonly ConcurrentQueue<ActorSystem> _systems = [];
 
     /// <summary>Called while no actor of the new node runs.</summary>
@@ -133,6 +134,14 @@ public sealed partial class SimulatedNetwork
         return host.Start();
     }
 
+    /// <exception cref="ArgumentException">One of <see cref="AllowedTargets"/> is invalid.</exception>
+    internal Firewall NewFirewall()
+    {
+        var firewall = new Firewall(Noted);
+        firewall.Allow(AllowedTargets);
+        return firewall;
+    }
+
     /// <summary>Adds the network's settings to those of an application.</summary>
     internal Config Complete(Config config, string name, RemotingConfig? remoting)
     {
@@ -148,7 +157,7 @@ public sealed partial class SimulatedNetwork
         if (Rewriting.IsOn && _time is VirtualTime time)
             NewProcess(name, time).Run(start);
         else
-            start();
+            NewFirewall().Run(new ActionRunnable(start));
     }
 
     /// <summary>Returns the process of a node without a host, which has the virtual timeouts. Null in real time.</summary>
@@ -173,6 +182,7 @@ public sealed partial class SimulatedNetwork
         return new(time, connect: _ => { }, Fail)
         {
             Warnings = Noted,
+            Firewall = NewFirewall(),
             Requests = Requests,
             Discards = Discards,
             EndsWithSystem = true,
@@ -315,10 +325,13 @@ public sealed partial class SimulatedNetwork
     /// Shuts all nodes down in order, at the same time, and throws if any of them has logged an error. Call it at the end of a
     /// spec, because <see cref="DisposeAsync"/> ignores logged errors.
     /// </summary>
-    /// <exception cref="InvalidOperationException">Errors were logged. The message contains them (from the task).</exception>
+    /// <exception cref="InvalidOperationException">
+    /// Errors were logged, or the test has missed the exception of a client. The message contains them (from the task).
+    /// </exception>
     /// <exception cref="TimeoutException">A system does not end (from the task).</exception>
     public async Task Shutdown()
     {
+        ThrowIfClientHasFailed();
         await End(Nodes).ConfigureAwait(false);
         if (Errors is { Count: > 0 } errors)
         {
@@ -360,6 +373,7 @@ public sealed partial class SimulatedNetwork
     {
         var network = new HostNetwork(_fabric, _fabric.HostOf(name));
         _systems.Enqueue(system);
+        NewFirewall().Guard(system);
         lock (_lock)
         {
             var incarnation = _incarnations[name] = _incarnations.GetValueOrDefault(name) + 1;
@@ -377,6 +391,7 @@ public sealed partial class SimulatedNetwork
     internal SimulatedNode Add(SimulatedNode node)
     {
         ThrowIfNotOurTime(node.System);
+        NoSockets.Install(node.System);
         lock (_lock)
             _nodes[node.Name] = node;
         EventTap.Watch<Error>(node.System, error =>

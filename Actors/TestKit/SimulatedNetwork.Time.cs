@@ -89,14 +89,29 @@ public sealed partial class SimulatedNetwork
     /// fault hits it.
     /// </summary>
     /// <param name="code">The code. It must not advance the time or cause faults.</param>
-    /// <returns>The code's task, for <c>Until</c>.</returns>
+    /// <returns>
+    /// The code's task, for <c>Until</c>. If the test misses its exception, the seed or <see cref="Shutdown"/> fails.
+    /// </returns>
     /// <exception cref="InvalidOperationException">The network uses real time.</exception>
     public Task RunClient(Func<Task> code)
     {
         ArgumentNullException.ThrowIfNull(code);
         var client = new HostedNode(this, Virtual(nameof(RunClient)), "client");
         _hosts.Enqueue(client);
-        return client.Process.Call(client.Name, code);
+        var result = client.Process.Call(client.Name, code);
+        _clients.Enqueue(result);
+        return result;
+    }
+
+    /// <summary>A test must not pass because it has forgotten the task of a client. Call this before clients are ended.</summary>
+    internal void ThrowIfClientHasFailed()
+    {
+        if (_clients.FirstOrDefault(TaskInternals.IsUnobserved)?.Exception?.InnerException is { } cause)
+        {
+            throw new InvalidOperationException(
+                $"The code of RunClient has thrown {cause.GetType().Name}, and the test hasn't awaited its task: {cause.Message}",
+                cause);
+        }
     }
 
     /// <summary>

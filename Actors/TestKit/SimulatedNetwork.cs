@@ -100,6 +100,12 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
     /// </summary>
     public IReadOnlyList<string> Warnings => Noted.All;
 
+    /// <summary>
+    /// The real servers that nodes and clients may connect to if they start later: <c>host</c>, <c>host:port</c>, or the path of
+    /// a Unix socket. All other connections fail as behind a firewall. Don't change the list while a node starts.
+    /// </summary>
+    public IList<string> AllowedTargets { get; } = [];
+
     /// <summary>The store of all leases that would otherwise need a server.</summary>
     public SimulatedLeases Leases { get; }
 

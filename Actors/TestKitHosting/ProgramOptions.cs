@@ -16,8 +16,8 @@ public sealed class ProgramOptions
     public IList<string> Arguments { get; } = [];
 
     /// <summary>
-    /// The real servers that the program may connect to: <c>host</c>, <c>host:port</c>, or the path of a Unix socket. Write the
-    /// host as the program does.
+    /// The real servers that the program may connect to: <c>host</c>, <c>host:port</c>, or the path of a Unix socket. They add to
+    /// <see cref="SimulatedNetwork.AllowedTargets"/>. Write the host as the program does.
     /// </summary>
     public IList<string> AllowedTargets { get; } = [];
 

@@ -26,6 +26,7 @@ internal sealed class HostedNode
         Process = new(time, system => _sockets = network.Connect(system, name), Fail)
         {
             Warnings = network.Noted,
+            Firewall = network.NewFirewall(),
             Requests = network.Requests,
             Discards = network.Discards,
         };
@@ -78,7 +79,6 @@ internal sealed class HostedNode
         _hasSystem = true;
         TestKitInternals.Asks.Require("Use real time, or upgrade ActorUdp.");
         TestKitInternals.Hosts.Require("Use CreateNode without a start function, or upgrade ActorUdp.");
-        NoSockets.Install(system);
         _node = _network.Add(new(Name, system, _sockets!, () => _network.StartHost(Name, Build!)) { Host = this, Process = Process });
         if (!_network.StartsAkkaAlone(Name))
             _node.Open(Process);

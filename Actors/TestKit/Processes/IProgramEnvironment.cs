@@ -9,8 +9,6 @@ internal interface IProgramEnvironment
     /// <summary>The working directory.</summary>
     string Folder { get; }
 
-    Firewall Firewall { get; }
-
     /// <summary>The program's <c>App.config</c>. Null: it has none.</summary>
     System.Configuration.Configuration? AppConfig { get; }
 

@@ -12,7 +12,12 @@ internal static class NoSockets
     {
         if (system.HasExtension<TcpExt>())
             throw new NotSupportedException(Problem);
-        system.RegisterExtension(new OnlyListeners());
+
+        // Nodes without a start function also run with an Akka whose internals are unknown.
+        if (TestKitInternals.Hosts.Problem() is null)
+            system.RegisterExtension(new OnlyListeners());
+        else
+            Install<TcpExt>(system);
         Install<UdpExt>(system);
         Install<UdpConnectedExt>(system);
     }

@@ -50,6 +50,8 @@ internal sealed class NodeProcess
 
     public required Warnings Warnings { get; init; }
 
+    public required Firewall Firewall { get; init; }
+
     /// <summary>Null if nobody counts its requests.</summary>
     public RequestLog? Requests { get; init; }
 

@@ -24,7 +24,8 @@ internal static class HttpClientCalls
 internal static class HttpHandlerCalls
 {
     public static void SetActivityHeadersPropagator(SocketsHttpHandler handler, DistributedContextPropagator? propagator) =>
-        handler.ActivityHeadersPropagator = propagator ?? (ContextCalls.IsOfProgram ? DistributedContextPropagator.CreateNoOutputPropagator() : null);
+        handler.ActivityHeadersPropagator =
+            propagator ?? (ContextCalls.IsOfNode ? DistributedContextPropagator.CreateNoOutputPropagator() : null);
 }
 
 /// <summary>An <see cref="HttpClient"/> that measures its timeout on the network's clock.</summary>

@@ -6,22 +6,20 @@ using ActorUdp.TestKit.Processes;
 namespace ActorUdp.TestKit.Rewritten;
 
 /// <summary>
-/// One of these methods precedes each call that uses the real network, and asks the <see cref="Processes.Firewall"/>. It gets the
+/// One of these methods precedes each call that uses the real network, and asks the <see cref="Firewall"/>. It gets the
 /// call's target and port, if there are any, and the name of the called class.
 /// </summary>
 internal static class SocketChecks
 {
-    private static Firewall? Firewall => NodeProcess.Current?.Environment?.Firewall;
-
     public static void BeforeLookup(object? target, int port, string type)
     {
         if (target is string name)
-            Firewall?.CheckLookup(name);
+            Firewall.Current?.CheckLookup(name);
     }
 
     public static void BeforeListen(object? target, int port, string type)
     {
-        if (Firewall is { } firewall)
+        if (Firewall.Current is { } firewall)
             throw firewall.RefusePort(type);
     }
 
@@ -34,7 +32,7 @@ internal static class SocketChecks
 
     public static void BeforeConnect(object? target, int port, string type)
     {
-        if (Firewall is not { } firewall)
+        if (Firewall.Current is not { } firewall)
             return;
         foreach (var (host, itsPort) in HostsOf(target, port))
             firewall.CheckConnection(host, itsPort);

@@ -38,10 +38,10 @@ internal static class ThreadCalls
         thread.Start(argument);
     }
 
-    /// <summary>The thread of a program keeps the program's context, and with it the firewall.</summary>
+    /// <summary>The thread of a node keeps the node's context, and with it the firewall.</summary>
     public static void UnsafeStart(Thread thread)
     {
-        if (ContextCalls.IsOfProgram)
+        if (ContextCalls.IsOfNode)
             Start(thread);
         else
             thread.UnsafeStart();
@@ -50,7 +50,7 @@ internal static class ThreadCalls
     /// <inheritdoc cref="UnsafeStart(Thread)"/>
     public static void UnsafeStart(Thread thread, object? argument)
     {
-        if (ContextCalls.IsOfProgram)
+        if (ContextCalls.IsOfNode)
             Start(thread, argument);
         else
             thread.UnsafeStart(argument);
@@ -77,13 +77,15 @@ internal static class ThreadPoolCalls
     public static bool UnsafeQueueUserWorkItem(WaitCallback work, object? state)
     {
         Escapes.Report(Queues);
-        return ContextCalls.IsOfProgram ? ThreadPool.QueueUserWorkItem(work, state) : ThreadPool.UnsafeQueueUserWorkItem(work, state);
+        return ContextCalls.IsOfNode
+            ? ThreadPool.QueueUserWorkItem(work, state)
+            : ThreadPool.UnsafeQueueUserWorkItem(work, state);
     }
 
     public static bool UnsafeQueueUserWorkItem(IThreadPoolWorkItem work, bool preferLocal)
     {
         Escapes.Report(Queues);
-        return ContextCalls.IsOfProgram
+        return ContextCalls.IsOfNode
             ? ThreadPool.QueueUserWorkItem(static item => item.Execute(), work, preferLocal)
             : ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal);
     }
@@ -91,7 +93,7 @@ internal static class ThreadPoolCalls
     public static bool UnsafeQueueUserWorkItem<T>(Action<T> work, T state, bool preferLocal)
     {
         Escapes.Report(Queues);
-        return ContextCalls.IsOfProgram
+        return ContextCalls.IsOfNode
             ? ThreadPool.QueueUserWorkItem(work, state, preferLocal)
             : ThreadPool.UnsafeQueueUserWorkItem(work, state, preferLocal);
     }

@@ -19,13 +19,19 @@ internal sealed record SeedRun(int Seed, SeedFailure? Failure, string[] Warnings
             IsSearched = true,
         };
         var time = network.Virtual(nameof(FaultSearch));
-        var failure = await Try(network, () => test(network)).ConfigureAwait(false);
+        var failure = await Try(network, TestAsync).ConfigureAwait(false);
         var course = time.Course.Copy();
         string[] warnings = [.. network.Warnings];
 
         // A node that doesn't end must not hide the first failure.
         var lateFailure = await Try(network, () => network.DisposeAsync().AsTask()).ConfigureAwait(false);
         return new(seed, failure ?? lateFailure, warnings, course);
+
+        async Task TestAsync()
+        {
+            await test(network).ConfigureAwait(false);
+            network.ThrowIfClientHasFailed();
+        }
     }
 
     /// <summary>Returns a warning if another run of the seed went differently. Null: it didn't.</summary>

@@ -44,7 +44,7 @@ internal readonly record struct Turn(
         using (Random.Use())
         {
             if (Process is null)
-                Work.Run();
+                Firewall.Run(System, Work);
             else
                 Process.Run(Work);
         }

@@ -1,4 +1,5 @@
 using ActorUdp.Protocol;
+using ActorUdp.TestKit.Processes;
 using ActorUdp.Timing;
 
 namespace ActorUdp.TestKit.Time;
@@ -22,7 +23,12 @@ internal sealed class RealTime : NetworkTime, IDeadlineTarget
 
     public override MonotonicNanos Now => _clock.Now;
 
-    public override Config Config => ConfigurationFactory.Empty;
+    public override Config Config => ConfigurationFactory.ParseString($$"""
+        akka.actor {
+          default-dispatcher.executor = "{{ConfigSections.NameOf<GuardedExecutorConfigurator>()}}"
+          default-blocking-io-dispatcher.executor = "{{ConfigSections.NameOf<GuardedExecutorConfigurator>()}}"
+        }
+        """);
 
     public override Config RemotingConfig => ConfigurationFactory.Empty;
 

@@ -28,6 +28,16 @@ internal static class TaskInternals
         ? _state!.GetValue(work) as ExecutionContext ?? _context!.GetValue(work) as ExecutionContext
         : null;
 
+    /// <summary>Whether a task has failed, and nobody has awaited it or read its exception.</summary>
+    public static bool IsUnobserved(Task task)
+    {
+        var holder = Read(Read(task, typeof(Task), "m_contingentProperties"), owner: null, "m_exceptionsHolder");
+        return task.IsFaulted && Read(holder, owner: null, "m_isHandled") is false;
+
+        static object? Read(object? target, Type? owner, string field) =>
+            (owner ?? target?.GetType())?.GetField(field, Any)?.GetValue(target);
+    }
+
     /// <summary>The delegate of the first <c>ContinueWith</c> of a task. Null: there is none, or the task is complete.</summary>
     public static Delegate? FirstContinuationOf(Task task)
     {

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using ActorUdp.TestKit.Processes;
 using Microsoft.Extensions.Hosting;
@@ -7,12 +6,12 @@ using Microsoft.Extensions.Hosting;
 namespace ActorUdp.TestKit.Programs;
 
 /// <summary>
-/// .NET's own assemblies aren't rewritten, but they announce each new host and each HTTP request. This class handles those of
-/// simulated programs. Thread-safe.
+/// .NET's own assemblies aren't rewritten, but they announce each new host. This class handles those of simulated programs.
+/// Thread-safe.
 /// </summary>
 internal sealed class FrameworkEvents : IObserver<DiagnosticListener>, IObserver<KeyValuePair<string, object?>>
 {
-    private const string Building = "HostBuilding", Request = "System.Net.Http.Request";
+    private const string Building = "HostBuilding";
 
     private static readonly ConditionalWeakTable<NodeProcess, Action<IHostBuilder>> _programs = [];
 
@@ -24,8 +23,8 @@ internal sealed class FrameworkEvents : IObserver<DiagnosticListener>, IObserver
 
     public void OnNext(DiagnosticListener value)
     {
-        if (value.Name is "Microsoft.Extensions.Hosting" or "HttpHandlerDiagnosticListener")
-            value.Subscribe(this, name => name is Building or Request && NodeProcess.Current?.Environment is not null);
+        if (value.Name is "Microsoft.Extensions.Hosting")
+            value.Subscribe(this, name => name is Building && NodeProcess.Current?.Environment is not null);
     }
 
     public void OnNext(KeyValuePair<string, object?> value)
@@ -34,8 +33,6 @@ internal sealed class FrameworkEvents : IObserver<DiagnosticListener>, IObserver
             return;
         if (value is (Building, IHostBuilder builder))
             onBuilding(builder);
-        else if (value is (Request, { } payload))
-            Check(process.Environment!.Firewall, (HttpRequestMessage)payload.GetType().GetProperty("Request")!.GetValue(payload)!);
     }
 
     public void OnCompleted()
@@ -46,17 +43,5 @@ internal sealed class FrameworkEvents : IObserver<DiagnosticListener>, IObserver
     public void OnError(Exception error)
     {
         // Listeners have no errors.
-    }
-
-    private static void Check(Firewall firewall, HttpRequestMessage request)
-    {
-        try
-        {
-            firewall.CheckConnection(request.RequestUri!.IdnHost, request.RequestUri.Port);
-        }
-        catch (SocketException e)
-        {
-            throw new HttpRequestException(HttpRequestError.ConnectionError, e.Message, e);
-        }
     }
 }

@@ -33,7 +33,7 @@ internal sealed class ProgramEnvironment : IProgramEnvironment, IDisposable
         Folder = Path.GetFullPath(options.ContentRoot ?? ProjectFolderOf(assembly) ?? AppContext.BaseDirectory);
         if (!Directory.Exists(Folder))
             throw new ArgumentException($"ContentRoot is '{Folder}', but there is no such folder.", nameof(options));
-        Firewall = new([.. options.AllowedTargets.Select(ParseTarget)], process.Warnings);
+        process.Firewall.Allow(options.AllowedTargets);
         foreach (var (key, value) in options.Settings)
             _settings[KeyOf(key)] = value;
         _overrides = new() { InitialData = _settings };
@@ -49,8 +49,6 @@ internal sealed class ProgramEnvironment : IProgramEnvironment, IDisposable
     }
 
     public string Folder { get; }
-
-    public Firewall Firewall { get; }
 
     public System.Configuration.Configuration? AppConfig => _appConfig.Value;
 
@@ -108,9 +106,6 @@ internal sealed class ProgramEnvironment : IProgramEnvironment, IDisposable
     private static bool NamesEnvironment(string variable) => variable is "ASPNETCORE_ENVIRONMENT" or "DOTNET_ENVIRONMENT";
 
     private static string KeyOf(string variable) => variable.Replace("__", ":", StringComparison.Ordinal);
-
-    private static (string, int?) ParseTarget(string target) => Firewall.Parse(target)
-        ?? throw new ArgumentException($"AllowedTargets contains '{target}'; examples: localhost, db.test:5432, [::1]:80");
 
     // Rewrite.props writes the list.
     private static string? ProjectFolderOf(string assembly)

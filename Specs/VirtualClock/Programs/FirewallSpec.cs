@@ -63,16 +63,30 @@ public sealed class FirewallSpec : NetworkSpec, IDisposable
     }
 
     [Fact]
-    public async Task An_allowed_name_is_reached_at_its_address_and_other_nodes_have_no_firewall()
+    public async Task An_allowed_name_is_reached_at_its_address_but_not_by_other_nodes()
     {
         var program = Network.CreateProgram<PollsController>("a", options => options.AllowedTargets.Add($"localhost:{Target.Port}"));
 
-        foreach (var node in new[] { program, Start("b", _ => { }) })
+        await ConnectAsync(program);
+        await Assert.ThrowsAsync<SocketException>(() => ConnectAsync(Start("b", _ => { })));
+
+        async Task ConnectAsync(SimulatedNode node)
         {
             using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
             await Until(node.Run(async () =>
                 socket.Connect(Dns.GetHostAddresses("localhost", AddressFamily.InterNetwork)[0], Target.Port)));
             Assert.True(socket.Connected);
         }
+    }
+
+    [Fact]
+    public async Task A_host_sends_no_datagram_and_opens_no_port()
+    {
+        var node = Start("a", _ => { });
+        using var udp = new UdpClient();
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+
+        await Assert.ThrowsAsync<SocketException>(() => Until(node.Run(async () => udp.Send("x"u8, Target))));
+        await Assert.ThrowsAsync<SocketException>(() => Until(node.Run(async () => listener.Start())));
     }
 }
