@@ -16,7 +16,8 @@ public class CallsSpec
         var errors = new Compiler(today.References).Compile(isProgram: false, calls).Errors;
 
         // Without their positions, which are those in the generated file.
-        var differences = errors.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(error => error.Split(": error ", 2)[^1]);
+        var differences = errors.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Select(error => error.Split(": error ", 2)[^1]);
         IntendedBreaks.Listed.AssertOnly(Check.Call, differences, $"Source code that was written for {release} doesn't compile");
     }
 }

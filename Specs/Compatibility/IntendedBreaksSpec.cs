@@ -24,12 +24,14 @@ public class IntendedBreaksSpec
         const string Listed = "port = 0 -> rejected (was 0)";
         _breaks.AssertOnly(Check.Setting, [Listed], "Changed");
 
-        Assert.Contains("setting: public-port = 0", FailureOf(Check.Setting, Listed, $"public-{Listed}"), StringComparison.Ordinal);
+        var failure = FailureOf(Check.Setting, Listed, $"public-{Listed}");
+        Assert.Contains("setting: public-port = 0", failure, StringComparison.Ordinal);
         Assert.Contains("api: port = 0", FailureOf(Check.Api, Listed), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_stale_entry_fails() => Assert.Contains("match no difference", FailureOf(Check.Setting), StringComparison.Ordinal);
+    public void A_stale_entry_fails() =>
+        Assert.Contains("match no difference", FailureOf(Check.Setting), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("setting: port = 0")]

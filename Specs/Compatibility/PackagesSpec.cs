@@ -19,7 +19,7 @@ public partial class PackagesSpec
         string[] differences = [.. Difference().Matches(output).Select(match => match.Value)];
         var hasOtherErrors = OtherError().IsMatch(output) || (exitCode != 0 && differences.Length == 0);
         Assert.False(hasOtherErrors, output);
-        IntendedBreaks.Listed.AssertOnly(Check.Api, differences, $"Programs that were compiled with {release} don't run any more");
+        IntendedBreaks.Listed.AssertOnly(Check.Api, differences, $"Programs that were compiled with {release} fail");
     }
 
     // The validation follows its differences with an error that says how to suppress them.

@@ -24,7 +24,8 @@ public class ReplacedNodeSpec
         async Task ReplaceAsync(string kind)
         {
             using TempFolder received = new(), sent = new();
-            string sender = $"sender of {kind}", receiver = $"receiver of {kind}", step = $"{release.Version} doesn't receive {kind}";
+            string sender = $"sender of {kind}", receiver = $"receiver of {kind}";
+            var step = $"{release.Version} doesn't receive {kind}";
             try
             {
                 await release.DoAsync("start transport", sender, $"folder={sent.Path}");
@@ -60,7 +61,8 @@ public class ReplacedNodeSpec
         async Task ReplaceAsync(string kind)
         {
             using TempFolder received = new(), sent = new();
-            string sender = $"first node with {kind}", receiver = $"second node with {kind}", step = $"{release.Version} doesn't send {kind}";
+            string sender = $"first node with {kind}", receiver = $"second node with {kind}";
+            var step = $"{release.Version} doesn't send {kind}";
             try
             {
                 // Slow enough that a busy machine doesn't notice the first half too late.
@@ -78,7 +80,9 @@ public class ReplacedNodeSpec
 
                 // Without the stored bytes, but with datagrams that were lost.
                 var bytes = long.Parse(result[1], CultureInfo.InvariantCulture);
-                Assert.True(bytes < Length - (stored / 2), $"{step}, but begins again: it sent {bytes} of {Length} bytes, although {stored} were stored");
+                Assert.True(
+                    bytes < Length - (stored / 2),
+                    $"{step}, but begins again: it sent {bytes} of {Length} bytes, although {stored} were stored");
                 await Task.WhenAll(today.DoAsync("stop", sender), today.DoAsync("stop", receiver));
             }
             catch (NodeException e)
@@ -113,7 +117,9 @@ public class ReplacedNodeSpec
             }
             catch (NodeException e)
             {
-                Assert.Fail($"{release.Version} doesn't accept the reset of {to.Version} for a connection to {from.Version} with the same reset-secret: {e.Message}");
+                Assert.Fail(
+                    $"{release.Version} doesn't accept the reset of {to.Version} for a connection to {from.Version} "
+                    + $"with the same reset-secret: {e.Message}");
             }
         }
 

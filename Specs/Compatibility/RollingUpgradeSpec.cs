@@ -26,8 +26,8 @@ public class RollingUpgradeSpec
                 nodes.Add(await StartAsync(release, $"node {i}", [.. nodes.Take(1).Select(seed => $"seed={seed.Address}")]));
 
             // They stay. Each sends messages to all others.
-            var clients = await Task.WhenAll(
-                new[] { release, today }.Select(process => StartAsync(process, $"client of {process.Version}", "client", $"seed={nodes[0].Address}")));
+            var clients = await Task.WhenAll(new[] { release, today }.Select(
+                process => StartAsync(process, $"client of {process.Version}", "client", $"seed={nodes[0].Address}")));
             await Task.WhenAll(clients.SelectMany(from => Except(clients, from).Select(to => AddTargetAsync(from, to))));
             await Task.WhenAll(clients.Select(client => client.DoAsync("start load")));
             await Task.WhenAll(nodes.Select(node => ConnectAsync(node, clients)));

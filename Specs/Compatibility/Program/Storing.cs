@@ -47,7 +47,8 @@ internal static class Storing
 
         async Task SendSnapshotAsync()
         {
-            var result = await sender.SendSnapshotAsync(new Snapshot(Shard: 7, From: 1, To: 2, Term: 5, Index: 100), [film], third);
+            var snapshot = new Snapshot(Shard: 7, From: 1, To: 2, Term: 5, Index: 100);
+            var result = await sender.SendSnapshotAsync(snapshot, [film], third);
             if (result.Status != SnapshotStatus.Delivered)
                 throw new IOException($"{result.Status}: {result.Text}");
         }
