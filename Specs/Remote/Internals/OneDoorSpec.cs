@@ -10,6 +10,7 @@ public sealed partial class OneDoorSpec
     [
         ("Exclusions.cs", "\"Akka.TestKit\""),
         ("NodeStatus.cs", "Path = \"Akka.Remote\""),
+        ("PackedMembers.cs", "<{member.Name}>k__BackingField"),
         ("RelayActivity.cs", "typeof(Activity).GetField"),
         ("StartupHook.cs", "UnsafeAccessor"),
         ("TaskInternals.cs", "typeof(CancellationTokenSource).GetField"),
