@@ -76,9 +76,7 @@ internal sealed class FastFormats : IFormatPackage
         if (type.IsOrdinary || _actors.Encoder is not { } encoder)
             return false;
         var content = type.Container is null ? message : ContentOf(message, ref type);
-
-        // An extension may add a binding at any time.
-        if (content is null || !Json.IsFor(content.GetType()))
+        if (content is null || !StillHasDefault(content.GetType(), type))
             return false;
         var reader = peer.Snapshot.Reader;
         List<FormatOffer>? offers = null;
@@ -217,6 +215,17 @@ internal sealed class FastFormats : IFormatPackage
         return value;
     }
 
+    /// <summary>An extension may add a binding at any time. Akka then creates its serializers again.</summary>
+    private bool StillHasDefault(Type type, MessageType known)
+    {
+        var serializers = _system.Serialization;
+        if (ReferenceEquals(known.HasDefaultIn, serializers))
+            return true;
+        var hasDefault = Json.IsFor(type);
+        known.HasDefaultIn = hasDefault ? serializers : null;
+        return hasDefault;
+    }
+
     private MessageType Examine(Type type)
     {
         if (Container.Of(type) is { } container)
@@ -288,7 +297,8 @@ internal sealed class FastFormats : IFormatPackage
             var formatted = format.Lend(message);
 
             // The further formats are those of objects whose types are only known now.
-            return Json.FindChange(formatted.Formats.AsSpan(1)) is { } inner ? new(default, [], inner) : formatted;
+            var inner = formatted.Formats.Length > 1 ? Json.FindChange(formatted.Formats.AsSpan(1)) : null;
+            return inner is null ? formatted : new(default, [], inner);
         }
         catch (Exception e)
         {
@@ -312,6 +322,9 @@ internal sealed class FastFormats : IFormatPackage
         public static readonly MessageType Ordinary = new([], null);
 
         public bool IsOrdinary => Formats.Length == 0 && Container is null;
+
+        /// <summary>The last serializers that had no binding for the type.</summary>
+        public Akka.Serialization.Serialization? HasDefaultIn { get; set; }
     }
 }
 

@@ -108,6 +108,25 @@ public sealed class ConverterSpec
         Assert.Equal(["tea", "cup"], basket.Products);
     }
 
+    [Fact]
+    public async Task A_binding_that_an_extension_adds_applies()
+    {
+        await using Node a = Start(""), b = Start("");
+        var basket = new Messages.Basket { Products = ["tea,cup"] };
+        var binding = ConfigurationFactory.ParseString("""
+            akka.actor {
+              serializers.basket = "ActorUdp.Specs.FastMessages.MessagingSpec+BasketSerializer, ActorUdp.Specs.FastMessages"
+              serialization-bindings { "ActorUdp.Specs.FastMessages.Messages.Basket, ActorUdp.Specs.FastMessages" = basket }
+            }
+            """);
+        Assert.Equal(["tea,cup"], ((Messages.Basket)await a.Send(b, basket)).Products);
+
+        a.System.Settings.InjectTopLevelFallback(binding);
+        b.System.Settings.InjectTopLevelFallback(binding);
+
+        Assert.Equal(["tea", "cup"], ((Messages.Basket)await a.Send(b, basket)).Products);
+    }
+
     private static async Task Arrives(Node sender, Node receiver, object message, WireFormat format)
     {
         Assert.Equal(message, await sender.Send(receiver, message));

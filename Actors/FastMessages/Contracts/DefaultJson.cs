@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using ActorUdp.Remote;
 using ActorUdp.Remote.Internals;
@@ -19,33 +21,34 @@ internal sealed partial class DefaultJson(ExtendedActorSystem system)
 
     private Found? _found;
 
-    private Serializer Serializer
+    private Found Current
     {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         get
         {
             // Akka creates its serializers again when an extension adds settings.
             var all = system.Serialization;
             var found = _found;
-            if (!ReferenceEquals(found?.All, all))
-                _found = found = new(all, all.FindSerializerForType(typeof(object)));
-            return found.Default;
+            return ReferenceEquals(found?.All, all) ? found : _found = new(all);
         }
     }
 
     /// <summary>Whether messages of a type get this serializer, and no other from <c>serialization-bindings</c>.</summary>
-    public bool IsFor(Type message) => ReferenceEquals(system.Serialization.FindSerializerForType(message), Serializer);
+    public bool IsFor(Type message) => ReferenceEquals(system.Serialization.FindSerializerForType(message), Current.Default);
 
     /// <summary>Returns why this serializer may give other values than a binary format; null: it doesn't.</summary>
     public string? FindChange(ContainedTypes types)
     {
-        if (Serializer is not NewtonSoftJsonSerializer json)
+        if (Current.Json is not { } json)
             return "the default serializer isn't Akka's JSON";
         try
         {
-            var defaults = JsonConvert.DefaultSettings?.Invoke();
-            return FindInSettings(json.Settings, types)
-                ?? (defaults is null ? null : FindInSettings(defaults, types))
-                ?? FindInContracts(json.Settings, types);
+            var settings = json.Settings;
+            if (FindInSettings(settings, types) is { } change)
+                return change;
+            if (JsonConvert.DefaultSettings?.Invoke() is { } defaults && FindInSettings(defaults, types) is { } byDefault)
+                return byDefault;
+            return settings.ContractResolver is WatchedResolver { IsUnchanged: true } ? null : FindInContracts(settings, types);
         }
         catch (Exception e)
         {
@@ -69,12 +72,14 @@ internal sealed partial class DefaultJson(ExtendedActorSystem system)
     /// Writes a received message and reads it again. That applies the settings that this node has got since it accepted the
     /// message's format.
     /// </summary>
-    public object Pass(object message) => Serialization.WithTransport(system, (Serializer, message), static state =>
+    public object Pass(object message) => Serialization.WithTransport(system, (Serializer: Current.Default, message), static state =>
     {
         var bytes = state.Serializer.ToBinary(state.message);
         return state.Serializer.FromBinary(bytes, state.message.GetType());
     });
 
+    // This runs for each message, so the texts are made in other methods.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static string? FindInSettings(JsonSerializerSettings settings, ContainedTypes types)
     {
         if (types.HasTimes && !KeepsTimes(settings))
@@ -83,13 +88,13 @@ internal sealed partial class DefaultJson(ExtendedActorSystem system)
             return "the settings for JSON change numbers";
         if (settings.ReferenceResolverProvider is not null)
             return "the settings for JSON have a resolver for references";
-        if (settings.SerializationBinder is { } binder && FindRefused(binder, types) is { } refused)
-            return $"the binder for JSON doesn't keep {refused}";
-        var converters = settings.Converters;
-        for (var i = 0; i < converters?.Count; i++)
+        if (settings.SerializationBinder is { } binder && FindInBinder(binder, types) is { } refusal)
+            return refusal;
+        var converters = settings.Converters as List<JsonConverter> ?? [.. settings.Converters ?? []];
+        foreach (var converter in CollectionsMarshal.AsSpan(converters))
         {
-            if (!IsOfAkka(converters[i]) && FindConverted(converters[i], types) is { } converted)
-                return $"{converters[i].GetType()} converts {converted}";
+            if (converter is not (NumberConverter or UnionConverter) && FindInConverter(converter, types) is { } change)
+                return change;
         }
         return null;
     }
@@ -100,22 +105,21 @@ internal sealed partial class DefaultJson(ExtendedActorSystem system)
         DateTimeZoneHandling: DateTimeZoneHandling.RoundtripKind,
     };
 
-    // They convert numbers, references to actors, and types that have no binary format.
-    private static bool IsOfAkka(JsonConverter converter) => converter is NumberConverter or UnionConverter
-        || converter.GetType() == typeof(DiscriminatedUnionConverter)
-        || JsonInternals.IsConverter(converter.GetType());
-
-    private static Type? FindConverted(JsonConverter converter, ContainedTypes types)
+    private static string? FindInConverter(JsonConverter converter, ContainedTypes types)
     {
+        // Akka's own convert numbers, references to actors, and types that have no binary format.
+        var kind = converter.GetType();
+        if (kind == typeof(DiscriminatedUnionConverter) || JsonInternals.IsConverter(kind))
+            return null;
         foreach (var contract in types.Contracts)
         {
             if (converter.CanConvert(contract.UnderlyingType))
-                return contract.UnderlyingType;
+                return $"{kind} converts {contract.UnderlyingType}";
         }
         return null;
     }
 
-    private static Type? FindRefused(ISerializationBinder binder, ContainedTypes types)
+    private static string? FindInBinder(ISerializationBinder binder, ContainedTypes types)
     {
         if (ReferenceEquals(types.AllowedBy, binder))
             return null;
@@ -123,7 +127,7 @@ internal sealed partial class DefaultJson(ExtendedActorSystem system)
         {
             binder.BindToName(type, out var assembly, out var name);
             if (binder.BindToType(WithoutVersions(assembly), WithoutVersions(name)!) != type)
-                return type;
+                return $"the binder for JSON doesn't keep {type}";
         }
         types.AllowedBy = binder;
         return null;
@@ -139,8 +143,6 @@ internal sealed partial class DefaultJson(ExtendedActorSystem system)
 
     private static string? FindInContracts(JsonSerializerSettings settings, ContainedTypes types)
     {
-        if (settings.ContractResolver is WatchedResolver { IsUnchanged: true })
-            return null;
         var resolver = settings.ContractResolver ?? JsonSerializer.CreateDefault(settings).ContractResolver;
         foreach (var plain in types.Contracts)
         {
@@ -156,5 +158,19 @@ internal sealed partial class DefaultJson(ExtendedActorSystem system)
     [GeneratedRegex(@", (Version|Culture|PublicKeyToken)=[^,\]]*", RegexOptions.CultureInvariant)]
     private static partial Regex Versions();
 
-    private sealed record Found(Serialization All, Serializer Default);
+    private sealed class Found
+    {
+        public Found(Serialization all)
+        {
+            All = all;
+            Default = all.FindSerializerForType(typeof(object));
+            Json = Default as NewtonSoftJsonSerializer;
+        }
+
+        public Serialization All { get; }
+
+        public Serializer Default { get; }
+
+        public NewtonSoftJsonSerializer? Json { get; }
+    }
 }
