@@ -11,7 +11,7 @@ namespace ActorUdp.Remote;
 
 /// <summary>
 /// Akka's default serializer with the same identifier and the same bytes, only faster. Akka's configuration names it, so that Akka also uses it for
-/// messages inside others and for persisted events.
+/// messages inside others and for persisted events. Only messages to other nodes get <see cref="JsonCorrections"/> behind these bytes.
 /// </summary>
 internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadReader
 {
@@ -26,6 +26,10 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
 
     // Null if this version of Akka or Newtonsoft may write something else than compiled code.
     private readonly JsonSlot? _message;
+
+    // The same for messages with corrections.
+    private readonly JsonSlot? _exactMessage;
+    private readonly ExactReader? _exactReader;
 
     /// <summary>Called by Akka if the application has removed <c>akka.actor.serialization-settings.json</c>.</summary>
     public AkkaJsonSerializer(ExtendedActorSystem system)
@@ -59,12 +63,13 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
             && Settings.ContractResolver is DefaultContractResolver akkas)
         {
             Settings.ContractResolver = ((JsonSerializer)Serializer).ContractResolver = _resolver = new WatchedResolver(akkas);
-
-            // Simulations must be repeatable. A system may get its simulated network after its serializers.
-            var formats = new JsonFormats(
-                akkas, patience, () => compilesAtOnce || TransportEnvironment.Of(system).Network.IsSimulated);
-            _message = new JsonSlot(formats, typeof(object));
+            _message = new JsonSlot(new JsonFormats(akkas, patience, Waits), typeof(object));
+            _exactReader = new ExactReader(system, Settings, akkas);
+            _exactMessage = new JsonSlot(new JsonFormats(_exactReader.Contracts, patience, Waits), typeof(object));
         }
+
+        // Simulations must be repeatable. A system may get its simulated network after its serializers.
+        bool Waits() => compilesAtOnce || TransportEnvironment.Of(system).Network.IsSimulated;
     }
 
     /// <summary>Replaces Akka's default serializer, unless the application has set another one.</summary>
@@ -74,6 +79,12 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
     /// <summary>The type of the last message that Newtonsoft has written on this thread. The reader resets it.</summary>
     [field: ThreadStatic]
     public static Type? LastFallback { get; set; }
+
+    /// <summary>
+    /// The message to another node that one of Akka's serializers writes on this thread; null: none. What it contains gets corrections.
+    /// </summary>
+    [field: ThreadStatic]
+    public static object? Outgoing { get; set; }
 
     public override int Identifier { get; }
 
@@ -95,20 +106,45 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
 
     public override byte[] ToBinary(object obj)
     {
-        using var text = Write(obj);
+        // What the application serializes in a getter or a converter keeps Akka's bytes.
+        var outgoing = Outgoing;
+        Outgoing = null;
+        try
+        {
+            using var text = Write(obj, outgoing);
+            return text.ToArray();
+        }
+        finally
+        {
+            Outgoing = outgoing;
+        }
+    }
+
+    /// <summary>Returns a message as other nodes get it: Akka's bytes, and corrections if those lose something.</summary>
+    /// <exception cref="JsonSerializationException">A member would arrive changed.</exception>
+    public byte[] ToCorrectedBinary(object message)
+    {
+        using var text = Write(message);
         return text.ToArray();
     }
 
-    /// <summary>Like <see cref="ToBinary"/>, but usually without an array.</summary>
-    public JsonText Write(object message)
+    /// <summary>Like <see cref="ToCorrectedBinary"/>, but usually without an array.</summary>
+    public JsonText Write(object message) => Write(message, outgoing: message);
+
+    private JsonText Write(object message, object? outgoing)
     {
         if (HasAkkasSettings(out var converters) && TryWrite(message, converters) is { } output)
-            return new(output, array: null);
+            return output.MayLose && IsCorrected(message, outgoing) ? Correct(message, output) : new(output, array: null);
         LastFallback = message?.GetType();
         var outer = UseResolver();
         try
         {
-            return new(output: null, base.ToBinary(message));
+            if (!IsCorrected(message, outgoing))
+                return new(output: null, base.ToBinary(message));
+            var rules = new JsonRules(system, Settings);
+            var numbers = new ObjectNumbers();
+            var text = rules.Write(message, numbers);
+            return new(output: null, LossFinder.Correct(rules, message!, text, numbers) ?? text);
         }
         finally
         {
@@ -121,19 +157,29 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
     {
         if (bytes == _whoReads)
             return this;
+        if (JsonCorrections.AreIn(bytes))
+            return ReadExact(JsonCorrections.Apply(bytes));
         if (!HasAkkasSettings(out var converters))
             return ReadWithNewtonsoft(bytes, type);
-        var (isRead, message) = TryRead(JsonInput.Rent(system, new ArraySegment<byte>(bytes), converters));
+        var (isRead, message) = TryRead(_message!, JsonInput.Rent(system, new ArraySegment<byte>(bytes), converters));
         return isRead ? message! : ReadWithNewtonsoft(bytes, type);
     }
 
     /// <inheritdoc/>
-    public object Read(ArraySegment<byte> bytes) =>
-        HasAkkasSettings(out var converters) ? Read(JsonInput.Rent(system, bytes, converters), bytes) : ReadCopy(bytes);
+    public object Read(ArraySegment<byte> bytes)
+    {
+        if (JsonCorrections.AreIn(bytes))
+            return ReadCorrected(bytes);
+        return HasAkkasSettings(out var converters) ? Read(JsonInput.Rent(system, bytes, converters), bytes) : ReadCopy(bytes);
+    }
 
     /// <inheritdoc/>
-    public object Read(ReadOnlySpan<byte> bytes) =>
-        HasAkkasSettings(out var converters) ? Read(JsonInput.Rent(system, bytes, converters), bytes) : ReadCopy(bytes);
+    public object Read(ReadOnlySpan<byte> bytes)
+    {
+        if (JsonCorrections.AreIn(bytes))
+            return ReadCorrected(bytes);
+        return HasAkkasSettings(out var converters) ? Read(JsonInput.Rent(system, bytes, converters), bytes) : ReadCopy(bytes);
+    }
 
     private static int IdentifierIn(Config config) => config.GetConfig("akka.actor.serialization-identifiers")?.AsEnumerable()
         .FirstOrDefault(row => Type.GetType(row.Key) == typeof(NewtonSoftJsonSerializer)).Value?.GetInt() ?? DefaultIdentifier;
@@ -223,19 +269,82 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
         return isWritten ? output : null;
     }
 
+    /// <summary>Whether a value gets corrections. If a serializer of the application asks for its bytes, they stay Akka's.</summary>
+    /// <param name="value">The value.</param>
+    /// <param name="outgoing">The message to another node that it is a part of; null: none.</param>
+    private bool IsCorrected(object? value, object? outgoing)
+    {
+        if (value is null || outgoing is null || _exactReader is null)
+            return false;
+        if (ReferenceEquals(value, outgoing))
+            return true;
+        var content = Envelopes.Open(outgoing);
+        if (content is Status.Success { Status: { } result })
+            content = Envelopes.Open(result);
+        return ReferenceEquals(value, content)
+            || SerializerKinds.Of(system.Serialization.FindSerializerFor(content)) != SerializerKind.OfApplication;
+    }
+
+    /// <summary>Disposes the output, unless the result contains it.</summary>
+    private JsonText Correct(object message, JsonOutput output)
+    {
+        var outer = UseResolver();
+        var isKept = false;
+        try
+        {
+            var corrected = LossFinder.Correct(new JsonRules(system, Settings), message, output.WrittenMemory, numbers: null);
+            isKept = corrected is null;
+            return new(isKept ? output : null, corrected);
+        }
+        finally
+        {
+            WatchedResolver.Use(outer);
+            if (!isKept)
+                output.Dispose();
+        }
+    }
+
+    private object ReadCorrected(ReadOnlySpan<byte> bytes) => Serialization.WithTransport(
+        system, (Json: this, Exact: JsonCorrections.Apply(bytes)), static state => state.Json.ReadExact(state.Exact));
+
+    private object ReadExact(ArraySegment<byte> exact)
+    {
+        var outer = UseResolver();
+        try
+        {
+            if (HasAkkasSettings(out var converters) && !exact.AsSpan().Contains(JsonCorrections.HalfCharacter))
+            {
+                var (isRead, message) = TryRead(_exactMessage!, JsonInput.Rent(system, exact, converters));
+                if (isRead)
+                    return message!;
+            }
+
+            // The application may change its contracts between messages.
+            var hasAkkasContracts = Settings.ContractResolver == _resolver && _resolver is { IsUnchanged: true };
+            var reader = hasAkkasContracts
+                ? _exactReader!
+                : new ExactReader(system, Settings, JsonSerializer.CreateDefault(Settings).ContractResolver);
+            return reader.Read(exact);
+        }
+        finally
+        {
+            WatchedResolver.Use(outer);
+        }
+    }
+
     /// <summary>Disposes the input. Fails if only Newtonsoft can read the message, or knows why it can't be read.</summary>
-    private (bool IsRead, object? Message) TryRead(JsonInput rented)
+    private static (bool IsRead, object? Message) TryRead(JsonSlot slot, JsonInput rented)
     {
         using var input = rented;
         try
         {
-            var message = _message!.Read(input);
+            var message = slot.Read(input);
             if (input.HasFailed || !input.IsAtEnd)
                 return default;
             if (input.HasSkippedCode)
             {
                 input.Restart();
-                message = _message.Read(input);
+                message = slot.Read(input);
             }
             return (true, message);
         }
@@ -248,7 +357,8 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
 
     private object Read(JsonInput input, ReadOnlySpan<byte> bytes)
     {
-        var (isRead, message) = Serialization.WithTransport(system, (Json: this, Input: input), static state => state.Json.TryRead(state.Input));
+        var (isRead, message) =
+            Serialization.WithTransport(system, (Slot: _message!, Input: input), static state => TryRead(state.Slot, state.Input));
         return isRead ? message! : ReadCopy(bytes);
     }
 

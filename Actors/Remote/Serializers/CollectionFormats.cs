@@ -107,7 +107,10 @@ internal sealed class DictionaryFormat<TKey, T>(JsonFormats formats, Type type, 
         foreach ((var key, var item) in (Dictionary<TKey, T>)value)
         {
             output.WriteRaw(","u8);
-            output.Write(DictionaryKey.ToText(key));
+            var text = DictionaryKey.ToText(key);
+            if (text is ['$', ..])
+                output.OnPossibleLoss();
+            output.Write(text);
             output.WriteRaw(":"u8);
             _items.Write(output, item);
         }

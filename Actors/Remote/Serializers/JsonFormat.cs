@@ -72,7 +72,12 @@ internal sealed class SimpleFormat : JsonFormat
         _write = Expression.Lambda<Action<JsonOutput, object>>(code, output, value).Compile();
     }
 
-    public override void Write(JsonOutput output, object value, bool hasNumber) => _write(output, value);
+    public override void Write(JsonOutput output, object value, bool hasNumber)
+    {
+        if (!TypedValue.IsNeedless(value))
+            output.OnPossibleLoss();
+        _write(output, value);
+    }
 }
 
 /// <summary>An array of bytes.</summary>

@@ -26,19 +26,34 @@ internal sealed class JsonFormats(IContractResolver contracts, int patience, Fun
 
     private static readonly Type[] _collections = [typeof(List<>), typeof(HashSet<>), typeof(ImmutableList<>), typeof(ImmutableHashSet<>)];
 
+    private static readonly ConcurrentDictionary<Type, string> _typeNames = new();
+
     private readonly ConcurrentDictionary<Type, JsonFormat?> _types = new();
     private readonly ConcurrentDictionary<Type, int> _uses = new();
     private readonly ConcurrentDictionary<string, Type> _names = new();
-    private readonly DefaultSerializationBinder _binder = new();
+    private readonly ISerializationBinder _binder =
+        contracts is ExactContracts ? new TypedValueBinder(new DefaultSerializationBinder()) : new DefaultSerializationBinder();
 
     // For declared types. Akka's resolver must not know them before they occur, because its options may change until then.
     private readonly DefaultContractResolver _declared = new();
 
-    // Newtonsoft writes the name of each type.
-    private readonly JsonSerializer _namer = JsonSerializer.Create(new() { TypeNameHandling = TypeNameHandling.Arrays });
-
     private readonly Lock _gate = new();
     private Task _compiling = Task.CompletedTask;
+
+    /// <summary>Whether these formats only read, and read exact JSON instead of Akka's.</summary>
+    public bool AreExact => contracts is ExactContracts;
+
+    /// <summary>The name of a type in messages, as Newtonsoft writes it.</summary>
+    public static string NameOf(Type type) => _typeNames.GetOrAdd(type, static item =>
+    {
+        // {"$type":"Line[][], Shop","$values":[]} contains the name of Line. A plain array of bytes has another form.
+        using var writer = new StringWriter();
+        var namer = JsonSerializer.Create(new() { TypeNameHandling = TypeNameHandling.Arrays });
+        namer.Serialize(writer, Array.CreateInstance(item.MakeArrayType(), 0));
+        var json = writer.ToString();
+        var name = json["{\"$type\":\"".Length..json.LastIndexOf("\",\"$values\"", StringComparison.Ordinal)];
+        return name.Remove(name.LastIndexOf("[][], ", StringComparison.Ordinal), "[][]".Length);
+    });
 
     /// <summary>Whether values of exactly this type are allowed where it's declared.</summary>
     public bool IsSealed(Type type) => _declared.ResolveContract(type).CreatedType.IsSealed;
@@ -132,7 +147,9 @@ internal sealed class JsonFormats(IContractResolver contracts, int patience, Fun
             return IsAkkas(type, typeof(ISurrogated)) ? new SurrogatedFormat(this, type) : null;
         if (typeof(ISurrogate).IsAssignableFrom(type) && !IsAkkas(type, typeof(ISurrogate)))
             return null;
-        var name = NameOf(type);
+        if (StandIns.Of(type) is not null)
+            return null;
+        var name = Encoding.UTF8.GetBytes(NameOf(type) + "\"");
         if (contract is JsonObjectContract members)
             return ObjectFormat.Create(this, members, name);
         if (type == typeof(byte[]))
@@ -148,14 +165,4 @@ internal sealed class JsonFormats(IContractResolver contracts, int patience, Fun
     /// <summary>Whether a method that replaces objects is Akka's. Others can notice how often they are called.</summary>
     private static bool IsAkkas(Type type, Type replacement) =>
         type.GetInterfaceMap(replacement).TargetMethods is [var method] && method.DeclaringType!.Assembly == replacement.Assembly;
-
-    private byte[] NameOf(Type type)
-    {
-        // {"$type":"Line[], Shop","$values":[]} contains the name of Line.
-        using var writer = new StringWriter();
-        _namer.Serialize(writer, Array.CreateInstance(type, 0));
-        var json = writer.ToString();
-        var name = json["{\"$type\":\"".Length..json.LastIndexOf("\",\"$values\"", StringComparison.Ordinal)];
-        return Encoding.UTF8.GetBytes(name.Remove(name.LastIndexOf("[], ", StringComparison.Ordinal), "[]".Length) + "\"");
-    }
 }

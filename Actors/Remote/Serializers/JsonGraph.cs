@@ -103,6 +103,17 @@ internal sealed class JsonGraph
         return _depth < MaximumDepth;
     }
 
+    /// <summary>Whether the current value is inside an object.</summary>
+    public bool IsAround(object value)
+    {
+        for (var i = 0; i < _depth; i++)
+        {
+            if (ReferenceEquals(_path[i].Value, value))
+                return true;
+        }
+        return false;
+    }
+
     public void Leave() => _path[--_depth].Value = null;
 
     /// <summary>Forgets the message.</summary>

@@ -10,9 +10,9 @@ namespace ActorUdp.Remote.Serializers;
 /// <summary>A property or field of a class.</summary>
 /// <param name="Owner">The class.</param>
 /// <param name="Contract">Newtonsoft's contract.</param>
-/// <param name="Member">The property or field.</param>
+/// <param name="Member">The property or field; null: an <see cref="ExactMember"/> sets the value.</param>
 /// <param name="Parameter">The index of the constructor's parameter that gets the value; -1: none.</param>
-internal sealed record JsonMember(Type Owner, JsonProperty Contract, MemberInfo Member, int Parameter)
+internal sealed record JsonMember(Type Owner, JsonProperty Contract, MemberInfo? Member, int Parameter)
 {
     private const BindingFlags Own = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
@@ -25,7 +25,7 @@ internal sealed record JsonMember(Type Owner, JsonProperty Contract, MemberInfo 
     public bool HasPlainGetter { get; } = PlainCode.Is((Member as PropertyInfo)?.GetMethod, Owner);
 
     /// <summary>Whether the application can't notice that the member is set.</summary>
-    public bool HasPlainSetter { get; } = PlainCode.Is((Member as PropertyInfo)?.SetMethod, Owner);
+    public bool HasPlainSetter { get; } = Member is not null && PlainCode.Is((Member as PropertyInfo)?.SetMethod, Owner);
 
     /// <summary>Whether the application can't notice that a value is compared with the default value.</summary>
     public bool HasPlainComparison => !Type.IsValueType || PlainCode.HasPlainEquality(Type);
@@ -39,6 +39,11 @@ internal sealed record JsonMember(Type Owner, JsonProperty Contract, MemberInfo 
     /// <summary>Returns null if only Newtonsoft supports the member.</summary>
     public static JsonMember? Create(JsonObjectContract contract, JsonProperty property)
     {
+        if (property.ValueProvider is ExactMember)
+        {
+            var isPlain = property is { Converter: null or RestoredMember.Attempt { IsPlain: true }, ItemConverter: null };
+            return isPlain ? new JsonMember(contract.UnderlyingType, property, Member: null, Parameter: -1) : null;
+        }
         var member = property.DeclaringType!.GetMember(property.UnderlyingName!, MemberTypes.Property | MemberTypes.Field, Own)
             .FirstOrDefault(member => member is not PropertyInfo own || own.GetIndexParameters().Length == 0);
         var isSupported = IsPlain(property) && !property.PropertyName!.StartsWith('$')
@@ -78,7 +83,7 @@ internal sealed record JsonMember(Type Owner, JsonProperty Contract, MemberInfo 
         ItemReferenceLoopHandling: null,
     };
 
-    public Expression Get(Expression instance) => Expression.MakeMemberAccess(instance, Member);
+    public Expression Get(Expression instance) => Expression.MakeMemberAccess(instance, Member!);
 
     public Expression Set(Expression instance, Expression value) => Expression.Assign(Get(instance), value);
 

@@ -39,6 +39,9 @@ internal sealed class JsonOutput : IDisposable
     private byte[] _buffer;
     private int _length;
 
+    // Whether the message has objects inside a member that the receiver skips.
+    private bool _hasSkipped;
+
     private JsonOutput() => _buffer = _kept;
 
     /// <summary>The objects around the current value, and those that have a number.</summary>
@@ -53,6 +56,9 @@ internal sealed class JsonOutput : IDisposable
     /// <summary>Whether the message contains something that only Newtonsoft can write.</summary>
     public bool HasFailed { get; private set; }
 
+    /// <summary>Whether Akka's reader may not restore the message. <see cref="LossFinder"/> then decides.</summary>
+    public bool MayLose { get; private set; }
+
     /// <summary>What getters with code of the application have returned.</summary>
     public Queue<(RecordedGetter Getter, object? Value)>? Values { get; private set; }
 
@@ -60,6 +66,8 @@ internal sealed class JsonOutput : IDisposable
     public bool IsCalling { get; private set; }
 
     public ReadOnlySpan<byte> Written => _buffer.AsSpan(0, _length);
+
+    public ReadOnlyMemory<byte> WrittenMemory => _buffer.AsMemory(0, _length);
 
     /// <summary>Returns this thread's output. While it's in use, a message inside the message gets another one.</summary>
     public static JsonOutput Rent(ExtendedActorSystem system, List<JsonConverter>? converters)
@@ -80,11 +88,29 @@ internal sealed class JsonOutput : IDisposable
         Values = null;
         _length = 0;
         HasFailed = false;
+        MayLose = false;
+        _hasSkipped = false;
         Replace(_kept);
         _idle = this;
     }
 
     public void Fail() => HasFailed = true;
+
+    public void OnPossibleLoss() => MayLose = true;
+
+    /// <summary>The next value is one that the receiver computes itself. It can't resolve references into that value.</summary>
+    public void OnComputed() => _hasSkipped = true;
+
+    /// <summary>The next object is one that only Newtonsoft can read, if at all. That matters if the receiver needn't.</summary>
+    public void OnUnusual() => MayLose |= _hasSkipped;
+
+    /// <summary>A value is left out, because it equals the default.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void OnOmitted<T>(T value)
+    {
+        if (!Zero.IsInAllBytes(value))
+            MayLose = true;
+    }
 
     /// <summary>Runs a getter, and remembers the value.</summary>
     public object? Get(RecordedGetter getter, object target)
@@ -155,7 +181,7 @@ internal sealed class JsonOutput : IDisposable
         var number = hasNumber ? Graph.FindOrAdd(value) : Graph.NumberOf(value);
         if (number == 0)
             return false;
-        WriteReference(number);
+        WriteReference(number, value);
         return true;
     }
 
@@ -227,7 +253,11 @@ internal sealed class JsonOutput : IDisposable
 
     public void Write(float? value) => WriteFloat(value);
 
-    public void Write(decimal? value) => WriteFloat(value);
+    public void Write(decimal? value)
+    {
+        MayLose |= value is { Scale: 0 };
+        WriteFloat(value);
+    }
 
     public void Write(Guid value) => WriteQuoted(value, "D");
 
@@ -239,8 +269,9 @@ internal sealed class JsonOutput : IDisposable
 
     private static bool IsRented(int size) => size is > MaximumKept and <= MaximumRented;
 
-    private void WriteReference(int number)
+    private void WriteReference(int number, object value)
     {
+        MayLose |= _hasSkipped || Graph.IsAround(value);
         WriteRaw("{\"$ref\":\""u8);
         Write((long)number);
         WriteRaw("\"}"u8);
@@ -270,7 +301,12 @@ internal sealed class JsonOutput : IDisposable
         {
             var next = text.IndexOfAny(_escaped);
             var plain = next < 0 ? text : text[..next];
-            Utf8.FromUtf16(plain, Reserve(3 * plain.Length), out _, out var written);
+            var target = Reserve(3 * plain.Length);
+            if (Utf8.FromUtf16(plain, target, out _, out var written, replaceInvalidSequences: false) != OperationStatus.Done)
+            {
+                MayLose = true;
+                Utf8.FromUtf16(plain, target, out _, out written);
+            }
             _length += written;
             if (next < 0)
                 break;

@@ -19,6 +19,8 @@ internal sealed class JsonSlot(JsonFormats formats, Type declared)
     // An array or a delegate may also be one for derived types.
     private readonly bool _hasOneType = declared is { IsSealed: true, IsArray: false } && !declared.IsSubclassOf(typeof(Delegate));
 
+    private readonly bool _unwraps = formats.AreExact && declared == typeof(object);
+
     // The last ones. Most places always contain the same type.
     private JsonFormat? _written;
     private JsonFormat? _read;
@@ -35,7 +37,7 @@ internal sealed class JsonSlot(JsonFormats formats, Type declared)
         if (format is null || (!_hasOneType && format.Type != value.GetType()))
         {
             format = formats.Of(value.GetType());
-            if (format is null || (_isSealed && declared != value.GetType()))
+            if (format is null || (_isSealed && declared != value.GetType()) || IsSimpleInInterface(format))
             {
                 output.Fail();
                 return;
@@ -59,6 +61,9 @@ internal sealed class JsonSlot(JsonFormats formats, Type declared)
     /// <summary>Reads a value type other than the simple ones.</summary>
     public T ReadStruct<T>(JsonInput input)
         where T : struct => Read(input) is T value ? value : input.Fail<T>();
+
+    // Such a value always needs a correction.
+    private bool IsSimpleInInterface(JsonFormat format) => format is SimpleFormat && declared != typeof(object);
 
     private object? ReadSimple(JsonInput input)
     {
@@ -101,9 +106,9 @@ internal sealed class JsonSlot(JsonFormats formats, Type declared)
                 return input.Fail<object>();
             _read = format;
         }
-        return input.Converters is { } converters && format.IsConverted(converters)
-            ? input.Fail<object>()
-            : format.Read(input, number);
+        if (input.Converters is { } converters && format.IsConverted(converters))
+            return input.Fail<object>();
+        return _unwraps ? TypedValue.Unwrap(format.Read(input, number)) : format.Read(input, number);
     }
 
     private object? ReadWithoutType(JsonInput input)

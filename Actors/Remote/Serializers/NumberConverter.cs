@@ -42,7 +42,7 @@ internal sealed class NumberConverter(JsonConverter akkas, ActorSystem system) :
         _repeats = reader.Depth == 0 && objectType != typeof(object) ? outer + 1 : 0;
         try
         {
-            return akkas.ReadJson(reader, objectType, existingValue, serializer);
+            return TypedValue.Unwrap(akkas.ReadJson(reader, objectType, existingValue, serializer));
         }
         finally
         {

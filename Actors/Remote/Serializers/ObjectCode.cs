@@ -30,8 +30,11 @@ internal static class ObjectCode
             Expression.Call(pen, nameof(JsonPen.WriteHead), null, number),
             JsonPen.Write(pen, name),
         ];
+        var shape = ObjectShape.Of(contract);
         foreach (var member in members.Where(member => member.Contract.Readable))
         {
+            var restored = shape.Named(member.Contract.PropertyName)!;
+
             // Newtonsoft gives objects no number if it can't read them again.
             var hasNumber = member.Contract.Writable || contract.CreatorParameters.Contains(member.Contract.PropertyName!);
             var value = Expression.Variable(member.Type);
@@ -45,9 +48,13 @@ internal static class ObjectCode
             code.Add(Expression.Block(
                 [value],
                 Expression.Assign(value, get),
-                Expression.IfThen(
+                Expression.IfThenElse(
                     HasValue(value),
-                    Expression.Block(JsonPen.Write(pen, member.Name), JsonCode.WriteMember(formats, output, pen, value, hasNumber)))));
+                    Expression.Block(
+                        OnWritten(output, restored),
+                        JsonPen.Write(pen, member.Name),
+                        JsonCode.WriteMember(formats, output, pen, value, hasNumber)),
+                    OnOmitted(output, restored, value))));
         }
         code.Add(JsonPen.Write(pen, "}"u8.ToArray()));
         code.Add(Expression.Call(pen, nameof(JsonPen.Lift), null));
@@ -123,11 +130,41 @@ internal static class ObjectCode
                 Expression.Call(Expression.Constant(member.Contract.ValueProvider), nameof(IValueProvider.GetValue), null, instance)))
             : Expression.Empty();
 
-        // Newtonsoft doesn't set default values.
+        // Akka's reader doesn't set default values.
         Expression Set(JsonMember member, int i) => !member.Contract.Writable ? Expression.Empty() : Expression.IfThen(
             Expression.AndAlso(
-                Expression.AndAlso(RunsCode(member.HasPlainComparison), HasValue(values[i])), RunsCode(member.HasPlainSetter)),
+                Expression.AndAlso(RunsCode(member.HasPlainComparison), IsSet(member, values[i])), RunsCode(member.HasPlainSetter)),
             Store(member, instance, values[i]));
+
+        Expression IsSet(JsonMember member, Expression value)
+        {
+            var setsDefault = formats.AreExact && member.Contract.DefaultValueHandling != DefaultValueHandling.Ignore;
+            var isNeverNull = value.Type.IsValueType && Nullable.GetUnderlyingType(value.Type) is null;
+            return setsDefault && (isNeverNull || value.Type == typeof(ZeroMember)) ? Expression.Constant(true) : HasValue(value);
+        }
+    }
+
+    /// <summary>Creates the code that tells the output whether Akka's reader restores a member that is written.</summary>
+    private static Expression OnWritten(Expression output, MemberShape member)
+    {
+        if (member.Role is MemberRole.Stored or MemberRole.Filled)
+            return Expression.Call(output, nameof(JsonOutput.OnPossibleLoss), null);
+        if (member.Role != MemberRole.Computed || JsonCode.IsSimple(member.Declared))
+            return Expression.Empty();
+        var isChanged = member.IsReadForConstructor && Items.AreChangeableIn(member.Declared);
+        return Expression.Call(output, isChanged ? nameof(JsonOutput.OnPossibleLoss) : nameof(JsonOutput.OnComputed), null);
+    }
+
+    /// <summary>The same for a member that is left out.</summary>
+    private static Expression OnOmitted(Expression output, MemberShape member, Expression value)
+    {
+        var type = value.Type;
+        if (member.Role is MemberRole.Computed or MemberRole.Filled || member.IsOmittedByChoice(Zero.Of(type)))
+            return Expression.Empty();
+        if (member.MayHaveInitialValue)
+            return Expression.Call(output, nameof(JsonOutput.OnPossibleLoss), null);
+        var hasOneZero = Zero.Of(type) is null || type.IsEnum || (type.IsPrimitive && type != typeof(double) && type != typeof(float));
+        return hasOneZero ? Expression.Empty() : Expression.Call(output, nameof(JsonOutput.OnOmitted), [type], value);
     }
 
     /// <summary>Creates the code that reads members until the object ends. Akka writes them in the order of the contract.</summary>

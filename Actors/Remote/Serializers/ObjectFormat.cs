@@ -17,13 +17,13 @@ internal sealed class ObjectFormat(
         if (!IsSupported(contract))
             return null;
         var members = new List<JsonMember>();
-        foreach (var property in contract.Properties.Where(property => !property.Ignored))
+        foreach (var property in contract.Properties.Where(IsCompiled))
         {
             if (JsonMember.Create(contract, property) is not { } member)
                 return null;
             members.Add(member);
         }
-        var write = ObjectCode.Write(formats, contract, name, members);
+        var write = formats.AreExact ? NoWrite : ObjectCode.Write(formats, contract, name, members);
         return new ObjectFormat(contract.UnderlyingType, name, members, write, ObjectCode.Read(formats, contract, members));
     }
 
@@ -37,6 +37,8 @@ internal sealed class ObjectFormat(
             output.Fail();
             return;
         }
+        if (read is null)
+            output.OnUnusual();
         write(output, value, hasNumber ? output.Graph.Count : 0);
         if (!_isFlat)
             output.Leave();
@@ -51,6 +53,11 @@ internal sealed class ObjectFormat(
         input.Leave(levels: 1);
         return value;
     }
+
+    // A message with links has a member whose name is known, but not expected. So Newtonsoft reads it.
+    private static bool IsCompiled(JsonProperty property) => property is { Ignored: false, ValueProvider: not LinksMember };
+
+    private static void NoWrite(JsonOutput output, object value, int number) => output.Fail();
 
     private static bool IsSupported(JsonObjectContract contract) => contract is
     {

@@ -16,6 +16,16 @@ internal static class PlainCode
     // Constructors that call others.
     private const int MaximumDepth = 10;
 
+    // .NET signs its assemblies with several keys.
+    private static readonly string[] _keysOfDotNet = [.. new[] { typeof(object), typeof(Stack<>), typeof(System.Text.Json.JsonElement) }
+        .Select(type => KeyOf(type.Assembly))];
+
+    private static readonly ConditionalWeakTable<Assembly, object> _isOfDotNet = [];
+
+    /// <summary>Whether a type is a part of .NET. Its namespace doesn't show that.</summary>
+    public static bool IsOfDotNet(Type type) =>
+        (bool)_isOfDotNet.GetOrAdd(type.Assembly, static assembly => _keysOfDotNet.Contains(KeyOf(assembly)));
+
     /// <summary>Whether a getter only returns a value, or a constructor or setter only stores or refuses values.</summary>
     /// <param name="method">The method; null: a field is used instead.</param>
     /// <param name="type">The type of the object. A class between this one and that of the method may override it.</param>
@@ -38,6 +48,8 @@ internal static class PlainCode
 
     /// <summary>Whether code runs when an object is collected. It would also run for objects that are read again.</summary>
     public static bool HasFinalizer(Type type) => type.GetMethod("Finalize", All, [])?.DeclaringType != typeof(object);
+
+    private static string KeyOf(Assembly assembly) => Convert.ToHexString(assembly.GetName().GetPublicKeyToken() ?? []);
 
     private static bool HasPlainEquality(Type type, int depth)
     {
@@ -74,7 +86,7 @@ internal static class PlainCode
 
             // Others may change the objects in an application's static fields.
             if (operation == ILOpCode.Ldsfld
-                && method.Module.ResolveField(token, types, parameters)!.DeclaringType!.Namespace?.Split('.')[0] != "System")
+                && method.Module.ResolveField(token, types, parameters)!.DeclaringType is { } owner && !IsOfDotNet(owner))
             {
                 return false;
             }

@@ -72,7 +72,7 @@ internal sealed class SerializerPair : IDisposable
     }
 
     // Serializing may change a message.
-    private object Message(int seed) => new JsonGenerator(seed, _actors).Message();
+    public object Message(int seed) => new JsonGenerator(seed, _actors).Message();
 
     /// <summary>Fails unless both have the same result or exception, and make the same calls.</summary>
     public static void AssertSame<T>(int seed, object message, Func<T> akka, Func<T> ours, Func<T, string> describe)

@@ -158,6 +158,25 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
 
     private static PayloadCompressor[] NewCompressors(int lanes) => [.. Enumerable.Range(0, lanes).Select(_ => new PayloadCompressor())];
 
+    private static byte[] ToBinary(Serializer serializer, object message)
+    {
+        // The application's serializer may use the array again in its next call.
+        if (SerializerKinds.Of(serializer) == SerializerKind.OfApplication)
+            return Payloads.Copy(serializer.ToBinary(message));
+
+        // Akka's serializers pass the application's messages inside theirs to the one for JSON.
+        var outer = AkkaJsonSerializer.Outgoing;
+        AkkaJsonSerializer.Outgoing = message;
+        try
+        {
+            return serializer.ToBinary(message);
+        }
+        finally
+        {
+            AkkaJsonSerializer.Outgoing = outer;
+        }
+    }
+
     private bool TrySend(ReadOnlySpan<byte> payload, EnvelopePart type, IActorRef? sender, UdpActorRef recipient, DirectLane lane) =>
         payload.Length <= MaximumMessage && lane.TrySend(payload, type, SenderPathOf(sender, recipient), recipient);
 
@@ -169,11 +188,8 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
         // It needs no address, which others put into references to actors.
         if (serializer is PrimitiveSerializers primitive)
             return new(primitive.Identifier, primitive.Manifest(message), primitive.ToBinary(message));
-        var payload = Serialization.WithTransport(local.System, (serializer, message), static state => state.serializer.ToBinary(state.message));
-
-        // The application's serializer may use the array again in its next call.
-        if (SerializerKinds.Of(serializer) == SerializerKind.OfApplication)
-            payload = Payloads.Copy(payload);
+        var payload = Serialization.WithTransport(
+            local.System, (serializer, message), static state => ToBinary(state.serializer, state.message));
         return new(serializer.Identifier, Serialization.ManifestFor(serializer, message) ?? "", payload);
     }
 

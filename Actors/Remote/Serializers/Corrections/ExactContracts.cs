@@ -1,0 +1,179 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Newtonsoft.Json;
+using Newtonsoft.Json.Serialization;
+
+namespace ActorUdp.Remote.Serializers;
+
+/// <summary>The contracts for reading exact JSON: copies of the application's, which also restore what Akka's drop. Thread-safe.</summary>
+/// <param name="originals">The application's contracts.</param>
+/// <param name="reader">The reader that uses the copies.</param>
+internal sealed class ExactContracts(IContractResolver originals, ExactReader reader) : IContractResolver
+{
+    /// <summary>The member with the content of a <see cref="StandIn"/>.</summary>
+    public const string ContentName = "=";
+
+    /// <summary>The member with the owners and names of the members that refer to an object from inside it.</summary>
+    public const string LinksName = "=$links";
+
+    private static readonly MethodInfo _clone = typeof(object).GetMethod(nameof(MemberwiseClone), ObjectShape.Own)!;
+
+    private readonly ConcurrentDictionary<Type, JsonContract> _contracts = new();
+
+    /// <summary>The member that says that another one is null, 0 or false. Its own value is null.</summary>
+    public static string ZeroNameOf(MemberShape member) => "=" + member.Contract.PropertyName;
+
+    /// <summary>Whether Akka's reader may not restore a collection, even if its JSON has all items.</summary>
+    public static bool IsNeededFor(JsonContract collection) =>
+        HasUntypedItems(collection) || MayHaveInitialItems(collection) || StandIns.CreatorOf(collection.UnderlyingType) is not null;
+
+    public JsonContract ResolveContract(Type type) => _contracts.GetOrAdd(type, static (own, self) => self.Create(own), this);
+
+    // Akka's converter only reads the numbers in an ArrayList after the node has written one.
+    private static bool HasUntypedItems(JsonContract collection) =>
+        collection is JsonArrayContract { CollectionItemType: null } or JsonDictionaryContract { DictionaryValueType: null };
+
+    // The message has the items that the constructor adds, too.
+    private static bool MayHaveInitialItems(JsonContract collection)
+    {
+        var type = collection.CreatedType;
+        return collection.DefaultCreator is not null
+            && !PlainCode.IsOfDotNet(type)
+            && Items.AreChangeableIn(type)
+            && !PlainCode.Is(type.GetConstructor(ObjectShape.Own, []), type);
+    }
+
+    /// <summary>Copies a contract or a property, without the other contracts that Newtonsoft has remembered in it.</summary>
+    private static T Copy<T>(T original)
+        where T : class
+    {
+        var copy = (T)_clone.Invoke(original, null)!;
+        for (var type = copy.GetType(); type is not null; type = type.BaseType)
+        {
+            foreach (var field in type.GetFields(ObjectShape.Own))
+            {
+                if (field.FieldType == typeof(JsonContract))
+                    field.SetValue(copy, null);
+                else if (field.GetValue(copy) is JsonPropertyCollection properties)
+                    field.SetValue(copy, Copy(properties, (copy as JsonContract)!.UnderlyingType));
+                else if (field.GetValue(copy) is List<SerializationCallback> callbacks)
+                    field.SetValue(copy, callbacks.ToList());
+            }
+        }
+        return copy;
+    }
+
+    private static JsonPropertyCollection Copy(JsonPropertyCollection properties, Type owner)
+    {
+        var copy = new JsonPropertyCollection(owner);
+        foreach (var property in properties)
+            copy.Add(Copy(property));
+        return copy;
+    }
+
+    private static JsonProperty NewProperty(Type owner, string name, Type type, IValueProvider? setter) => new()
+    {
+        DeclaringType = owner,
+        PropertyName = name,
+        UnderlyingName = name,
+        PropertyType = type,
+        ValueProvider = setter,
+        Writable = true,
+        Required = Required.Default,
+        NullValueHandling = NullValueHandling.Include,
+        DefaultValueHandling = DefaultValueHandling.Include,
+    };
+
+    private static void UseStandIn(JsonObjectContract contract, StandIn standIn)
+    {
+        contract.Properties.Clear();
+        contract.CreatorParameters.Clear();
+        contract.CreatorParameters.Add(NewProperty(contract.UnderlyingType, ContentName, standIn.Content, setter: null));
+        contract.OverrideCreator = arguments => arguments is [{ } content]
+            ? standIn.Create(content)
+            : RuntimeHelpers.GetUninitializedObject(ObjectShape.TypeOf(contract));
+    }
+
+    private JsonContract Create(Type type)
+    {
+        var original = originals.ResolveContract(type);
+        var contract = Copy(original);
+        if (type != typeof(object) && TypedValue.AreAllowedIn(type) && !reader.Converts(type))
+            contract.Converter ??= new DeclaredAs(typeof(object));
+        if (contract is JsonObjectContract members)
+            RestoreMembers(members, (JsonObjectContract)original);
+        else if (contract is JsonArrayContract or JsonDictionaryContract)
+            RestoreItems(contract);
+        return contract;
+    }
+
+    private void RestoreMembers(JsonObjectContract contract, JsonObjectContract original)
+    {
+        var type = ObjectShape.TypeOf(contract);
+        if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ConvertedValue<>))
+        {
+            contract.Properties[0].Converter = new ConvertedValueReader(type.GenericTypeArguments[0]);
+            return;
+        }
+        if (StandIns.Of(type) is { } standIn)
+        {
+            UseStandIn(contract, standIn);
+            return;
+        }
+        var shape = ObjectShape.Of(original);
+        foreach (var member in shape.Members)
+        {
+            var property = contract.Properties[member.Contract.PropertyName!];
+            if (member.Role == MemberRole.Computed)
+                property.Ignored = true;
+            if (member.Role is MemberRole.Stored or MemberRole.Filled)
+                RestoredMember.Apply(property, member, reader);
+            if (member.CanBeSet)
+                Add(contract, ZeroNameOf(member), typeof(ZeroMember), new ZeroMember(member));
+        }
+        if (shape.UsesParameters)
+            Add(contract, LinksName, typeof(object[]), new LinksMember(originals));
+    }
+
+    private static void Add(JsonObjectContract contract, string name, Type type, IValueProvider setter)
+    {
+        var property = NewProperty(contract.UnderlyingType, name, type, setter);
+
+        // The application's converter for all members must not get it.
+        if (contract.ItemConverter is not null)
+            property.Converter = new DeclaredAs(type);
+        if (!contract.Properties.Contains(name))
+            contract.Properties.Add(property);
+    }
+
+    private void RestoreItems(JsonContract contract)
+    {
+        if (contract is JsonArrayContract list && StandIns.CreatorOf(ObjectShape.TypeOf(contract)) is { } create)
+        {
+            list.OverrideCreator = arguments => create((IEnumerable)arguments[0]!);
+            list.HasParameterizedCreator = true;
+        }
+        if (HasUntypedItems(contract))
+            ((JsonContainerContract)contract).ItemConverter ??= new DeclaredAs(typeof(object));
+        if (MayHaveInitialItems(contract))
+        {
+            var createFilled = contract.DefaultCreator!;
+            contract.DefaultCreator = () =>
+            {
+                var collection = createFilled();
+                Items.TryFill(collection, Array.Empty<object>());
+                return collection;
+            };
+        }
+        if (contract is JsonDictionaryContract)
+            contract.OnDeserializedCallbacks.Insert(0, (dictionary, _) => DecodeKeys(dictionary));
+    }
+
+    private void DecodeKeys(object dictionary)
+    {
+        if (dictionary is IDictionary untyped)
+            DictionaryKeys.Decode(untyped, exact => reader.Read(exact, typeof(object)));
+    }
+}

@@ -1,0 +1,57 @@
+using Newtonsoft.Json;
+using Newtonsoft.Json.Serialization;
+
+namespace ActorUdp.Remote.Serializers;
+
+/// <summary>Sets something that a message names. Newtonsoft never reads it.</summary>
+internal abstract class ExactMember : IValueProvider
+{
+    public object? GetValue(object target) => null;
+
+    public abstract void SetValue(object target, object? value);
+
+    /// <summary>Returns false if the getter needs more than the receiver's object has so far.</summary>
+    protected static bool TryGet(MemberShape member, object target, out object? value)
+    {
+        try
+        {
+            value = member.Get(target);
+            return true;
+        }
+        catch (JsonSerializationException)
+        {
+            value = null;
+            return false;
+        }
+    }
+}
+
+/// <summary>Sets a member to null, 0 or false.</summary>
+internal sealed class ZeroMember(MemberShape member) : ExactMember
+{
+    public override void SetValue(object target, object? value)
+    {
+        // A setter may refuse the value that the member has from the beginning.
+        var type = member.Contract.PropertyType!;
+        if (!TryGet(member, target, out var current) || !Zero.Is(current, type))
+            member.Set(target, Zero.Of(type));
+    }
+}
+
+/// <summary>
+/// Sets the members that refer to an object, and were read before its constructor could run. The owner <c>true</c> is that object.
+/// </summary>
+internal sealed class LinksMember(IContractResolver contracts) : ExactMember
+{
+    public override void SetValue(object target, object? value)
+    {
+        foreach (var link in (value as object?[] ?? []).Select(part => part is true ? target : part).Chunk(2))
+        {
+            // Another version of the application may not have the owner or its member.
+            if (link is not [{ } owner, string name] || contracts.ResolveContract(owner.GetType()) is not JsonObjectContract contract)
+                continue;
+            if (ObjectShape.Of(contract).Named(name) is { CanBeSet: true } member)
+                member.Set(owner, target);
+        }
+    }
+}

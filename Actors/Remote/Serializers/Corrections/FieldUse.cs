@@ -1,0 +1,117 @@
+using System.Reflection;
+using System.Reflection.Emit;
+
+namespace ActorUdp.Remote.Serializers;
+
+/// <summary>Tells from their code what getters and constructors do with fields. Running them could have side effects.</summary>
+internal static class FieldUse
+{
+    private static readonly Dictionary<short, OpCode> _operations = typeof(OpCodes).GetFields()
+        .Select(field => (OpCode)field.GetValue(null)!)
+        .ToDictionary(operation => operation.Value);
+
+    // Without optimizations, the compiler passes the result of a block through a variable.
+    private static readonly OpCode[] _fillers =
+        [OpCodes.Nop, OpCodes.Stloc_0, OpCodes.Ldloc_0, OpCodes.Br_S, OpCodes.Ret, OpCodes.Box, OpCodes.Castclass];
+
+    private static readonly OpCode[] _loadsOfArguments =
+        [OpCodes.Ldarg_0, OpCodes.Ldarg_1, OpCodes.Ldarg_2, OpCodes.Ldarg_3, OpCodes.Ldarg_S];
+
+    // Methods of .NET that return all items of a collection, in its order.
+    private static readonly string[] _views =
+        ["AsReadOnly", "AsEnumerable", "Clone", "ToArray", "ToList", "ToHashSet", "ToImmutableArray", "ToImmutableList"];
+
+    /// <summary>The field that a member is, or whose value or items its getter returns; null: it computes its value.</summary>
+    public static FieldInfo? BehindMember(MemberInfo? member)
+    {
+        if (member is not PropertyInfo { GetMethod: { } getter })
+            return member as FieldInfo;
+        Step[] steps = [.. StepsOf(getter).Where(step => !_fillers.Contains(step.Operation))];
+        if (steps is not [var instance, { Target: FieldInfo { IsStatic: false } field }, .. var rest])
+            return null;
+        return instance.Operation == OpCodes.Ldarg_0 && rest.All(IsView) ? field : null;
+    }
+
+    /// <summary>Whether a getter may return an object that all instances share.</summary>
+    public static bool MayReturnShared(MethodInfo getter) => StepsOf(getter).Any(step => step.Target
+        is FieldInfo { IsStatic: true } or MethodInfo { IsStatic: true });
+
+    /// <summary>Whether a constructor, or a method that it calls, may store a value in a field of its object.</summary>
+    /// <param name="constructor">The constructor.</param>
+    /// <param name="field">The field.</param>
+    /// <param name="exceptArguments">Whether it doesn't count if an argument is stored as it is.</param>
+    public static bool MayStore(ConstructorInfo constructor, FieldInfo field, bool exceptArguments) =>
+        new Search(constructor.DeclaringType!, field).MayStore(constructor, exceptArguments);
+
+    private static bool IsView(Step step) =>
+        step.Target is MethodInfo method && PlainCode.IsOfDotNet(method.DeclaringType!) && _views.Contains(method.Name);
+
+    private static IEnumerable<Step> StepsOf(MethodBase method)
+    {
+        var code = method.GetMethodBody()?.GetILAsByteArray() ?? [];
+        var types = method.DeclaringType?.GetGenericArguments();
+        var parameters = method.IsGenericMethod ? method.GetGenericArguments() : null;
+        for (var at = 0; at < code.Length;)
+        {
+            var operation = _operations[code[at] == OpCodes.Prefix1.Value ? (short)((code[at] << 8) | code[at + 1]) : code[at]];
+            at += operation.Size;
+            var hasTarget = operation.OperandType is OperandType.InlineField or OperandType.InlineMethod;
+            var target = hasTarget ? method.Module.ResolveMember(BitConverter.ToInt32(code, at), types, parameters) : null;
+            yield return new(operation, target);
+            at += operation.OperandType switch
+            {
+                OperandType.InlineNone => 0,
+                OperandType.ShortInlineBrTarget or OperandType.ShortInlineI or OperandType.ShortInlineVar => 1,
+                OperandType.InlineVar => 2,
+                OperandType.InlineI8 or OperandType.InlineR => 8,
+                OperandType.InlineSwitch => 4 + (4 * BitConverter.ToInt32(code, at)),
+                _ => 4,
+            };
+        }
+    }
+
+    private readonly record struct Step(OpCode Operation, MemberInfo? Target);
+
+    /// <summary>Follows the calls of a constructor.</summary>
+    private sealed class Search(Type type, FieldInfo field)
+    {
+        private readonly HashSet<(MethodBase, bool)> _seen = [];
+
+        public bool MayStore(MethodBase method, bool exceptArguments)
+        {
+            if (!_seen.Add((method, exceptArguments)))
+                return false;
+
+            // How many steps in a row have loaded an argument.
+            var arguments = 0;
+            foreach (var step in StepsOf(method))
+            {
+                var mayStore = step.Target switch
+                {
+                    FieldInfo used => Stores(step.Operation, used) && !(exceptArguments && arguments >= 2),
+                    MethodBase called => CallMayStore(called, exceptArguments && arguments > called.GetParameters().Length),
+                    _ => false,
+                };
+                if (mayStore)
+                    return true;
+                exceptArguments &= step.Operation != OpCodes.Starg_S;
+                arguments = _loadsOfArguments.Contains(step.Operation) ? arguments + 1 : 0;
+            }
+            return false;
+        }
+
+        private bool Stores(OpCode operation, FieldInfo used) => operation != OpCodes.Ldfld && used.HasSameMetadataDefinitionAs(field);
+
+        private bool CallMayStore(MethodBase called, bool exceptArguments)
+        {
+            if (called.DeclaringType is not { } owner || PlainCode.IsOfDotNet(owner))
+                return false;
+            if (owner.IsAssignableFrom(type) && !called.IsStatic)
+                return (called.IsVirtual && !called.IsFinal) || MayStore(called, exceptArguments);
+
+            // Other code can only change the object if it gets it.
+            var parameters = called.GetParameters().Select(parameter => parameter.ParameterType);
+            return parameters.Any(parameter => parameter == type.MakeByRefType() || parameter.IsAssignableFrom(type));
+        }
+    }
+}

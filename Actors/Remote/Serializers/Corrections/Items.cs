@@ -1,0 +1,61 @@
+using System.Collections;
+using System.Collections.Concurrent;
+
+namespace ActorUdp.Remote.Serializers;
+
+/// <summary>Changes the items of collections whose type is only known at run time.</summary>
+internal abstract class Items
+{
+    private static readonly ConcurrentDictionary<Type, Items?> _types = new();
+
+    /// <summary>Whether a declared type lets callers add items.</summary>
+    public static bool AreChangeableIn(Type type) => type is { IsArray: false, IsValueType: false }
+        && Of(type) is not null
+        && !(PlainCode.IsOfDotNet(type) && type.Namespace is "System.Collections.Immutable" or "System.Collections.Frozen");
+
+    /// <summary>Gives a collection the items of another one. Returns false if it can't be changed.</summary>
+    public static bool TryFill(object target, IEnumerable items) => Of(target.GetType())?.Fill(target, items) == true;
+
+    /// <summary>Returns an empty collection of .NET with the type and comparer of another one; null: unknown how.</summary>
+    public static object? Like(object? collection)
+    {
+        var type = collection?.GetType();
+        if (type is null || !AreChangeableIn(type) || !PlainCode.IsOfDotNet(type))
+            return null;
+        if (type.GetProperty(nameof(HashSet<>.Comparer)) is { } comparer)
+            return type.GetConstructor([comparer.PropertyType])?.Invoke([comparer.GetValue(collection)]);
+        return type.GetConstructor([])?.Invoke([]);
+    }
+
+    /// <summary>Returns an empty collection for a field that can't hold a value itself; null: it can, or is no collection.</summary>
+    public static object? New(Type field, object value) =>
+        field.IsInstanceOfType(value) || !AreChangeableIn(field) ? null : field.GetConstructor([])?.Invoke([]);
+
+    protected abstract bool Fill(object target, IEnumerable items);
+
+    private static Items? Of(Type type) => _types.GetOrAdd(type, static own =>
+    {
+        var collection = own.GetInterfaces().Prepend(own)
+            .FirstOrDefault(other => other.IsGenericType && other.GetGenericTypeDefinition() == typeof(ICollection<>));
+        return collection is null
+            ? null
+            : (Items?)Activator.CreateInstance(typeof(Typed<>).MakeGenericType(collection.GetGenericArguments()));
+    });
+
+    private sealed class Typed<T> : Items
+    {
+        protected override bool Fill(object target, IEnumerable items)
+        {
+            var collection = (ICollection<T>)target;
+            if (collection.IsReadOnly)
+                return false;
+
+            // The items may be a view of the target.
+            T[] copy = [.. items.Cast<T>()];
+            collection.Clear();
+            foreach (var item in copy)
+                collection.Add(item);
+            return true;
+        }
+    }
+}
