@@ -41,12 +41,12 @@ public static class ActorUdpHostingExtensions
         this AkkaConfigurationBuilder builder, Func<UdpSettings, UdpSettings>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
+        var options = new ActorUdpOptions { Settings = configure };
+
+        // Loading the keys takes time.
         if (configure is not null)
-        {
-            var defaults = RemoteDefaults.Settings;
-            builder.AddHocon(configure(defaults).ToConfig(defaults), HoconAddMode.Prepend);
-        }
-        return WithProvider(builder, new() { Settings = configure });
+            Apply(builder, options);
+        return WithProvider(builder, options);
     }
 
     /// <summary>Like the other overload, with options that reach each setting.</summary>
@@ -73,7 +73,7 @@ public static class ActorUdpHostingExtensions
     {
         var settings = new SettingsSection(options.Configuration, options);
         UdpSettings.ThrowIfAny(settings.Problems);
-        builder.AddHocon(settings.ToHocon(), HoconAddMode.Prepend);
+        Prepend(builder, settings.Settings);
         if (settings.Warnings.Count > 0)
         {
             builder.AddStartup((system, _) =>
@@ -84,8 +84,11 @@ public static class ActorUdpHostingExtensions
         }
         TlsHosting.Add(builder, options, settings);
         if (options.Settings is { } change)
-            builder.AddHocon(change(settings.Settings).ToConfig(settings.Settings), HoconAddMode.Prepend);
+            Prepend(builder, change(settings.Settings));
     }
+
+    private static void Prepend(AkkaConfigurationBuilder builder, UdpSettings settings) =>
+        builder.AddHocon(settings.ToConfig(), HoconAddMode.Prepend);
 
     private static AkkaConfigurationBuilder WithProvider(AkkaConfigurationBuilder builder, ActorUdpOptions options)
     {
@@ -94,9 +97,8 @@ public static class ActorUdpHostingExtensions
         // WithClustering may follow, and doesn't replace the provider. Without it, Akka.Cluster starts, but joins no cluster.
         return builder
             .WithActorRefProvider(Provider)
-            .AddSetup(new LocalMode())
             .WithHealthCheck(HealthCheck, new UdpHealthCheck(), tags: ["ready", HealthCheck])
-            .AddStartup((system, _) => TlsHosting.RefuseIgnoredSecret(system))
+            .AddStartup((system, _) => TlsHosting.RequireProtection(system))
             .AddStartup((system, _) => WebRequests.FinishFirst(builder, system))
             .AddStartup((system, _) => ClusterHasStartedAsync((ExtendedActorSystem)system));
     }

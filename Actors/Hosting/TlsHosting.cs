@@ -4,6 +4,7 @@ using ActorUdp.Remote.Internals;
 using ActorUdp.Remote.Settings;
 using ActorUdp.Security;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Event;
 using Akka.Hosting;
@@ -17,7 +18,6 @@ internal static class TlsHosting
 {
     public static void Add(AkkaConfigurationBuilder builder, ActorUdpOptions options, SettingsSection settings)
     {
-        builder.AddStartup((system, _) => RequireProtection(system));
         var tls = options.Tls ?? settings.CreateTls();
         var secret = tls?.Secret ?? settings.Secret;
         if (secret is not null && !settings.Settings.TlsEnabled)
@@ -36,46 +36,59 @@ internal static class TlsHosting
         }
     }
 
-    /// <summary>Ends a node without TLS whose application has a secret in a section that it hasn't passed on.</summary>
-    public static void RefuseIgnoredSecret(ActorSystem system)
+    /// <summary>Ends a node that lacks a protection which its application has asked for. Most such nodes don't get so far.</summary>
+    public static void RequireProtection(ActorSystem system)
     {
-        if (NodeWiring.Of(system)?.Local is not { Core.Services.Tls: null } local
-            || DependencyResolver.For(system).Resolver.GetService<IConfiguration>() is not { } configuration)
+        try
         {
-            return;
+            if (NodeWiring.Of(system)?.Local is not { } local)
+                RequireOwnProvider((ExtendedActorSystem)system);
+            else if (DependencyResolver.For(system).Resolver.GetService<IConfiguration>() is { } configuration)
+                RefuseIgnored(configuration, local.Tls?.Node.Settings, local.Tls?.Node.Options ?? new());
         }
-        var keys = from section in configuration.GetChildren()
-                   where MisspeltSecrets.NameInSection(section.Key) is not null
-                   from entry in section.AsEnumerable()
-                   let name = MisspeltSecrets.NameInSection(entry.Key.Replace(':', '.'))
-                   where entry.Value is not null && name is not null && MisspeltSecrets.Meant(name, entry.Value) is not null
-                   select entry;
-        foreach (var (key, value) in keys)
+        catch (ConfigurationException)
         {
-            if (value is "")
-            {
-                local.Log.Warning("{Setting} is empty, and this node runs without TLS.", key);
-                continue;
-            }
             _ = system.Terminate();
-            throw new Akka.Configuration.ConfigurationException(
-                $"{key} is set, but this node would run without TLS. Pass the section ActorUdp to WithActorUdp, with the key "
-                + "Tls:Secret or Tls:SecretFile.");
+            throw;
         }
     }
 
-    // Another provider would ignore a secret or a mode.
-    private static void RequireProtection(ActorSystem system)
+    /// <summary>Refuses a protection in a section of the application that it hasn't passed to <c>WithActorUdp</c>.</summary>
+    /// <param name="configuration">The application's configuration.</param>
+    /// <param name="settings">The node's settings; null if it has no TLS.</param>
+    /// <param name="options">What code provides.</param>
+    /// <exception cref="ConfigurationException">The node would run without that protection.</exception>
+    public static void RefuseIgnored(IConfiguration configuration, UdpSettings? settings, TlsOptions options)
     {
-        if (NodeWiring.Of(system) is not null || !((ExtendedActorSystem)system).Provider.DefaultAddress.HasGlobalScope)
-            return;
-        var options = system.Settings.Setup.Get<TlsSetup>() is { HasValue: true } setup ? setup.Value.Options : new();
-        if (ModeRules.ModeOf(SettingsReader.Read(SettingKeys.SectionOf(system.Settings.Config), []), options) != TlsMode.Auto)
+        var hasNames = settings?.TlsPeerNames.Count > 0 || options.PeerNames.Count > 0;
+        var sections = configuration.GetChildren().Where(section => MisspeltSecrets.NameInSection(section.Key) is not null);
+        foreach (var (key, value) in sections.SelectMany(section => section.AsEnumerable()))
         {
-            _ = system.Terminate();
-            throw new Akka.Configuration.ConfigurationException(
+            var name = MisspeltSecrets.NameInSection(key.Replace(':', '.'));
+            if (value is null || name is null || MisspeltSecrets.Meant(name, value) is not { } meant)
+                continue;
+            var isMissing = settings is null || (meant == ProtectionKeys.PeerNames && !hasNames);
+            if (!isMissing)
+                continue;
+            throw new ConfigurationException(value.Length == 0
+                ? $"{key} {SettingsBinder.EmptyProtection}."
+                : $"{key} is set, but this node would run without that protection. Pass the section ActorUdp to WithActorUdp, with the "
+                    + $"key {DotNetSpelling.ToPascalCase(meant)}. A running cluster without TLS must begin with Tls:Mode = accept. "
+                    + "To run without it, remove the key.");
+        }
+    }
+
+    // Another provider would ignore our settings of TLS.
+    private static void RequireOwnProvider(ExtendedActorSystem system)
+    {
+        var options = system.Settings.Setup.Get<TlsSetup>() is { HasValue: true } setup ? setup.Value.Options : new();
+        var settings = SettingsReader.Read(SettingKeys.SectionOf(system.Settings.Config), []);
+        if (system.Provider.DefaultAddress.HasGlobalScope && ModeRules.ModeOf(settings, options) != TlsMode.Auto)
+        {
+            throw new ConfigurationException(
                 "A secret or actor-udp.tls.mode needs ActorUdp's provider. Call WithActorUdp() after WithActorRefProvider().");
         }
+        Protection.Decide(settings, options, AkkaPorts.OfOtherProvider(system));
     }
 
     // Of several such setups, only one applies. AkkaTls warns if that is another one.

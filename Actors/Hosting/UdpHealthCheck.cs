@@ -31,7 +31,7 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
             sentences.AddRange([.. section, $"See docs/troubleshooting.md#{section.Key}."]);
         if (health == ProblemHealth.Healthy)
         {
-            sentences.Add(core.Services.Settings.Path == PathKind.Tcp ? "Messages use TCP (actor-udp.path)." : "Messages use UDP.");
+            sentences.Add(core.Services.UsesOnlyTcp ? "Messages use TCP (actor-udp.path)." : "Messages use UDP.");
             if (peers.Count == 0)
                 sentences.Add("No other node is connected yet.");
         }

@@ -15,7 +15,8 @@ namespace ActorUdp.Hosting;
 
 /// <summary>
 /// The section <c>ActorUdp</c> of a program that passes no section to <c>WithActorUdp</c>. It is read if the node can't start
-/// without it, because it has the node's only keys. Otherwise, it is ignored with a warning: earlier releases ignore it, so a
+/// without it, because it has the node's only keys. A protection in it that the node lacks prevents the start.
+/// Otherwise, it is ignored with a warning: earlier releases ignore it, so a
 /// <c>ClusterId</c> in it would split the cluster during an upgrade.
 /// </summary>
 internal sealed class UnassignedSection
@@ -31,11 +32,8 @@ internal sealed class UnassignedSection
     {
         _builder = builder;
         builder.AddStartup((system, _) => WarnIfIgnored(system));
-        if (FindConfiguration(builder)?.GetSection(Name) is { } section
-            && (HasSecret(section) || section.GetSection("Tls").Exists()))
-        {
-            builder.WithExtensions(new WhenComplete(() => ReadIfNeeded(section)));
-        }
+        if (FindConfiguration(builder) is { } configuration && configuration.GetSection(Name).Exists())
+            builder.WithExtensions(new WhenComplete(() => Complete(configuration)));
     }
 
     private bool IsAssigned => _calls.Exists(options => options.Configuration is not null);
@@ -61,29 +59,33 @@ internal sealed class UnassignedSection
     }
 
     private static bool HasSecret(IConfigurationSection section) => section.AsEnumerable(makePathsRelative: true)
-        .Any(entry => entry.Value is [_, ..] && MisspeltSecrets.Meant(entry.Key.Replace(':', '.'), entry.Value) is not null);
+        .Any(entry => entry.Value is [_, ..]
+            && MisspeltSecrets.Meant(entry.Key.Replace(':', '.'), entry.Value) is ProtectionKeys.SecretFile or ProtectionKeys.Mode);
 
-    private void ReadIfNeeded(IConfigurationSection section)
+    private static bool HasAkkasTls(Config config) => config.GetStringList("akka.remote.enabled-transports", [])
+        .Select(transport => $"{transport}.enable-ssl").Append(RemotingInternals.EnableSsl)
+        .Any(key => config.GetBoolean(key, false));
+
+    /// <summary>The node must not open its ports without a protection that the section asks for.</summary>
+    private void Complete(IConfiguration configuration)
     {
-        if (IsAssigned || !IsNeeded(section))
+        if (IsAssigned || !ReferenceEquals(_builder.ActorRefProvider.GetOrElse(null!), ActorUdpHostingExtensions.Provider))
             return;
-
-        // Values from code replace those of the section.
-        _calls[0].Configuration = section;
-        _calls.ForEach(options => ActorUdpHostingExtensions.Apply(_builder, options));
-    }
-
-    private bool IsNeeded(IConfigurationSection section)
-    {
+        var section = configuration.GetSection(Name);
         var config = _builder.Configuration.GetOrElse(Config.Empty);
         var options = _builder.Setups.OfType<TlsSetup>().LastOrDefault()?.Options ?? new();
         var settings = options.Apply(SettingsReader.Read(SettingKeys.SectionOf(config), []));
-        var hasKeys = ModeRules.HasSecret(settings, options) || ModeRules.HasCertificate(settings, options)
-            || config.GetStringList("akka.remote.enabled-transports", [])
-                .Select(transport => $"{transport}.enable-ssl").Append(RemotingInternals.EnableSsl)
-                .Any(key => config.GetBoolean(key, false));
-        return !hasKeys && ReferenceEquals(_builder.ActorRefProvider.GetOrElse(null!), ActorUdpHostingExtensions.Provider)
-            && (HasSecret(section) || settings.TlsMode != TlsMode.Auto || settings.TlsEnabled);
+        var hasKeys = ModeRules.HasSecret(settings, options) || ModeRules.HasCertificate(settings, options) || HasAkkasTls(config);
+        var wantsKeys = settings.TlsMode != TlsMode.Auto || settings.TlsEnabled;
+        if (hasKeys || !(HasSecret(section) || (wantsKeys && section.GetSection("Tls").Exists())))
+        {
+            TlsHosting.RefuseIgnored(configuration, hasKeys ? settings : null, options);
+            return;
+        }
+
+        // Values from code replace those of the section.
+        _calls[0].Configuration = section;
+        _calls.ForEach(call => ActorUdpHostingExtensions.Apply(_builder, call));
     }
 
     private void WarnIfIgnored(ActorSystem system)

@@ -7,7 +7,7 @@ namespace ActorUdp.Remote;
 internal sealed class ConnectionProblems(
     LocalNode local, RemotePeers peers, PeerStatuses statuses, DepartedNodes departed, OtherProtocols protocols, ClusterFeatures? cluster)
 {
-    private bool WantsUdp => local.Settings.Path != PathKind.Tcp;
+    private bool WantsUdp => !local.Services.UsesOnlyTcp;
 
     public IEnumerable<Problem> Find()
     {

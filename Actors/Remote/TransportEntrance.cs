@@ -16,7 +16,7 @@ internal sealed class TransportEntrance(
 
     public long WaitingBytes => peers.Memory.Bytes;
 
-    public long UnserializedMessages => peers.Sum(peer => (long)peer.Forwarded.Count);
+    public long UnserializedMessages => peers.Unserialized;
 
     public long HeldMessages => cluster?.HeldMessages ?? 0;
 
@@ -32,7 +32,9 @@ internal sealed class TransportEntrance(
             .Select(address => AkkaAddresses.TryToPeer(address, out var name) ? name : Core.Identity.Address).Distinct(),
     ];
 
-    public bool StartsConfined => local.StartsConfined;
+    public bool IsConfined => local.StartsConfined;
+
+    public string? NeedForUdp => local.NeedForUdp;
 
     public bool HasUnknownPort =>
         local.Config.GetConfig(Section) is var akka && akka.GetInt("port") == 0 && akka.GetInt("public-port") > 0;

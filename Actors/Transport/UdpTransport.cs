@@ -32,17 +32,11 @@ public sealed class UdpTransport : IExtension
     internal UdpTransport(ExtendedActorSystem system)
     {
         var remoting = (system.Provider as IRemotingProvider)?.Remoting;
-        Settings = UdpSettings.CreateFromRoot(system.Settings.Config, remoting?.Defaults ?? new(), out var warnings);
+        var settings = UdpSettings.CreateFromRoot(system.Settings.Config, remoting?.Defaults ?? new(), out var warnings);
         foreach (var warning in warnings)
             TransportLog.Of(system).Warning("{Problem}", warning);
-        if (remoting is null && system.Provider.DefaultAddress is { HasGlobalScope: true } address
-            && !address.Protocol.Contains(".ssl.", StringComparison.Ordinal)
-            && Oversights.FindTlsBesideAkka(system.Settings.Config) is { } unprotected)
-        {
-            TransportLog.Of(system).Warning("{Problem}", unprotected);
-        }
-        Settings = remoting?.InForce(Settings) ?? Settings;
-        _core = new TransportCore(new NodeServices(system, Settings, remoting), remoting);
+        _core = new TransportCore(new NodeServices(system, remoting?.InForce(settings) ?? settings, remoting), remoting);
+        Settings = _core.Services.Settings;
         if (remoting is null && _core.Services.Tls is { Node.HasMode: true } && system.Provider.DefaultAddress.HasGlobalScope)
         {
             _core.Services.Log.Warning(
@@ -142,7 +136,7 @@ public sealed class UdpTransport : IExtension
     public void Register(string name, IActorRef recipient)
     {
         ArgumentNullException.ThrowIfNull(recipient);
-        Publish(name, new Recipient(recipient));
+        _core.Recipients.Register(name, new Recipient(recipient));
         _recipientWatcher.Tell(new RecipientWatcher.Registered(recipient), ActorRefs.NoSender);
     }
 
@@ -171,7 +165,7 @@ public sealed class UdpTransport : IExtension
     public void Register(string name, PayloadHandler handler)
     {
         ArgumentNullException.ThrowIfNull(handler);
-        Publish(name, new Recipient(handler));
+        _core.Recipients.Register(name, new Recipient(handler));
     }
 
     /// <summary>
@@ -189,7 +183,7 @@ public sealed class UdpTransport : IExtension
     public void Register(string name, PayloadBatchHandler handler)
     {
         ArgumentNullException.ThrowIfNull(handler);
-        Publish(name, new Recipient(handler));
+        _core.Recipients.Register(name, new Recipient(handler));
     }
 
     /// <summary>Removes the actor or handler registered under a name.</summary>
@@ -345,12 +339,6 @@ public sealed class UdpTransport : IExtension
                 $"Can't attach an environment to {system.Name}: its transport is already running. Attach it before UdpTransport.Get.");
         }
         TransportEnvironment.Attach(system, environment);
-    }
-
-    private void Publish(string name, Recipient recipient)
-    {
-        _core.Recipients.Register(name, recipient);
-        _core.Listener.NeedNetwork("receives from channels or streams");
     }
 
     private async Task<Done> EndStreamsAsync()

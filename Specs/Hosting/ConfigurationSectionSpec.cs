@@ -25,8 +25,8 @@ public sealed class ConfigurationSectionSpec
     [InlineData("""{ "ActorUdp": { "BulkShare": 0.25 } }""", "bulk-share = 0.25")]
     [InlineData("""{ "ActorUdp": { "IdleStrategy": "Backoff" } }""", "idle-strategy = backoff")]
     [InlineData("""{ "ActorUdp": { "Tls": { "Certificate": { "StoreLocation": "LocalMachine" } } } }""", "tls.certificate.store-location = local-machine")]
-    [InlineData("""{ "ActorUdp": { "Tls": { "PeerNames": ["b", "a"] } } }""", "tls.peer-names = [\"b\", \"a\"]")]
-    [InlineData("""{ "ActorUdp": { "Tls": { "PeerNames": [] } } }""", "tls.peer-names = []")]
+    [InlineData("""{ "ActorUdp": { "ThreadSafeSerializers": ["json", "bytes"] } }""", "thread-safe-serializers = [\"json\", \"bytes\"]")]
+    [InlineData("""{ "ActorUdp": { "FastMessages": [] } }""", "fast-messages = []")]
     [InlineData("""{ "ActorUdp": { "NodeName": "a \"b\" \\ # ${c}" } }""", "node-name = \"a \\\"b\\\" \\\\ # ${c}\"")]
     public async Task Values_may_be_written_as_in_NET_or_as_in_HOCON(string json, string line) =>
         Assert.Contains($"actor-udp.{line}", $"{await Settings(Json(json))}".Split(Environment.NewLine));
@@ -98,6 +98,8 @@ public sealed class ConfigurationSectionSpec
     [InlineData("""{ "NodeName": "a", "node-name": "b" }""", ": is also set as ActorUdp:")]
     [InlineData("""{ "HeartbeatInterval": "2 s", "UnreachableTimeout": "5 s" }""", "ActorUdp:UnreachableTimeout = 5 s: must be more than 3 × HeartbeatInterval; ")]
     [InlineData("""{ "SendQueue": { "low-watermark": 0.8, "HighWatermark": 0.75 } }""", "ActorUdp:SendQueue:low-watermark = 0.8: must be less than SendQueue:HighWatermark (SendQueue:HighWatermark = 0.75)")]
+    [InlineData("""{ "Tls": { "PeerNames": [] } }""", "ActorUdp:Tls:PeerNames: is empty")]
+    [InlineData("""{ "Tls": { "TrustedCas": "a" } }""", "ActorUdp:Tls:TrustedCas: unknown key, so this node wouldn't use TLS as intended")]
     [InlineData("""{ "Tls": { "Enabled": true } }""", "ActorUdp:Tls:Certificate:Path = \"\": must be a folder with tls.crt, tls.key and ca.crt")]
     public void Errors_name_the_key_as_it_is_written(string section, string error)
     {
@@ -120,7 +122,7 @@ public sealed class ConfigurationSectionSpec
     [Theory]
     [Trait("Category", "Slow")]
     [InlineData("""{ "MaximumMesageSize": 1 }""", "ActorUdp:MaximumMesageSize: unknown key, ignored. Did you mean ActorUdp:MaximumMessageSize?")]
-    [InlineData("""{ "Tls": { "TrustedCas": "a" } }""", "ActorUdp:Tls:TrustedCas: unknown key, ignored. Did you mean ActorUdp:Tls:TrustedCa?")]
+    [InlineData("""{ "Tls": { "RefreshIntervall": "1 s" } }""", "ActorUdp:Tls:RefreshIntervall: unknown key, ignored. Did you mean ActorUdp:Tls:RefreshInterval?")]
     [InlineData("""{ "Cats": { "and \"dogs\"": 1 } }""", "ActorUdp:Cats: unknown key, ignored")]
     [InlineData("""{ "GracePeriod": "00:30" }""", "two parts are hours and minutes, so it means 30 minutes. Write 30 s or 30 m")]
     public async Task Unknown_keys_and_doubtful_values_are_logged(string section, string warning)

@@ -3,10 +3,12 @@ using System.Net.NetworkInformation;
 using ActorUdp.Configuration;
 using ActorUdp.Remote.Settings;
 using Akka.Actor.Setup;
+using Akka.Configuration;
+using Akka.Remote;
 
 namespace ActorUdp.Specs.Hosting;
 
-/// <summary>Other machines can't reach a program that calls <c>WithActorUdp</c>, but configures no remoting.</summary>
+/// <summary>Other machines can't reach a node to which no setting gives an address.</summary>
 public sealed class LocalModeSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
@@ -20,48 +22,55 @@ public sealed class LocalModeSpec
 
         var tcp = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Where(one => one.Port == node.Address.Port);
         Assert.Equal(IPAddress.Loopback, Assert.Single(tcp).Address.MapToIPv4());
-        Assert.Equal(IPAddress.Loopback, UdpOf(node).Address);
+        Assert.Equal(IPAddress.Loopback, UdpOf(node.System).Address);
         Assert.Equal("0.0.0.0", node.Address.Host);
     }
 
     [Fact]
-    public async Task A_program_with_channels_gets_its_port_and_a_warning()
+    public async Task A_recipient_gets_messages_from_this_machine_and_opens_nothing()
     {
         await using HostedNode node = await Start(), client = await HostedNode.StartRemoting();
-        var warnings = new Warnings(node.System);
+        var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        UdpTransport.Get(node.System).Register("orders", (in ReceivedPayload _) => { });
+        UdpTransport.Get(node.System).Register("orders", (in ReceivedPayload _) => arrived.TrySetResult());
+        UdpTransport.Get(client.System).Open($"127.0.0.1:{node.Address.Port}", ChannelKind.Ordinary, "orders").TrySend("an order"u8);
 
-        await warnings.Contain("receives from channels or streams", "without TLS", "WithRemoting");
-        Assert.Equal(new(IPAddress.Any, node.Address.Port!.Value), UdpOf(node));
-        await UdpTransport.Get(client.System).ConnectAsync($"127.0.0.1:{node.Address.Port}").WaitAsync(_timeout);
+        await arrived.Task.WaitAsync(_timeout);
+        Assert.Equal(new(IPAddress.Loopback, node.Address.Port!.Value), UdpOf(node.System));
     }
 
-    [Theory]
-    [InlineData("127.0.0.1:1", false)]
-    [InlineData("localhost:1", false)]
-    [InlineData("0.0.0.0:1", false)]
-    [InlineData("10.0.0.1:1", true)]
-    [InlineData("shop:1", true)]
-    public void So_does_the_client_of_another_machine(string peer, bool needsPort) =>
-        Assert.Equal(needsPort, Endpoints.PeerLocation.MayBeOtherMachine(PeerAddress.Parse(peer)));
+    [Fact]
+    public async Task A_node_without_TCP_and_without_a_host_name_only_listens_on_loopback()
+    {
+        await using var node = await HostedNode.Start(akka => akka.WithActorUdp().AddHocon(
+            """
+            akka.remote.enabled-transports = [akka.remote.actor-udp]
+            akka.remote.actor-udp.transport-class = "ActorUdp.Remote.UdpAddressTransport, ActorUdp.Remote"
+            """,
+            HoconAddMode.Prepend));
+
+        Assert.Equal(IPAddress.Loopback, UdpOf(node.System).Address);
+    }
 
     [Theory]
     [InlineData("", true)]
     [InlineData("akka.remote.log-sent-messages = on", true)]
     [InlineData("akka.remote.dot-netty.tcp.port = 2552", false)]
+    [InlineData("akka.remote.dot-netty.tcp.hostname = \"\"", false)]
     [InlineData("akka.remote.helios.tcp.hostname = shop", false)]
     [InlineData("akka.remote.enabled-transports = [own]", false)]
     [InlineData("akka.cluster.seed-nodes = [\"akka.tcp://shop@a:1\"]", false)]
-    public void Any_address_configures_remoting(string settings, bool isLocal) => Assert.Equal(
-        isLocal, LocalMode.Applies(ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(settings), new LocalMode())));
-
-    private static IPEndPoint UdpOf(HostedNode node) => UdpTransport.Get(node.System).Core.Listener.LocalEndPoint;
-
-    private static Task<HostedNode> Start() => HostedNode.Start(akka =>
+    public void Any_address_configures_remoting(string settings, bool isLocal)
     {
-        akka.WithActorUdp().AddHocon($"{Warnings.Settings}\nakka.remote.dot-netty.tcp.port = 0", HoconAddMode.Prepend);
-        Assert.Equal(1, akka.Setups.RemoveWhere(setup => setup is LocalMode));
-        akka.AddSetup(new LocalMode { AddressKeys = OwnSection.AddressKeys.Except(["port"]) });
-    });
+        var akka = ConfigurationFactory.FromResource("Akka.Remote.Configuration.Remote.conf", typeof(RemoteSettings).Assembly);
+
+        Assert.Equal(isLocal, LocalMode.Applies(ActorSystemSetup.Empty, ConfigurationFactory.ParseString(settings).WithFallback(akka)));
+    }
+
+    private static IPEndPoint UdpOf(ActorSystem system) => UdpTransport.Get(system).Core.Listener.LocalEndPoint;
+
+    private static Task<HostedNode> Start() => HostedNode.Start(akka => akka
+        .WithActorUdp()
+        .AddHocon($"akka.remote.dot-netty.tcp.port = {Ports.Reserve()}", HoconAddMode.Prepend)
+        .AddSetup(new LocalMode { AddressKeys = OwnSection.AddressKeys.Except(["port"]) }));
 }

@@ -38,7 +38,7 @@ public sealed class SecretSpec
     [InlineData("Tls:SecretFil", "shop.secret", "Did you mean ActorUdp:Tls:SecretFile?")]
     [InlineData("SecretFile", "shop.secret", "Did you mean ActorUdp:Tls:SecretFile?")]
     [InlineData("Tsl:SecretFile", "shop.secret", "Did you mean ActorUdp:Tls:SecretFile?")]
-    [InlineData("TlsMode", "Require", "Did you mean ActorUdp:Tls:Mode?")]
+    [InlineData("TslMode", "Require", "Did you mean ActorUdp:Tls:Mode?")]
     [InlineData("Secret", null, "Its key is ActorUdp:Tls:Secret")]
     public async Task A_mistake_does_not_start_a_node_without_TLS(string key, string? value, string cause)
     {

@@ -20,6 +20,9 @@ internal sealed class FaultyNetwork : IDatagramNetwork
     /// <summary>Returns the addresses of a host name; by default the system does.</summary>
     public Func<string, Task<IPAddress[]>> Names { get; set; } = SystemNetwork.Instance.Resolve;
 
+    /// <summary>Whether another program listens on a TCP port; by default none does.</summary>
+    public Func<int, bool> Listeners { get; init; } = _ => false;
+
     /// <summary>The clock of the nodes in this network.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
@@ -33,6 +36,8 @@ internal sealed class FaultyNetwork : IDatagramNetwork
         Socket(SystemNetwork.Instance.Connect(remote, Buffers(buffers), maximumDatagram));
 
     public Task<IPAddress[]> Resolve(string host) => Names(host);
+
+    public bool HasTcpListener(int port) => Listeners(port);
 }
 
 /// <summary>A socket of the system. Specs override how it sends.</summary>

@@ -11,8 +11,8 @@ namespace ActorUdp.Specs;
 /// </remarks>
 public static class Ports
 {
-    // Systems give only higher ports to sockets that ask for any.
-    private const int First = 12_000, Count = 10_000;
+    // Systems give only higher ports to sockets that ask for any. A node would take a listener on a lower one for a service mesh.
+    private const int First = 16_000, Count = 8_000;
 
     // The UDP port after a reserved one tells other processes that it is taken.
     private static readonly ConcurrentBag<Socket> _claims = [];

@@ -65,6 +65,19 @@ internal sealed class AkkaReference
     /// <summary>A size in bytes. Null: it is missing or invalid.</summary>
     public static long? SizeOf(HoconValue? value) => SettingUnits.TryParseSize(TextOf(value) ?? "", out var size) ? size : null;
 
+    /// <summary>Whether the application has set a key of Akka.Remote, even if its value equals the default.</summary>
+    /// <param name="config">A configuration whose last fallback with this key is Akka's.</param>
+    /// <param name="key">The key.</param>
+    public static bool IsWritten(Config config, string key)
+    {
+        if (config.GetValue(key) is not { } value)
+            return false;
+
+        // Akka's merging keeps the elements of a value.
+        var lowest = Choices.LayersOf(config).Select(layer => layer.GetValue(key)).Last(found => found is not null);
+        return !ReferenceEquals(value.Values.FirstOrDefault(), lowest.Values.FirstOrDefault()) || !Core.IsDefault(key, value);
+    }
+
     /// <summary>Whether a value means the same as the default of a key.</summary>
     public bool IsDefault(string key, HoconValue value)
     {

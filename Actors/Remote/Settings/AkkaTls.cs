@@ -36,7 +36,8 @@ internal static class AkkaTls
     {
         var own = setup.Get<TlsSetup>() is { HasValue: true } found ? found.Value : null;
         var defaults = Add(RemoteDefaults.Settings, config, section);
-        if (own is null && !defaults.TlsEnabled && SettingKeys.SectionOf(config).IsEmpty)
+        var ports = PortsOf(setup, config, section);
+        if (own is null && !defaults.TlsEnabled && ports.Unapplied is null && SettingKeys.SectionOf(config).IsEmpty)
             return null;
         var options = own?.Options ?? new TlsOptions();
         if (ModeRules.ModeOf(UdpSettings.Read(SettingKeys.SectionOf(config), defaults), options) is not TlsMode.Auto and var mode)
@@ -60,7 +61,7 @@ internal static class AkkaTls
             foreach (var ignored in FindIgnored(setup, options, settings, config, section))
                 log.Warning("{Problem}", ignored);
         }
-        var context = TlsContext.Create(settings, options, log, time);
+        var context = TlsContext.Create(settings, options, log, time, ports);
         if (own is not null)
             own.Context = context;
         return context;
@@ -158,7 +159,42 @@ internal static class AkkaTls
                 Validator = options.Validator ?? shared.Validator,
             };
         }
-        return TlsContext.Create(settings, options, log, time)!;
+
+        // Our own TCP transport then has all ports.
+        return TlsContext.Create(settings, options, log, time, new() { HasTls = defaults.TlsEnabled })!;
+    }
+
+    /// <summary>What Akka's transports do at a node without a mode.</summary>
+    private static AkkaPorts PortsOf(ActorSystemSetup setup, Config config, string section)
+    {
+        var transports = TransportSections.Names(config).Where(name => RemoteDefaults.IsTcp(config.GetConfig(name))).ToList();
+        var plain = transports.Find(name => !IsOn(config.GetConfig(name)));
+        var encrypted = transports.Find(name => IsOn(config.GetConfig(name)));
+        return new()
+        {
+            HasTls = IsOn(config.GetConfig(section)),
+            Unapplied = encrypted is null ? FindUnapplied(setup, config, section) : null,
+            Open = plain is null ? null : $"the transport {plain}. Set actor-udp.tls.mode = require, or remove that transport.",
+            WithOwnRules = encrypted is null || UsesOptions(setup)
+                ? null
+                : $"the transport {encrypted}, which has Akka's own rules. To apply it there, too, set actor-udp.tls.mode = require. "
+                    + "To accept all certificates that Akka accepts, remove that setting.",
+        };
+    }
+
+    /// <summary>Finds a setting of Akka that asks for TLS at a node whose transports have none.</summary>
+    private static string? FindUnapplied(ActorSystemSetup setup, Config config, string section)
+    {
+        string[] sections = [section, TransportSections.Default];
+        if (Array.Find(sections, name => TransportSections.HasSsl(config, name)) is { } enabled)
+            return $"{enabled}.enable-ssl";
+
+        // An application may keep its certificate, and turn TLS off for some environments.
+        if (Array.Exists(sections, name => AkkaReference.IsWritten(config, $"{name}.enable-ssl")))
+            return null;
+        if (setup.Get<DotNettySslSetup>().HasValue)
+            return nameof(DotNettySslSetup);
+        return Array.Find(sections, name => NamesCertificate(config, name, other: null)) is { } named ? $"{named}.ssl.certificate" : null;
     }
 
     private static bool IsOn(Config? transport) =>
@@ -187,14 +223,9 @@ internal static class AkkaTls
                 yield return $"require-mutual-authentication = off {NotOnTcp}, where TlsOptions requires a certificate.";
             yield break;
         }
-        var ignored = options.Shared is null ? nameof(TlsOptions)
-            : options.Validator is not null ? "TlsOptions.Validator"
-            : options.PeerNames.Count > 0 ? "TlsOptions.PeerNames"
-            : settings.TlsPeerNames.Count > 0 ? SettingKeys.Of(nameof(UdpSettings.TlsPeerNames)).FullName
-            : null;
         var origin = setup.Get<DotNettySslSetup>().HasValue ? nameof(DotNettySslSetup) : $"{section}.ssl";
-        if (ignored is not null)
-            yield return $"{ignored} {NotOnTcp}, which follows {origin}. For both, provide the certificate only in WithActorUdp.";
+        if (options.Shared is null)
+            yield return $"{nameof(TlsOptions)} {NotOnTcp}, which follows {origin}. For both, provide the certificate only in WithActorUdp.";
     }
 
     private static UdpSettings AddRules(UdpSettings defaults, DotNettySslSetup? akka, Config config, string section) => defaults with

@@ -4,9 +4,10 @@ using Akka.Actor.Setup;
 namespace ActorUdp.Remote.Settings;
 
 /// <summary>
-/// Says that <c>WithActorUdp</c> has chosen the provider. If nothing gives the node an address, it would have no port
-/// without ActorUdp. So it listens only on loopback, until the program itself uses the network.
+/// If no setting gives a node an address, it only listens on loopback. Akka's default would open port 2552 to all machines,
+/// which nobody has asked for. The node can still dial others, which answer over its connections.
 /// </summary>
+/// <remarks>Only specs add this setup to an actor system.</remarks>
 internal sealed class LocalMode : Setup
 {
     private static readonly string[] _sections = [TransportSections.Default, TransportSections.Legacy];
@@ -17,27 +18,21 @@ internal sealed class LocalMode : Setup
     /// <summary>The keys that give a node an address. Specs leave out the port, which they must set.</summary>
     public IEnumerable<string> AddressKeys { get; init; } = OwnSection.AddressKeys;
 
-    public static bool Applies(ActorSystemSetup setup)
-    {
-        if (setup.Get<LocalMode>() is not { HasValue: true, Value: var mode })
-            return false;
-
-        // Without Akka's defaults, so that port = 2552 counts, too.
-        var written = setup.Get<BootstrapSetup>().FlatSelect(bootstrap => bootstrap.Config).GetOrElse(Config.Empty);
-        return written.IsEmpty || !mode.ConfiguresRemoting(written);
-    }
+    /// <param name="setup">The setup of the actor system.</param>
+    /// <param name="config">Its configuration, with the defaults of Akka.Remote.</param>
+    public static bool Applies(ActorSystemSetup setup, Config config) => !setup.Get<LocalMode>().GetOrElse(new()).ConfiguresRemoting(config);
 
     /// <summary>Called for each new actor. Changes the one that creates Akka's transports.</summary>
     public static Props Confine(Props props, ActorPath path) => RemotingInternals.IsEndpointManager(path)
         ? RemotingInternals.WithSettings(props, TransportSections.At(TransportSections.Default, Confinement))
         : props;
 
-    private bool ConfiguresRemoting(Config written)
+    private bool ConfiguresRemoting(Config config)
     {
-        if (written.HasPath(TransportSections.Enabled) || written.GetStringList(RemoteSettingsValidator.SeedNodes, []).Count > 0)
+        if (TransportSections.Names(config) is not [TransportSections.Default])
             return true;
-        if (OwnSection.ChosenAddressKeys(written).Length > 0)
+        if (config.GetStringList(RemoteSettingsValidator.SeedNodes, []).Count > 0)
             return true;
-        return _sections.Any(section => AddressKeys.Any(key => written.HasPath($"{section}.{key}")));
+        return _sections.Any(section => AddressKeys.Any(key => AkkaReference.IsWritten(config, $"{section}.{key}")));
     }
 }

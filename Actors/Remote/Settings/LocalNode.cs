@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
@@ -14,36 +13,33 @@ internal sealed class LocalNode
 {
     private readonly ILoggingAdapter _directLog;
 
-    // Akka starts its loggers after the constructor.
-    private readonly string? _legacyProblem;
-
+    /// <exception cref="ConfigurationException">A setting is invalid.</exception>
     public LocalNode(ActorSystemImpl system, RemoteActorRefProvider provider)
     {
         (System, Provider, _directLog) = (system, provider, TransportLog.Of(system));
         Log = EventQueue.Of(system).Wrap(_directLog);
         Checks = new(Log);
-        var config = system.Settings.Config;
-        StartsConfined = LocalMode.Applies(system.Settings.Setup);
-        try
-        {
-            Configure(TransportSections.Resolve(config));
-        }
-        catch (Exception e) when (TransportSections.HasLegacy(config))
-        {
-            // Releases up to 0.5.0 didn't read the section, and their configurations must still start.
-            Tls?.Dispose();
-            Configure(TransportSections.Resolve(config, OwnSection.IsAddress));
-            _legacyProblem = $"ActorUdp only takes the address from {TransportSections.Legacy}, and no settings of TLS, because "
-                + $"of this problem: {TransportSections.AsWritten(config, e.Message)}";
-        }
+        StartsConfined = LocalMode.Applies(system.Settings.Setup, system.Settings.Config);
+        Config = TransportSections.Resolve(system.Settings.Config);
+        var akka = provider.RemoteSettings;
+        UdpSettings.ThrowIfAny([.. RemoteSettingsValidator.Check(Config, akka.TransportNames)]);
+        foreach (var (section, transport) in akka.TransportNames.Zip(akka.Transports))
+            transport.Config = Config.GetConfig(section);
+        Limits = new(Config);
+        Patience = RemoteDefaults.PatienceOf(Config, akka, Limits);
 
-        // DotNetty wouldn't start either, but with a mode, those releases did.
-        if (Tls is { Node.HasMode: true } && TransportSections.HasLegacy(config)
-            && Tcp.FindAddressProblem() is { } problem)
+        // Akka's own transport starts next, and may use the same certificate.
+        var environment = TransportEnvironment.Of(system);
+        Chosen = SettingsReader.Read(OwnSection.In(Config), [], RemoteDefaults.Settings);
+        Tls = AkkaTls.Create(system.Settings.Setup, Config, akka.TransportNames[0], Log, environment.Time);
+        if (Tls is { Node.HasMode: true })
+            TcpSettings.Validate(Config, Tls.Node.Mode);
+        NeedForUdp = TcpProtection.FindNeedForUdp(Config, Chosen, hasCluster: provider is Akka.Cluster.ClusterActorRefProvider);
+        OnlyTcpProtection = TcpProtection.Find(Config, Chosen, Tls?.Settings.TlsMode ?? TlsMode.Auto, environment.Network);
+        if (OnlyTcpProtection is not null && NeedForUdp is not null)
         {
-            Tls.Dispose();
-            Configure(TransportSections.Resolve(config, static _ => false));
-            _legacyProblem = $"ActorUdp ignores {TransportSections.Legacy}, because {problem}. Correct or remove that section.";
+            Tls?.Dispose();
+            throw new ConfigurationException(PathRule.Conflict(OnlyTcpProtection, NeedForUdp));
         }
     }
 
@@ -59,6 +55,18 @@ internal sealed class LocalNode
 
     /// <summary>Whether the <see cref="LocalMode"/> applies.</summary>
     public bool StartsConfined { get; }
+
+    /// <summary>The settings of section <c>actor-udp</c>, for decisions before the transport exists. It rejects invalid ones later.</summary>
+    public UdpSettings Chosen { get; }
+
+    /// <summary>What UDP would bypass, so that this node only uses TCP; null if nothing.</summary>
+    public string? OnlyTcpProtection { get; }
+
+    /// <summary>The setting that needs UDP; null if there is none.</summary>
+    public string? NeedForUdp { get; }
+
+    /// <summary>The value of <c>path</c> that the node starts with.</summary>
+    public PathKind Path => OnlyTcpProtection is null ? Chosen.Path : PathKind.Tcp;
 
     public string Section => Provider.RemoteSettings.TransportNames[0];
 
@@ -102,13 +110,13 @@ internal sealed class LocalNode
     public DeliveryExecutor Control { get; private set; } = null!;
 
     /// <summary>The configuration of the actor system, with the values in force in the sections of Akka's transports.</summary>
-    public Config Config { get; private set; }
+    public Config Config { get; }
 
-    public RaisedLimits Limits { get; private set; }
+    public RaisedLimits Limits { get; }
 
-    public TlsContext? Tls { get; private set; }
+    public TlsContext? Tls { get; }
 
-    public Patience Patience { get; private set; }
+    public Patience Patience { get; }
 
     /// <summary>For a line about each message. A slow logger slows the caller, so that no line is left out.</summary>
     public ILoggingAdapter MessageLog => EndpointThread.IsCurrent ? Log : _directLog;
@@ -125,16 +133,14 @@ internal sealed class LocalNode
     /// <summary>Akka's own remoting has started, and the transport starts next.</summary>
     public void Start()
     {
-        if (_legacyProblem is not null)
-            _directLog.Warning("{Problem}", _legacyProblem);
+        if (OnlyTcpProtection is not null)
+            _directLog.Warning("{Problem}", PathRule.Explain(OnlyTcpProtection));
         if (StartsConfined)
-            _directLog.Info("Nothing configures remoting, so this node only listens on 127.0.0.1.");
+            _directLog.Info("No setting gives this node an address, so it only listens on 127.0.0.1.");
         AkkaTls.Start(this);
         string[] protocols = [.. Provider.Transport.Addresses.Select(address => address.Protocol)];
         UdpSettings.ThrowIfAny([.. RemoteSettingsValidator.CheckSeedNodes(System.Settings.Config, protocols)]);
         HasTcp = RemoteDefaults.IsTcp(Config.GetConfig(Section));
-        if (Tls is null && NodeWarnings.FindUnusedTls(Config) is { } unused)
-            Log.Warning("{Problem}", TransportSections.AsWritten(System.Settings.Config, unused.Message));
     }
 
     public void Attach(TransportCore core)
@@ -142,22 +148,5 @@ internal sealed class LocalNode
         Core = core;
         Messages = DeliveryExecutor.ForMessages(System);
         Control = DeliveryExecutor.ForControl(System);
-    }
-
-    /// <exception cref="ConfigurationException">A setting is invalid.</exception>
-    [MemberNotNull(nameof(Config), nameof(Limits), nameof(Patience))]
-    private void Configure(Config config)
-    {
-        var akka = Provider.RemoteSettings;
-        UdpSettings.ThrowIfAny([.. RemoteSettingsValidator.Check(config, akka.TransportNames)]);
-        foreach (var (section, transport) in akka.TransportNames.Zip(akka.Transports))
-            transport.Config = config.GetConfig(section);
-        (Config, Limits) = (config, new(config));
-        Patience = RemoteDefaults.PatienceOf(config, akka, Limits);
-
-        // Akka's own transport starts next, and may use the same certificate.
-        Tls = AkkaTls.Create(System.Settings.Setup, config, akka.TransportNames[0], Log, TransportEnvironment.Of(System).Time);
-        if (Tls is { Node.HasMode: true })
-            TcpSettings.Validate(config, Tls.Node.Mode);
     }
 }

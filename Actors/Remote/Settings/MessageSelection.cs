@@ -33,6 +33,9 @@ internal sealed class MessageSelection
         }
     }
 
+    /// <summary>The value of the setting in a whole configuration. The transport rejects an invalid one when it starts.</summary>
+    public static TextList In(Config root) => SettingsReader.Read(OwnSection.In(root), []).FastMessages;
+
     public bool Includes(Type type) => _rules.Exists(rule => rule(type));
 
     private static Assembly Load(string text, string name, Func<AssemblyName, Assembly> load)

@@ -26,20 +26,9 @@ internal static class NodeWarnings
             .. RiskySettings.Find(config, settings, hasCluster),
             .. new RaisedLimits(resolved).FindStricter(settings).Select(problem => TransportSections.AsWritten(config, problem)),
             .. UnusedSettings.Find(config, hasTcp, hasCluster, hasCertificate),
-            .. TcpOnlySettings.Find(config),
+            .. TcpOnlySettings.Find(config, settings.Path),
         ];
     }
-
-    /// <summary>Finds Akka's TLS at a node without TCP. The message is a whole line for the log.</summary>
-    /// <param name="resolved">The result of <see cref="TransportSections.Resolve"/>.</param>
-    public static ConfigurationProblem? FindUnusedTls(Config resolved) =>
-        !RemoteDefaults.IsTcp(resolved.GetConfig(TransportSections.Names(resolved)[0]))
-        && TransportSections.HasSsl(resolved, TransportSections.Default)
-            ? ConfigurationProblem.Warning(
-                RemotingInternals.EnableSsl, "on",
-                $"This node doesn't encrypt its messages: {RemotingInternals.EnableSsl} has no effect without that transport. "
-                    + "Configure actor-udp.tls instead.")
-            : null;
 
     /// <summary>Logs the list. Nothing in it prevents the start.</summary>
     public static void Log(LocalNode local, UdpSettings settings)

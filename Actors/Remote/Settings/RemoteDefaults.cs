@@ -12,7 +12,7 @@ internal static class RemoteDefaults
 {
     private const long MiB = 1 << 20;
     private const int Lanes = 16;
-    private const string HandshakeTimeout = "actor-udp.handshake-timeout";
+    private const string HandshakeTimeout = "handshake-timeout";
 
     /// <summary>
     /// How many bytes of messages may wait for all nodes together: half of the memory that the process may use. Containers limit it.
@@ -85,9 +85,13 @@ internal static class RemoteDefaults
     {
         var port = transport.GetInt("port");
         var hostname = AkkaAddresses.WithoutBrackets(transport.GetString("hostname", "")?.Trim() ?? "");
+
+        // Without a name, DotNetty listens on all addresses, and a node without TCP on loopback.
+        var isPublic = IsTcp(transport) || transport.GetString("public-hostname", "") is [_, ..];
+        var unnamed = isPublic ? "0.0.0.0" : "127.0.0.1";
         return Settings with
         {
-            Hostname = hostname.Length == 0 ? "0.0.0.0" : hostname,
+            Hostname = hostname.Length == 0 ? unnamed : hostname,
             Port = port == 0 ? address.Port!.Value : port,
             PublicHostname = AkkaAddresses.WithoutBrackets(address.Host),
             PublicPort = address.Port!.Value,
@@ -119,7 +123,8 @@ internal static class RemoteDefaults
     public static Patience PatienceOf(Config config, RemoteSettings settings, RaisedLimits limits)
     {
         // An application may have set it for ActorUdp alone.
-        var answer = OwnSection.Sets(config, HandshakeTimeout) ? config.GetTimeSpan(HandshakeTimeout) : limits.FirstAnswer;
+        var own = OwnSection.In(config);
+        var answer = OwnSection.Sets(own, HandshakeTimeout) ? own.GetTimeSpan(HandshakeTimeout) : limits.FirstAnswer;
         return new Patience(
             MonotonicNanos.ToNanos(answer),
             MonotonicNanos.ToNanos(settings.RetryGateClosedFor),

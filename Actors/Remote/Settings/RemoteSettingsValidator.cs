@@ -1,4 +1,5 @@
 using ActorUdp.Configuration;
+using Akka.Configuration.Hocon;
 
 namespace ActorUdp.Remote.Settings;
 
@@ -31,10 +32,11 @@ internal static class RemoteSettingsValidator
             yield return Wrong(QuarantineAfterSilence, config.GetString(QuarantineAfterSilence), Problem);
         }
         var section = transports[0];
-        foreach (var key in OwnSection.ChosenAddressKeys(config))
+        var choices = OwnSection.In(config);
+        foreach (var key in OwnSection.ChosenAddressKeys(config).Where(key => !Agrees(choices.GetValue(key), config.GetValue($"{section}.{key}"))))
         {
             var problem = $"is not allowed with Akka.Remote, which uses the address of {section}. Remove the setting.";
-            yield return Wrong(key, config.GetString(key), problem);
+            yield return Wrong($"{OwnSection.Name}.{key}", choices.GetString(key), problem);
         }
 
         // Before Akka opens its port without TLS.
@@ -45,13 +47,13 @@ internal static class RemoteSettingsValidator
         var transport = config.GetConfig(section);
         var isEnabled = transport.GetBoolean("enable-ssl", false);
         if (RemoteDefaults.IsTcp(transport)
-            && OwnSection.Sets(config, TlsEnabled)
+            && OwnSection.Sets(choices, ProtectionKeys.Enabled)
             && SettingsReader.Read(SettingKeys.SectionOf(config), []) is { TlsMode: TlsMode.Auto, TlsSecretFile: "" } own
             && own.TlsEnabled != isEnabled)
         {
             var akka = $"{section}.enable-ssl";
             var problem = $"{akka} = {(isEnabled ? "on" : "off")} applies to TCP and UDP. Set only {akka}.";
-            yield return Wrong(TlsEnabled, config.GetString(TlsEnabled), problem);
+            yield return Wrong(TlsEnabled, choices.GetString(ProtectionKeys.Enabled), problem);
         }
     }
 
@@ -92,6 +94,10 @@ internal static class RemoteSettingsValidator
 
     public static ConfigurationProblem Wrong(string key, string value, string message) =>
         new(ProblemSeverity.Error, key, value, message, ProblemKind.Relation);
+
+    // Settings from code keep each choice. Port 0 and an empty name leave the choice to the node.
+    private static bool Agrees(HoconValue own, HoconValue? akka) =>
+        SettingText.IsChosen(own) && (own.GetString() is "" or "0" || own.GetString() == akka?.GetString());
 
     private static string AdviceFor(string seed, IReadOnlyCollection<string> protocols)
     {

@@ -9,15 +9,12 @@ internal static class RiskySettings
     private const string StableAfter = "akka.cluster.split-brain-resolver.stable-after";
     private const string Margin = "akka.cluster.down-removal-margin";
     private const string Downing = "akka.cluster.downing-provider-class";
-    private const string Serializers = "akka.actor.serializers";
 
     // Akka's default.
     private static readonly TimeSpan _margin = TimeSpan.FromSeconds(20);
 
     // A longer pause is meant for a debugger.
     private static readonly TimeSpan _longestPause = TimeSpan.FromMinutes(5);
-
-    private static readonly string[] _ownAssemblies = ["Akka", "ActorUdp.Remote", "ActorUdp.Hyperion", "ActorUdp.FastMessages"];
 
     public static IEnumerable<ConfigurationProblem> Find(Config config, UdpSettings settings, bool hasCluster) =>
     [
@@ -27,7 +24,6 @@ internal static class RiskySettings
         .. config.HasPath("phobos")
             ? [Warning("phobos", null, "Phobos and ActorUdp are both providers, and an actor system can only have one")]
             : (ConfigurationProblem[])[],
-        .. OfSerializers(config),
     ];
 
     /// <summary>Finds TLS that still accepts plain connections.</summary>
@@ -86,14 +82,4 @@ internal static class RiskySettings
         if (AkkaReference.DurationOf(config.GetValue(key)) > _longestPause)
             yield return Warning(key, config.GetString(key), "Akka needs this long to notice a failed machine. Don't use it in production");
     }
-
-    /// <summary>Names the serializers of the application.</summary>
-    public static IEnumerable<ConfigurationProblem> OfSerializers(Config config) =>
-        from item in config.GetValue(Serializers)?.GetObject()?.Items ?? []
-        let type = AkkaReference.TextOf(item.Value) ?? ""
-        where type[(type.LastIndexOf(']') + 1)..].Split(',', StringSplitOptions.TrimEntries) is [_, var assembly, ..]
-            && !_ownAssemblies.Contains(assembly) && !assembly.StartsWith("Akka.", StringComparison.Ordinal)
-        select Note(
-            $"{Serializers}.{item.Key}", type,
-            "this serializer must be thread-safe, because ActorUdp calls it on many threads at once. Otherwise, messages arrive changed");
 }

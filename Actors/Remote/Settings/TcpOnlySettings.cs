@@ -30,7 +30,8 @@ internal static class TcpOnlySettings
         .Any(item => _onlyDotNetty.Contains(item.Key) && IsChanged($"{TransportSections.Default}.{item.Key}", item.Value));
 
     /// <param name="config">The configuration as it is written, with the defaults of Akka.Remote.</param>
-    public static IEnumerable<ConfigurationProblem> Find(Config config)
+    /// <param name="path">The value of <c>actor-udp.path</c>.</param>
+    public static IEnumerable<ConfigurationProblem> Find(Config config, PathKind path)
     {
         var enabled = TransportSections.Names(config);
         var hasDotNetty = enabled.Any(section => TransportSections.IsDotNetty(config, section));
@@ -44,7 +45,7 @@ internal static class TcpOnlySettings
                              : TransportSections.Default
                          where IsChanged($"{usual}.{item.Key}", item.Value)
                          select enabled.Contains(section) || (section == TransportSections.Legacy && hasDotNetty)
-                             ? OfTransport(config, section, item.Key, item.Value)
+                             ? OfTransport(config, section, item.Key, item.Value, path)
                              : OfDisabled(config, section, item.Key, item.Value);
         return general.Concat(transports).OfType<ConfigurationProblem>();
     }
@@ -72,21 +73,23 @@ internal static class TcpOnlySettings
                 && AkkaReference.DurationOf(value) > AkkaReference.DurationOf(usual));
     }
 
-    private static ConfigurationProblem? OfTransport(Config config, string section, string name, HoconValue value)
+    private static ConfigurationProblem? OfTransport(Config config, string section, string name, HoconValue value, PathKind path)
     {
+        // With auto, such a node only uses TCP.
+        var isBypassed = path is PathKind.Udp or PathKind.PreferUdp;
         var (key, text) = ($"{section}.{name}", AkkaReference.TextOf(value));
         var isLegacy = section == TransportSections.Legacy;
         if (isLegacy && !TransportSections.IsOverridden(name) && !TransportSections.Names(config).Contains(section))
             return ConfigurationProblem.Note(key, text, $"has no effect, because Akka only reads it in {TransportSections.Default}");
         if (name == "applied-adapters")
         {
-            return config.GetStringList(key, []).All(adapter => IsTestAdapter(config, adapter))
+            return !isBypassed || config.GetStringList(key, []).All(adapter => TcpProtection.IsTestAdapter(config, adapter))
                 ? null
                 : ConfigurationProblem.Warning(key, text, $"{NotOnUdp}, except for Akka's adapters trttl and gremlin");
         }
         if (!isLegacy && !TransportSections.IsDotNetty(config, section))
         {
-            return name == "transport-class" && RemoteDefaults.IsTcp(config.GetConfig(section))
+            return isBypassed && name == "transport-class" && RemoteDefaults.IsTcp(config.GetConfig(section))
                 ? ConfigurationProblem.Warning(key, text, "messages between nodes with ActorUdp use UDP instead of this transport")
                 : null;
         }
@@ -120,9 +123,6 @@ internal static class TcpOnlySettings
             : ConfigurationProblem.Note(
                 $"{section}.{name}", text, $"has no effect, because {TransportSections.Enabled} lacks this transport");
     }
-
-    private static bool IsTestAdapter(Config config, string name) => config.GetValue($"{Remote}.adapters.{name}") is { } type
-        && ((string[])["trttl", "gremlin"]).Any(known => AkkaReference.Core.IsDefault($"{Remote}.adapters.{known}", type));
 
     private static Dictionary<string, HoconValue> ItemsOf(Config config, string section) =>
         config.GetValue(section)?.GetObject()?.Items ?? [];

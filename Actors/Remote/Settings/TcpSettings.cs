@@ -68,22 +68,6 @@ internal sealed class TcpSettings(Config config, IDatagramNetwork network)
         return new(Scheme, system.Name, IPAddress.TryParse(host, out var literal) ? HostOf(literal) : host, port);
     }
 
-    /// <summary>Why this machine can never listen at the address; null if it can. A port that is taken may become free.</summary>
-    public string? FindAddressProblem()
-    {
-        try
-        {
-            var local = new IPEndPoint(ResolveAsync(Hostname).GetAwaiter().GetResult()[0], config.GetInt("port", 2552));
-            using var socket = new Socket(local.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            socket.Bind(new IPEndPoint(local.Address, 0));
-            return null;
-        }
-        catch (Exception e) when (e is SocketException or ArgumentException or FormatException)
-        {
-            return $"this node can't listen at {Hostname}:{config.GetString("port")} ({e.Message})";
-        }
-    }
-
     /// <exception cref="RemoteTransportException">The port can't be opened.</exception>
     public async Task<ITcpListener> ListenAsync()
     {

@@ -32,8 +32,7 @@ internal static class TransportSections
 
     /// <summary>Returns a configuration in which the section of each transport has the values in force.</summary>
     /// <param name="root">The whole configuration.</param>
-    /// <param name="includes">Selects the keys of the legacy section; null: those that DotNetty reads.</param>
-    public static Config Resolve(Config root, Func<string, bool>? includes = null)
+    public static Config Resolve(Config root)
     {
         if (root.IsEmpty)
             return root;
@@ -46,7 +45,7 @@ internal static class TransportSections
                 resolved = ConfigurationFactory.ParseString($"{section}.port = 2552").WithFallback(resolved);
             foreach (var (key, value) in legacy)
             {
-                if ((includes ?? IsOverridden)(key))
+                if (IsOverridden(key))
                     resolved = At(section, value.AtKey(key)).WithFallback(resolved);
             }
         }

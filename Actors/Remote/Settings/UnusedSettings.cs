@@ -8,7 +8,9 @@ internal static class UnusedSettings
     /// <summary>Returns the settings in force at a node that starts.</summary>
     public static UdpSettings Apply(LocalNode local, UdpSettings settings)
     {
-        if (settings.Path == PathKind.Auto)
+        if (local.OnlyTcpProtection is not null)
+            return settings with { Path = PathKind.Tcp };
+        if (settings.Path is PathKind.Auto or PathKind.PreferUdp)
             return settings;
         if (!local.HasTcp)
             return settings with { Path = PathKind.Udp };

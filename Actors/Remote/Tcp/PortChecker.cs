@@ -17,6 +17,12 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
         PeerAddress peer, Action accepted, Action<string>? mismatch, Action<IDisposable>? keep, Func<IPEndPoint, Address?>? doubt,
         bool awaitsProcess)
     {
+        // A transport that we don't know may have no TCP port. Only its own attempt shows whether the node runs.
+        if (TcpProtection.IsUnknown(local.Config, local.Section))
+        {
+            accepted();
+            return new(Runs: true);
+        }
         try
         {
             var connection = await ConnectAsync(peer).ConfigureAwait(false);

@@ -74,9 +74,7 @@ internal sealed class TcpReplacement(
         var isPlain = local.Tls is null && !transport.Config.GetBoolean("enable-ssl");
         if (!isPlain || !CarriesTrains(transport) || !RemoteDefaults.IsTcp(transport.Config))
             return false;
-        var path = SettingKeys.SectionOf(local.Config).GetString("path", "");
-        return path.Equals(nameof(PathKind.Tcp), StringComparison.OrdinalIgnoreCase)
-            && !TcpOnlySettings.TunesDotNetty(local.System.Settings.Config, section);
+        return local.Path == PathKind.Tcp && !TcpOnlySettings.TunesDotNetty(local.System.Settings.Config, section);
     }
 
     // An adapter must see all that passes. A simulation must be able to pause all work of a node.

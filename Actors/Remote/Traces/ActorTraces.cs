@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using ActorUdp.Configuration;
 using Akka.Dispatch.MessageQueues;
 
 namespace ActorUdp.Remote.Traces;
@@ -11,31 +12,28 @@ internal sealed class ActorTraces : ITraces
     private readonly ActorSystemImpl _system;
     private volatile bool _hasStarted;
 
-    private ActorTraces(ActorSystemImpl system)
+    private ActorTraces(ActorSystemImpl system, UdpSettings settings)
     {
         _system = system;
         system.Mailboxes.Lookup(Mailboxes.DefaultMailboxId);
         system.Mailboxes.LookupByQueueType(typeof(IUnboundedDequeBasedMessageQueueSemantics));
-        NamesMessages = IsOn(system, "actor-udp.trace-message-types");
+        NamesMessages = settings.TraceMessageTypes;
         WrapMailboxTypes();
     }
 
     /// <summary>Whether the name of a span ends with the type of its message.</summary>
     public bool NamesMessages { get; }
 
-    /// <summary>Reads a setting. That also works before the transport exists.</summary>
-    private static bool IsOn(ActorSystem system, string key) => system.Settings.Config.GetValue(key) is { } value
-        && value.IsString() && Configuration.SettingKind.Boolean().Read(value) is true;
-
     /// <summary>Called before the first actor is created. The transport rejects an invalid value later.</summary>
     /// <returns>Null if traces are off.</returns>
     public static ActorTraces? Create(ActorSystemImpl system)
     {
-        if (!IsOn(system, "actor-udp.traces"))
+        var settings = SettingsReader.Read(OwnSection.In(system.Settings.Config), []);
+        if (!settings.Traces)
             return null;
         TraceInternals.Essentials().Require();
         TracedTurn.WatchExceptions();
-        return new ActorTraces(system);
+        return new ActorTraces(system, settings);
     }
 
     /// <summary>Called when the provider has started.</summary>

@@ -12,16 +12,21 @@ internal static class DotNetSpelling
 
     public static string ToKebabCase(string text) => JsonNamingPolicy.KebabCaseLower.ConvertName(text);
 
-    /// <summary>A value in HOCON. Also accepts what .NET writes: <c>True</c>, <c>CurrentUser</c> and <c>00:00:00.5</c>.</summary>
-    public static string ToHocon(SettingKind kind, string text)
-    {
-        if (kind.IsList && text.Length == 0)
-            return "[]";
-        if (!kind.IsText && text.Equals(SettingKind.Auto, StringComparison.OrdinalIgnoreCase))
-            return SettingKind.Auto;
-        var duration = TimeSpan.TryParseExact(text, "c", CultureInfo.InvariantCulture, out var time) ? SettingUnits.Format(time) : text;
-        return SettingKind.Quote(new[] { text, duration, ToKebabCase(text) }.FirstOrDefault(one => kind.Parse(one) is not null) ?? text);
-    }
+    /// <summary>The usual spelling of a key in .NET.</summary>
+    public static string ToPascalCase(string name) => string.Join(':', name.Split('.').Select(
+        part => string.Concat(part.Split('-').Select(word => $"{char.ToUpperInvariant(word[0])}{word[1..]}"))));
 
-    public static string ToHocon(IEnumerable<string> items) => $"[{string.Join(", ", items.Select(SettingKind.Quote))}]";
+    /// <summary>A value in HOCON. Also accepts what .NET writes: <c>True</c>, <c>CurrentUser</c> and <c>00:00:00.5</c>.</summary>
+    public static HoconValue ToHocon(SettingKind kind, string text)
+    {
+        if (kind.IsText)
+            return SettingText.Chosen(text);
+        if (kind.IsList && text.Length == 0)
+            return SettingText.Chosen([]);
+        if (text.Equals(SettingKind.Auto, StringComparison.OrdinalIgnoreCase))
+            return SettingText.Chosen(SettingKind.Auto);
+        var duration = TimeSpan.TryParseExact(text, "c", CultureInfo.InvariantCulture, out var time) ? SettingUnits.Format(time) : text;
+        string[] spellings = [text, duration, ToKebabCase(text)];
+        return SettingText.Chosen(spellings.FirstOrDefault(one => kind.Parse(one.Trim()) is not null, text));
+    }
 }

@@ -1,12 +1,12 @@
 namespace ActorUdp.Configuration;
 
 /// <summary>
-/// Finds ignored keys that were meant to be <c>tls.secret-file</c> or <c>tls.mode</c>. Other unknown keys only cause a warning,
-/// but these would leave a node without TLS.
+/// Finds ignored keys that were meant to be one of the <see cref="ProtectionKeys"/>. Other unknown keys only cause a warning,
+/// but these would leave a node without its protection.
 /// </summary>
 internal static class MisspeltSecrets
 {
-    private const string SecretFile = "tls.secret-file", Mode = "tls.mode";
+    private const string SecretFile = ProtectionKeys.SecretFile, Mode = ProtectionKeys.Mode;
 
     /// <summary>The keys in section <c>actor-udp</c>.</summary>
     public static IEnumerable<ConfigurationProblem> InSection(Config section, UdpSettings settings) =>
@@ -23,7 +23,8 @@ internal static class MisspeltSecrets
         let name = NameInSection(found.Path)
         where name is not null && !found.Value.IsObject()
         let meant = Meant(name, TextOf(found.Value))
-        where meant is not null && IsMissing(meant, settings())
+        where meant is not null && (meant == SecretFile || !SettingText.IsBlank(found.Value))
+        where IsMissing(meant, settings())
         select Problem(found.Path, $"{SettingKeys.Section}.{meant}");
 
     /// <summary>The rest of a path that begins with something like the section's name; otherwise null.</summary>
@@ -38,7 +39,7 @@ internal static class MisspeltSecrets
         return at < 0 ? null : string.Join('.', parts[(at + 1)..]);
     }
 
-    /// <summary>Which of the two keys a name below the section looks like; null: none.</summary>
+    /// <summary>Which of these keys a name below the section looks like; null: none.</summary>
     public static string? Meant(string name, string? value)
     {
         string[] parts = [.. UnknownKeys.Shortened(name).Split('.').Select(Letters)];
@@ -50,13 +51,25 @@ internal static class MisspeltSecrets
             || IsNear(last, "secretfile", 2) || IsNear(last, "secretpath", 1) || IsNear(all, "tlssecretfile", 2);
 
         // There is also a key reset-secret.
-        return isSecret && !all.Contains("reset") ? SecretFile : null;
+        if (isSecret && !all.Contains("reset"))
+            return SecretFile;
+        if (value?.ToLowerInvariant() is "auto" or "off" or "false" or "no")
+            return null;
+
+        // The name may be that of Akka's section, and a list has a part for each item.
+        var spelt = all.StartsWith("ssl", StringComparison.Ordinal) ? $"tls{all[3..]}" : all;
+        return ProtectionKeys.All.Except([SecretFile, Mode]).FirstOrDefault(
+            key => IsNear(spelt, Letters(key), 2) || spelt == Letters(key["tls.".Length..]) || $"{spelt}path" == Letters(key));
     }
 
-    /// <summary>Whether a node lacks the key that was meant, and doesn't require TLS anyway.</summary>
-    public static bool IsMissing(string? meant, UdpSettings settings) =>
-        settings is not { TlsEnabled: true, TlsAcceptPlain: false }
-        && (meant == Mode ? settings.TlsMode == TlsMode.Auto : meant == SecretFile && settings.TlsSecretFile.Length == 0);
+    /// <summary>Whether a node lacks the key that was meant, and nothing else gives it the same protection.</summary>
+    public static bool IsMissing(string? meant, UdpSettings settings)
+    {
+        if (meant is null || ProtectionKeys.IsNamed(meant, settings))
+            return false;
+        var requiresTls = settings is { TlsEnabled: true, TlsAcceptPlain: false };
+        return !requiresTls || meant is not (SecretFile or Mode or ProtectionKeys.Enabled);
+    }
 
     // Without the value, which may be the secret.
     public static ConfigurationProblem Problem(string key, string meant) => new(

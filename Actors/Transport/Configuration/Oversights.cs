@@ -17,7 +17,7 @@ internal static class Oversights
         List<ConfigurationProblem> problems = [];
         if (root.IsEmpty)
             return problems;
-        var hasSection = !OwnSection.In(root).IsEmpty;
+        var hasSection = root.HasPath(OwnSection.Name);
         Visit(root.Root, "", (path, key, value) =>
         {
             var isOfAkka = path.StartsWith("akka.", StringComparison.Ordinal);

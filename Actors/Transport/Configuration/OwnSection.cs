@@ -12,42 +12,28 @@ internal static class OwnSection
     /// <summary>The keys of the address. Akka's transports have the same ones.</summary>
     public static IEnumerable<string> AddressKeys => _address.Select(part => part.Key);
 
-    /// <summary>
-    /// Whether a section chooses a value for a key that isn't a text. <c>auto</c> is the same as no value, so that a copy of akka.hocon
-    /// changes no default.
-    /// </summary>
-    public static bool Sets(Config section, string key) => section.GetValue(key) is { } value && !AutoValue.Is(value);
+    /// <summary>Whether choices have a value for a key that isn't a text. <c>auto</c> is none.</summary>
+    public static bool Sets(Config choices, string key) => choices.GetValue(key) is { } value && value.GetString() != SettingKind.Auto;
 
-    /// <summary>Whether a section has the whole address as akka.hocon has it. That is no choice either.</summary>
-    public static bool HasCopiedAddress(Config section) => Array.TrueForAll(_address, part => TextOf(section, part.Key) == part.Default);
-
-    /// <summary>The full names of the keys with which a whole configuration chooses an address for ActorUdp.</summary>
+    /// <summary>The keys with which a whole configuration chooses an address for ActorUdp.</summary>
     public static string[] ChosenAddressKeys(Config root)
     {
         var section = In(root);
-        if (section.IsEmpty || !section.Root.IsObject() || HasCopiedAddress(section))
+        if (section.IsEmpty || !section.Root.IsObject())
             return [];
-        return [.. AddressKeys.Where(section.HasPath).Select(key => $"{Name}.{key}")];
+        var isCopied = Array.TrueForAll(_address, part => section.GetString(part.Key) == part.Default);
+        return isCopied ? [] : [.. AddressKeys.Where(section.HasPath)];
     }
 
     public static bool IsAddress(string key) => Array.Exists(_address, part => part.Key == key);
 
-    /// <summary>Section <c>actor-udp</c> of a whole configuration, with the keys at its root. Empty if there is none.</summary>
-    public static Config In(Config root)
-    {
-        // Akka.Hosting adds an empty text for a section that appsettings.json doesn't have. It hides the section of the fallbacks.
-        var section = Config.Empty;
-        for (var config = root; config is { IsEmpty: false }; config = config.Fallback)
-        {
-            var value = config.GetValue(Name);
-            if (value is null || value.IsEmpty || (value.IsString() && string.IsNullOrEmpty(value.GetString())))
-                continue;
-            if (!value.IsObject())
-                return section.IsEmpty ? value.ToConfig() : section;
-            section = section.WithFallback(value.ToConfig());
-        }
-        return section;
-    }
+    /// <summary>
+    /// What a whole configuration chooses in section <c>actor-udp</c>, with the keys at its root. Empty if there is nothing.
+    /// This is the only way to read that section.
+    /// </summary>
+    public static Choices In(Config root) =>
+        Choices.Of([.. Choices.LayersOf(root).Select(layer => layer.GetValue(Name)).OfType<HoconValue>().Where(IsSection)]);
 
-    private static string? TextOf(Config section, string key) => section.GetValue(key) is { } value && value.IsString() ? value.GetString() : null;
+    // Akka.Hosting adds an empty text for a section that appsettings.json doesn't have. It hides the section of the fallbacks.
+    private static bool IsSection(HoconValue value) => !value.IsEmpty && !(value.IsString() && string.IsNullOrEmpty(value.GetString()));
 }

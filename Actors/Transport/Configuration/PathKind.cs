@@ -3,7 +3,10 @@ namespace ActorUdp.Configuration;
 /// <summary>How datagrams may travel to other nodes (key <c>path</c>).</summary>
 public enum PathKind
 {
-    /// <summary>Over UDP, and over TCP while a peer doesn't respond over UDP.</summary>
+    /// <summary>
+    /// Like <see cref="PreferUdp"/>, but only over TCP where UDP would bypass a protection: a service mesh, or a transport or
+    /// adapter of the application.
+    /// </summary>
     Auto,
 
     /// <summary>Only over UDP.</summary>
@@ -11,4 +14,7 @@ public enum PathKind
 
     /// <summary>Only over TCP.</summary>
     Tcp,
+
+    /// <summary>Over UDP, and over TCP while a peer doesn't respond over UDP.</summary>
+    PreferUdp,
 }

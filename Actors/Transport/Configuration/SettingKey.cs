@@ -25,7 +25,7 @@ internal class SettingKey(string name, SettingKind kind)
         var value = Kind.Read(found);
         if (value is not null && Kind.IsAllowed(value))
             return value;
-        var text = found.IsString() ? found.GetString() : null;
+        var text = SettingText.Read(found);
         var type = found.IsObject() ? "a section" : found.IsArray() ? "an array" : "null";
         problems.Add(text is null ? Error(null, $"is {type}, but must be {Kind.Allowed}") : Error(Kind.Masked(text), $"must be {Kind.Allowed}{Advice(text)}"));
         return null;

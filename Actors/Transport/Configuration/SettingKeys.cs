@@ -25,21 +25,8 @@ internal static class SettingKeys
     /// <summary>The key of a property of <see cref="UdpSettings"/>.</summary>
     public static UdpSettingKey Of(string property) => All.Single(key => key.Property.Name == property);
 
-    /// <summary>akka.hocon, in which programs can also read the keys that say <c>auto</c> as numbers, durations and switches.</summary>
-    public static Config ReadableDefaults()
-    {
-        var root = ReferenceFile.Parse();
-
-        // Programs of 0.8.0 read this key as a switch.
-        UdpSettings defaults = new() { LosslessHandOff = true };
-        foreach (var key in All.Where(key => AutoValue.Is(root.GetValue(key.FullName))))
-        {
-            var dot = key.FullName.LastIndexOf('.');
-            var section = root.GetValue(key.FullName[..dot]).GetObject();
-            section.Items[key.FullName[(dot + 1)..]] = new AutoValue(key.TextIn(defaults));
-        }
-        return root;
-    }
+    /// <summary>The key with a path below the section.</summary>
+    public static UdpSettingKey Named(string name) => All.Single(key => key.Name == name);
 
     private static class Table
     {

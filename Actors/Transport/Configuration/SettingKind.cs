@@ -49,7 +49,7 @@ internal sealed record SettingKind(
         TextSettingAttribute text => Secret(text.EmptyMeans!),
         _ when Nullable.GetUnderlyingType(type) is { } chosen => OrAuto(Of(chosen, setting)),
         _ when type == typeof(bool) => Boolean(),
-        _ when type.IsEnum => Choice(type),
+        _ when type.IsEnum => OneOf(type),
         { MayBeOff: true } => OrOff(Duration(setting.Minimum!, setting.Maximum!)),
         _ when type == typeof(TimeSpan) => Duration(setting.Minimum!, setting.Maximum!),
         _ when type == typeof(double) => Number(setting.Minimum!, setting.Maximum!),
@@ -81,11 +81,22 @@ internal sealed record SettingKind(
     public object? Read(HoconValue value)
     {
         if (!IsList)
-            return value.IsString() && value.GetString() is { } text ? Parse(text) : null;
+            return SettingText.Read(value) is { } text ? Parse(IsText ? text : text.Trim()) : null;
 
         // IsArray is false for an empty one.
-        return !value.IsString() && !value.IsObject() && value.GetArray().All(item => item.IsString()) ? new TextList(value.GetStringList()) : null;
+        if (value.IsString() || value.IsObject())
+            return null;
+        string?[] items = [.. value.GetArray().Select(SettingText.Read)];
+        return items.Contains(null) ? null : new TextList(items!);
     }
+
+    /// <summary>Writes a value so that <see cref="Read"/> returns it unchanged.</summary>
+    public HoconValue Write(object value) => value switch
+    {
+        TextList list => SettingText.Chosen(list),
+        string text => SettingText.Chosen(text),
+        _ => SettingText.Chosen(Format(value)),
+    };
 
     /// <summary>Says that the unit of a value is missing, unknown, or one of several. Null: that isn't the problem.</summary>
     public string? FindUnitProblem(string text)
@@ -181,7 +192,7 @@ internal sealed record SettingKind(
         value => value.Length is 0 or >= MinimumSecretLength,
         isSecret: true);
 
-    private static SettingKind Choice(Type type)
+    private static SettingKind OneOf(Type type)
     {
         var values = Enum.GetValues(type).Cast<object>().ToDictionary(NameOf);
         return new SettingKind(

@@ -23,9 +23,10 @@ internal static class SettingsReader
     }
 
     /// <summary>Reads a section. Missing and invalid values are replaced by their defaults. Invalid ones are reported.</summary>
-    public static UdpSettings Read(Config section, List<ConfigurationProblem> problems, UdpSettings? defaults = null)
+    public static UdpSettings Read(Config written, List<ConfigurationProblem> problems, UdpSettings? defaults = null)
     {
         var settings = (defaults ?? new()) with { };
+        var section = Choices.In(written);
         if (section.IsEmpty)
             return settings;
         if (!section.Root.IsObject())
@@ -42,14 +43,24 @@ internal static class SettingsReader
         HashSet<UdpSettingKey> found = [];
         foreach (var key in SettingKeys.All)
         {
-            if (key.IsLeftOpen(section) || key.Read(section, problems) is not { } value)
+            // An Akka node has the address of Akka's transport, and checks that these keys agree.
+            if (OwnSection.IsAddress(key.Name) && key.IsChosenIn(settings))
                 continue;
-            key.Set(settings, value);
-            found.Add(key);
+            if (key.IsLeftOpen(section))
+            {
+                key.SetChoice(settings, Choice.Auto);
+            }
+            else if (key.Read(section, problems) is { } value)
+            {
+                key.Set(settings, value);
+                key.SetChoice(settings, Choice.Value);
+                found.Add(key);
+            }
+            if (section.Hidden.Contains(key.Name))
+                key.SetChoice(settings, key.ChoiceIn(settings) | Choice.Hidden);
         }
-        var adapted = SettingRelations.AdaptDefaults(settings, found.Contains);
-        HashSet<string> chosen = [.. found.Select(key => key.Name)];
-        settings = settings with { Origins = new(chosen, adapted.ToDictionary(key => key.Name, key => key.ValueIn(settings))) };
+        foreach (var key in SettingRelations.AdaptDefaults(settings, found.Contains).Where(key => key.IsChosenIn(settings)))
+            key.SetChoice(settings, Choice.None);
         problems.AddRange([.. MisspeltSecrets.InSection(section, settings).ExceptBy(problems.Select(KeyOf), KeyOf)]);
         AddRelations(settings, problems);
         return settings;

@@ -41,7 +41,7 @@ public static class SettingsValidator
     /// <param name="path">The path of the file.</param>
     /// <returns>All problems, errors first. Empty if there are none.</returns>
     public static IReadOnlyList<ConfigurationProblem> CheckFile(string path) =>
-        CheckFile(path, config => OrMissing(CheckNode(config), !SettingKeys.SectionOf(config).IsEmpty));
+        CheckFile(path, config => OrMissing(CheckNode(config), !config.IsEmpty && config.HasPath(SettingKeys.Section)));
 
     /// <summary>Reads a file and checks its content. Problems with the file itself are reported, too.</summary>
     /// <param name="path">The path of the file.</param>

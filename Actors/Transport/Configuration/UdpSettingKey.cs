@@ -29,12 +29,15 @@ internal sealed class UdpSettingKey : SettingKey
     private bool MayBeAuto => Nullable.GetUnderlyingType(_field.FieldType) is not null;
 
     /// <summary>Whether a section has the key, but leaves the choice to the node.</summary>
-    public bool IsLeftOpen(Config section)
-    {
-        if (OwnSection.IsAddress(Name) && OwnSection.HasCopiedAddress(section))
-            return true;
-        return !Kind.IsText && section.HasPath(Name) && !OwnSection.Sets(section, Name);
-    }
+    public bool IsLeftOpen(Config section) => !Kind.IsText && section.HasPath(Name) && !OwnSection.Sets(section, Name);
+
+    public Choice ChoiceIn(UdpSettings settings) => settings.Chosen[Property.Name];
+
+    /// <summary>Whether somebody has chosen the value in settings.</summary>
+    public bool IsChosenIn(UdpSettings settings) => ChoiceIn(settings).HasFlag(Choice.Value);
+
+    /// <summary>Only for settings that no other code uses yet.</summary>
+    public void SetChoice(UdpSettings settings, Choice choice) => settings.Chosen = settings.Chosen.With(Property.Name, choice);
 
     /// <summary>The value in settings. Integers are <see cref="long"/>.</summary>
     public object ValueIn(UdpSettings settings)
@@ -49,7 +52,7 @@ internal sealed class UdpSettingKey : SettingKey
     /// <summary>The key and its value in settings as written in HOCON; secrets are masked.</summary>
     public string LineIn(UdpSettings settings) => $"{FullName} = {TextIn(settings)}";
 
-    /// <summary>Sets the property. Only for settings that no other code uses yet, because they are immutable.</summary>
+    /// <summary>Sets the property, without making it a choice. Only for settings that no other code uses yet, because they are immutable.</summary>
     public void Set(UdpSettings settings, object value) => _field.SetValue(settings, value switch
     {
         long => Convert.ChangeType(value, Property.PropertyType, CultureInfo.InvariantCulture),

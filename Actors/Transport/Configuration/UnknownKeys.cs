@@ -54,7 +54,7 @@ internal static class UnknownKeys
         return other is null ? null : $"{SettingKeys.Section}.{other}";
     }
 
-    private static ConfigurationProblem Unknown(string key, string? nearest) => new(
+    public static ConfigurationProblem Unknown(string key, string? nearest) => new(
         ProblemSeverity.Warning,
         Shortened(key),
         null,

@@ -1,4 +1,3 @@
-using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
 using ActorUdp.Security;
 
@@ -14,7 +13,7 @@ internal static class NodeProblems
         if (services.System.WhenTerminated.IsCompleted)
             return [ShutDown];
         var ofRemoting = services.Remoting?.Problems() ?? [];
-        Problem[] ofLinks = [.. OfChannels(links, services.Settings), .. OfBatches(links)];
+        Problem[] ofLinks = [.. OfChannels(links), .. OfBatches(links)];
         return [.. OfKeys(services.Tls), .. ofRemoting, .. ofLinks, .. services.Reports.Discarded.Problems()];
     }
 
@@ -35,7 +34,7 @@ internal static class NodeProblems
     }
 
     // The health check is about Akka's messages, so these don't change its status.
-    private static IEnumerable<Problem> OfChannels(OutboundLinks all, UdpSettings settings)
+    private static IEnumerable<Problem> OfChannels(OutboundLinks all)
     {
         var links = all.Where(link => (link.AkkaLink is null || link.IsKept) && link is { IsResting: false, Events.HasShutDown: false })
             .Where(link => link.AkkaLink?.IsUsed != true)
@@ -43,7 +42,7 @@ internal static class NodeProblems
         var missing = links[false].Where(link => link.Waits.Unavailable is not null);
         if (NodeNames.Of(missing.Select(link => link.Name.HostAndPort)) is { } unreachable)
             yield return new(NodeProblemKind.NodeMissing, $"Channels can't reach {unreachable}.", IsBad: true, ProblemHealth.Healthy);
-        var detours = links[true].Where(link => link.UsesTcp && link.Peer.WebSocketUri is null && settings.Path != PathKind.Tcp);
+        var detours = links[true].Where(link => link.UsesTcp && link.Peer.WebSocketUri is null && !link.Services.UsesOnlyTcp);
         foreach (var alike in detours.GroupBy(link => link.OnlyProbesPass, link => link.Name.HostAndPort))
             yield return Problem.Note(NodeProblemKind.UsesTcp, ReasonText.OfTcp(NodeNames.Of(alike)!, onlyProbesPass: alike.Key));
     }

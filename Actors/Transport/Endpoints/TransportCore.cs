@@ -30,7 +30,7 @@ internal sealed class TransportCore : IDisposable
 
         // Ports.
         Buffers = NewBuffers(services, Threads);
-        Listener = new ListenerSocket(services, Buffers, ListenerLink);
+        Listener = new ListenerSocket(services, Buffers);
         Ports = new Ports(services, Listener);
         Identity = new OwnIdentity(services, Listener);
 

@@ -19,8 +19,6 @@ internal static class IgnoredTls
             : null;
         var suppress = Key(nameof(UdpSettings.TlsSuppressValidation));
         var suppressed = settings.TlsSuppressValidation && validator is null ? $"{suppress} is on" : null;
-        var hasNone = certificate is null && settings is { TlsCertificatePath: "", TlsUseThumbprintOverFile: false };
-        var hasRules = options.Validator is not null || options.PeerNames.Count + options.TrustedAuthorities.Count > 0;
         var folder = options.Certificate is null ? options.Folder : null;
 
         // Beside Akka's own validator, the first two settings come from the arguments that its setup requires.
@@ -39,7 +37,6 @@ internal static class IgnoredTls
             (settings.TlsTrustedCa.Length > 0, Key(nameof(UdpSettings.TlsTrustedCa)), suppressed),
             (settings.TlsTrustedCa.Length == 0 && options.Folder is not null, TlsOptions.AuthoritiesFile, suppressed),
             (options.TrustedAuthorities.Count > 0, "TlsOptions.TrustedAuthorities", suppressed),
-            (hasRules && hasNone && !settings.TlsEnabled, nameof(TlsOptions), "TLS is off"),
         ];
         return all.Where(one => one.IsSet && one.Reason is not null)
             .Select(one => $"{one.Name} has no effect, because {one.Reason}.");

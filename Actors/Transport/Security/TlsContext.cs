@@ -105,16 +105,24 @@ internal sealed class TlsContext : IDisposable
 
     private NodeCertificate Current => Keys?.Certificate ?? _certificate.Value.Current;
 
-    /// <summary>Loads the certificates. Returns null if none is configured and TLS is off.</summary>
+    /// <summary>Loads the certificates. Returns null if nothing asks for protection.</summary>
     /// <param name="settings">The settings.</param>
     /// <param name="options">What code has set; null: nothing.</param>
     /// <param name="log">Receives changes of the certificates, and problems with new ones.</param>
     /// <param name="time">The time at which certificates must be valid.</param>
+    /// <param name="akka">What Akka's own transports do about TLS.</param>
     /// <exception cref="ConfigurationException">
     /// A certificate can't be used. The message contains the key, its value and the reason.
     /// </exception>
-    public static TlsContext? Create(UdpSettings settings, TlsOptions? options, ILoggingAdapter log, TimeProvider time) =>
-        NodeTls.Of(settings, options ?? new(), log) is { } node ? new(node, log, time) : null;
+    public static TlsContext? Create(
+        UdpSettings settings, TlsOptions? options, ILoggingAdapter log, TimeProvider time, AkkaPorts akka = default)
+    {
+        if (Protection.Decide(settings, options ?? new(), akka) is not { } node)
+            return null;
+        foreach (var ignored in IgnoredTls.Find(settings, node.Options))
+            log.Warning("{Problem}", ignored);
+        return new(node, log, time);
+    }
 
     /// <summary>Begins a handshake with a peer that this node dials.</summary>
     /// <param name="peer">The address that is dialed.</param>

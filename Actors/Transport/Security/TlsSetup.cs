@@ -4,7 +4,7 @@ namespace ActorUdp.Security;
 
 /// <summary>
 /// Adds <see cref="TlsOptions"/> to an actor system: <c>ActorSystem.Create(name, BootstrapSetup.Create().And(new
-/// TlsSetup(options)))</c>. Without a secret, they have an effect only if the configuration turns TLS on.
+/// TlsSetup(options)))</c>. Without a secret, the configuration must turn TLS on, or the node doesn't start.
 /// </summary>
 /// <param name="options">The options.</param>
 public sealed class TlsSetup(TlsOptions options) : Setup

@@ -26,6 +26,9 @@ internal interface IDatagramNetwork
     /// <exception cref="System.Net.Sockets.SocketException">The name does not resolve.</exception>
     Task<IPAddress[]> Resolve(string host);
 
+    /// <summary>Whether a program on this host listens on a TCP port. It connects to nothing.</summary>
+    bool HasTcpListener(int port) => !IsSimulated && ServiceMesh.HasListener(port);
+
     /// <summary>Whether an address belongs to this host.</summary>
     bool IsOfThisMachine(IPAddress address) => SystemNetwork.Instance.IsOfThisMachine(address);
 }

@@ -100,7 +100,7 @@ internal static partial class AppSettings
             {
                 TlsContext.Create(settings.Settings, tls, NoLogger.Instance, TimeProvider.System)?.Dispose();
             }
-            var hocon = SettingKeys.SectionOf(ConfigurationFactory.ParseString(settings.ToHocon()));
+            var hocon = SettingKeys.SectionOf(settings.Settings.ToConfig());
             var types = ProgramFolder.CheckFastMessages(path, hocon)
                 .Select(problem => problem with { Key = $"{section.Path}:{nameof(UdpSettings.FastMessages)}" });
             IConfigurationSection? ItemOf(string key) => Sections(section).FirstOrDefault(

@@ -2,6 +2,7 @@ using ActorUdp.Configuration;
 using ActorUdp.Remote;
 using ActorUdp.Remote.Settings;
 using ActorUdp.Remote.Sharding;
+using ActorUdp.Security;
 using Akka.Actor.Setup;
 using static ActorUdp.Remote.Settings.RemoteSettingsValidator;
 
@@ -28,7 +29,7 @@ internal static class NodeFile
     /// <param name="path">Its path.</param>
     public static IReadOnlyList<ConfigurationProblem> CheckContent(Config file, string path)
     {
-        List<ConfigurationProblem> problems = [.. CheckProvider(file), .. UsesActorUdp(file) ? CheckNode(file, path) : CheckOther(file)];
+        List<ConfigurationProblem> problems = [.. CheckProvider(file), .. UsesActorUdp(file) ? CheckNode(file, path) : SettingsValidator.CheckNode(file)];
         if (!HasErrors(problems))
             problems.AddRange(MissingUnits.InSection(SettingKeys.SectionOf(file)));
         return SettingsValidator.OrMissing(
@@ -60,10 +61,6 @@ internal static class NodeFile
 
     private static bool IsOfAkka(string provider) =>
         provider is "cluster" or "remote" || provider.StartsWith("Akka.Cluster.", StringComparison.Ordinal) || provider.StartsWith("Akka.Remote.", StringComparison.Ordinal);
-
-    /// <summary>With Akka.Hosting, code may add remoting, so the serializers still matter.</summary>
-    private static IEnumerable<ConfigurationProblem> CheckOther(Config file) => SettingsValidator.CheckNode(file).Concat(
-        file.IsEmpty || file.HasPath(Provider) || HasOwnAddress(file) ? [] : RiskySettings.OfSerializers(file));
 
     private static IReadOnlyList<ConfigurationProblem> CheckNode(Config file, string path)
     {
@@ -106,8 +103,7 @@ internal static class NodeFile
                 && problems.All(problem => problem.Kind != ProblemKind.WrongValue))
             {
                 var settings = SettingsReader.Read(SettingKeys.SectionOf(file), [], AkkaTls.Add(defaults, config, section));
-                if (!hasCertificate && NodeWarnings.FindUnusedTls(config) is { } unused)
-                    Add([unused]);
+                Add(CheckPath(config, settings, HasCluster(file)));
                 problems.AddRange([.. NodeWarnings.Find(written, settings, HasCluster(file), hasCertificate: true)
                     .Where(warning => !problems.Any(problem => problem.Key == warning.Key))]);
                 problems.AddRange(CheckCoordinator(file));
@@ -119,6 +115,17 @@ internal static class NodeFile
             problems.Insert(0, new(ProblemSeverity.Error, "akka.remote", null, e.Message, ProblemKind.WrongValue));
         }
         return [.. problems, .. own ?? SettingsValidator.Check(file, defaults)];
+    }
+
+    /// <summary>Only a running node can see a service mesh.</summary>
+    private static IEnumerable<ConfigurationProblem> CheckPath(Config config, UdpSettings settings, bool hasCluster)
+    {
+        const string Key = "actor-udp.path";
+        if (TcpProtection.Find(config, settings, settings.TlsMode, network: null) is not { } protection)
+            return [];
+        return TcpProtection.FindNeedForUdp(config, settings, hasCluster) is { } need
+            ? [Wrong(Key, "auto", PathRule.Conflict(protection, need))]
+            : [ConfigurationProblem.Warning(Key, "auto", PathRule.Explain(protection))];
     }
 
     /// <summary>A node with another provider doesn't run ActorUdp's code, so it may be unable to warn.</summary>
@@ -147,7 +154,7 @@ internal static class NodeFile
         {
             // Such a program only wants ActorUdp for its channels.
             if (unprotected is not null)
-                yield return unprotected;
+                yield return unprotected with { Severity = ProblemSeverity.Error, Kind = ProblemKind.Relation };
         }
         else if (unprotected is not null)
         {

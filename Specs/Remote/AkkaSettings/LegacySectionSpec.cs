@@ -67,25 +67,10 @@ public sealed class LegacySectionSpec(Certificates certificates) : SettingsSpec,
         Assert.True(NodeWiring.Of(Start("a", Remoting.Udp, $"{Helios}.dns-use-ipv6 = on").System)!.Local.Services.Settings.PrefersIPv6);
 
     [Theory]
-    [InlineData("enable-ssl = on", "actor-udp.tls.mode = accept")]
-    [InlineData("enable-ssl = on", "akka.cluster.seed-nodes = [\"akka.tcp://shop@127.0.0.1:1\"]")]
-    [InlineData("maximum-frame-size = 100b", "")]
-    public async Task A_value_that_earlier_releases_ignored_does_not_prevent_the_start(string legacy, string others)
-    {
-        var log = await LogOfStart($"{Write("a", Old)}{Helios}.{legacy}\n{others}");
-
-        Assert.Contains(log, line => line.Text.StartsWith($"ActorUdp only takes the address from {Helios}", StringComparison.Ordinal));
-    }
-
-    [Theory]
-    [InlineData("hostname = 192.0.2.1")]
-    [InlineData("port = 70000")]
-    public async Task A_node_with_a_secret_still_starts_if_it_can_not_listen_at_that_address(string legacy)
-    {
-        var log = await LogOfStart($"{Write("a", Old)}{Helios}.{legacy}");
-
-        Assert.Contains(log, line => line.Text.StartsWith($"ActorUdp ignores {Helios}, because", StringComparison.Ordinal));
-    }
+    [InlineData("actor-udp.tls.mode = accept")]
+    [InlineData("akka.cluster.seed-nodes = [\"akka.tcp://shop@127.0.0.1:1\"]")]
+    public void A_problem_with_its_TLS_prevents_the_start(string others) =>
+        Assert.Throws<ConfigurationException>(() => Start("a", Remoting.Udp, $"{Write("a", Old)}{Helios}.enable-ssl = on\n{others}"));
 
     [Theory]
     [InlineData($"{Helios}.port = 70000", $"{Helios}.port = 70000: must be an integer")]

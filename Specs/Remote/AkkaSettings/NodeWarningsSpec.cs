@@ -21,7 +21,6 @@ public sealed class NodeWarningsSpec : SettingsSpec
         ("akka.cluster.failure-detector.acceptable-heartbeat-pause = 1 h", "Don't use it in production"),
         ($"{Tcp}.maximum-frame-size = 32 MiB, actor-udp.maximum-message-size = 16 MiB", "larger messages become dead letters"),
         ("phobos.monitoring.monitor-mailbox-depth = on", "an actor system can only have one"),
-        ($"akka.actor.serializers.own = \"{typeof(OwnSerializer).AssemblyQualifiedName}\"", "must be thread-safe"),
     ];
 
     [Fact]
@@ -107,10 +106,5 @@ public sealed class NodeWarningsSpec : SettingsSpec
         Assert.EndsWith(advice, error.Message, StringComparison.Ordinal);
         var problem = Assert.Single(Check(settings, isClustered: true));
         Assert.Equal((ProblemSeverity.Error, error.Message), (problem.Severity, $"{problem}"));
-    }
-
-    private sealed class OwnSerializer(ExtendedActorSystem system) : Akka.Serialization.ByteArraySerializer(system)
-    {
-        public override int Identifier => 5_557;
     }
 }

@@ -99,9 +99,7 @@ public sealed class WrittenBackSettingsSpec
     [Fact]
     public void A_copy_of_the_reference_keeps_a_node_without_an_address_on_loopback()
     {
-        var bootstrap = BootstrapSetup.Create().WithConfig(UdpSettings.DefaultConfig());
-
-        Assert.True(LocalMode.Applies(ActorSystemSetup.Create(bootstrap, new LocalMode())));
+        Assert.True(LocalMode.Applies(ActorSystemSetup.Empty, UdpSettings.DefaultConfig()));
     }
 
     [Fact]
@@ -127,6 +125,10 @@ public sealed class WrittenBackSettingsSpec
             var read = UdpSettings.CreateFromRoot(written, out _);
 
             AssertSameMeaning(written, (read with { }).ToConfig(), nodes);
+
+            // .NET's configuration must not leave a protection empty.
+            if (ProtectionKeys.All.Contains(name) && AsInDotNet(value) == "")
+                continue;
             foreach (var spelling in (string[])[key.Property.Name, name.Replace('.', ':')])
                 AssertSameMeaning(written, UdpSettings.Bind([new(spelling, AsInDotNet(value))]).ToConfig(), nodes);
         }
@@ -141,20 +143,20 @@ public sealed class WrittenBackSettingsSpec
     }
 
     [Fact]
-    public void Only_a_long_wait_that_is_chosen_is_on_and_in_the_log()
+    public void Only_a_long_wait_that_is_chosen_is_on()
     {
         var bound = UdpSettings.Bind([new("Port", "9000"), new("SendQueue", null), new("FastMessages:1", "b"), new("FastMessages:0", "a")]);
         var chosen = UdpSettings.Bind([new("HoldMessages", "True"), new("GracePeriod", "00:00:30")]) with { Platform = Platform.Container };
 
         Assert.Equal(new UdpSettings { Port = 9000, FastMessages = ["a", "b"] }, bound);
-        Assert.Empty(LongWaits.Of(bound));
-        Assert.Equal(["actor-udp.hold-messages", "actor-udp.grace-period"], LongWaits.Of(chosen).Select(line => line.Split(' ')[0]));
+        Assert.Equal((false, false), (bound.HoldsMessagesLong, bound.WaitsForBacklogs));
+        Assert.Equal((true, true), (chosen.HoldsMessagesLong, chosen.WaitsForBacklogs));
     }
 
     [Theory]
-    [InlineData("ActorUdp:Port", "9000", "ActorUdp:Port: is no setting")]
-    [InlineData("Port", "70000", "port = 70000")]
-    [InlineData("Threads:0", "1", "threads")]
+    [InlineData("ActorUdp:Port", "9000", "ActorUdp: is no setting")]
+    [InlineData("Port", "70000", "Port = 70000")]
+    [InlineData("Threads:0", "1", "Threads")]
     [InlineData("cluster-id", "other", "is also set as")]
     public void Bind_refuses_what_it_cant_use(string name, string value, string expected)
     {

@@ -41,7 +41,8 @@ public sealed class ReferenceConfigurationSpec
 
     [Fact]
     public void Every_property_of_the_transport_is_a_key_of_the_reference_configuration() => Assert.Equal(
-        typeof(UdpSettings).GetProperties(BindingFlags.DeclaredOnly | BindingFlags.Instance | BindingFlags.Public).Select(property => property.Name).Order(),
+        typeof(UdpSettings).GetProperties(BindingFlags.DeclaredOnly | BindingFlags.Instance | BindingFlags.Public)
+            .Select(property => property.Name).Except([nameof(UdpSettings.UseBindInstead)]).Order(),
         SettingKeys.All.Where(key => key.Property.DeclaringType == typeof(UdpSettings)).Select(key => key.Property.Name).Order());
 
     [Fact]

@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using ActorUdp.Configuration;
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
 using ActorUdp.Security;
@@ -78,22 +77,21 @@ internal sealed class Listener(
     /// <summary>One turn.</summary>
     private void Work()
     {
-        // 1. Open the port to other machines, if the program has begun to need that.
-        if (socket.EndConfinement() is { } use)
-            ListenForOtherMachines(use);
-
-        // 2. Continue the TLS handshakes.
+        // 1. Continue the TLS handshakes.
         var tls = handshakes.Endpoint.Handshakes;
         var now = services.Clock.Now;
         while (handshakes.Link.Inbox.TryNext(out var datagram, out _))
             services.Counters.Count(tls.OnDatagram(datagram, now));
         tls.OnTimeout(now);
 
-        // 3. Accept dialers. Each gets a link and a receiver actor.
+        // 2. Accept dialers. Each gets a link and a receiver actor.
         while (handshakes.PollAccepted(now, out var exchange) is { } connection)
+        {
+            services.Mesh.Look();
             OnAccepted(inbound.Add(connection, (exchange as TlsExchange)?.PeerThumbprint));
+        }
 
-        // 4. Report the others.
+        // 3. Report the others.
         while (tls.PollRejected(out var rejected))
             handshakes.OnRejected((ArrivalPath)rejected.Path, rejected.Dialer, rejected.Rejection!.Value);
         while (tls.PollFailure(out var failed))
@@ -101,7 +99,7 @@ internal sealed class Listener(
         while (handshakes.PollRefusal() is { } dialer)
             refused.Add(dialer);
 
-        // 5. Send the answers, and plan the next turn.
+        // 4. Send the answers, and plan the next turn.
         Transmit(now);
         handshakes.Link.Deadline.Move(tls.NextTimeout);
     }
@@ -150,6 +148,7 @@ internal sealed class Listener(
         }
         var self = Self;
         socket.Start(sockets.NewRouter(socket, new(OnStopped: cause => self.Tell(new SocketStopped(cause), ActorRefs.NoSender))));
+        LookForMesh();
         if (ports.IsTaken)
             Schedule(Chore.OpenPort, _portInterval);
         if (socket.LocalEndPoint is UnixEndPoint)
@@ -168,15 +167,11 @@ internal sealed class Listener(
         ListenAgain();
     }
 
-    private void ListenForOtherMachines(string use)
+    private void LookForMesh()
     {
-        Listen();
-        if (services.Settings.Path == PathKind.Tcp)
-            return;
-        _log.Warning(
-            "Nothing configures remoting, but this program {Use}. So this node opens {Socket} to other machines, which can then "
-                + "reach its actors{Protection}. Choose the address with WithRemoting (docs/reference/network.md#without-remoting).",
-            use, socket.Name, services.Tls is { Node.AcceptsPlain: false } ? " with TLS" : " without TLS");
+        services.Mesh.Look();
+        if (services.Mesh.IsLooking)
+            Schedule(Chore.FindMesh, MeshWatch.Interval);
     }
 
     private void ListenAgain()
@@ -219,6 +214,7 @@ internal sealed class Listener(
         public static readonly Chore Bind = new(listener => listener.ListenAgain());
         public static readonly Chore OpenPort = new(listener => listener.OpenTakenPort());
         public static readonly Chore CheckFile = new(listener => listener.CheckFile());
+        public static readonly Chore FindMesh = new(listener => listener.LookForMesh());
         public static readonly Chore FindSharedAddresses = new(listener => listener.FindSharedAddresses());
     }
 

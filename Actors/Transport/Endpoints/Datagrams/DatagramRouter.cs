@@ -34,6 +34,8 @@ internal sealed class DatagramRouter(
 
     public void OnDatagram(ReadOnlySpan<byte> datagram, SocketAddress source, ReceiveBuffer? memory)
     {
+        if (services.Mesh.Forbids(socket))
+            return;
         services.Counters.Received(datagram.Length);
         if (source.Family == AddressFamily.Unix && !UnixEndPoint.IsAnswerable(source))
         {

@@ -37,8 +37,11 @@ internal interface IRemoting
     /// <summary>Whether the system chooses Akka's port, and the address has another one. Such a client needs no certain port.</summary>
     bool HasUnknownPort { get; }
 
-    /// <summary>Whether the node only listens on loopback until <see cref="ListenerSocket.NeedNetwork"/> is called.</summary>
-    bool StartsConfined { get; }
+    /// <summary>Whether the node only listens on loopback, because no setting gives it an address.</summary>
+    bool IsConfined { get; }
+
+    /// <summary>The setting that needs UDP; null if there is none.</summary>
+    string? NeedForUdp { get; }
 
     /// <summary>The nodes that don't use this transport. Akka's own remoting carries their messages.</summary>
     IEnumerable<PeerAddress> PlainPeers { get; }

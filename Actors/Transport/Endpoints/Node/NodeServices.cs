@@ -1,6 +1,7 @@
 using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
 using ActorUdp.Security;
+using ActorUdp.Sockets;
 using ActorUdp.Timing;
 
 namespace ActorUdp.Endpoints;
@@ -19,15 +20,16 @@ internal sealed class NodeServices
     public NodeServices(ExtendedActorSystem system, UdpSettings settings, IRemoting? remoting)
     {
         System = system;
-        Settings = settings;
         Remoting = remoting;
         Events = EventQueue.Of(system);
         Log = Events.Wrap(TransportLog.Of(system));
-        Protocol = MachineLimits.Apply(remoting is null ? settings : WithHeaders(settings)).Validate();
         Environment = TransportEnvironment.Of(system);
+        Settings = remoting is null ? OfChannels(settings) : settings;
+        Protocol = MachineLimits.Apply(remoting is null ? settings : WithHeaders(settings)).Validate();
         Clock = new TransportClock(Environment.Time);
         Callbacks = new CallbackLog(Log, Environment.Time);
-        Tls = remoting is null ? TlsContext.Create(settings, TlsOptionsOf(system), Log, Environment.Time) : remoting.Tls;
+        Tls = remoting is null ? TlsContext.Create(settings, TlsOptionsOf(system), Log, Environment.Time, AkkaPorts.OfOtherProvider(system)) : remoting.Tls;
+        Mesh = new(Settings, Tls?.Settings.TlsMode ?? TlsMode.Auto, Environment.Network, Log, () => remoting?.NeedForUdp);
         Reports = new NodeLog(Clock, Counters, Events, Log) { NamesEachDialer = Tls is { Node.HasMode: true } };
         Uid = remoting?.UidFrom(NewId()) ?? NewId();
     }
@@ -59,6 +61,8 @@ internal sealed class NodeServices
     /// <summary>This node's certificate and its rules for those of peers. Null without a certificate.</summary>
     public TlsContext? Tls { get; }
 
+    public MeshWatch Mesh { get; }
+
     public ulong Uid { get; }
 
     public string NodeName => Settings.NodeName.Length > 0 ? Settings.NodeName : System.Name;
@@ -68,6 +72,9 @@ internal sealed class NodeServices
 
     /// <summary>The setting <c>path</c> for channels. Akka's remoting has its own TCP, and simulated networks have none.</summary>
     public PathKind ChannelPaths => Remoting is null && !Environment.Network.IsSimulated ? Settings.Path : PathKind.Udp;
+
+    /// <summary>Whether TCP is the path that this node should use, and no detour.</summary>
+    public bool UsesOnlyTcp => Settings.Path == PathKind.Tcp || Mesh.ForbidsUdp;
 
     public bool IsShuttingDown => _isShuttingDown;
 
@@ -91,13 +98,23 @@ internal sealed class NodeServices
         return id;
     }
 
-    private static TlsOptions? TlsOptionsOf(ActorSystem system) =>
-        system.Settings.Setup.Get<TlsSetup>() is { HasValue: true } setup ? setup.Value.Options : null;
+    private static TlsOptions TlsOptionsOf(ActorSystem system) =>
+        system.Settings.Setup.Get<TlsSetup>() is { HasValue: true } setup ? setup.Value.Options : new();
 
     /// <summary>Akka's messages may have the maximum size without their headers, on every channel.</summary>
     private static UdpSettings WithHeaders(UdpSettings settings)
     {
         var maximum = Math.Min(settings.MaximumMessageSize, (1 << 30) - IRemoting.MaximumHeader) + IRemoting.MaximumHeader;
         return settings with { MaximumMessageSize = maximum, ControlMaximumMessageSize = maximum };
+    }
+
+    /// <summary>The settings in force without ActorUdp's provider, which applies the same rule before Akka's port opens.</summary>
+    private UdpSettings OfChannels(UdpSettings settings)
+    {
+        var yields = PathRule.YieldsToMesh(settings, ModeRules.ModeOf(settings, TlsOptionsOf(System)));
+        if (!yields || ServiceMesh.Find(Environment.Network, settings.Port) is not { } mesh)
+            return settings;
+        Log.Warning("{Problem}", PathRule.Explain(mesh));
+        return settings with { Path = PathKind.Tcp };
     }
 }

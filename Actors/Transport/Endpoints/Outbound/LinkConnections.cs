@@ -11,8 +11,11 @@ internal sealed class LinkConnections(
     /// <summary>What the connections have sent, for metrics.</summary>
     public SendTotals Totals { get; } = new();
 
-    public NumberedConnection Create(PeerAddress peer, EndpointLink sender) =>
-        new(factory.Create(peer, sender), services.Protocol.LaneCount, numbers);
+    public NumberedConnection Create(PeerAddress peer, EndpointLink sender)
+    {
+        services.Mesh.Look();
+        return new(factory.Create(peer, sender), services.Protocol.LaneCount, numbers);
+    }
 
     /// <inheritdoc cref="ConnectionTable{TLink, TInbound}.Route"/>
     public (ulong Own, ulong Remote) Register(EndpointLink link, OutboundConnection? connection, (ulong Own, ulong Remote) present) =>

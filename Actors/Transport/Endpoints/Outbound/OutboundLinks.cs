@@ -136,10 +136,6 @@ internal sealed class OutboundLinks(
     {
         var peer = link.Peer;
 
-        // Channels and earlier releases answer by dialing this node.
-        if (listener.IsConfined && PeerLocation.MayBeOtherMachine(peer))
-            listener.NeedNetwork($"sends to {peer}");
-
         // The introducer's connection may have ended.
         foreach (var dialer in inbound.DialersAt(peer))
             link.DialLimits.TryAdd(dialer.Introducer);

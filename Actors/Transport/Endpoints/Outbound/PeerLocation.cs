@@ -10,16 +10,6 @@ internal static class PeerLocation
     public static bool IsSameMachine(IPEndPoint remote, IPEndPoint local) =>
         IPAddress.IsLoopback(remote.Address) || remote.Address.Equals(local.Address);
 
-    /// <summary>Whether dialing a peer may send datagrams to another machine.</summary>
-    public static bool MayBeOtherMachine(PeerAddress peer)
-    {
-        if (peer.IsUnadvertised || peer.NeedsConnection || peer.UnixPath is not null)
-            return false;
-        return IPAddress.TryParse(peer.Host, out var address)
-            ? !IPAddress.IsLoopback(address) && !AdvertisedAddress.IsAny(address)
-            : !peer.Host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
-    }
-
     /// <summary>Whether it is the address of a single host.</summary>
     public static bool IsUnicast(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6
         ? !address.IsIPv6Multicast && !address.Equals(IPAddress.IPv6Any) && (!address.IsIPv4MappedToIPv6 || IsUnicast(address.MapToIPv4()))

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Configuration;
+using ActorUdp.Protocol;
 using ActorUdp.Sockets;
 
 namespace ActorUdp.Endpoints;
@@ -20,8 +21,8 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
 
     public bool HasHostName => link.Peer.UnixPath is null && !IPAddress.TryParse(link.Peer.Host, out _);
 
-    /// <summary>Whether this node has a UDP port.</summary>
-    public bool HasUdp => !listener.IsDisabled;
+    /// <summary>Whether this node has a UDP port. When a service mesh appears, a connection must first notice that UDP is silent.</summary>
+    public bool HasUdp => !listener.IsDisabled && (!link.Services.Mesh.ForbidsUdp || link.Route.State is RouteState.Udp or RouteState.UdpSilent);
 
     /// <summary>Whether the system refused to send even the smallest Hello over UDP, because of its size.</summary>
     public bool HasSmallMtu => _hasSmallMtu;

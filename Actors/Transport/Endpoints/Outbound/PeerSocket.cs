@@ -119,6 +119,11 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
     /// <param name="sent">Bytes of the datagrams that the socket accepted.</param>
     public SendOutcome Send(Span<byte> train, DatagramParts parts, int segment, out int sent)
     {
+        if (_services.Mesh.Forbids(_socket!))
+        {
+            sent = 0;
+            return SendOutcome.Lost;
+        }
         if (_usesSpare && PacketHeader.TypeOf(train) == PacketType.Hello
             && _spare!.Socket.SendTo(train[..segment], _spare.EndPoint.Serialize()) == SocketError.Success)
         {

@@ -11,14 +11,12 @@ namespace ActorUdp.Endpoints;
 /// </summary>
 /// <param name="services">Those of this node.</param>
 /// <param name="buffers">The sizes and the memory for the socket.</param>
-/// <param name="listener">The link of the listener actor.</param>
-internal sealed class ListenerSocket(NodeServices services, SocketBuffers buffers, EndpointLink listener) : IDatagramSocket
+internal sealed class ListenerSocket(NodeServices services, SocketBuffers buffers) : IDatagramSocket
 {
     // Linux grants twice the size that it is asked for, because it also counts its own data. Used under its own lock.
     private readonly SocketBudget _budget = new(2 * Math.Min(services.Protocol.GrantedReceiveBuffer, int.MaxValue));
     private volatile IDatagramSocket? _current;
     private IPEndPoint? _bound;
-    private volatile string? _networkUse;
 
     /// <summary>The local address. The port never changes after the first bind.</summary>
     public IPEndPoint LocalEndPoint => _bound ?? throw new InvalidOperationException("The listener is not bound.");
@@ -42,31 +40,6 @@ internal sealed class ListenerSocket(NodeServices services, SocketBuffers buffer
 
     /// <summary>Whether this node works without UDP.</summary>
     public bool IsDisabled { get; private set; }
-
-    /// <summary>Whether only this machine can reach the socket, because nothing has asked for more.</summary>
-    public bool IsConfined { get; private set; } = services.Remoting?.StartsConfined == true;
-
-    /// <summary>The program does something that needs the port to be open to other machines. Any thread.</summary>
-    /// <param name="use">What it does, for the log.</param>
-    public void NeedNetwork(string use)
-    {
-        if (!IsConfined)
-            return;
-        _networkUse ??= use;
-        listener.Wake();
-    }
-
-    /// <summary>Closes a confined socket after <see cref="NeedNetwork"/>. The next one has the configured address.</summary>
-    /// <returns>The reason; null if nothing has changed.</returns>
-    public string? EndConfinement()
-    {
-        if (!IsConfined || _networkUse is null)
-            return null;
-        IsConfined = false;
-        Close();
-        _bound = Configured();
-        return _networkUse;
-    }
 
     /// <summary>Binds the socket: first to the configured address, later to the same address and port again.</summary>
     /// <param name="allowsOther">Whether the system may choose another port if that one can't be bound.</param>
@@ -166,7 +139,7 @@ internal sealed class ListenerSocket(NodeServices services, SocketBuffers buffer
 
     private IPEndPoint Configured()
     {
-        if (IsConfined)
+        if (services.Remoting?.IsConfined == true)
             return new(IPAddress.Loopback, services.Settings.Port);
         var host = services.Settings.Hostname;
         if (UnixEndPoint.IsUnix(host))
