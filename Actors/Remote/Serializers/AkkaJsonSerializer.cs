@@ -30,6 +30,7 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
     // The same for messages with corrections.
     private readonly JsonSlot? _exactMessage;
     private readonly ExactReader? _exactReader;
+    private JsonRules? _akkasRules;
 
     /// <summary>Called by Akka if the application has removed <c>akka.actor.serialization-settings.json</c>.</summary>
     public AkkaJsonSerializer(ExtendedActorSystem system)
@@ -134,7 +135,10 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
     private JsonText Write(object message, object? outgoing)
     {
         if (HasAkkasSettings(out var converters) && TryWrite(message, converters) is { } output)
-            return output.MayLose && IsCorrected(message, outgoing) ? Correct(message, output) : new(output, array: null);
+        {
+            var isLossy = output.MayLose || output.NeedsExactReader;
+            return isLossy && IsCorrected(message, outgoing) ? Correct(message, output) : new(output, array: null);
+        }
         LastFallback = message?.GetType();
         var outer = UseResolver();
         try
@@ -288,11 +292,18 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
     /// <summary>Disposes the output, unless the result contains it.</summary>
     private JsonText Correct(object message, JsonOutput output)
     {
+        if (!output.MayLose)
+        {
+            output.WriteRaw(JsonCorrections.Empty);
+            return new(output, array: null);
+        }
         var outer = UseResolver();
         var isKept = false;
         try
         {
-            var corrected = LossFinder.Correct(new JsonRules(system, Settings), message, output.WrittenMemory, numbers: null);
+            // Compiled code only runs with Akka's settings, to which the application may have added converters.
+            var rules = output.Converters is null ? _akkasRules ??= new(system, Settings) : new(system, Settings);
+            var corrected = LossFinder.Correct(rules, message, output.WrittenMemory, numbers: null);
             isKept = corrected is null;
             return new(isKept ? output : null, corrected);
         }
@@ -307,17 +318,29 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
     private object ReadCorrected(ReadOnlySpan<byte> bytes) => Serialization.WithTransport(
         system, (Json: this, Exact: JsonCorrections.Apply(bytes)), static state => state.Json.ReadExact(state.Exact));
 
+    /// <summary>Returns null if Newtonsoft must read the message.</summary>
+    private object? TryReadExact(ArraySegment<byte> exact)
+    {
+        if (!HasAkkasSettings(out var converters) || exact.AsSpan().Contains(JsonCorrections.HalfCharacter))
+            return null;
+        try
+        {
+            return TryRead(_exactMessage!, JsonInput.Rent(system, exact, converters)).Message;
+        }
+        catch (Exception)
+        {
+            // The failure may be inside a member whose initial value can stay. Only Newtonsoft's contracts find that out.
+            return null;
+        }
+    }
+
     private object ReadExact(ArraySegment<byte> exact)
     {
         var outer = UseResolver();
         try
         {
-            if (HasAkkasSettings(out var converters) && !exact.AsSpan().Contains(JsonCorrections.HalfCharacter))
-            {
-                var (isRead, message) = TryRead(_exactMessage!, JsonInput.Rent(system, exact, converters));
-                if (isRead)
-                    return message!;
-            }
+            if (TryReadExact(exact) is { } message)
+                return message;
 
             // The application may change its contracts between messages.
             var hasAkkasContracts = Settings.ContractResolver == _resolver && _resolver is { IsUnchanged: true };

@@ -59,6 +59,9 @@ internal sealed class JsonOutput : IDisposable
     /// <summary>Whether Akka's reader may not restore the message. <see cref="LossFinder"/> then decides.</summary>
     public bool MayLose { get; private set; }
 
+    /// <summary>Whether the message has a member that only the exact reader restores. Its text needs no change for that.</summary>
+    public bool NeedsExactReader { get; private set; }
+
     /// <summary>What getters with code of the application have returned.</summary>
     public Queue<(RecordedGetter Getter, object? Value)>? Values { get; private set; }
 
@@ -89,6 +92,7 @@ internal sealed class JsonOutput : IDisposable
         _length = 0;
         HasFailed = false;
         MayLose = false;
+        NeedsExactReader = false;
         _hasSkipped = false;
         Replace(_kept);
         _idle = this;
@@ -97,6 +101,8 @@ internal sealed class JsonOutput : IDisposable
     public void Fail() => HasFailed = true;
 
     public void OnPossibleLoss() => MayLose = true;
+
+    public void OnUnsettable() => NeedsExactReader = true;
 
     /// <summary>The next value is one that the receiver computes itself. It can't resolve references into that value.</summary>
     public void OnComputed() => _hasSkipped = true;

@@ -148,7 +148,7 @@ internal static class ObjectCode
     private static Expression OnWritten(Expression output, MemberShape member)
     {
         if (member.Role is MemberRole.Stored or MemberRole.Filled)
-            return Expression.Call(output, nameof(JsonOutput.OnPossibleLoss), null);
+            return Expression.Call(output, nameof(JsonOutput.OnUnsettable), null);
         if (member.Role != MemberRole.Computed || JsonCode.IsSimple(member.Declared))
             return Expression.Empty();
         var isChanged = member.IsReadForConstructor && Items.AreChangeableIn(member.Declared);
@@ -163,8 +163,7 @@ internal static class ObjectCode
             return Expression.Empty();
         if (member.MayHaveInitialValue)
             return Expression.Call(output, nameof(JsonOutput.OnPossibleLoss), null);
-        var hasOneZero = Zero.Of(type) is null || type.IsEnum || (type.IsPrimitive && type != typeof(double) && type != typeof(float));
-        return hasOneZero ? Expression.Empty() : Expression.Call(output, nameof(JsonOutput.OnOmitted), [type], value);
+        return Zero.IsUniqueIn(type) ? Expression.Empty() : Expression.Call(output, nameof(JsonOutput.OnOmitted), [type], value);
     }
 
     /// <summary>Creates the code that reads members until the object ends. Akka writes them in the order of the contract.</summary>

@@ -10,6 +10,7 @@ using System.Text;
 using Akka.Util;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Converters;
+using Newtonsoft.Json.Linq;
 
 namespace ActorUdp.Specs.Remote.Json;
 
@@ -32,6 +33,7 @@ public static class LostValues
         ["an initial value beside parameters"] = () => new Booking("a") { IsOpen = false },
         ["null over what a constructor makes of it"] = () => new Limited(5) { Limit = null },
         ["an initial value of a nullable struct"] = () => new One<Attempts?>(new() { Limit = 0 }),
+        ["a document of Newtonsoft"] = () => new One<JObject>(new() { ["at"] = new JArray("2027-01-02T03:04:05.0Z", 1.5m, 2f) }),
         ["Lazy"] = () => new One<Lazy<int>>(new(5)),
         ["collections without a type of items"] = () => new Two<ArrayList, Hashtable>([1, _id], new() { [1] = (byte)2 }),
         ["an initial value of a base class"] = () => new Rush { SendsMail = false },

@@ -133,19 +133,22 @@ internal sealed class ExactContracts(IContractResolver originals, ExactReader re
             if (member.CanBeSet)
                 Add(contract, ZeroNameOf(member), typeof(ZeroMember), new ZeroMember(member));
         }
+
+        // Akka's converter would let a message name an actor, or another object of this node, as an owner.
         if (shape.UsesParameters)
-            Add(contract, LinksName, typeof(object[]), new LinksMember(originals));
+            Add(contract, LinksName, typeof(object[]), new LinksMember(originals)).ItemConverter = new DeclaredAs(null);
     }
 
-    private static void Add(JsonObjectContract contract, string name, Type type, IValueProvider setter)
+    private static JsonProperty Add(JsonObjectContract contract, string name, Type type, IValueProvider setter)
     {
         var property = NewProperty(contract.UnderlyingType, name, type, setter);
 
         // The application's converter for all members must not get it.
         if (contract.ItemConverter is not null)
-            property.Converter = new DeclaredAs(type);
+            property.Converter = new DeclaredAs(null);
         if (!contract.Properties.Contains(name))
             contract.Properties.Add(property);
+        return property;
     }
 
     private void RestoreItems(JsonContract contract)

@@ -1,4 +1,3 @@
-using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 
 namespace ActorUdp.Remote.Serializers;
@@ -9,21 +8,6 @@ internal abstract class ExactMember : IValueProvider
     public object? GetValue(object target) => null;
 
     public abstract void SetValue(object target, object? value);
-
-    /// <summary>Returns false if the getter needs more than the receiver's object has so far.</summary>
-    protected static bool TryGet(MemberShape member, object target, out object? value)
-    {
-        try
-        {
-            value = member.Get(target);
-            return true;
-        }
-        catch (JsonSerializationException)
-        {
-            value = null;
-            return false;
-        }
-    }
 }
 
 /// <summary>Sets a member to null, 0 or false.</summary>
@@ -33,7 +17,7 @@ internal sealed class ZeroMember(MemberShape member) : ExactMember
     {
         // A setter may refuse the value that the member has from the beginning.
         var type = member.Contract.PropertyType!;
-        if (!TryGet(member, target, out var current) || !Zero.Is(current, type))
+        if (!member.TryGet(target, out var current) || !Zero.Is(current, type))
             member.Set(target, Zero.Of(type));
     }
 }

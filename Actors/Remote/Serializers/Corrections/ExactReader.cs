@@ -68,6 +68,8 @@ internal sealed class ExactReader
     /// <summary>A reader that can return the text of a value.</summary>
     internal sealed class Text(string json) : JsonTextReader(new StringReader(json))
     {
+        private const char VerbatimMark = '=';
+
         private readonly bool _hasLines = json.AsSpan().ContainsAny('\r', '\n');
 
         /// <summary>Reads a part of another reader's text in the same way.</summary>
@@ -80,6 +82,17 @@ internal sealed class ExactReader
             DateTimeZoneHandling = outer.DateTimeZoneHandling;
             FloatParseHandling = outer.FloatParseHandling;
             MaxDepth = outer.MaxDepth;
+        }
+
+        /// <summary>Returns the JSON of a text that is never read as a date.</summary>
+        public static string Verbatim(string text) => JsonConvert.ToString(VerbatimMark + text, '\'');
+
+        public override bool Read()
+        {
+            var isRead = base.Read();
+            if (QuoteChar == '\'' && TokenType == JsonToken.String && Value as string is [VerbatimMark, .. var text])
+                SetToken(JsonToken.String, text, updateIndex: false);
+            return isRead;
         }
 
         /// <summary>Skips the object or array that has just begun, and returns its text; null: nothing is skipped.</summary>

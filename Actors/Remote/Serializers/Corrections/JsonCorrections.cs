@@ -19,6 +19,9 @@ internal sealed class JsonCorrections
 
     private readonly List<Change> _changes = [];
 
+    /// <summary>Corrections that change nothing, but let the exact reader read the text.</summary>
+    public static ReadOnlySpan<byte> Empty => "/*=*/"u8;
+
     public int Count => _changes.Count;
 
     /// <summary>Whether a message ends with corrections. Akka's JSON doesn't end with a comment.</summary>

@@ -5,7 +5,7 @@ using Newtonsoft.Json.Serialization;
 
 namespace ActorUdp.Remote.Serializers;
 
-/// <summary>Akka's settings for JSON with the application's changes, as they are for one message. Owned by one thread.</summary>
+/// <summary>Akka's settings for JSON with the application's changes, as they were at one time. Thread-safe.</summary>
 internal sealed class JsonRules(ExtendedActorSystem system, JsonSerializerSettings settings)
 {
     private readonly JsonSerializer _serializer = JsonSerializer.CreateDefault(settings);

@@ -7,6 +7,7 @@ using System.Text.Json;
 using Akka.Util;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Converters;
+using Newtonsoft.Json.Linq;
 using Newtonsoft.Json.Serialization;
 using JsonException = System.Text.Json.JsonException;
 using JsonProperty = System.Text.Json.JsonProperty;
@@ -102,6 +103,8 @@ internal sealed class LossFinder
         RuntimeHelpers.EnsureSufficientExecutionStack();
         if (value is null || json.ValueKind == JsonValueKind.Null)
             return;
+        if (place.Declared == typeof(string) && !JsonMarshal.GetRawUtf8Value(json).Contains("\uFFFD"u8[0]))
+            return;
         if (NumberIn(json) is { } number)
         {
             CheckReference(json, number, value, place);
@@ -153,6 +156,8 @@ internal sealed class LossFinder
             CheckSurrogate(json, surrogated, place);
         else if (contract is JsonPrimitiveContract or JsonStringContract)
             CheckSimple(json, value, place.Declared);
+        else if (value is JToken token)
+            CheckToken(json, token, keepsMarks: token is JObject && place.Declared == typeof(object));
         else if (!IsReadAsSent(json, value, place.Declared))
             CheckConverted(json);
         else if (contract is JsonObjectContract members && json.ValueKind == JsonValueKind.Object)
@@ -226,6 +231,33 @@ internal sealed class LossFinder
             // Newtonsoft 13.0.1 leaves the seconds out.
             if (!TimeOnly.TryParse(json.GetString(), CultureInfo.InvariantCulture, out var read) || read != time)
                 Replace(json, Bytes($"\"{time:O}\""));
+        }
+    }
+
+    /// <summary>Keeps a text from becoming a date, and a marked number from becoming an object.</summary>
+    /// <param name="json">The JSON.</param>
+    /// <param name="token">A part of a document that the application has as Newtonsoft's objects.</param>
+    /// <param name="keepsMarks">Whether Akka's reader restores the numbers that its converter has marked.</param>
+    private void CheckToken(JsonElement json, JToken token, bool keepsMarks)
+    {
+        if (token is JObject members && json.ValueKind == JsonValueKind.Object)
+        {
+            foreach (var (property, member) in json.EnumerateObject().Zip(members.PropertyValues()))
+                CheckToken(property.Value, member, keepsMarks);
+        }
+        else if (token is JArray items && json.ValueKind == JsonValueKind.Array)
+        {
+            foreach (var (element, item) in json.EnumerateArray().Zip(items))
+                CheckToken(element, item, keepsMarks);
+        }
+        else if (token is JValue { Type: JTokenType.String, Value: string text } && !TypedValue.IsNeedless(text))
+        {
+            if (json.ValueKind == JsonValueKind.String && json.ValueEquals(text))
+                Replace(json, Bytes(ExactReader.Text.Verbatim(text)));
+        }
+        else if (token is JValue { Value: int or float or decimal } && !keepsMarks && HeadOf(json, "$"u8) is not null)
+        {
+            Replace(json, Bytes(token.ToString(Formatting.None)));
         }
     }
 
@@ -329,10 +361,12 @@ internal sealed class LossFinder
             return;
         }
         _needsExactReader |= member.Role is MemberRole.Stored or MemberRole.Filled;
-        if (isConverted)
-            CheckConverted(json);
+        if (member.IsExactIfWritten)
+            return;
+        if (!isConverted && member.TryGet(place.Owner!, out var value))
+            Check(json, value, place);
         else
-            Check(json, member.Get(place.Owner!), place);
+            CheckConverted(json);
     }
 
     /// <summary>Inserts a member that Akka's settings have left out. Returns true instead if it is zero, and must be set.</summary>
@@ -341,13 +375,11 @@ internal sealed class LossFinder
         var member = place.Member!;
         var owner = place.Owner!;
         var contract = member.Contract;
-        var mayDiffer = member.MayHaveInitialValue || contract.DefaultValue is not null || member.Declared.IsValueType;
-        if (!mayDiffer || contract.Ignored || member.Role is MemberRole.Computed or MemberRole.Filled || _rules.Populates(contract))
+        if (!member.MayBeLostIfOmitted || contract.Ignored || _rules.Populates(contract))
             return false;
         if (contract.ShouldSerialize?.Invoke(owner) == false || contract.GetIsSpecified?.Invoke(owner) == false)
             return false;
-        var value = member.Get(owner);
-        if (member.IsOmittedByChoice(value))
+        if (!member.TryGet(owner, out var value) || member.IsOmittedByChoice(value))
             return false;
         if (Zero.Is(value, contract.PropertyType!))
             return member.MayHaveInitialValue;

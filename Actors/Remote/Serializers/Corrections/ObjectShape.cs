@@ -65,6 +65,8 @@ internal sealed class ObjectShape
 /// <summary>A member of a JSON contract. Thread-safe.</summary>
 internal sealed class MemberShape
 {
+    private static readonly Type[] _inexact = [typeof(string), typeof(char), typeof(decimal?)];
+
     private readonly JsonObjectContract _owner;
 
     public MemberShape(JsonObjectContract owner, JsonProperty property, bool isReadForConstructor, ConstructorInfo[] constructors)
@@ -82,6 +84,9 @@ internal sealed class MemberShape
         var hasField = Field is not null && !PlainCode.IsOfDotNet(Field.DeclaringType!);
         CanBeSet = property.Writable || (hasField && Role is (MemberRole.Stored or MemberRole.Parameter));
         MayHaveInitialValue = CanBeSet && (owner.OnDeserializingCallbacks.Count > 0 || MayBeStoredBy(constructors));
+        MayBeLostIfOmitted = Role is not (MemberRole.Computed or MemberRole.Filled)
+            && (MayHaveInitialValue || property.DefaultValue is not null || !Zero.IsUniqueIn(property.PropertyType!));
+        IsExactIfWritten = JsonCode.IsSimple(Declared) && !_inexact.Contains(Declared);
     }
 
     public JsonProperty Contract { get; }
@@ -109,6 +114,12 @@ internal sealed class MemberShape
     /// <summary>Whether the member may be something else than null, 0 or false if a message doesn't mention it.</summary>
     public bool MayHaveInitialValue { get; }
 
+    /// <summary>Whether the receiver's member may differ from the sender's if a message doesn't mention it.</summary>
+    public bool MayBeLostIfOmitted { get; }
+
+    /// <summary>Whether the member has a simple type whose JSON never needs a correction.</summary>
+    public bool IsExactIfWritten { get; }
+
     public string FullName => $"{_owner.UnderlyingType}.{Contract.UnderlyingName}";
 
     /// <summary>Whether the application has chosen to leave a value out. Otherwise, only Akka's settings can have.</summary>
@@ -130,7 +141,20 @@ internal sealed class MemberShape
         return value.Equals(declared) || (NumberOf(value) is { } number && number == NumberOf(declared));
     }
 
-    public object? Get(object target) => Contract.ValueProvider!.GetValue(target);
+    /// <summary>Returns false if the getter throws, for example because the receiver's object isn't complete yet.</summary>
+    public bool TryGet(object target, out object? value)
+    {
+        try
+        {
+            value = Contract.ValueProvider!.GetValue(target);
+            return true;
+        }
+        catch (Exception)
+        {
+            value = null;
+            return false;
+        }
+    }
 
     public void Set(object target, object? value)
     {

@@ -31,7 +31,7 @@ internal sealed class RestoredMember(MemberShape member, ExactReader reader) : E
             Fill(target, value);
             return;
         }
-        TryGet(member, target, out var current);
+        member.TryGet(target, out var current);
         if (value is Unreadable unreadable)
             Refuse(current, unreadable);
         else if (!Stays(current, value))
@@ -51,7 +51,7 @@ internal sealed class RestoredMember(MemberShape member, ExactReader reader) : E
 
     private void Fill(object target, object? value)
     {
-        if (value is IEnumerable items && TryGet(member, target, out var current) && current is not null)
+        if (value is IEnumerable items && member.TryGet(target, out var current) && current is not null)
             Items.TryFill(current, items);
     }
 

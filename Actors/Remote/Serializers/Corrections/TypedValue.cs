@@ -99,8 +99,8 @@ internal sealed class ConvertedValueReader(Type type) : ReadingConverter
     }
 }
 
-/// <summary>Reads a value as if its place had another declared type.</summary>
-internal sealed class DeclaredAs(Type type) : ReadingConverter
+/// <summary>Reads a value as if its place had another declared type, or none.</summary>
+internal sealed class DeclaredAs(Type? type) : ReadingConverter
 {
     public override object? ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer) =>
         serializer.Deserialize(reader, type);

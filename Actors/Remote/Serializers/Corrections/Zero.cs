@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
@@ -9,16 +10,31 @@ namespace ActorUdp.Remote.Serializers;
 /// </summary>
 internal static class Zero
 {
-    public static object? Of(Type type) =>
-        type.IsValueType && Nullable.GetUnderlyingType(type) is null ? RuntimeHelpers.GetUninitializedObject(type) : null;
+    private static readonly ConcurrentDictionary<Type, object?> _values = new();
+
+    /// <summary>The caller must not change the result.</summary>
+    public static object? Of(Type type) => _values.GetOrAdd(type, static own =>
+        own.IsValueType && Nullable.GetUnderlyingType(own) is null ? RuntimeHelpers.GetUninitializedObject(own) : null);
+
+    /// <summary>Whether no other value of a type equals its <c>default</c>.</summary>
+    public static bool IsUniqueIn(Type type)
+    {
+        if (!type.IsValueType || Nullable.GetUnderlyingType(type) is not null)
+            return true;
+        if (type == typeof(double) || type == typeof(float))
+            return false;
+        return type.IsPrimitive || type.IsEnum || type == typeof(Guid) || type == typeof(TimeSpan);
+    }
 
     /// <summary>Whether a value is the <c>default</c> of the type that a member declares.</summary>
     public static bool Is(object? value, Type declared)
     {
         if (value is null || Of(declared) is not { } zero)
             return value is null;
+        if (RuntimeHelpers.Equals(value, zero))
+            return true;
         if (declared.IsPrimitive || declared.IsEnum)
-            return RuntimeHelpers.Equals(value, zero);
+            return false;
 
         // The gaps between fields can contain anything.
         var fields = declared.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic);
