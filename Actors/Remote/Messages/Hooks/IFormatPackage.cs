@@ -10,7 +10,7 @@ internal interface IFormatPackage : IMessageFormats
     /// <summary>The package, if the configuration selects types for it.</summary>
     static IFormatPackage? Of(ExtendedActorSystem system)
     {
-        if (system.Settings.Config.GetStringList(MessageSelection.Key, []) is [])
+        if (MessageSelection.In(system.Settings.Config).Count == 0)
             return null;
 
         // The package depends on this assembly.

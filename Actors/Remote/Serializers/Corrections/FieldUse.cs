@@ -46,7 +46,8 @@ internal static class FieldUse
     private static bool IsView(Step step) =>
         step.Target is MethodInfo method && PlainCode.IsOfDotNet(method.DeclaringType!) && _views.Contains(method.Name);
 
-    private static IEnumerable<Step> StepsOf(MethodBase method)
+    /// <summary>The instructions of a method.</summary>
+    public static IEnumerable<Step> StepsOf(MethodBase method)
     {
         var code = method.GetMethodBody()?.GetILAsByteArray() ?? [];
         var types = method.DeclaringType?.GetGenericArguments();
@@ -70,7 +71,8 @@ internal static class FieldUse
         }
     }
 
-    private readonly record struct Step(OpCode Operation, MemberInfo? Target);
+    /// <summary>An instruction, with the field or method that it names.</summary>
+    public readonly record struct Step(OpCode Operation, MemberInfo? Target);
 
     /// <summary>Follows the calls of a constructor.</summary>
     private sealed class Search(Type type, FieldInfo field)
