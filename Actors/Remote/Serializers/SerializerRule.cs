@@ -128,11 +128,19 @@ internal sealed class SerializerRule(ActorSystem system, Func<TextList> listed)
     // A type can be bound to a serializer that is in neither table, so this also notes what it finds.
     private bool IsUnlisted(Serializer own)
     {
+        var tables = Current;
+        foreach (var known in tables.Listed)
+        {
+            if (known == own)
+                return false;
+        }
         var names = listed();
         for (var i = 0; i < names.Count; i++)
         {
-            if (Find(Current.ByName, names[i]) == own)
-                return false;
+            if (Find(tables.ByName, names[i]) != own)
+                continue;
+            tables.Listed = [.. tables.Listed, own];
+            return false;
         }
         if (!_hasUnlisted)
             _hasUnlisted = true;
@@ -169,6 +177,9 @@ internal sealed class SerializerRule(ActorSystem system, Func<TextList> listed)
         public Dictionary<int, Serializer>? ById { get; } = SerializerInternals.SerializersById(serialization);
 
         public Dictionary<string, Serializer>? ByName { get; } = SerializerInternals.SerializersByName(serialization);
+
+        /// <summary>Serializers that are known to be listed, so that their messages need no search by name.</summary>
+        public Serializer[] Listed { get; set; } = [];
 
         /// <summary>How many entries both had at the last search. They never lose one.</summary>
         public int Searched { get; set; }
