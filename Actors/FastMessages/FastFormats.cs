@@ -43,7 +43,7 @@ internal sealed class FastFormats : IFormatPackage
     public FastFormats(ExtendedActorSystem system)
     {
         _system = system;
-        _selection = new MessageSelection(system.Settings.Config.GetStringList(MessageSelection.Key, []));
+        _selection = new MessageSelection(MessageSelection.In(system.Settings.Config));
         _actors = new ActorPaths(system);
         Json = new DefaultJson(system);
         _log = TransportLog.Of(system);

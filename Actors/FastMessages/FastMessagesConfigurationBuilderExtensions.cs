@@ -47,7 +47,7 @@ public static class FastMessagesConfigurationBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(messages);
         IEnumerable<string> earlier = builder.Configuration.HasValue
-            ? builder.Configuration.Value.GetStringList(MessageSelection.Key, [])
+            ? MessageSelection.In(builder.Configuration.Value)
             : [];
         var settings = new UdpSettings { FastMessages = [.. earlier.Concat(messages).Distinct()] };
         return builder.AddHocon(settings.ToConfig(), HoconAddMode.Prepend);

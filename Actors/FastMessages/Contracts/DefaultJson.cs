@@ -74,7 +74,9 @@ internal sealed partial class DefaultJson(ExtendedActorSystem system)
     /// </summary>
     public object Pass(object message) => Serialization.WithTransport(system, (Serializer: Current.Default, message), static state =>
     {
-        var bytes = state.Serializer.ToBinary(state.message);
+        var bytes = state.Serializer is AkkaJsonSerializer json
+            ? json.ToCorrectedBinary(state.message)
+            : state.Serializer.ToBinary(state.message);
         return state.Serializer.FromBinary(bytes, state.message.GetType());
     });
 

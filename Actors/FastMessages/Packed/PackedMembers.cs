@@ -1,6 +1,8 @@
 using System.Reflection;
+using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
 using ActorUdp.FastMessages.Contracts;
+using ActorUdp.Remote.Serializers;
 using MemoryPack;
 
 namespace ActorUdp.FastMessages.Packed;
@@ -19,6 +21,8 @@ internal static class PackedMembers
         typeof(MemoryPackOnSerializingAttribute), typeof(MemoryPackOnSerializedAttribute),
         typeof(MemoryPackOnDeserializingAttribute), typeof(MemoryPackOnDeserializedAttribute),
     ];
+
+    private static readonly OpCode[] _loadsOfParameters = [OpCodes.Ldarg_1, OpCodes.Ldarg_2, OpCodes.Ldarg_3, OpCodes.Ldarg_S];
 
     /// <summary>Whether a type is a struct without references. MemoryPack may copy the memory of those.</summary>
     public static bool IsCopied(Type type) => type.IsValueType
@@ -80,8 +84,14 @@ internal static class PackedMembers
             throw new UnfitTypeException($"MemoryPack would send {type}.{extra.Name}, which JSON doesn't");
         if (FirstMissing(contract.Where(CanSet), among: written) is { } lost)
             throw new UnfitTypeException($"MemoryPack would leave out {type}.{lost.Name}");
-        var parameters = ConstructorOf(type)?.GetParameters().Select(parameter => parameter.Name) ?? [];
-        var arriving = written.Where(one => CanSet(one) || parameters.Contains(one.Name, StringComparer.OrdinalIgnoreCase));
+        var constructor = ConstructorOf(type);
+        var parameters = constructor?.GetParameters().Select(parameter => parameter.Name) ?? [];
+        var passed = Array.FindAll(written, member => parameters.Contains(member.Name, StringComparer.OrdinalIgnoreCase));
+
+        // The sender may have set such a member later. MemoryPack only gives its value to the constructor.
+        if (Array.Find(passed, CanSet) is { } changed && !OnlyStores(constructor!))
+            throw new UnfitTypeException($"the constructor of {type} may change a member such as {changed.Name}");
+        var arriving = written.Where(CanSet).Concat(passed);
         if (HiddenState.Find(type, [.. arriving, .. PlainContracts.IgnoredOf(type)]) is { } hidden)
             throw new UnfitTypeException($"{type} would lose its field {hidden.Name}, which MemoryPack leaves out");
         if (Array.Find(written, HasOwnFormatter) is { } formatted)
@@ -116,6 +126,30 @@ internal static class PackedMembers
         // The compiler adds one that copies a record.
         var all = Array.FindAll(type.GetConstructors(Declared), one => !one.IsDefined(typeof(CompilerGeneratedAttribute)));
         return all is [var single] ? single : Array.Find(all, one => one.IsDefined(typeof(MemoryPackConstructorAttribute)));
+    }
+
+    /// <summary>Whether a constructor does nothing with its parameters but store them, or pass them to another such one.</summary>
+    private static bool OnlyStores(ConstructorInfo constructor)
+    {
+        var hasParameter = false;
+        foreach (var step in FieldUse.StepsOf(constructor))
+        {
+            var loadsParameter = _loadsOfParameters.Contains(step.Operation);
+            if (step.Operation == OpCodes.Ldarga_S || step.Operation == OpCodes.Starg_S)
+                return false;
+            if (hasParameter && !loadsParameter && !Stores(step))
+                return false;
+            hasParameter = loadsParameter;
+        }
+        return true;
+
+        static bool Stores(FieldUse.Step step) => step.Target switch
+        {
+            FieldInfo => step.Operation == OpCodes.Stfld,
+            ConstructorInfo other => step.Operation == OpCodes.Call && OnlyStores(other),
+            MethodInfo setter => setter.ReturnType == typeof(void) && setter.IsDefined(typeof(CompilerGeneratedAttribute)),
+            _ => false,
+        };
     }
 
     private static bool HasOwnFormatter(MemberInfo member) => member.CustomAttributes

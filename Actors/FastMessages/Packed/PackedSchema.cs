@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 using ActorUdp.FastMessages.Contracts;
+using ActorUdp.Remote.Serializers;
 using MemoryPack;
 
 namespace ActorUdp.FastMessages.Packed;
@@ -85,7 +86,7 @@ internal sealed class PackedSchema
         {
             _text.Append($"{Enum.GetUnderlyingType(type).Name}({EnumValues.Of(type)})");
         }
-        else if (Libraries.IsOfDotNet(type))
+        else if (PlainCode.IsOfDotNet(type))
         {
             AddOfDotNet(type);
         }

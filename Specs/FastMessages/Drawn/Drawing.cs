@@ -162,7 +162,7 @@ internal static class TypeDrawing
         typeof(Any<>), typeof(Ignored<>), typeof(IgnoredByBoth<>), typeof(IgnoredByMemoryPack<>), typeof(IgnoredGetter<>),
         typeof(PrivateState<>), typeof(PrivateGetter<>), typeof(PrivateMember<>), typeof(OptIn<>), typeof(Conditional<>),
         typeof(MaskedMember<>), typeof(MaskedItems<>), typeof(MaskedParameter<>), typeof(Callback<>), typeof(Surrogated<>),
-        typeof(TwoConstructors<>),
+        typeof(TwoConstructors<>), typeof(Defaulted<>),
     ];
 
     public static Type Next(Random random)

@@ -45,6 +45,10 @@ public class Mask(Type target, bool reads) : JsonConverter
         var token = JToken.Load(reader);
         if (token.Type == JTokenType.Null)
             return null;
+
+        // Newtonsoft parses a text that looks like a time before a converter sees it.
+        if (token.Type == JTokenType.Date)
+            return token.ToString(Formatting.None).Trim('"');
         return Apply(target == typeof(Card) ? new Card((string)token["Number"]!) : token.ToObject(target, new JsonSerializer()));
     }
 
