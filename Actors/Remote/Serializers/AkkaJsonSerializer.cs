@@ -11,7 +11,8 @@ namespace ActorUdp.Remote;
 
 /// <summary>
 /// Akka's default serializer with the same identifier and the same bytes, only faster. Akka's configuration names it, so that Akka also uses it for
-/// messages inside others and for persisted events. Only messages to other nodes get <see cref="JsonCorrections"/> behind these bytes.
+/// messages inside others and for persisted events. Only messages to other nodes get
+/// <see cref="JsonCorrections"/> behind these bytes.
 /// </summary>
 internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadReader
 {
@@ -82,7 +83,8 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
     public static Type? LastFallback { get; set; }
 
     /// <summary>
-    /// The message to another node that one of Akka's serializers writes on this thread; null: none. What it contains gets corrections.
+    /// The message to another node that one of Akka's serializers writes on this thread; null: none. What it contains gets
+    /// corrections.
     /// </summary>
     [field: ThreadStatic]
     public static object? Outgoing { get; set; }
@@ -273,7 +275,9 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
         return isWritten ? output : null;
     }
 
-    /// <summary>Whether a value gets corrections. If a serializer of the application asks for its bytes, they stay Akka's.</summary>
+    /// <summary>
+    /// Whether a value gets corrections. If a serializer of the application asks for its bytes, they stay Akka's.
+    /// </summary>
     /// <param name="value">The value.</param>
     /// <param name="outgoing">The message to another node that it is a part of; null: none.</param>
     private bool IsCorrected(object? value, object? outgoing)
@@ -380,8 +384,8 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
 
     private object Read(JsonInput input, ReadOnlySpan<byte> bytes)
     {
-        var (isRead, message) =
-            Serialization.WithTransport(system, (Slot: _message!, Input: input), static state => TryRead(state.Slot, state.Input));
+        var (isRead, message) = Serialization.WithTransport(
+            system, (Slot: _message!, Input: input), static state => TryRead(state.Slot, state.Input));
         return isRead ? message! : ReadCopy(bytes);
     }
 

@@ -59,7 +59,9 @@ internal sealed class JsonOutput : IDisposable
     /// <summary>Whether Akka's reader may not restore the message. <see cref="LossFinder"/> then decides.</summary>
     public bool MayLose { get; private set; }
 
-    /// <summary>Whether the message has a member that only the exact reader restores. Its text needs no change for that.</summary>
+    /// <summary>
+    /// Whether the message has a member that only the exact reader restores. Its text needs no change for that.
+    /// </summary>
     public bool NeedsExactReader { get; private set; }
 
     /// <summary>What getters with code of the application have returned.</summary>

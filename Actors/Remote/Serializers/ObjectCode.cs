@@ -133,7 +133,8 @@ internal static class ObjectCode
         // Akka's reader doesn't set default values.
         Expression Set(JsonMember member, int i) => !member.Contract.Writable ? Expression.Empty() : Expression.IfThen(
             Expression.AndAlso(
-                Expression.AndAlso(RunsCode(member.HasPlainComparison), IsSet(member, values[i])), RunsCode(member.HasPlainSetter)),
+                Expression.AndAlso(RunsCode(member.HasPlainComparison), IsSet(member, values[i])),
+                RunsCode(member.HasPlainSetter)),
             Store(member, instance, values[i]));
 
         Expression IsSet(JsonMember member, Expression value)

@@ -17,8 +17,8 @@ internal static class PlainCode
     private const int MaximumDepth = 10;
 
     // .NET signs its assemblies with several keys.
-    private static readonly string[] _keysOfDotNet = [.. new[] { typeof(object), typeof(Stack<>), typeof(System.Text.Json.JsonElement) }
-        .Select(type => KeyOf(type.Assembly))];
+    private static readonly string[] _keysOfDotNet =
+        [KeyOf(typeof(object).Assembly), KeyOf(typeof(Stack<>).Assembly), KeyOf(typeof(System.Text.Json.JsonElement).Assembly)];
 
     private static readonly ConditionalWeakTable<Assembly, object> _isOfDotNet = [];
 

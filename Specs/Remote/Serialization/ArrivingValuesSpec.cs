@@ -60,8 +60,9 @@ public sealed class ArrivingValuesSpec : NodesSpec
     {
         RemoteNode a = Start("a", Remoting.Udp), b = Start("b", remoting, settings);
         var probe = b.Probe();
+        var selection = a.System.ActorSelection(probe.Ref.Path.ToStringWithAddress(b.Address));
 
-        a.System.ActorSelection(probe.Ref.Path.ToStringWithAddress(b.Address)).Tell(new Options { SendsMail = false, Retries = 7 });
+        selection.Tell(new Options { SendsMail = false, Retries = 7 });
 
         Assert.Equal(ObjectText.Of(new Options { Retries = 7 }), ObjectText.Of(await probe.ExpectMsgAsync<Options>(_timeout)));
     }

@@ -99,6 +99,10 @@ public sealed class CorrectionsSpec(DefaultFormatSpec.Shared shared) : IClassFix
         Assert.Equal(new One<object>("***"), Copy(Uncompiled, new One<object>(new Card())));
 
     [Fact]
+    public void An_empty_text_for_a_value_is_not_taken_for_null() =>
+        Assert.Equal("", Copy<object>(Uncompiled, new Uri("", UriKind.Relative)));
+
+    [Fact]
     public void Members_that_the_receiver_creates_itself_keep_their_objects()
     {
         foreach (var json in Both)
@@ -112,6 +116,14 @@ public sealed class CorrectionsSpec(DefaultFormatSpec.Shared shared) : IClassFix
             Assert.True(copy.Watch.IsRunning);
             Assert.Contains("A", copy.Names);
         }
+    }
+
+    [Fact]
+    public void A_computed_property_does_not_change_the_state_that_it_shows()
+    {
+        var message = new Limits { Size = 3, IsOn = false };
+
+        Assert.All(Both, json => Assert.Equal(message, Copy(json, message)));
     }
 
     [Fact]
@@ -213,7 +225,7 @@ public sealed class CorrectionsSpec(DefaultFormatSpec.Shared shared) : IClassFix
             Akkas.ToBinary(message);
             var sent = ObjectText.Of(message);
             string[] results = [.. Both.Select(json => Describe(json, shared.Serializers.Message(seed)))];
-            var context = $"seed {seed}\n{Encoding.UTF8.GetString(akkas)}\nsent {sent}\nAkka {byAkka}\n{string.Join('\n', results)}";
+            var context = string.Join('\n', [$"seed {seed}", Encoding.UTF8.GetString(akkas), sent, byAkka, .. results]);
 
             Assert.True(results[0] == results[1], context);
             Assert.True(byAkka != sent || results[0] == sent, context);
@@ -269,6 +281,21 @@ public sealed class CorrectionsSpec(DefaultFormatSpec.Shared shared) : IClassFix
         public string? Name { get; set; }
     }
 
+    public sealed record Limits
+    {
+        private int _size;
+
+        public int Size
+        {
+            get => _size;
+            init => _size = value;
+        }
+
+        public int Effective => IsOn ? _size : -1;
+
+        public bool IsOn { get; init; } = true;
+    }
+
     public sealed record Version1
     {
         public bool IsOpen { get; init; } = true;
@@ -317,7 +344,8 @@ public sealed class CorrectionsSpec(DefaultFormatSpec.Shared shared) : IClassFix
             json.WriteTo(writer);
         }
 
-        public override Declared ReadJson(JsonReader reader, Type type, Declared? existing, bool hasExisting, JsonSerializer serializer) =>
+        public override Declared ReadJson(
+            JsonReader reader, Type type, Declared? existing, bool hasExisting, JsonSerializer serializer) =>
             throw new NotSupportedException();
     }
 
@@ -328,7 +356,8 @@ public sealed class CorrectionsSpec(DefaultFormatSpec.Shared shared) : IClassFix
     {
         public override void WriteJson(JsonWriter writer, Card? value, JsonSerializer serializer) => writer.WriteValue("***");
 
-        public override Card ReadJson(JsonReader reader, Type type, Card? existing, bool hasExisting, JsonSerializer serializer) =>
+        public override Card ReadJson(
+            JsonReader reader, Type type, Card? existing, bool hasExisting, JsonSerializer serializer) =>
             throw new NotSupportedException();
     }
 

@@ -28,7 +28,8 @@ public static class LostValues
     public static Dictionary<string, Func<object>> All { get; } = new()
     {
         ["false over an initial value"] = () => new Options { SendsMail = false },
-        ["zero and null over initial values"] = () => new Options { Retries = 0, Name = null, Tags = null, Limit = null, Level = 0 },
+        ["zero and null over initial values"] = () =>
+            new Options { Retries = 0, Name = null, Tags = null, Limit = null, Level = 0 },
         ["a struct's default over an initial value"] = () => new Options { Id = default, Codes = default, Timeout = default },
         ["an initial value beside parameters"] = () => new Booking("a") { IsOpen = false },
         ["null over what a constructor makes of it"] = () => new Limited(5) { Limit = null },
@@ -51,7 +52,8 @@ public static class LostValues
         ["the scale of zero"] = () => new Amount { Value = 0.00m },
         ["the scale of a nullable decimal"] = () => new One<decimal?[]>([5m, 5.0m, 0m]),
         ["the kind of the first time"] = () => new One<DateTime>(new(0, DateTimeKind.Utc)),
-        ["the seconds of a TimeOnly"] = () => new Two<TimeOnly, Dictionary<TimeOnly, int>>(new(9, 8, 7, 6), new() { [new(1, 2, 3)] = 1 }),
+        ["the seconds of a TimeOnly"] = () =>
+            new Two<TimeOnly, Dictionary<TimeOnly, int>>(new(9, 8, 7, 6), new() { [new(1, 2, 3)] = 1 }),
         ["half of a surrogate pair"] = () => new Two<string, char>("a\uFFFD\U0001F600\ud83d*/", '\ude00'),
         ["Memory"] = () => new Two<Memory<byte>, ReadOnlyMemory<char>?>(new byte[] { 1, 2 }, "*/".ToCharArray()),
         ["Memory of objects"] = () => new One<object>(new ReadOnlyMemory<object>([_id, new Options { SendsMail = false }])),
@@ -61,20 +63,26 @@ public static class LostValues
         ["stacks"] = () => new Two<Stack<int>, ConcurrentStack<int>>(new([1, 2]), new([1, 2])),
         ["an immutable stack"] = () => new One<IImmutableStack<int>>(ImmutableStack.Create(1, 2)),
         ["numbers as objects"] = () => new One<object[]>([(byte)1, (short)2, 3u, 4UL, new BigInteger(5), double.NaN, Level.High]),
-        ["texts as objects"] = () => new One<List<object>>([_id, 'c', TimeSpan.FromHours(1), new Uri("akka://a/b"), new Version(1, 2), typeof(int)]),
-        ["times as objects"] = () => new Two<object, object>(new DateTimeOffset(2027, 1, 2, 3, 4, 5, new(2, 0, 0)), new DateOnly(2027, 1, 2)),
+        ["texts as objects"] = () =>
+            new One<List<object>>([_id, 'c', TimeSpan.FromHours(1), new Uri("akka://a/b"), new Version(1, 2), typeof(int)]),
+        ["times as objects"] = () =>
+            new Two<object, object>(new DateTimeOffset(2027, 1, 2, 3, 4, 5, new(2, 0, 0)), new DateOnly(2027, 1, 2)),
         ["texts like dates as objects"] = () => new Two<object, object>("2027-01-02T03:04:05Z", "/Date(0)/"),
         ["simple values in interfaces"] = () => new Two<IComparable, Enum>(_id, Level.High),
         ["a pair as an object"] = () => new One<object>(KeyValuePair.Create<string, object>("a", _id)),
         ["a converted value as an object"] = () => new One<object>(Named.Second),
         ["a simple message"] = () => _id,
-        ["keys as objects"] = () => new One<Dictionary<object, int>>(new() { [1] = 1, ["1"] = 2, [_id] = 3, [new Line("a", 1, 2)] = 4 }),
-        ["keys that Newtonsoft reserves"] = () => new One<Dictionary<string, string>>(new() { ["$id"] = "7", ["$key:"] = "a", ["b"] = "c" }),
-        ["a dictionary that can't be changed"] = () => new One<ReadOnlyDictionary<string, int>>(new(new Dictionary<string, int> { ["a"] = 1 })),
+        ["keys as objects"] = () =>
+            new One<Dictionary<object, int>>(new() { [1] = 1, ["1"] = 2, [_id] = 3, [new Line("a", 1, 2)] = 4 }),
+        ["keys that Newtonsoft reserves"] = () =>
+            new One<Dictionary<string, string>>(new() { ["$id"] = "7", ["$key:"] = "a", ["b"] = "c" }),
+        ["a dictionary that can't be changed"] = () =>
+            new One<ReadOnlyDictionary<string, int>>(new(new Dictionary<string, int> { ["a"] = 1 })),
         ["a collection with initial items"] = () => new One<Tagged>(["b"]),
         ["properties without setters"] = () => new Happened(),
         ["properties that only another constructor sets"] = () => new Entry("a", 2, new("b", 1, 2)),
         ["zero in a property without a setter"] = () => new Entry(null, 0, null),
+        ["a getter with a condition"] = () => new Two<Maybe, Option<int>>(Maybe.Of(5), Option<int>.Create(0)),
         ["collections without setters"] = () => new Basket().With(new("a", 1, 2)),
         ["collections without setters beside parameters"] = () => new Shelf("a") { Tags = { "b" } },
         ["a computed collection beside parameters"] = () => new Aliased([1]),
@@ -188,7 +196,8 @@ public static class LostValues
         public override void WriteJson(JsonWriter writer, Sealed? value, JsonSerializer serializer) =>
             serializer.Serialize(writer, value!.Content);
 
-        public override Sealed ReadJson(JsonReader reader, Type type, Sealed? existing, bool hasExisting, JsonSerializer serializer) =>
+        public override Sealed ReadJson(
+            JsonReader reader, Type type, Sealed? existing, bool hasExisting, JsonSerializer serializer) =>
             new(serializer.Deserialize(reader));
     }
 
@@ -236,6 +245,17 @@ public static class LostValues
         public int Count { get; }
 
         public Line? Line { get; }
+    }
+
+    public sealed class Maybe
+    {
+        private int _value;
+
+        public bool HasValue { get; private set; }
+
+        public int Value => HasValue ? _value : 0;
+
+        public static Maybe Of(int value) => new() { _value = value, HasValue = true };
     }
 
     public sealed class Basket

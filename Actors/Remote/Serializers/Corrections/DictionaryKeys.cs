@@ -3,8 +3,8 @@ using System.Collections;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// JSON only has texts as keys, and Newtonsoft takes some of them for its own. Exact JSON replaces such a key by a text that contains
-/// the key's exact JSON.
+/// JSON only has texts as keys, and Newtonsoft takes some of them for its own. Exact JSON replaces such a key by a text that
+/// contains the key's exact JSON.
 /// </summary>
 internal static class DictionaryKeys
 {

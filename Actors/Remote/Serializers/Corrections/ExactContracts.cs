@@ -7,7 +7,9 @@ using Newtonsoft.Json.Serialization;
 
 namespace ActorUdp.Remote.Serializers;
 
-/// <summary>The contracts for reading exact JSON: copies of the application's, which also restore what Akka's drop. Thread-safe.</summary>
+/// <summary>
+/// The contracts for reading exact JSON: copies of the application's, which also restore what Akka's drop. Thread-safe.
+/// </summary>
 /// <param name="originals">The application's contracts.</param>
 /// <param name="reader">The reader that uses the copies.</param>
 internal sealed class ExactContracts(IContractResolver originals, ExactReader reader) : IContractResolver
@@ -27,7 +29,9 @@ internal sealed class ExactContracts(IContractResolver originals, ExactReader re
 
     /// <summary>Whether Akka's reader may not restore a collection, even if its JSON has all items.</summary>
     public static bool IsNeededFor(JsonContract collection) =>
-        HasUntypedItems(collection) || MayHaveInitialItems(collection) || StandIns.CreatorOf(collection.UnderlyingType) is not null;
+        HasUntypedItems(collection)
+        || MayHaveInitialItems(collection)
+        || StandIns.CreatorOf(collection.UnderlyingType) is not null;
 
     public JsonContract ResolveContract(Type type) => _contracts.GetOrAdd(type, static (own, self) => self.Create(own), this);
 

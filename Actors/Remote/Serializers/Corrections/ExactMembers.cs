@@ -23,7 +23,8 @@ internal sealed class ZeroMember(MemberShape member) : ExactMember
 }
 
 /// <summary>
-/// Sets the members that refer to an object, and were read before its constructor could run. The owner <c>true</c> is that object.
+/// Sets the members that refer to an object, and were read before its constructor could run. The owner <c>true</c> is that
+/// object.
 /// </summary>
 internal sealed class LinksMember(IContractResolver contracts) : ExactMember
 {
@@ -32,7 +33,9 @@ internal sealed class LinksMember(IContractResolver contracts) : ExactMember
         foreach (var link in (value as object?[] ?? []).Select(part => part is true ? target : part).Chunk(2))
         {
             // Another version of the application may not have the owner or its member.
-            if (link is not [{ } owner, string name] || contracts.ResolveContract(owner.GetType()) is not JsonObjectContract contract)
+            if (link is not [{ } owner, string name])
+                continue;
+            if (contracts.ResolveContract(owner.GetType()) is not JsonObjectContract contract)
                 continue;
             if (ObjectShape.Of(contract).Named(name) is { CanBeSet: true } member)
                 member.Set(owner, target);

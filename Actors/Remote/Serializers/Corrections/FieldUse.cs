@@ -19,7 +19,7 @@ internal static class FieldUse
 
     // Methods of .NET that return all items of a collection, in its order.
     private static readonly string[] _views =
-        ["AsReadOnly", "AsEnumerable", "Clone", "ToArray", "ToList", "ToHashSet", "ToImmutableArray", "ToImmutableList"];
+        ["AsReadOnly", "AsEnumerable", "Clone", "ToArray", "ToList", "ToImmutableArray", "ToImmutableList"];
 
     /// <summary>The field that a member is, or whose value or items its getter returns; null: it computes its value.</summary>
     public static FieldInfo? BehindMember(MemberInfo? member)
@@ -32,6 +32,19 @@ internal static class FieldUse
         return instance.Operation == OpCodes.Ldarg_0 && rest.All(IsView) ? field : null;
     }
 
+    /// <summary>The field of a getter like <c>HasValue ? _value : default</c>; null: it has another form.</summary>
+    public static FieldInfo? BehindCondition(MemberInfo? member)
+    {
+        if (member is not PropertyInfo { GetMethod: { } getter })
+            return null;
+        Step[] steps = [.. StepsOf(getter)];
+        var sources = steps.Index().Where(step => TypeOfResult(step.Item) == getter.ReturnType).ToArray();
+        if (sources is not [(> 0 and var index, { Target: FieldInfo { IsStatic: false } field })])
+            return null;
+        var isReturned = steps[index - 1].Operation == OpCodes.Ldarg_0 && steps[index + 1].Operation == OpCodes.Ret;
+        return isReturned ? field : null;
+    }
+
     /// <summary>Whether a getter may return an object that all instances share.</summary>
     public static bool MayReturnShared(MethodInfo getter) => StepsOf(getter).Any(step => step.Target
         is FieldInfo { IsStatic: true } or MethodInfo { IsStatic: true });
@@ -42,6 +55,13 @@ internal static class FieldUse
     /// <param name="exceptArguments">Whether it doesn't count if an argument is stored as it is.</param>
     public static bool MayStore(ConstructorInfo constructor, FieldInfo field, bool exceptArguments) =>
         new Search(constructor.DeclaringType!, field).MayStore(constructor, exceptArguments);
+
+    private static Type? TypeOfResult(Step step) => step.Target switch
+    {
+        FieldInfo field => field.FieldType,
+        MethodInfo method => method.ReturnType,
+        _ => null,
+    };
 
     private static bool IsView(Step step) =>
         step.Target is MethodInfo method && PlainCode.IsOfDotNet(method.DeclaringType!) && _views.Contains(method.Name);
@@ -102,7 +122,8 @@ internal static class FieldUse
             return false;
         }
 
-        private bool Stores(OpCode operation, FieldInfo used) => operation != OpCodes.Ldfld && used.HasSameMetadataDefinitionAs(field);
+        private bool Stores(OpCode operation, FieldInfo used) =>
+            operation != OpCodes.Ldfld && used.HasSameMetadataDefinitionAs(field);
 
         private bool CallMayStore(MethodBase called, bool exceptArguments)
         {

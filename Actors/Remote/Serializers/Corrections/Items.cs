@@ -27,7 +27,9 @@ internal abstract class Items
         return type.GetConstructor([])?.Invoke([]);
     }
 
-    /// <summary>Returns an empty collection for a field that can't hold a value itself; null: it can, or is no collection.</summary>
+    /// <summary>
+    /// Returns an empty collection for a field that can't hold a value itself; null: it can, or is no collection.
+    /// </summary>
     public static object? New(Type field, object value) =>
         field.IsInstanceOfType(value) || !AreChangeableIn(field) ? null : field.GetConstructor([])?.Invoke([]);
 

@@ -53,6 +53,9 @@ internal sealed class JsonCorrections
         return new(exact, 0, length + text.Length);
     }
 
+    /// <summary>Returns half of a surrogate pair as exact JSON.</summary>
+    public static byte[] Encode(char half) => [HalfCharacter, .. Encoding.ASCII.GetBytes($"{(int)half:X4}")];
+
     /// <summary>Returns exact JSON as characters.</summary>
     public static string Decode(ReadOnlySpan<byte> exact)
     {

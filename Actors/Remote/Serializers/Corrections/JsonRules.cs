@@ -25,7 +25,9 @@ internal sealed class JsonRules(ExtendedActorSystem system, JsonSerializerSettin
         return converter is NumberConverter ? null : converter;
     }
 
-    /// <summary>Whether the receiver gives a missing member its <c>DefaultValue</c>, because the application wants that.</summary>
+    /// <summary>
+    /// Whether the receiver gives a missing member its <c>DefaultValue</c>, because the application wants that.
+    /// </summary>
     public bool Populates(JsonProperty member) =>
         (member.DefaultValueHandling ?? _serializer.DefaultValueHandling).HasFlag(DefaultValueHandling.Populate);
 

@@ -15,8 +15,8 @@ using JsonProperty = System.Text.Json.JsonProperty;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// Compares a message with the JSON that Akka's settings have made of it, and corrects what Akka's reader wouldn't restore. It only
-/// follows the members of the JSON contracts. Owned by one thread.
+/// Compares a message with the JSON that Akka's settings have made of it, and corrects what Akka's reader wouldn't restore. It
+/// only follows the members of the JSON contracts. Owned by one thread.
 /// </summary>
 internal sealed class LossFinder
 {
@@ -24,19 +24,19 @@ internal sealed class LossFinder
 
     private readonly JsonRules _rules;
     private readonly ReceivedObjects _received;
-    private readonly ReadOnlyMemory<byte> _text;
+    private readonly CorrectedText _text;
     private readonly ObjectNumbers? _numbers;
     private readonly StrongBox<int> _texts;
-    private readonly JsonCorrections _corrections = new();
 
     // Some values are in Akka's text, but only the exact reader restores them.
     private bool _needsExactReader;
 
-    private LossFinder(JsonRules rules, ReceivedObjects received, ReadOnlyMemory<byte> text, ObjectNumbers? numbers, StrongBox<int> texts)
+    private LossFinder(
+        JsonRules rules, ReceivedObjects received, ReadOnlyMemory<byte> text, ObjectNumbers? numbers, StrongBox<int> texts)
     {
         _rules = rules;
         _received = received;
-        _text = text;
+        _text = new(text);
         _numbers = numbers;
         _texts = texts;
     }
@@ -50,39 +50,12 @@ internal sealed class LossFinder
     public static byte[]? Correct(JsonRules rules, object message, ReadOnlyMemory<byte> text, ObjectNumbers? numbers) =>
         new LossFinder(rules, new(), text, numbers, new()).Correct(message, new(typeof(object)));
 
-    /// <summary>The value of <c>$id</c>, <c>$ref</c>, <c>$type</c> or <c>$values</c>, which precede the members.</summary>
-    public static JsonElement? HeadOf(JsonElement json, ReadOnlySpan<byte> name)
-    {
-        if (json.ValueKind != JsonValueKind.Object)
-            return null;
-        foreach (var property in json.EnumerateObject())
-        {
-            if (property.NameEquals(name))
-                return property.Value;
-            if (!IsHead(property))
-                break;
-        }
-        return null;
-    }
-
-    private static bool IsHead(JsonProperty property) => property.NameEquals("$id"u8) || property.NameEquals("$type"u8);
-
-    /// <summary>The number of the object that a reference stands for; null: the JSON is no reference.</summary>
-    private static string? NumberIn(JsonElement json)
-    {
-        if (json.ValueKind != JsonValueKind.Object || json.GetPropertyCount() != 1)
-            return null;
-        return HeadOf(json, "$ref"u8)?.ToString();
-    }
-
-    private static byte[] Bytes(string json) => Encoding.UTF8.GetBytes(json);
-
     private byte[]? Correct(object value, Place place)
     {
         JsonDocument document;
         try
         {
-            document = JsonDocument.Parse(_text, _options);
+            document = JsonDocument.Parse(_text.Akkas, _options);
         }
         catch (JsonException)
         {
@@ -95,7 +68,7 @@ internal sealed class LossFinder
             if (_texts.Value > 0)
                 _received.Update();
         }
-        return _needsExactReader || _corrections.Count > 0 ? _corrections.AppendTo(_text.Span) : null;
+        return _needsExactReader || _text.IsChanged ? _text.ToMessage() : null;
     }
 
     private void Check(JsonElement json, object? value, Place place)
@@ -105,7 +78,7 @@ internal sealed class LossFinder
             return;
         if (place.Declared == typeof(string) && !JsonMarshal.GetRawUtf8Value(json).Contains("\uFFFD"u8[0]))
             return;
-        if (NumberIn(json) is { } number)
+        if (JsonHeads.NumberIn(json) is { } number)
         {
             CheckReference(json, number, value, place);
             return;
@@ -120,22 +93,26 @@ internal sealed class LossFinder
         }
         var converter = _rules.ConverterOf(contract);
         var mark = MarkOf(json, value, contract, converter, place.Declared);
-        if (mark is not null)
-            Insert(StartOf(json), $"{{\"$type\":{JsonConvert.ToString(mark + _rules.NameOf(value is Type ? typeof(Type) : value.GetType()))},\"Value\":");
+        if (mark is null)
+        {
+            CheckContent(json, value, contract, converter, place);
+            return;
+        }
+        var name = JsonConvert.ToString(mark + _rules.NameOf(value is Type ? typeof(Type) : value.GetType()));
+        _text.Insert(_text.StartOf(json), $"{{\"$type\":{name},\"Value\":");
         CheckContent(json, value, contract, converter, place);
-        if (mark is not null)
-            Insert(EndOf(json), "}");
+        _text.Insert(_text.EndOf(json), "}");
     }
 
     /// <summary>Returns null if the value needs no <see cref="TypedValue"/>.</summary>
     private char? MarkOf(JsonElement json, object value, JsonContract contract, JsonConverter? converter, Type declared)
     {
-        if (!TypedValue.AreAllowedIn(declared) || HeadOf(json, "$type"u8) is not null)
+        if (!TypedValue.AreAllowedIn(declared) || JsonHeads.Of(json, "$type"u8) is not null)
             return null;
         var isSimple = contract is JsonPrimitiveContract or JsonStringContract;
         char? mark = converter switch
         {
-            null when contract is JsonStringContract => TypedValue.Converted,
+            null when contract is JsonStringContract || value is Uri => TypedValue.Converted,
             null when isSimple && value is not Enum && !PlainCode.IsOfDotNet(value.GetType()) => TypedValue.Converted,
             null when isSimple && (declared != typeof(object) || !TypedValue.IsNeedless(value)) => TypedValue.Plain,
             KeyValuePairConverter => TypedValue.Plain,
@@ -155,9 +132,9 @@ internal sealed class LossFinder
         else if (value is ISurrogated surrogated)
             CheckSurrogate(json, surrogated, place);
         else if (contract is JsonPrimitiveContract or JsonStringContract)
-            CheckSimple(json, value, place.Declared);
+            SimpleLosses.CheckSimple(_text, json, value, place.Declared);
         else if (value is JToken token)
-            CheckToken(json, token, keepsMarks: token is JObject && place.Declared == typeof(object));
+            SimpleLosses.CheckToken(_text, json, token, keepsMarks: token is JObject && place.Declared == typeof(object));
         else if (!IsReadAsSent(json, value, place.Declared))
             CheckConverted(json);
         else if (contract is JsonObjectContract members && json.ValueKind == JsonValueKind.Object)
@@ -172,7 +149,7 @@ internal sealed class LossFinder
 
     // Without the names of types, the application has chosen to get the declared ones.
     private bool IsReadAsSent(JsonElement json, object value, Type declared) =>
-        HeadOf(json, "$type"u8) is not null || _rules.ContractOf(declared).CreatedType == value.GetType();
+        JsonHeads.Of(json, "$type"u8) is not null || _rules.ContractOf(declared).CreatedType == value.GetType();
 
     /// <summary>
     /// The application has decided what this part contains, so nothing that it has left out may be added. But objects that it has
@@ -188,7 +165,7 @@ internal sealed class LossFinder
         }
         if (json.ValueKind != JsonValueKind.Object)
             return;
-        var value = HeadOf(json, "$type"u8) is null ? null : _numbers?.Find(HeadOf(json, "$id"u8)?.ToString());
+        var value = JsonHeads.Of(json, "$type"u8) is null ? null : _numbers?.Find(JsonHeads.Of(json, "$id"u8)?.ToString());
         if (value is not null && _rules.ContractOf(value.GetType()) is JsonObjectContract contract)
         {
             CheckObject(json, value, contract, isConverted: true);
@@ -215,70 +192,6 @@ internal sealed class LossFinder
             Check(property.Value, part.GetValue(pair), place.Inner(part.PropertyType));
     }
 
-    private void CheckSimple(JsonElement json, object value, Type declared)
-    {
-        if (value is string or char)
-        {
-            CheckText(JsonMarshal.GetRawUtf8Value(json), value.ToString());
-        }
-        else if (value is decimal { Scale: 0 } number && declared == typeof(decimal?))
-        {
-            // Newtonsoft adds a digit behind the point.
-            Replace(json, Bytes(number.ToString(CultureInfo.InvariantCulture)));
-        }
-        else if (value is TimeOnly time && json.ValueKind == JsonValueKind.String)
-        {
-            // Newtonsoft 13.0.1 leaves the seconds out.
-            if (!TimeOnly.TryParse(json.GetString(), CultureInfo.InvariantCulture, out var read) || read != time)
-                Replace(json, Bytes($"\"{time:O}\""));
-        }
-    }
-
-    /// <summary>Keeps a text from becoming a date, and a marked number from becoming an object.</summary>
-    /// <param name="json">The JSON.</param>
-    /// <param name="token">A part of a document that the application has as Newtonsoft's objects.</param>
-    /// <param name="keepsMarks">Whether Akka's reader restores the numbers that its converter has marked.</param>
-    private void CheckToken(JsonElement json, JToken token, bool keepsMarks)
-    {
-        if (token is JObject members && json.ValueKind == JsonValueKind.Object)
-        {
-            foreach (var (property, member) in json.EnumerateObject().Zip(members.PropertyValues()))
-                CheckToken(property.Value, member, keepsMarks);
-        }
-        else if (token is JArray items && json.ValueKind == JsonValueKind.Array)
-        {
-            foreach (var (element, item) in json.EnumerateArray().Zip(items))
-                CheckToken(element, item, keepsMarks);
-        }
-        else if (token is JValue { Type: JTokenType.String, Value: string text } && !TypedValue.IsNeedless(text))
-        {
-            if (json.ValueKind == JsonValueKind.String && json.ValueEquals(text))
-                Replace(json, Bytes(ExactReader.Text.Verbatim(text)));
-        }
-        else if (token is JValue { Value: int or float or decimal } && !keepsMarks && HeadOf(json, "$"u8) is not null)
-        {
-            Replace(json, Bytes(token.ToString(Formatting.None)));
-        }
-    }
-
-    // UTF-8 has the replacement character for half of a surrogate pair.
-    private void CheckText(ReadOnlySpan<byte> json, ReadOnlySpan<char> text)
-    {
-        var replacement = "\uFFFD"u8;
-        for (var at = json.IndexOf(replacement); at >= 0 && !text.IsEmpty;)
-        {
-            Rune.DecodeFromUtf16(text, out var rune, out var length);
-            if (rune == Rune.ReplacementChar)
-            {
-                if (char.IsSurrogate(text[0]))
-                    _corrections.Add(OffsetOf(json) + at, replacement.Length, [JsonCorrections.HalfCharacter, .. Bytes($"{(int)text[0]:X4}")]);
-                json = json[(at + replacement.Length)..];
-                at = json.IndexOf(replacement);
-            }
-            text = text[length..];
-        }
-    }
-
     private void CheckReference(JsonElement json, string number, object value, Place place)
     {
         if (_received.FindUnfinished(value) is { } unfinished)
@@ -289,7 +202,7 @@ internal sealed class LossFinder
 
         // The object was written inside a member that the receiver skips.
         if (!_received.Has(number))
-            Replace(json, WriteExact(value, place));
+            _text.Replace(json, WriteExact(value, place));
     }
 
     /// <summary>Lets the receiver set a member when the object that it refers to exists.</summary>
@@ -297,11 +210,14 @@ internal sealed class LossFinder
     {
         if (place.Member?.Role == MemberRole.Filled)
             return;
-        if (place.Member is not { CanBeSet: true } || place.Owner is null or ValueType || HeadOf(place.OwnerJson, "$id"u8) is not { } owner)
+
+        // The receiver only finds an owner with a number. A struct would be a copy.
+        var number = place.Owner is null or ValueType ? null : JsonHeads.Of(place.OwnerJson, "$id"u8);
+        if (place.Member is not { CanBeSet: true } || number is not { } owner)
         {
             throw new JsonSerializationException(
-                $"{place.Member?.FullName} would arrive with null for a {target.Value.GetType()} that contains it. Give that type "
-                + "a constructor without parameters, or give the member the attribute [JsonIgnore].");
+                $"{place.Member?.FullName} would arrive with null for a {target.Value.GetType()} that contains it. "
+                + "Give that type a constructor without parameters, or give the member the attribute [JsonIgnore].");
         }
         var name = JsonConvert.ToString(place.Member.Contract.PropertyName);
         var reference = ReferenceEquals(place.Owner, target.Value) ? "true" : $"{{\"$ref\":{owner.GetRawText()}}}";
@@ -314,7 +230,7 @@ internal sealed class LossFinder
         if (StandIns.Of(contract.UnderlyingType) is { } standIn)
         {
             var content = WriteExact(standIn.Take(value), new(standIn.Content));
-            InsertMember(json, EndOf(json) - 1, ExactContracts.ContentName, content);
+            _text.InsertMember(json, _text.EndOf(json) - 1, ExactContracts.ContentName, content);
             return;
         }
         var shape = ObjectShape.Of(contract);
@@ -323,10 +239,10 @@ internal sealed class LossFinder
 
         // Newtonsoft writes the members in the order of the contract.
         var properties = json.EnumerateObject();
-        var end = StartOf(json) + 1;
+        var end = _text.StartOf(json) + 1;
         var hasNext = properties.MoveNext();
-        for (; hasNext && IsHead(properties.Current); hasNext = properties.MoveNext())
-            end = EndOf(properties.Current.Value);
+        for (; hasNext && JsonHeads.IsHead(properties.Current); hasNext = properties.MoveNext())
+            end = _text.EndOf(properties.Current.Value);
         List<MemberShape>? zeros = null;
         foreach (var member in shape.Members)
         {
@@ -334,7 +250,7 @@ internal sealed class LossFinder
             if (hasNext && properties.Current.NameEquals(member.Name))
             {
                 CheckMember(properties.Current.Value, place, isConverted);
-                end = EndOf(properties.Current.Value);
+                end = _text.EndOf(properties.Current.Value);
                 hasNext = properties.MoveNext();
             }
             else if (CheckOmitted(end, place, isConverted))
@@ -346,9 +262,10 @@ internal sealed class LossFinder
             CheckConverted(properties.Current.Value);
 
         foreach (var member in zeros ?? [])
-            InsertMember(json, EndOf(json) - 1, ExactContracts.ZeroNameOf(member), "null"u8);
-        if (shape.UsesParameters && _received.End() is { } links)
-            InsertMember(json, EndOf(json) - 1, ExactContracts.LinksName, Bytes($"[{string.Join(',', links)}]"));
+            _text.InsertMember(json, _text.EndOf(json) - 1, ExactContracts.ZeroNameOf(member), "null"u8);
+        var links = shape.UsesParameters ? _received.End() : null;
+        if (links is not null)
+            _text.Insert(_text.EndOf(json) - 1, $",\"{ExactContracts.LinksName}\":[{string.Join(',', links)}]");
     }
 
     private void CheckMember(JsonElement json, Place place, bool isConverted)
@@ -357,7 +274,7 @@ internal sealed class LossFinder
         if (member.Role == MemberRole.Computed)
         {
             // Akka's reader would fail if it can't create the value, and repeat the items of a collection.
-            _needsExactReader |= member.IsReadForConstructor && HeadOf(json, "$type"u8) is not null;
+            _needsExactReader |= member.IsReadForConstructor && JsonHeads.Of(json, "$type"u8) is not null;
             return;
         }
         _needsExactReader |= member.Role is MemberRole.Stored or MemberRole.Filled;
@@ -369,7 +286,9 @@ internal sealed class LossFinder
             CheckConverted(json);
     }
 
-    /// <summary>Inserts a member that Akka's settings have left out. Returns true instead if it is zero, and must be set.</summary>
+    /// <summary>
+    /// Inserts a member that Akka's settings have left out. Returns true instead if it is zero, and must be set.
+    /// </summary>
     private bool CheckOmitted(int offset, Place place, bool isConverted)
     {
         var member = place.Member!;
@@ -384,7 +303,7 @@ internal sealed class LossFinder
         if (Zero.Is(value, contract.PropertyType!))
             return member.MayHaveInitialValue;
         if (!isConverted && member.IsOmittedByAkka(value!))
-            InsertMember(place.OwnerJson, offset, contract.PropertyName!, WriteExact(value!, place));
+            _text.InsertMember(place.OwnerJson, offset, contract.PropertyName!, WriteExact(value!, place));
         return false;
     }
 
@@ -392,7 +311,7 @@ internal sealed class LossFinder
     {
         _received.Add(list, json);
         _needsExactReader |= ExactContracts.IsNeededFor(contract);
-        var values = HeadOf(json, "$values"u8) ?? json;
+        var values = JsonHeads.Of(json, "$values"u8) ?? json;
         if (values.ValueKind != JsonValueKind.Array)
             return;
         var item = place.Inner(contract.CollectionItemType ?? typeof(object), contract);
@@ -417,7 +336,7 @@ internal sealed class LossFinder
         JsonProperty[] properties = [.. json.EnumerateObject()];
         var entries = DictionaryKeys.EntriesOf(dictionary);
         var head = properties.Length - entries.Count;
-        if (head < 0 || !properties.Take(head).All(IsHead))
+        if (head < 0 || !properties.Take(head).All(JsonHeads.IsHead))
         {
             CheckConverted(json);
             return;
@@ -426,13 +345,14 @@ internal sealed class LossFinder
 
         // Akka's reader fails if a dictionary that can't be changed has a number.
         if (head > 1 && dictionary is IDictionary { IsReadOnly: true })
-            _corrections.Add(StartOf(json) + 1, EndOf(properties[0].Value) - StartOf(json), []);
+            _text.Remove(_text.StartOf(json) + 1, _text.EndOf(properties[0].Value) + 1);
         else if (head > 0)
             _received.Add(dictionary, json);
         var item = place.Inner(contract.DictionaryValueType ?? typeof(object), contract);
+        var keys = contract.DictionaryKeyType ?? typeof(object);
         foreach (var (property, entry) in properties.Skip(head).Zip(entries))
         {
-            CheckKey(JsonMarshal.GetRawUtf8PropertyName(property), entry.Key, contract.DictionaryKeyType ?? typeof(object), place);
+            CheckKey(JsonMarshal.GetRawUtf8PropertyName(property), entry.Key, keys, place);
             Check(property.Value, entry.Value, item);
         }
     }
@@ -442,15 +362,15 @@ internal sealed class LossFinder
         if (DictionaryKeys.NeedsEncoding(key, declared))
         {
             var exact = WriteExact(key, place.Inner(typeof(object)), isAlone: true);
-            _corrections.Add(OffsetOf(json), json.Length, Bytes(DictionaryKeys.Encode(exact)));
+            _text.Replace(json, Encoding.UTF8.GetBytes(DictionaryKeys.Encode(exact)));
         }
         else if (key is string or char)
         {
-            CheckText(json, key.ToString());
+            SimpleLosses.CheckText(_text, json, key.ToString());
         }
         else if (key is TimeOnly time)
         {
-            _corrections.Add(OffsetOf(json), json.Length, Bytes($"{time:O}"));
+            _text.Replace(json, Encoding.UTF8.GetBytes($"{time:O}"));
         }
     }
 
@@ -461,7 +381,7 @@ internal sealed class LossFinder
     private byte[] WriteExact(object value, Place place, bool isAlone = false)
     {
         if (IsMarkedInVain(value, place))
-            return Bytes($"\"{Convert.ToString(value, CultureInfo.InvariantCulture)}\"");
+            return Encoding.UTF8.GetBytes($"\"{Convert.ToString(value, CultureInfo.InvariantCulture)}\"");
         var received = isAlone ? new() : _received;
         var numbers = new ObjectNumbers($"{++_texts.Value}.", received.Numbers);
         var text = _rules.Write(value, numbers, place.Converter);
@@ -476,30 +396,13 @@ internal sealed class LossFinder
         && !TypedValue.AreAllowedIn(place.Declared)
         && _rules.ConverterOf(_rules.ContractOf(value.GetType())) is null;
 
-    private void InsertMember(JsonElement owner, int offset, string name, ReadOnlySpan<byte> value)
-    {
-        // Newtonsoft accepts a comma before the end of an object.
-        byte[] member = [.. Bytes(JsonConvert.ToString(name)), (byte)':', .. value];
-        _corrections.Add(offset, 0, offset == StartOf(owner) + 1 ? [.. member, (byte)','] : [(byte)',', .. member]);
-    }
-
-    private void Insert(int offset, string text) => _corrections.Add(offset, 0, Bytes(text));
-
-    private void Replace(JsonElement json, byte[] text) => _corrections.Add(StartOf(json), EndOf(json) - StartOf(json), text);
-
-    private int StartOf(JsonElement json) => OffsetOf(JsonMarshal.GetRawUtf8Value(json));
-
-    private int EndOf(JsonElement json) => StartOf(json) + JsonMarshal.GetRawUtf8Value(json).Length;
-
-    private int OffsetOf(ReadOnlySpan<byte> part) =>
-        (int)Unsafe.ByteOffset(in MemoryMarshal.GetReference(_text.Span), in MemoryMarshal.GetReference(part));
-
     /// <summary>Where a value is.</summary>
     /// <param name="Declared">The type as which it is read.</param>
     /// <param name="Member">The member that is the value, or contains it; null: the message.</param>
     /// <param name="Owner">The object with the member, if the member is the value itself.</param>
     /// <param name="OwnerJson">The JSON of that object.</param>
-    private readonly record struct Place(Type Declared, MemberShape? Member = null, object? Owner = null, JsonElement OwnerJson = default)
+    private readonly record struct Place(
+        Type Declared, MemberShape? Member = null, object? Owner = null, JsonElement OwnerJson = default)
     {
         /// <summary>The converter that the application has given to the place, rather than to a type.</summary>
         public JsonConverter? Converter { get; init; }

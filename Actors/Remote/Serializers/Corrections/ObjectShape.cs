@@ -57,7 +57,8 @@ internal sealed class ObjectShape
     public static ObjectShape Of(JsonObjectContract contract) => _shapes.GetOrAdd(contract, static own => new(own));
 
     /// <summary>The type of a contract. That of a nullable struct has the members of the struct.</summary>
-    public static Type TypeOf(JsonContract contract) => Nullable.GetUnderlyingType(contract.UnderlyingType) ?? contract.UnderlyingType;
+    public static Type TypeOf(JsonContract contract) =>
+        Nullable.GetUnderlyingType(contract.UnderlyingType) ?? contract.UnderlyingType;
 
     public MemberShape? Named(string? name) => Array.Find(Members, member => member.Contract.PropertyName == name);
 }
@@ -80,6 +81,10 @@ internal sealed class MemberShape
         Converter = property.Converter ?? parameter?.Converter ?? owner.ItemConverter;
         var member = MemberOf(ObjectShape.TypeOf(owner), property.UnderlyingName);
         Field = FieldUse.BehindMember(member);
+
+        // With parameters, the field may hold an argument that the getter doesn't always show.
+        if (Field is null && !property.Writable && !isReadForConstructor)
+            Field = FieldUse.BehindCondition(member);
         Role = parameter is null ? RoleOf(member) : MemberRole.Parameter;
         var hasField = Field is not null && !PlainCode.IsOfDotNet(Field.DeclaringType!);
         CanBeSet = property.Writable || (hasField && Role is (MemberRole.Stored or MemberRole.Parameter));
@@ -192,17 +197,14 @@ internal sealed class MemberShape
         // The fields of .NET's types depend on each other in ways that we don't know.
         if (member is null || PlainCode.IsOfDotNet(member.DeclaringType!))
             return MemberRole.Computed;
-        if (Field is not null)
-            return HasOwnMember(Field, member) ? MemberRole.Computed : MemberRole.Stored;
+        if (Field is not null && !IsSetByOther(Field))
+            return MemberRole.Stored;
         var isOwnCollection = member is PropertyInfo { GetMethod: { } getter } && !FieldUse.MayReturnShared(getter);
         return isOwnCollection && Items.AreChangeableIn(Declared) ? MemberRole.Filled : MemberRole.Computed;
     }
 
-    // The application has said what happens to such a field. A collection is filled anyway, because Akka's reader may add to it.
-    private bool HasOwnMember(FieldInfo field, MemberInfo member)
-    {
-        if (member is FieldInfo || Items.AreChangeableIn(Declared))
-            return false;
-        return _owner.Properties.Any(other => other.UnderlyingName == field.Name && other.Writable && !other.Ignored);
-    }
+    private bool IsSetByOther(FieldInfo field) => _owner.Properties
+        .Where(other => other is { Writable: true, Ignored: false })
+        .Select(other => FieldUse.BehindMember(MemberOf(ObjectShape.TypeOf(_owner), other.UnderlyingName)))
+        .Any(other => other?.HasSameMetadataDefinitionAs(field) == true);
 }

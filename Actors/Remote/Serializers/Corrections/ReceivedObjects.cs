@@ -3,8 +3,8 @@ using System.Text.Json;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// The objects with a number that the receiver has when it reads a certain place of a message. A reference to any other one arrives
-/// as null. Owned by one thread.
+/// The objects with a number that the receiver has when it reads a certain place of a message. A reference to any other one
+/// arrives as null. Owned by one thread.
 /// </summary>
 internal sealed class ReceivedObjects
 {
@@ -27,7 +27,7 @@ internal sealed class ReceivedObjects
     /// <param name="json">Its JSON, with or without a number.</param>
     public void Add(object? value, JsonElement json)
     {
-        if (LossFinder.HeadOf(json, "$id"u8) is { } number)
+        if (JsonHeads.Of(json, "$id"u8) is { } number)
             _latest.Add((value, number));
     }
 

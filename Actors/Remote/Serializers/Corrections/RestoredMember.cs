@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Runtime.CompilerServices;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Linq;
 using Newtonsoft.Json.Serialization;
@@ -6,8 +7,8 @@ using Newtonsoft.Json.Serialization;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// Gives a member without a setter the value that was sent. If the constructor has given it the same value, that object stays: it may
-/// be a singleton, or have state that JSON doesn't show. Thread-safe.
+/// Gives a member without a setter the value that was sent. If the constructor has given it the same value, that object stays: it
+/// may be a singleton, or have state that JSON doesn't show. Thread-safe.
 /// </summary>
 internal sealed class RestoredMember(MemberShape member, ExactReader reader) : ExactMember
 {
@@ -57,8 +58,10 @@ internal sealed class RestoredMember(MemberShape member, ExactReader reader) : E
 
     private bool Stays(object? current, object? value)
     {
-        if (current is null or string or ValueType || value is null)
+        if (current is null || value is null)
             return false;
+        if (current is string or ValueType)
+            return current is string ? current.Equals(value) : RuntimeHelpers.Equals(current, value);
         if (current is ICollection own && value is ICollection sent && own.Count != sent.Count)
             return false;
         return IsTool(current) || (reader.TryWrite(current) is { } json && json == reader.TryWrite(value));
@@ -76,10 +79,11 @@ internal sealed class RestoredMember(MemberShape member, ExactReader reader) : E
         var field = member.Field!;
         var stored = field.GetValue(target);
         var keepsType = !field.FieldType.IsInstanceOfType(value) || current?.GetType() == value.GetType();
-        if (keepsType && value is IEnumerable items && (Items.Like(stored) ?? Items.New(field.FieldType, value)) is { } collection)
+        if (keepsType && value is IEnumerable items)
         {
-            Items.TryFill(collection, items);
-            value = collection;
+            var collection = Items.Like(stored) ?? Items.New(field.FieldType, value);
+            if (collection is not null && Items.TryFill(collection, items))
+                value = collection;
         }
         if (value is null || field.FieldType.IsInstanceOfType(value))
             field.SetValue(target, value);

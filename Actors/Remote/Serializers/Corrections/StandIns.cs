@@ -8,10 +8,14 @@ using System.Text.Json;
 
 namespace ActorUdp.Remote.Serializers;
 
-/// <summary>The content of one of .NET's types whose properties only describe it, such as the length of a <c>Memory</c>.</summary>
+/// <summary>
+/// The content of one of .NET's types whose properties only describe it, such as the length of a <c>Memory</c>.
+/// </summary>
 internal sealed record StandIn(Type Content, Func<object, object> Take, Func<object, object> Create);
 
-/// <summary>The types of .NET that Akka's JSON writes and reads without an error, but not with their content. Thread-safe.</summary>
+/// <summary>
+/// The types of .NET that Akka's JSON writes and reads without an error, but not with their content. Thread-safe.
+/// </summary>
 internal static class StandIns
 {
     private static readonly ConcurrentDictionary<Type, StandIn?> _objects = new();
@@ -32,8 +36,8 @@ internal static class StandIns
     });
 
     /// <summary>
-    /// Returns what creates a collection from a list of its items; null: Akka's reader does that well. It reverses stacks, and leaves
-    /// segments empty.
+    /// Returns what creates a collection from a list of its items; null: Akka's reader does that well. It reverses stacks, and
+    /// leaves segments empty.
     /// </summary>
     public static Func<IEnumerable, object>? CreatorOf(Type type) =>
         _collections.GetOrAdd(type, static own => GenericOf(own)?.CreatorFor(own));
@@ -60,7 +64,8 @@ internal static class StandIns
     private sealed class Generic<T, TPriority> : Generic
     {
         public override StandIn? StandInFor(Type type) => type != typeof(PriorityQueue<T, TPriority>) ? null : Define(
-            (PriorityQueue<T, TPriority> queue) => queue.UnorderedItems.ToArray(), items => new PriorityQueue<T, TPriority>(items));
+            (PriorityQueue<T, TPriority> queue) => queue.UnorderedItems.ToArray(),
+            items => new PriorityQueue<T, TPriority>(items));
 
         public override Func<IEnumerable, object>? CreatorFor(Type type) => null;
     }

@@ -82,7 +82,7 @@ internal sealed class ConvertedValue<T> : TypedValue
     protected override object? Content => Value;
 }
 
-/// <summary>Reads a <see cref="ConvertedValue{T}"/>. If its converter only writes, the result is what that has written.</summary>
+/// <summary>Reads a <see cref="ConvertedValue{T}"/>. If that fails, the result is what its converter has written.</summary>
 internal sealed class ConvertedValueReader(Type type) : ReadingConverter
 {
     public override object? ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer)
@@ -90,12 +90,15 @@ internal sealed class ConvertedValueReader(Type type) : ReadingConverter
         var json = JToken.ReadFrom(reader);
         try
         {
-            return serializer.Deserialize(json.CreateReader(), type);
+            // Newtonsoft takes an empty text for null, without asking the type.
+            if (serializer.Deserialize(json.CreateReader(), type) is { } value)
+                return value;
         }
         catch (Exception)
         {
-            return serializer.Deserialize<object>(json.CreateReader());
+            // The converter only writes.
         }
+        return serializer.Deserialize<object>(json.CreateReader());
     }
 }
 

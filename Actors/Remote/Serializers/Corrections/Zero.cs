@@ -6,7 +6,8 @@ using System.Runtime.InteropServices;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// Recognizes <c>default</c>. Akka's JSON omits all that equals it, but <c>-0.0</c>, <c>0.00m</c> and some structs are other values.
+/// Recognizes <c>default</c>. Akka's JSON omits all that equals it, but <c>-0.0</c>, <c>0.00m</c> and some structs are other
+/// values.
 /// </summary>
 internal static class Zero
 {
@@ -47,6 +48,7 @@ internal static class Zero
     {
         if (Unsafe.SizeOf<T>() == sizeof(long))
             return Unsafe.ReadUnaligned<long>(ref Unsafe.As<T, byte>(ref value)) == 0;
-        return !MemoryMarshal.CreateReadOnlySpan(ref Unsafe.As<T, byte>(ref value), Unsafe.SizeOf<T>()).ContainsAnyExcept((byte)0);
+        var bytes = MemoryMarshal.CreateReadOnlySpan(ref Unsafe.As<T, byte>(ref value), Unsafe.SizeOf<T>());
+        return !bytes.ContainsAnyExcept((byte)0);
     }
 }
