@@ -3,7 +3,6 @@ using System.Diagnostics;
 using System.Runtime.Serialization;
 using System.Text;
 using ActorUdp.Remote;
-using ActorUdp.Remote.Serializers;
 using Akka.Serialization;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Linq;

@@ -39,7 +39,7 @@ internal static class FieldUse
             return null;
         Step[] steps = [.. StepsOf(getter)];
         var sources = steps.Index().Where(step => TypeOfResult(step.Item) == getter.ReturnType).ToArray();
-        if (sources is not [(> 0 and var index, { Target: FieldInfo { IsStatic: false } field })])
+        if (sources is not [( > 0 and var index, { Target: FieldInfo { IsStatic: false } field })])
             return null;
         var isReturned = steps[index - 1].Operation == OpCodes.Ldarg_0 && steps[index + 1].Operation == OpCodes.Ret;
         return isReturned ? field : null;
