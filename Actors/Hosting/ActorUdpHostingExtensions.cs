@@ -1,6 +1,5 @@
 using ActorUdp.Configuration;
 using ActorUdp.Remote;
-using ActorUdp.Remote.Settings;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;

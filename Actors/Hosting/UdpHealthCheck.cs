@@ -1,4 +1,3 @@
-using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
 using ActorUdp.Remote;

@@ -1,4 +1,3 @@
-using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
 
 namespace ActorUdp.Remote;

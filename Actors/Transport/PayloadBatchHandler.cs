@@ -52,7 +52,7 @@ public readonly ref struct ReceivedBatch
     public ChannelKind Channel { get; }
 
     /// <summary>The node that sent the messages.</summary>
-    public PeerAddress Peer => _heading.Link.Peer;
+    public PeerAddress Peer => _heading.Link.ReplyAddress;
 
     /// <summary>The channel for replies, as in <see cref="ReceivedPayload.ReplyTo"/>.</summary>
     public PeerChannel? ReplyTo => _heading.ReplyTo;

@@ -57,6 +57,7 @@ public sealed class RandomProtectionSpec : IDisposable
     [InlineData(
         Provider + Tcp + " { enable-ssl = on, ssl.certificate.path = FOLDER }\nactor-udp.tls.peer-names = [shop]",
         "mode = require", "remove that setting")]
+    [InlineData("actor-udp.tls { enabled = on, certificate.path = FOLDER }", "tls.trusted-ca", "tls.peer-names")]
     [InlineData("actor-udp.tls.peer-names = [shop]", "mode = require", "remove that setting")]
     public async Task A_refusal_names_both_choices(string settings, string withProtection, string without)
     {

@@ -69,7 +69,7 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
 
     /// <summary>A channel back to the dialer. It is limited like all peers that only received messages name. Thread-safe.</summary>
     public PeerChannel OpenReply(ChannelKind kind, string recipient) =>
-        new(link.Services, outbound, link.Peer, kind, recipient, replyTo: null, link.Introducer) { IsTraced = true };
+        new(link.Services, outbound, link.ReplyAddress, kind, recipient, replyTo: null, link.Introducer) { IsTraced = true };
 
     /// <summary>Reads the envelope of a message, and delivers its payload.</summary>
     public void Decode(in InboundMessage message)
@@ -200,7 +200,7 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
             var copy = length == 0 ? payload.ToArray() : GC.AllocateUninitializedArray<byte>(length);
             if (length == 0 || TryDecompress(payload, copy))
             {
-                var received = new PeerMessage(copy, link.Peer, heading.ReplyTo) { TraceParent = traceParent };
+                var received = new PeerMessage(copy, link.ReplyAddress, heading.ReplyTo) { TraceParent = traceParent };
                 if (entrance is null)
                     recipient.Actor!.Tell(received, ActorRefs.NoSender);
                 else
@@ -216,7 +216,7 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
     {
         _hasOpenedWayBack = true;
         link.OnHeard();
-        outbound.Find(link.Peer)?.OnPeerHeard(link);
+        outbound.Find(link.ReplyAddress)?.OnPeerHeard(link);
     }
 
     private static void TellLater(OrderedCalls entrance, IActorRef actor, PeerMessage message) =>

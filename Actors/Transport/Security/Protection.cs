@@ -10,6 +10,7 @@ internal static class Protection
 {
     private const string Mode = $"{OwnSection.Name}.{ProtectionKeys.Mode}";
     private const string Names = $"{OwnSection.Name}.{ProtectionKeys.PeerNames}";
+    private const string Authorities = $"{OwnSection.Name}.tls.trusted-ca";
 
     /// <param name="settings">The settings.</param>
     /// <param name="options">What code provides.</param>
@@ -57,13 +58,32 @@ internal static class Protection
         }
         if (name is not null && akka.Open is { } open)
             return $"{name} is set, but anyone could still connect without TLS to {open}";
-        var names = settings.TlsPeerNames.Count > 0 ? Names : options.PeerNames.Count > 0 ? "TlsOptions.PeerNames" : null;
+        return FindInRules(settings, options, akka);
+    }
+
+    /// <summary>Finds rules for the certificates of peers that would let strangers in.</summary>
+    private static string? FindInRules(UdpSettings settings, TlsOptions options, AkkaPorts akka)
+    {
+        var names = NameOfNames(settings, options);
         var rule = options.Validator is null ? names : "TlsOptions.Validator";
         if (rule is not null && akka.WithOwnRules is { } port)
             return $"{rule} is set, but doesn't apply to {port}";
-        return names is not null && WhyNamesDontCount(settings, options) is { } why
-            ? $"{names} is set, but wouldn't keep anyone out, because {why}. Remove one of them."
-            : null;
+        if (WhyNamesDontCount(settings, options) is { } why)
+            return names is null ? null : $"{names} is set, but wouldn't keep anyone out, because {why}. Remove one of them.";
+
+        // With Akka's own settings, the node trusts whom DotNetty trusts.
+        var hasAuthorities = settings.TlsTrustedCa.Length + options.TrustedAuthorities.Count > 0 || ModeRules.HasSecret(settings, options);
+        if (names is not null || hasAuthorities || akka.WithOwnRules is not null)
+            return null;
+        return $"{Authorities} isn't set, so this node would accept anyone with a certificate of a public authority. "
+            + $"Name the file of your own authority there, or list the names of your nodes in {Names}.";
+    }
+
+    private static string? NameOfNames(UdpSettings settings, TlsOptions options)
+    {
+        if (settings.TlsPeerNames.Count > 0)
+            return Names;
+        return options.PeerNames.Count > 0 ? "TlsOptions.PeerNames" : null;
     }
 
     private static string? WhyNamesDontCount(UdpSettings settings, TlsOptions options)

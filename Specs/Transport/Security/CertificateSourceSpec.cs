@@ -35,7 +35,7 @@ public sealed class CertificateSourceSpec : IDisposable
         File.WriteAllText(_folder["encrypted.pem"], certificate + encrypted);
         File.WriteAllBytes(_folder["node.pfx"], CertificateAuthority.ExportPkcs12(_certificate, "secret"));
 
-        using var node = Create(new() { TlsEnabled = true, TlsCertificatePath = _folder[path], TlsCertificatePassword = password })!;
+        using var node = Create(new UdpSettings { TlsCertificatePath = _folder[path], TlsCertificatePassword = password })!;
 
         Assert.True(node.Certificate.Thumbprint == _certificate.Thumbprint, what);
         Assert.True(node.Certificate.HasPrivateKey, what);
@@ -49,7 +49,7 @@ public sealed class CertificateSourceSpec : IDisposable
         var pem = CertificateAuthority.ExportPem(certificate, intermediate.Certificate);
         File.WriteAllText(_folder["node.pem"], pem + CertificateAuthority.ExportKeyPem(certificate));
         File.WriteAllText(_folder["ca.crt"], CertificateAuthority.ExportPem(_authority.Certificate));
-        using var node = Create(new() { TlsEnabled = true, TlsCertificatePath = _folder["node.pem"], TlsTrustedCa = _folder["ca.crt"] })!;
+        using var node = Create(new UdpSettings { TlsCertificatePath = _folder["node.pem"], TlsTrustedCa = _folder["ca.crt"] })!;
         using var peer = SpecNode.Create(_certificate, _authority.Certificate);
         using var pair = new ExchangePair(node, peer);
 
@@ -81,7 +81,7 @@ public sealed class CertificateSourceSpec : IDisposable
             default:
                 break;
         }
-        var settings = new UdpSettings { TlsEnabled = true, TlsCertificatePath = _folder[path], TlsCertificatePassword = "secret" };
+        var settings = new UdpSettings { TlsCertificatePath = _folder[path], TlsCertificatePassword = "secret" };
         var message = Assert.Throws<ConfigurationException>(() => Create(settings)).Message;
 
         Assert.StartsWith($"actor-udp.tls.certificate.path = \"{_folder[path]}\": ", message, StringComparison.Ordinal);
@@ -103,7 +103,7 @@ public sealed class CertificateSourceSpec : IDisposable
     public void A_certificate_that_is_not_in_the_store_is_named()
     {
         const string thumbprint = "45df32e258c92a7abf6c112e54912ab15bbb9eb0";
-        var settings = new UdpSettings { TlsEnabled = true, TlsUseThumbprintOverFile = true, TlsThumbprint = thumbprint };
+        var settings = new UdpSettings { TlsUseThumbprintOverFile = true, TlsThumbprint = thumbprint };
 
         var message = Assert.Throws<ConfigurationException>(() => Create(settings)).Message;
 
@@ -120,7 +120,7 @@ public sealed class CertificateSourceSpec : IDisposable
         File.WriteAllText(_folder["node.pem"], node);
         if (content is not null)
             File.WriteAllText(_folder["ca.crt"], content);
-        var settings = new UdpSettings { TlsEnabled = true, TlsCertificatePath = _folder["node.pem"], TlsTrustedCa = _folder["ca.crt"] };
+        var settings = new UdpSettings { TlsCertificatePath = _folder["node.pem"], TlsTrustedCa = _folder["ca.crt"] };
 
         var message = Assert.Throws<ConfigurationException>(() => Create(settings)).Message;
 
@@ -142,7 +142,7 @@ public sealed class CertificateSourceSpec : IDisposable
     [InlineData(true, false, true, false)]
     public void A_system_changes_to_Tls_in_three_rounds(bool isEnabled, bool acceptsPlain, bool dialsTls, bool plainIsAccepted)
     {
-        var options = new TlsOptions { Certificate = () => _certificate };
+        var options = new TlsOptions { Certificate = () => _certificate, TrustedAuthorities = [_authority.Certificate] };
         var settings = new UdpSettings { TlsEnabled = isEnabled, TlsAcceptPlain = acceptsPlain };
         using var node = TlsContext.Create(settings, options, NoLogger.Instance, TimeProvider.System)!;
 
@@ -160,6 +160,11 @@ public sealed class CertificateSourceSpec : IDisposable
         Assert.NotEqual(first.ResetSecret, other.ResetSecret);
     }
 
-    private static TlsContext? Create(UdpSettings settings) =>
-        TlsContext.Create(settings, null, NoLogger.Instance, TimeProvider.System);
+    private static TlsContext? Create(UdpSettings settings)
+    {
+        // A certificate alone prevents the start.
+        if (ModeRules.HasCertificate(settings, new()))
+            settings = settings with { TlsEnabled = true, TlsPeerNames = ["node"] };
+        return TlsContext.Create(settings, null, NoLogger.Instance, TimeProvider.System);
+    }
 }

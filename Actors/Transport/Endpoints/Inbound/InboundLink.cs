@@ -51,6 +51,12 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
         init => field = IsWebSocket || Peer.IsUnadvertised ? null : value;
     }
 
+    /// <summary>
+    /// Where channels reply. An Akka node without a host name claims 0.0.0.0, and may only listen on loopback. So unless it runs on
+    /// this machine, replies use its own connection.
+    /// </summary>
+    public PeerAddress ReplyAddress => field ??= Alias is { } alias && AdvertisedAddress.IsAny(Peer) && !IsFromLoopback ? alias : Peer;
+
     /// <summary>The thumbprint of the peer's certificate; empty if it has sent none; null without TLS.</summary>
     public string? Certificate { get; init; }
 
@@ -94,6 +100,8 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     /// <summary>Whether a message for the application has arrived within <c>unreachable-timeout</c>.</summary>
     public bool WasHeardRecently =>
         Services.Clock.Now.Value - Volatile.Read(ref _heardAt) < MonotonicNanos.ToNanos(Services.Protocol.UnreachableTimeout);
+
+    private bool IsFromLoopback => Path.Host is { } host && IPAddress.IsLoopback(host);
 
     /// <summary>
     /// The address that identifies a dialer: the advertised one, or a name made from the connection ID. The UID is unsuitable,

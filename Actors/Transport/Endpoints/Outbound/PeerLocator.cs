@@ -31,7 +31,10 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
     /// Whether datagrams leave from the listener's socket. Other hosts can name any number of peers, which must not use up the file
     /// descriptors.
     /// </summary>
-    public bool SharesSocket => link.Services.Settings.SendSocket == SendSocketKind.Shared || link.DialLimits.IsForeign;
+    public bool SharesSocket => IsSharingChosen || link.DialLimits.IsForeign;
+
+    // A socket on loopback can't send to other machines.
+    private bool IsSharingChosen => link.Services.Settings.SendSocket == SendSocketKind.Shared && link.Services.Remoting?.IsConfined != true;
 
     /// <summary>
     /// Where the process is that has connected last and advertises the peer's address; null if there is none. Name servers return

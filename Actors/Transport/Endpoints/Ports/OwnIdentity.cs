@@ -51,7 +51,11 @@ internal sealed class OwnIdentity(NodeServices services, ListenerSocket listener
     /// <returns>Null if the dialer only has version 1, or advertises no address.</returns>
     public PeerAddress? AliasOf(HelloInfo dialer)
     {
-        if (services.Remoting is null || dialer is not { Series: not 0, AdvertisedAddress.Length: > 0 })
+        if (dialer is not { Series: not 0, AdvertisedAddress.Length: > 0 })
+            return null;
+
+        // Channels only need it for a dialer that has no usable address.
+        if (services.Remoting is null && !AdvertisedAddress.IsAny(InboundLink.NameOf(dialer, connectionId: 1)))
             return null;
         return PeerAddress.Unadvertised(SecretNumber($"alias {dialer.Uid} {dialer.Series} {dialer.IsOverFlow} {dialer.AdvertisedAddress}"));
     }
