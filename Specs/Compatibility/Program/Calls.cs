@@ -47,6 +47,15 @@ internal static class Calls
         return 0;
     }
 
+    /// <summary><c>implementers</c>: prints an empty class for each public interface. Its errors name the required members.</summary>
+    public static int PrintImplementers()
+    {
+        var types = _assemblies.SelectMany(name => Assembly.Load(name).GetExportedTypes());
+        foreach (var type in types.Where(type => type is { IsInterface: true, IsGenericType: false }))
+            Console.WriteLine($"class Own{type.Name} : {Name(type)};");
+        return 0;
+    }
+
     /// <summary>Operators, properties, events, and members that the compiler made or calls are left out.</summary>
     private static bool IsCallable(MethodBase method) =>
         !method.IsGenericMethod

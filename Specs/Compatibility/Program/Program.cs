@@ -5,6 +5,7 @@ internal static class Program
     private static async Task<int> Main(string[] args) => args[0] switch
     {
         "calls" => Calls.Run(),
+        "implementers" => Calls.PrintImplementers(),
         "names" => await Names.Run(),
         "nodes" => await Nodes.RunAsync(),
         "settings" => Settings.Run(args[1]),
