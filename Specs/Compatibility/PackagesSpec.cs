@@ -22,8 +22,8 @@ public partial class PackagesSpec
         IntendedBreaks.Listed.AssertOnly(Check.Api, differences, $"Programs that were compiled with {release} fail");
     }
 
-    // The validation follows its differences with an error that says how to suppress them.
-    [GeneratedRegex(@": error (?!CP\d{4}: |: API breaking changes found)")]
+    // Around the differences, the validation names the assemblies, and says how to suppress the errors.
+    [GeneratedRegex(@": error (?!CP\d{4}: |: API compatibility errors between|: API breaking changes found)")]
     private static partial Regex OtherError();
 
     [GeneratedRegex(@"CP\d{4}: .*?(?= \[[^\]]*targets\]|$)", RegexOptions.Multiline)]
