@@ -10,9 +10,10 @@ namespace ActorUdp.Configuration;
 internal static class MissingUnits
 {
     /// <param name="section">Section <c>actor-udp</c>, with valid values.</param>
-    public static IEnumerable<ConfigurationProblem> InSection(Config section) => section.IsEmpty
+    /// <param name="keys">Returns its keys, which take long to load.</param>
+    public static IEnumerable<ConfigurationProblem> InSection(Config section, Func<IEnumerable<SettingKey>> keys) => section.IsEmpty
         ? []
-        : SettingKeys.All.Where(IsDuration)
+        : keys().Where(IsDuration)
             .Select(key => Check(key, key.FullName, section.GetString(key.Name, null))).OfType<ConfigurationProblem>();
 
     /// <param name="key">The setting.</param>

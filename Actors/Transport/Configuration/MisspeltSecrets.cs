@@ -11,7 +11,7 @@ internal static class MisspeltSecrets
     /// <summary>The keys in section <c>actor-udp</c>.</summary>
     public static IEnumerable<ConfigurationProblem> InSection(Config section, UdpSettings settings) =>
         from found in Oversights.Settings(section.Root, "")
-        where !found.Value.IsObject() && !SettingKeys.Names.Contains(found.Path)
+        where !found.Value.IsObject() && !ReferenceFile.Values.ContainsKey(found.Path)
         let meant = Meant(found.Path, TextOf(found.Value))
         where IsMissing(meant, settings)
         select Problem($"{SettingKeys.Section}.{found.Path}", $"{SettingKeys.Section}.{meant}");

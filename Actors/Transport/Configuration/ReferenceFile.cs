@@ -8,7 +8,11 @@ internal static class ReferenceFile
     // Half of the file's keys. Nobody writes so many defaults by hand, and an edited or older copy still has more.
     private const int ValuesOfCopy = 42;
 
-    private static readonly Lazy<Config> _section = new(() => Parse().GetConfig(OwnSection.Name));
+    /// <summary>The keys below section <c>actor-udp</c> with their values, in the order of the file.</summary>
+    public static IReadOnlyDictionary<string, HoconValue> Values => Table.Values;
+
+    /// <summary>The sections within <c>actor-udp</c>.</summary>
+    public static IReadOnlySet<string> Sections => Table.Sections;
 
     /// <summary>The file as it is written.</summary>
     public static Config Parse()
@@ -19,23 +23,6 @@ internal static class ReferenceFile
         return ConfigurationFactory.ParseString(string.Join('\n', lines.Where(line => !line.StartsWith('#'))));
     }
 
-    /// <summary>
-    /// The file with marked values. Programs can read the keys that say <c>auto</c> as numbers, durations and switches.
-    /// </summary>
-    public static Config Marked()
-    {
-        UdpSettings defaults = new() { LosslessHandOff = true };
-        return SettingText.ToConfig(SettingKeys.All.Select(key => (key.FullName, ValueOf(key))));
-
-        HoconValue ValueOf(UdpSettingKey key)
-        {
-            var written = _section.Value.GetValue(key.Name);
-            return SettingText.Read(written) is { } text
-                ? SettingText.OfReference(text == SettingKind.Auto ? key.TextIn(defaults) : text, $"{written}")
-                : SettingText.EmptyListOfReference();
-        }
-    }
-
     /// <summary>Whether the values of a layer of a configuration are a copy of the file, which may have been edited.</summary>
     public static bool IsCopy(List<(string Name, HoconValue Value)> values) =>
         values.Count > ValuesOfCopy && values.Count(entry => Has(entry.Name, entry.Value)) > ValuesOfCopy;
@@ -43,9 +30,32 @@ internal static class ReferenceFile
     /// <summary>Whether the file has a key with a value that HOCON has, too.</summary>
     public static bool Has(string name, HoconValue value)
     {
-        if (SettingText.IsChosen(value) || SettingText.IsOfReference(value) || !SettingKeys.Names.Contains(name))
+        if (SettingText.IsChosen(value) || SettingText.IsOfReference(value) || !Values.TryGetValue(name, out var own))
             return false;
-        var own = _section.Value.GetValue(name);
         return own.IsString() ? SettingText.Read(own) == SettingText.Read(value) : !value.IsString() && SettingText.IsBlank(value);
+    }
+
+    private static class Table
+    {
+        public static readonly OrderedDictionary<string, HoconValue> Values = [];
+        public static readonly HashSet<string> Sections = [];
+
+        static Table() => Add(Parse().GetValue(OwnSection.Name), "");
+
+        private static void Add(HoconValue section, string prefix)
+        {
+            foreach (var (key, value) in section.GetObject().Items)
+            {
+                if (value.IsObject())
+                {
+                    Sections.Add(prefix + key);
+                    Add(value, $"{prefix}{key}.");
+                }
+                else
+                {
+                    Values.Add(prefix + key, value);
+                }
+            }
+        }
     }
 }

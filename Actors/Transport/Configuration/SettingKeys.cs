@@ -14,11 +14,6 @@ internal static class SettingKeys
 
     public static IReadOnlyList<UdpSettingKey> All => Table.All;
 
-    public static IReadOnlySet<string> Names => Table.Names;
-
-    /// <summary>The sections within <c>actor-udp</c>.</summary>
-    public static IReadOnlySet<string> Sections => Table.Sections;
-
     /// <inheritdoc cref="OwnSection.In"/>
     public static Config SectionOf(Config root) => OwnSection.In(root);
 
@@ -28,11 +23,26 @@ internal static class SettingKeys
     /// <summary>The key with a path below the section.</summary>
     public static UdpSettingKey Named(string name) => All.Single(key => key.Name == name);
 
+    /// <summary>
+    /// akka.hocon with marked values. Programs can read the keys that say <c>auto</c> as numbers, durations and switches.
+    /// </summary>
+    public static Config Reference()
+    {
+        UdpSettings defaults = new() { LosslessHandOff = true };
+        return SettingText.ToConfig(All.Select(key => (key.FullName, ValueOf(key))));
+
+        HoconValue ValueOf(UdpSettingKey key)
+        {
+            var written = ReferenceFile.Values[key.Name];
+            return SettingText.Read(written) is { } text
+                ? SettingText.OfReference(text == SettingKind.Auto ? key.TextIn(defaults) : text, $"{written}")
+                : SettingText.EmptyListOfReference();
+        }
+    }
+
     private static class Table
     {
-        public static readonly List<UdpSettingKey> All = [];
-        public static readonly HashSet<string> Names = [];
-        public static readonly HashSet<string> Sections = [];
+        public static readonly List<UdpSettingKey> All;
 
         static Table()
         {
@@ -42,25 +52,7 @@ internal static class SettingKeys
                 if (property.GetCustomAttribute<SettingAttribute>(inherit: false) is { } setting)
                     keys.Add(setting.Key, new(setting, property));
             }
-            Add(ReferenceFile.Parse().GetValue(Section), "", keys);
-        }
-
-        private static void Add(HoconValue section, string prefix, Dictionary<string, UdpSettingKey> keys)
-        {
-            foreach ((var key, var value) in section.GetObject().Items)
-            {
-                var name = prefix + key;
-                if (value.IsObject())
-                {
-                    Sections.Add(name);
-                    Add(value, $"{name}.", keys);
-                }
-                else
-                {
-                    Names.Add(name);
-                    All.Add(keys[name]);
-                }
-            }
+            All = [.. ReferenceFile.Values.Keys.Select(name => keys[name])];
         }
     }
 }

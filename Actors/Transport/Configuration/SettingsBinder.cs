@@ -14,10 +14,11 @@ internal sealed partial class SettingsBinder
     public const string EmptyProtection =
         "is empty, as an unset variable leaves it. Set a value, or remove the key to run without this protection";
 
+    private const string SecretKey = "Tls:Secret";
     private const string NotASection = "must be a section: { … }";
 
     private static readonly Dictionary<string, UdpSettingKey> _keys = NameKeys();
-    private static readonly HashSet<string> _sections = [.. SettingKeys.Sections.Select(Simplify)];
+    private static readonly HashSet<string> _sections = [.. ReferenceFile.Sections.Select(Simplify)];
 
     private readonly string _prefix;
     private readonly Dictionary<UdpSettingKey, (string Path, HoconValue Value)> _found = [];
@@ -134,7 +135,7 @@ internal sealed partial class SettingsBinder
         }
         else if (SecretText.IsIn(item.Text) || item.Children.Exists(child => SecretText.IsIn(child.Value)))
         {
-            Refuse(item, null, $"a secret doesn't belong here. Its key is {_prefix}Tls:Secret");
+            Refuse(item, null, $"a secret doesn't belong here. Its key is {_prefix}{SecretKey}");
         }
         else if (_keys.TryGetValue(name, out var key))
         {
@@ -180,7 +181,7 @@ internal sealed partial class SettingsBinder
         const string Section = $"{SettingKeys.Section}.";
         var isFull = name.StartsWith(Section, StringComparison.Ordinal);
         var relative = isFull ? name[Section.Length..] : name;
-        if (!SettingKeys.Names.Contains(relative) && !SettingKeys.Sections.Contains(relative))
+        if (!ReferenceFile.Values.ContainsKey(relative) && !ReferenceFile.Sections.Contains(relative))
             return name;
         if (!isFull)
             return ToPascalCase(name);

@@ -34,7 +34,7 @@ internal static class SettingsReader
             problems.Add(NotASection(SettingKeys.Section, section.Root.GetString()));
             return settings;
         }
-        foreach (var name in SettingKeys.Sections)
+        foreach (var name in ReferenceFile.Sections)
         {
             if (section.GetValue(name) is { } value && !value.IsObject())
                 problems.Add(NotASection($"{SettingKeys.Section}.{name}", value.GetString()));

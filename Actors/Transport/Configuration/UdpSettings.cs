@@ -295,7 +295,7 @@ public sealed record UdpSettings : ProtocolSettings
     /// says <c>auto</c>. Reading such a key returns the default without Akka.Remote, but a node still chooses its own.
     /// None of its values overrides one that the application has set.
     /// </summary>
-    public static Config DefaultConfig() => ReferenceFile.Marked();
+    public static Config DefaultConfig() => SettingKeys.Reference();
 
     /// <summary>Reads a section <c>actor-udp</c>. Missing keys have their defaults.</summary>
     /// <param name="section">The section, with the keys at its root.</param>
@@ -367,7 +367,7 @@ public sealed record UdpSettings : ProtocolSettings
         warnings =
         [
             .. found.Select(problem => problem with { Severity = ProblemSeverity.Warning }),
-            .. MissingUnits.InSection(SettingKeys.SectionOf(root)),
+            .. MissingUnits.InSection(SettingKeys.SectionOf(root), () => SettingKeys.All),
         ];
         return settings;
     }

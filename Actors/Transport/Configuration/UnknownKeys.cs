@@ -14,8 +14,8 @@ internal static class UnknownKeys
 
     /// <summary>Keys at the root that look like the misspelt name of the section.</summary>
     public static IEnumerable<ConfigurationProblem> InPlaceOfSection(Config config) => config.AsEnumerable()
-        .Where(item => item.Key != SettingKeys.Section && EditDistance.Nearest(item.Key.ToLowerInvariant(), [SettingKeys.Section]) is not null)
-        .Select(item => Unknown(item.Key, SettingKeys.Section));
+        .Where(item => item.Key != OwnSection.Name && EditDistance.Nearest(item.Key.ToLowerInvariant(), [OwnSection.Name]) is not null)
+        .Select(item => Unknown(item.Key, OwnSection.Name));
 
     private static void AddUnknown(HoconObject? found, string prefix, List<ConfigurationProblem> problems)
     {
@@ -27,31 +27,31 @@ internal static class UnknownKeys
             if (key.Contains('.'))
             {
                 // A quoted key with dots is not a path.
-                problems.Add(Unknown($"{SettingKeys.Section}.{prefix}\"{key}\"", $"{SettingKeys.Section}.{name}, without quotes"));
+                problems.Add(Unknown($"{OwnSection.Name}.{prefix}\"{key}\"", $"{OwnSection.Name}.{name}, without quotes"));
             }
-            else if (SettingKeys.Sections.Contains(name))
+            else if (ReferenceFile.Sections.Contains(name))
             {
                 AddUnknown(value.GetObject(), $"{name}.", problems);
             }
-            else if (!SettingKeys.Names.Contains(name))
+            else if (!ReferenceFile.Values.ContainsKey(name))
             {
-                problems.Add(Unknown($"{SettingKeys.Section}.{name}", Nearest(name)));
+                problems.Add(Unknown($"{OwnSection.Name}.{name}", Nearest(name)));
             }
         }
     }
 
     private static string? Nearest(string name)
     {
-        var names = SettingKeys.All.Select(key => key.Name);
-        var nearest = EditDistance.Nearest(name, names.Concat(SettingKeys.Sections));
+        var names = ReferenceFile.Values.Keys;
+        var nearest = EditDistance.Nearest(name, names.Concat(ReferenceFile.Sections));
         if (nearest is not null)
-            return $"{SettingKeys.Section}.{nearest}";
+            return $"{OwnSection.Name}.{nearest}";
 
         // The edit distance doesn't find abbreviations and keys in the wrong section.
         var last = name[(name.LastIndexOf('.') + 1)..];
         var other = names.Where(candidate => candidate.StartsWith(name, StringComparison.Ordinal)).MinBy(candidate => candidate.Length)
             ?? names.FirstOrDefault(candidate => candidate == last || candidate.EndsWith($".{last}", StringComparison.Ordinal));
-        return other is null ? null : $"{SettingKeys.Section}.{other}";
+        return other is null ? null : $"{OwnSection.Name}.{other}";
     }
 
     public static ConfigurationProblem Unknown(string key, string? nearest) => new(

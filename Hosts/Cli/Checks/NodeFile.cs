@@ -31,7 +31,7 @@ internal static class NodeFile
     {
         List<ConfigurationProblem> problems = [.. CheckProvider(file), .. UsesActorUdp(file) ? CheckNode(file, path) : SettingsValidator.CheckNode(file)];
         if (!HasErrors(problems))
-            problems.AddRange(MissingUnits.InSection(SettingKeys.SectionOf(file)));
+            problems.AddRange(MissingUnits.InSection(SettingKeys.SectionOf(file), () => SettingKeys.All));
         return SettingsValidator.OrMissing(
             [.. problems.OrderBy(problem => problem.Severity != ProblemSeverity.Error)],
             !file.IsEmpty && (file.HasPath("akka") || file.HasPath(SettingKeys.Section)));

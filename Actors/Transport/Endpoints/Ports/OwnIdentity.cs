@@ -48,14 +48,15 @@ internal sealed class OwnIdentity(NodeServices services, ListenerSocket listener
     /// A name for the process of a dialer, under which a link reaches it over its own flow. Others can learn a UID, but not the
     /// series, so they can't get the same name.
     /// </summary>
-    /// <returns>Null if the dialer only has version 1, or advertises no address.</returns>
+    /// <returns>Null if the dialer only has version 1, advertises no address, or needs no such name.</returns>
     public PeerAddress? AliasOf(HelloInfo dialer)
     {
         if (dialer is not { Series: not 0, AdvertisedAddress.Length: > 0 })
             return null;
 
         // Channels only need it for a dialer that has no usable address.
-        if (services.Remoting is null && !AdvertisedAddress.IsAny(InboundLink.NameOf(dialer, connectionId: 1)))
+        var claimsAny = PeerAddress.TryParseReceived(dialer.AdvertisedAddress, out var claimed) && AdvertisedAddress.IsAny(claimed);
+        if (services.Remoting is null && !claimsAny)
             return null;
         return PeerAddress.Unadvertised(SecretNumber($"alias {dialer.Uid} {dialer.Series} {dialer.IsOverFlow} {dialer.AdvertisedAddress}"));
     }
