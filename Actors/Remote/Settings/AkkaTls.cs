@@ -67,6 +67,14 @@ internal static class AkkaTls
         return context;
     }
 
+    /// <summary>Whether a node only has Akka's own TLS, and no TCP for it. The TestKit replaces DotNetty's TLS in this way.</summary>
+    public static bool IsLeftOut(ActorSystemSetup setup, Config config, string section, UdpSettings chosen)
+    {
+        var options = setup.Get<TlsSetup>() is { HasValue: true } found ? found.Value.Options : new();
+        var hasOwn = chosen.TlsEnabled || ModeRules.ModeOf(chosen, options) != TlsMode.Auto;
+        return !hasOwn && !RemoteDefaults.IsTcp(config.GetConfig(section)) && TransportSections.HasSsl(config, TransportSections.Default);
+    }
+
     /// <exception cref="ConfigurationException">Akka's transport requires TLS, and the mode doesn't.</exception>
     public static void RequireNotWeaker(TlsMode mode, Config transport, string section)
     {

@@ -31,7 +31,10 @@ internal sealed class LocalNode
         // Akka's own transport starts next, and may use the same certificate.
         var environment = TransportEnvironment.Of(system);
         Chosen = SettingsReader.Read(OwnSection.In(Config), [], RemoteDefaults.Settings);
-        Tls = AkkaTls.Create(system.Settings.Setup, Config, akka.TransportNames[0], Log, environment.Time);
+
+        // Nobody can reach a simulated node, so it may run without the TLS that its application asks for.
+        var isUnprotected = environment.Network.IsSimulated && AkkaTls.IsLeftOut(system.Settings.Setup, Config, Section, Chosen);
+        Tls = isUnprotected ? null : AkkaTls.Create(system.Settings.Setup, Config, Section, Log, environment.Time);
         if (Tls is { Node.HasMode: true })
             TcpSettings.Validate(Config, Tls.Node.Mode);
         NeedForUdp = TcpProtection.FindNeedForUdp(Config, Chosen, hasCluster: provider is Akka.Cluster.ClusterActorRefProvider);

@@ -108,7 +108,7 @@ internal static partial class AppSettings
             var units = SettingKeys.All
                 .Select(key => ItemOf(key.FullName) is { } item ? MissingUnits.Check(key, item.Path, item.Value) : null)
                 .OfType<ConfigurationProblem>();
-            var risks = RiskySettings.OfTls(settings.Settings)
+            var risks = RiskySettings.OfTls(settings.Settings).Concat(FindMissingMode(settings.Settings, tls))
                 .Select(problem => problem with { Key = ItemOf(problem.Key)?.Path ?? problem.Key });
             return [.. misread, .. types, .. risks, .. units.Union(settings.Warnings)];
         }
@@ -116,6 +116,16 @@ internal static partial class AppSettings
         {
             return [new(ProblemSeverity.Error, section.Path, null, e.Message, ProblemKind.Certificate), .. settings.Warnings];
         }
+    }
+
+    /// <summary>A warning, because the program may set the rest in code.</summary>
+    private static IEnumerable<ConfigurationProblem> FindMissingMode(UdpSettings settings, TlsOptions tls)
+    {
+        const string Message = "a node only starts if the program also sets a mode, and a certificate if that is missing";
+        if (ModeRules.ModeOf(settings, tls) != TlsMode.Auto || settings.TlsEnabled || settings.TlsAcceptPlain)
+            return [];
+        return ProtectionKeys.All.Where(key => ProtectionKeys.IsNamed(key, settings)).Take(1)
+            .Select(key => ConfigurationProblem.Warning($"{SettingKeys.Section}.{key}", null, Message));
     }
 
     private static IEnumerable<IConfigurationSection> Sections(IConfiguration parent) =>

@@ -60,15 +60,10 @@ internal sealed class TrialNode
             var type = NodeFile.HasCluster(file) ? typeof(UdpClusterActorRefProvider) : typeof(UdpRemoteActorRefProvider);
             text += $"{Provider} = {NodeFile.NameOf(type)}\n";
             string[] keys = [$"{_transport}.ssl.certificate", "actor-udp.tls.certificate", "actor-udp.tls.secret-file"];
-            if (file.GetString("actor-udp.tls.mode", "auto") is not "auto" and var mode && !keys.Any(resolved.HasPath))
+            if (!keys.Any(resolved.HasPath))
             {
-                text += "actor-udp.tls.mode = auto\n";
-                Warn("actor-udp.tls.mode", mode, "the file names no secret. A node only starts if the program sets one");
-            }
-            if (resolved.GetString($"{_transport}.enable-ssl", "") is "on" or "true" && !keys.Any(resolved.HasPath))
-            {
-                text += $"{TransportSections.AsWritten(file, $"{_transport}.enable-ssl")} = off\nactor-udp.tls.enabled = off";
-                Warn($"{_transport}.enable-ssl", "on", "the file names no certificate. A node only starts if the program sets one");
+                _file = WithoutTls(file);
+                text += WarnOfMissingKeys(file, resolved);
             }
         }
         _changes = ConfigurationFactory.ParseString(text);
@@ -84,12 +79,42 @@ internal sealed class TrialNode
         node.CheckHostname();
         if (node.TryStart() is { } reason)
         {
-            var key = node.FindCause(file.Root, "");
+            var key = node.FindCause(node._file.Root, "");
             node._problems.Add(isComplete
                 ? new(ProblemSeverity.Error, key, null, $"a node fails with this setting: {reason}", ProblemKind.WrongValue)
                 : ConfigurationProblem.Warning(key, null, $"without the program's types, a node fails with this setting: {reason}"));
         }
         return node._problems;
+    }
+
+    /// <summary>A copy of the file without the section <c>actor-udp.tls</c>.</summary>
+    private static Config WithoutTls(Config file) => file.HasPath($"{SettingKeys.Section}.tls")
+        ? Replace(file.Root, SettingKeys.Section, Replace(file.GetValue(SettingKeys.Section), "tls", new([new HoconObject()]))).ToConfig()
+        : file;
+
+    private static HoconValue Replace(HoconValue section, string name, HoconValue value)
+    {
+        var copy = new HoconObject();
+        foreach (var (key, item) in section.GetObject().Items)
+            copy.Items[key] = key == name ? value : item;
+        return new([copy]);
+    }
+
+    /// <summary>The program may provide the secret or the certificate in code.</summary>
+    /// <returns>The settings with which a node starts without them.</returns>
+    private string WarnOfMissingKeys(Config file, Config resolved)
+    {
+        const string Certificate = "the file names no certificate. A node only starts if the program sets one";
+        var settings = SettingsReader.Read(OwnSection.In(file), []);
+        var hasSsl = TransportSections.HasSsl(resolved, _transport);
+        if (settings.TlsMode != TlsMode.Auto)
+            Warn("actor-udp.tls.mode", file.GetString("actor-udp.tls.mode"), "the file names no secret. A node only starts if the program sets one");
+        else if (!hasSsl && ProtectionKeys.All.FirstOrDefault(key => ProtectionKeys.IsNamed(key, settings)) is { } named)
+            Warn($"{SettingKeys.Section}.{named}", SettingKeys.Named(named).TextIn(settings), Certificate);
+        if (!hasSsl)
+            return "";
+        Warn($"{_transport}.enable-ssl", "on", Certificate);
+        return $"{TransportSections.AsWritten(file, $"{_transport}.enable-ssl")} = off\n";
     }
 
     /// <summary>Returns null, or why the node doesn't start.</summary>

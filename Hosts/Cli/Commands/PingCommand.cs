@@ -47,6 +47,7 @@ internal static class PingCommand
             {
                 DefaultName = "ping",
                 IsClient = true,
+                PrefersUdp = true,
                 Name = parsed.GetValue(name),
                 Listen = parsed.GetValue(listen),
                 ConfigFile = parsed.GetValue(config),

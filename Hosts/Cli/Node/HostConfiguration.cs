@@ -52,13 +52,15 @@ internal static class HostConfiguration
         {
             // The file may belong to a running node on this machine, which uses its port. Nobody connects to a client, so it
             // listens only on the loopback address. A shared socket also sends, so it needs all addresses.
-            var shared = config.GetString("actor-udp.send-socket", "") == "shared";
+            var shared = OwnSection.In(config).GetString("send-socket", "") == "shared";
             Set(text, "hostname", shared ? "\"0.0.0.0\"" : "\"127.0.0.1\"");
             Set(text, "port", "0");
             Set(text, "public-hostname", "\"\"");
             Set(text, "public-port", "0");
             Set(text, "advertise", "off");
         }
+        if (options.PrefersUdp && !OwnSection.Sets(OwnSection.In(config), "path"))
+            Set(text, "path", "prefer-udp");
         if (options.ClusterId is not null)
             Set(text, "cluster-id", SettingKind.Quote(options.ClusterId));
         if (File.Exists(options.TlsFolder) && Path.GetExtension(options.TlsFolder) is not (".crt" or ".pem" or ".pfx"))
@@ -78,7 +80,7 @@ internal static class HostConfiguration
         }
         if (options.Name is not null)
             Set(text, "node-name", SettingKind.Quote(options.Name));
-        else if (string.IsNullOrEmpty(config.GetString("actor-udp.node-name", "")))
+        else if (string.IsNullOrEmpty(OwnSection.In(config).GetString("node-name", "")))
             Set(text, "node-name", SettingKind.Quote(options.DefaultName));
         return text.ToString();
     }

@@ -91,6 +91,18 @@ public sealed class TcpProtectionSpec : SettingsSpec
         await system.Terminate();
     }
 
+    [UnixFact]
+    public async Task A_Unix_socket_is_still_reached()
+    {
+        using var server = ActorSystem.Create("server", $"akka.loglevel = OFF, actor-udp.hostname = \"unix:{Folder["node.sock"]}\"");
+        using var client = ActorSystem.Create("client", Akka.Actor.Setup.ActorSystemSetup.Create(
+            BootstrapSetup.Create().WithConfig("akka.loglevel = OFF"), new Firewall { ProxyPort = Istio }.Setup));
+
+        var connected = UdpTransport.Get(client).ConnectAsync(UdpTransport.Get(server).LocalAddress);
+
+        Assert.Null(await Record.ExceptionAsync(() => connected.WaitAsync(Patience)));
+    }
+
     [Theory]
     [InlineData("actor-udp.fast-failover = on")]
     [InlineData("actor-udp.busy-node-patience = 60 s")]

@@ -23,7 +23,7 @@ internal sealed class MeshWatch(UdpSettings settings, TlsMode mode, IDatagramNet
     public bool ForbidsUdp => _found is not null;
 
     /// <summary>Whether a socket must carry nothing.</summary>
-    public bool Forbids(IDatagramSocket socket) => ForbidsUdp && socket is not (StreamSocket or { IsStream: true });
+    public bool Forbids(IDatagramSocket socket) => ForbidsUdp && socket is not (StreamSocket or { IsStream: true } or { LocalEndPoint: UnixEndPoint });
 
     public void Look()
     {
