@@ -231,7 +231,6 @@ public sealed class MessagingSpec
     [InlineData("Shop.Missing", "there is no assembly Shop.Missing")]
     [InlineData("Shop.Order, ActorUdp.Specs.FastMessages", "has no such type")]
     [InlineData("Shop.*, ActorUdp.Specs.FastMessages", "has no such namespace")]
-    [InlineData("", "there is no assembly")]
     public void Wrong_selections_are_rejected_when_the_node_starts(string selection, string problem)
     {
         var error = Assert.Throws<ConfigurationException>(() => Node.Start($"""actor-udp.fast-messages = ["{selection}"]"""));
@@ -239,6 +238,14 @@ public sealed class MessagingSpec
         Assert.Contains("actor-udp.fast-messages", error.Message, StringComparison.Ordinal);
         Assert.Contains(problem, error.Message, StringComparison.Ordinal);
         Assert.Contains("Allowed are an assembly", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_empty_selection_is_rejected_like_other_invalid_settings()
+    {
+        var error = Assert.Throws<ConfigurationException>(() => Node.Start("""actor-udp.fast-messages = [""]"""));
+
+        Assert.Contains("actor-udp.fast-messages: is an array, but must be", error.Message, StringComparison.Ordinal);
     }
 
     public sealed class BasketSerializer(ExtendedActorSystem system) : Akka.Serialization.Serializer(system)

@@ -61,6 +61,11 @@ public sealed class Drawing(int seed, Stage stage, Mask? mask = null)
     /// <summary>The types of .NET and the enums that can be drawn.</summary>
     public static IEnumerable<Type> SimpleTypes => _simple.Keys;
 
+    /// <summary>
+    /// Whether a converter also reads a value in a member of type <see cref="object"/>. It does if the sender has named the type.
+    /// </summary>
+    public bool ReadsUndeclared { get; init; }
+
     public Stage Stage => stage;
 
     /// <summary>Whether the JSON contract has been applied.</summary>
@@ -77,12 +82,17 @@ public sealed class Drawing(int seed, Stage stage, Mask? mask = null)
     public T Next<T>() => (T)Next(typeof(T), isDeclared: true)!;
 
     /// <param name="type">The type.</param>
-    /// <param name="isDeclared">Whether the member has that type. Newtonsoft finds the converter for reading by it.</param>
+    /// <param name="isDeclared">Whether the member has that type, and not <see cref="object"/>.</param>
     public object? Next(Type type, bool isDeclared)
     {
         var value = Unmasked(type, isDeclared);
-        var isMasked = mask is not null && mask.Target == type && (mask.CanWrite || isDeclared);
-        return isMasked ? Masked(value) : value;
+        var own = mask?.Target == type ? mask : null;
+        if (own is not null && (own.CanWrite || isDeclared || ReadsUndeclared))
+            value = Masked(value);
+
+        // Such a converter writes a number and can't read, so nothing says which enum that was.
+        var isOnlyWritten = own is { CanRead: false } || type == typeof(Grade);
+        return HasArrived && isOnlyWritten && !isDeclared && value is Enum ? Convert.ToInt64(value, null) : value;
     }
 
     private T Masked<T>(T value) => HasArrived ? (T)Mask.Apply(value)! : value;
