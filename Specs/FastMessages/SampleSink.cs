@@ -73,7 +73,7 @@ internal sealed class SampleSink : UntypedActor
     {
         try
         {
-            return Comparison.Differences(sent, received);
+            return Comparison.Differences((sent as IPartlyPrivate)?.WithoutPrivateState() ?? sent, received);
         }
         catch (Exception e)
         {

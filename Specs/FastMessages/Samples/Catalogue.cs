@@ -46,3 +46,9 @@ internal sealed record Sample(object Message, int Number)
 /// Implemented by messages that change on the way, because of their own attributes or methods. They arrive as over DotNetty, whatever carries them.
 /// </summary>
 public interface ILikeDotNetty;
+
+/// <summary>Implemented by messages whose public members arrive, unlike over DotNetty, and whose private state doesn't.</summary>
+public interface IPartlyPrivate
+{
+    object WithoutPrivateState();
+}

@@ -219,7 +219,7 @@ public readonly record struct CustomerId(string Value);
 
 public sealed record HasOrderId(OrderId Id, CustomerId Customer);
 
-public readonly struct Option<T>
+public readonly struct Option<T> : IPartlyPrivate
 {
     private readonly T _value;
 
@@ -232,9 +232,15 @@ public readonly struct Option<T>
     public static Option<T> Some(T value) => new(value);
 
     public T OrElse(T other) => HasValue ? _value : other;
+
+    public object WithoutPrivateState() => HasValue ? Some(default!) : None;
 }
 
-public sealed record HasOption(Option<string> Text, Option<int> Number);
+public sealed record HasOption(Option<string> Text, Option<int> Number) : IPartlyPrivate
+{
+    public object WithoutPrivateState() =>
+        new HasOption((Option<string>)Text.WithoutPrivateState(), (Option<int>)Number.WithoutPrivateState());
+}
 
 public abstract record Either<TLeft, TRight>
 {
