@@ -52,6 +52,7 @@ public static class LostValues
         ["the scale of zero"] = () => new Amount { Value = 0.00m },
         ["the scale of a nullable decimal"] = () => new One<decimal?[]>([5m, 5.0m, 0m]),
         ["the kind of the first time"] = () => new One<DateTime>(new(0, DateTimeKind.Utc)),
+        ["the first day in an optional DateOnly"] = () => new Two<DateOnly?, DateOnly?>(DateOnly.MinValue, null),
         ["the seconds of a TimeOnly"] = () =>
             new Two<TimeOnly, Dictionary<TimeOnly, int>>(new(9, 8, 7, 6), new() { [new(1, 2, 3)] = 1 }),
         ["half of a surrogate pair"] = () => new Two<string, char>("a\uFFFD\U0001F600\ud83d*/", '\ude00'),

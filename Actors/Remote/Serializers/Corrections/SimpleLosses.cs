@@ -27,6 +27,11 @@ internal static class SimpleLosses
             if (!TimeOnly.TryParse(json.GetString(), CultureInfo.InvariantCulture, out var read) || read != time)
                 target.Replace(json, $"\"{time:O}\"");
         }
+        else if (value is DateOnly day && json.ValueKind == JsonValueKind.String && json.ValueEquals(""))
+        {
+            // Newtonsoft 13.0.1 writes the first day as an empty text, which an optional member reads as null.
+            target.Replace(json, $"\"{day:O}\"");
+        }
     }
 
     /// <summary>Keeps a text from becoming a date, and a marked number from becoming an object.</summary>
