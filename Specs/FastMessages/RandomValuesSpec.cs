@@ -95,7 +95,7 @@ public sealed class RandomValuesSpec(ITestOutputHelper output)
         }
     }
 
-    /// <summary>Hyperion takes an array of immutable collections for such a collection. Interfaces may hold arrays, too.</summary>
+    /// <summary>Hyperion takes an array of immutable collections for such a collection. Interfaces may hold arrays.</summary>
     private static bool HyperionKnows(Type type)
     {
         var inner = type.IsArray ? [type.GetElementType()!] : type.GetGenericArguments();

@@ -72,12 +72,11 @@ internal sealed partial class DefaultJson(ExtendedActorSystem system)
     /// Writes a received message and reads it again. That applies the settings that this node has got since it accepted the
     /// message's format.
     /// </summary>
-    public object Pass(object message) => Serialization.WithTransport(system, (Serializer: Current.Default, message), static state =>
+    public object Pass(object message) => Serialization.WithTransport(system, (Current.Default, message), static state =>
     {
-        var bytes = state.Serializer is AkkaJsonSerializer json
-            ? json.ToCorrectedBinary(state.message)
-            : state.Serializer.ToBinary(state.message);
-        return state.Serializer.FromBinary(bytes, state.message.GetType());
+        var (serializer, value) = state;
+        var bytes = serializer is AkkaJsonSerializer json ? json.ToCorrectedBinary(value) : serializer.ToBinary(value);
+        return serializer.FromBinary(bytes, value.GetType());
     });
 
     // This runs for each message, so the texts are made in other methods.

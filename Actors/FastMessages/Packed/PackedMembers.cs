@@ -128,7 +128,7 @@ internal static class PackedMembers
         return all is [var single] ? single : Array.Find(all, one => one.IsDefined(typeof(MemoryPackConstructorAttribute)));
     }
 
-    /// <summary>Whether a constructor does nothing with its parameters but store them, or pass them to another such one.</summary>
+    /// <summary>Whether a constructor only stores its parameters, or passes them to another such one.</summary>
     private static bool OnlyStores(ConstructorInfo constructor)
     {
         var hasParameter = false;
