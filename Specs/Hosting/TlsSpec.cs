@@ -55,7 +55,7 @@ public sealed class TlsSpec : IDisposable
             .AddHocon(Warnings.Settings, HoconAddMode.Prepend)
             .AddStartup((system, _) => log = new Warnings(system))
             .AddSetup(new DotNettySslSetup(_certificate, suppressValidation: false))
-            .WithActorUdp(options => options.Tls = new TlsOptions { Certificate = () => _certificate }));
+            .WithActorUdp(options => options.Tls = new TlsOptions { Certificate = () => _certificate, PeerNames = ["node"] }));
 
         await log!.Contain("DotNettySslSetup", "has no effect");
     }

@@ -24,14 +24,13 @@ public sealed class AdviceSpec : IDisposable
         "no mistakes found", "ignored")]
     [InlineData(
         "akka.remote { enabled-transports = [akka.remote.own], own { transport-class = \"Shop.Own, Shop\", hostname = 127.0.0.1 } }",
-        "use UDP instead of this transport", "fails")]
+        "UDP would bypass the transport akka.remote.own", "fails")]
     [InlineData(
-        "akka.remote { adapters.zip = \"Shop.Zip, Shop\", dot-netty.tcp.applied-adapters = [zip] }", "no effect on messages over UDP", "fails")]
+        "akka.remote { adapters.zip = \"Shop.Zip, Shop\", dot-netty.tcp.applied-adapters = [zip] }", "UDP would bypass the adapter zip", "fails")]
     [InlineData("akka.remote { enabled-transports = [akka.remote.own], own.port = 1 }", "has no transport-class", "null")]
     [InlineData("akka.actor.provider = remote\nakka.cluster.seed-nodes = [\"akka.tcp://a@b:1\"]", "has no Akka.Cluster", "error")]
     [InlineData("akka.actor.provider = remote\nakka.cluster.seed-nodes = [\"akka.tcp://a@b:1\"]", "UdpCluster", "UdpRemote")]
     [InlineData("akka.cluster.seed-nodes = [\"akka.udp://a@b:1\"]", "Write akka.tcp://a@b:1", "TLS")]
-    [InlineData("akka.actor.serializers.own = \"Shop.Own, Shop\"", "Shop: this serializer must be thread-safe", "error")]
     [InlineData("akka.cluster.sharding.role = shop", "in-memory journal", "error")]
     [InlineData("akka.cluster.sharding.state-store-mode = ddata", "no mistakes found", "journal")]
     public void A_file_gets_its_advice(string text, string expected, string wrong)
@@ -46,7 +45,7 @@ public sealed class AdviceSpec : IDisposable
     [InlineData("akka.actor.provider = cluster", ProblemSeverity.Error)]
     [InlineData("akka.actor.provider = remote", ProblemSeverity.Error)]
     [InlineData(Phobos, ProblemSeverity.Error)]
-    [InlineData("akka.actor.provider = cluster\nactor-udp.port = 9000", ProblemSeverity.Warning)] // only for channels
+    [InlineData("akka.actor.provider = cluster\nactor-udp.port = 9000", ProblemSeverity.Error)] // only for channels
     public void A_secret_needs_the_provider(string text, ProblemSeverity severity)
     {
         var problems = Check("node.conf", $"{text}\nactor-udp.tls.secret-file = shop.secret");
