@@ -23,8 +23,9 @@ internal sealed class SettingsSection
             problems.Add(Error(section.Path, text, "must be a section: { … }"));
 
         // Remoting has the address. Users look for it here.
+        const string OfRemoting = "is not allowed, because ActorUdp uses the address of WithRemoting. Remove the setting.";
         foreach (var path in OwnSection.AddressKeys.Select(name => _binder.PathOf(SettingKeys.Named(name))).OfType<string>())
-            problems.Add(Error(path, ItemAt(path).Value, "is not allowed, because ActorUdp uses the address of WithRemoting. Remove the setting."));
+            problems.Add(Error(path, ItemAt(path).Value, OfRemoting));
         foreach (var (key, value) in options?.Values ?? [])
             _binder.Override(key, $"{nameof(ActorUdpOptions)}.{key.Property.Name}", value);
         Settings = _binder.Read(RemoteDefaults.Settings.AsDefaults(), problems);
@@ -64,7 +65,8 @@ internal sealed class SettingsSection
             return TlsOptions.FromFolder(Settings.TlsCertificatePath);
         const string Message = "must be a folder with tls.crt, tls.key and ca.crt. For other certificates, call WithActorUdp(options => options.Tls = …).";
         var key = SettingKeys.Of(nameof(UdpSettings.TlsCertificatePath));
-        throw new ConfigurationException($"{_binder.Translate(new(ProblemSeverity.Error, key.FullName, key.TextIn(Settings), Message, ProblemKind.Relation))}");
+        ConfigurationProblem problem = new(ProblemSeverity.Error, key.FullName, key.TextIn(Settings), Message, ProblemKind.Relation);
+        throw new ConfigurationException($"{_binder.Translate(problem)}");
     }
 
     private static ConfigurationProblem Error(string path, string? value, string message) =>

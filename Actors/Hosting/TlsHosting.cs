@@ -36,7 +36,9 @@ internal static class TlsHosting
         }
     }
 
-    /// <summary>Ends a node that lacks a protection which its application has asked for. Most such nodes don't get so far.</summary>
+    /// <summary>
+    /// Ends a node that lacks a protection which its application has asked for. Most such nodes don't get so far.
+    /// </summary>
     public static void RequireProtection(ActorSystem system)
     {
         try
@@ -72,9 +74,9 @@ internal static class TlsHosting
                 continue;
             throw new ConfigurationException(value.Length == 0
                 ? $"{key} {SettingsBinder.EmptyProtection}."
-                : $"{key} is set, but this node would run without that protection. Pass the section ActorUdp to WithActorUdp, with the "
-                    + $"key {DotNetSpelling.ToPascalCase(meant)}. A running cluster without TLS must begin with Tls:Mode = accept. "
-                    + "To run without it, remove the key.");
+                : $"{key} is set, but this node would run without that protection. Pass the section ActorUdp to WithActorUdp, "
+                    + $"with the key {DotNetSpelling.ToPascalCase(meant)}. A running cluster without TLS must begin with "
+                    + "Tls:Mode = accept. To run without it, remove the key.");
         }
     }
 

@@ -59,8 +59,9 @@ internal sealed class UnassignedSection
     }
 
     private static bool HasSecret(IConfigurationSection section) => section.AsEnumerable(makePathsRelative: true)
-        .Any(entry => entry.Value is [_, ..]
-            && MisspeltSecrets.Meant(entry.Key.Replace(':', '.'), entry.Value) is ProtectionKeys.SecretFile or ProtectionKeys.Mode);
+        .Where(entry => entry.Value is [_, ..])
+        .Select(entry => MisspeltSecrets.Meant(entry.Key.Replace(':', '.'), entry.Value))
+        .Any(meant => meant is ProtectionKeys.SecretFile or ProtectionKeys.Mode);
 
     private static bool HasAkkasTls(Config config) => config.GetStringList("akka.remote.enabled-transports", [])
         .Select(transport => $"{transport}.enable-ssl").Append(RemotingInternals.EnableSsl)
@@ -75,7 +76,8 @@ internal sealed class UnassignedSection
         var config = _builder.Configuration.GetOrElse(Config.Empty);
         var options = _builder.Setups.OfType<TlsSetup>().LastOrDefault()?.Options ?? new();
         var settings = options.Apply(SettingsReader.Read(SettingKeys.SectionOf(config), []));
-        var hasKeys = ModeRules.HasSecret(settings, options) || ModeRules.HasCertificate(settings, options) || HasAkkasTls(config);
+        var hasKeys = ModeRules.HasSecret(settings, options) || ModeRules.HasCertificate(settings, options)
+            || HasAkkasTls(config);
         var wantsKeys = settings.TlsMode != TlsMode.Auto || settings.TlsEnabled;
         if (hasKeys || !(HasSecret(section) || (wantsKeys && section.GetSection("Tls").Exists())))
         {

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace ActorUdp;
 
 /// <summary>
-/// The settings that somebody has chosen, by the names of their properties. A value alone doesn't tell, because a choice may equal
-/// the default, and defaults depend on the node. Immutable.
+/// The settings that somebody has chosen, by the names of their properties. A value alone doesn't tell, because a choice may
+/// equal the default, and defaults depend on the node. Immutable.
 /// </summary>
 internal sealed class ChosenSettings
 {

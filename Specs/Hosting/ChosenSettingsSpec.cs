@@ -46,7 +46,8 @@ public sealed class ChosenSettingsSpec
             .WithActorUdp(options => options.TlsSecretFile = folder["secret"])
             .AddHocon(hocon ?? ReferenceText.Value, HoconAddMode.Prepend)));
 
-        Assert.StartsWith("actor-udp.tls.secret-file: is set, but a source with a higher priority hides it", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith("actor-udp.tls.secret-file: is set, but a source with a higher priority hides it", error.Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -64,7 +65,8 @@ public sealed class ChosenSettingsSpec
     {
         var error = Assert.ThrowsAny<Exception>(() => Section("Tls:SecretFile", SecretFile).Get<UdpSettings>());
 
-        Assert.Contains("Use UdpSettings.Bind", Assert.IsType<NotSupportedException>(error.GetBaseException()).Message, StringComparison.Ordinal);
+        Assert.Contains("Use UdpSettings.Bind", Assert.IsType<NotSupportedException>(error.GetBaseException()).Message,
+            StringComparison.Ordinal);
     }
 
     [Theory]
@@ -76,7 +78,8 @@ public sealed class ChosenSettingsSpec
     {
         var section = Section(key, "");
         var unassigned = HostedNode.Start(
-            akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp(), configuration: new() { [$"ActorUdp:{key}"] = "" });
+            akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp(),
+            configuration: new() { [$"ActorUdp:{key}"] = "" });
 
         ConfigurationException[] errors =
         [
@@ -85,7 +88,8 @@ public sealed class ChosenSettingsSpec
             await Assert.ThrowsAsync<ConfigurationException>(() => unassigned),
         ];
 
-        Assert.All(errors, error => Assert.Contains("is empty, as an unset variable leaves it", error.Message, StringComparison.Ordinal));
+        Assert.All(
+            errors, error => Assert.Contains("is empty, as an unset variable leaves it", error.Message, StringComparison.Ordinal));
     }
 
     [Theory]

@@ -33,7 +33,8 @@ public sealed class LocalModeSpec
         var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
 
         UdpTransport.Get(node.System).Register("orders", (in ReceivedPayload _) => arrived.TrySetResult());
-        UdpTransport.Get(client.System).Open($"127.0.0.1:{node.Address.Port}", ChannelKind.Ordinary, "orders").TrySend("an order"u8);
+        UdpTransport.Get(client.System).Open($"127.0.0.1:{node.Address.Port}", ChannelKind.Ordinary, "orders")
+            .TrySend("an order"u8);
 
         await arrived.Task.WaitAsync(_timeout);
         Assert.Equal(new(IPAddress.Loopback, node.Address.Port!.Value), UdpOf(node.System));
@@ -64,7 +65,8 @@ public sealed class LocalModeSpec
     {
         var akka = ConfigurationFactory.FromResource("Akka.Remote.Configuration.Remote.conf", typeof(RemoteSettings).Assembly);
 
-        Assert.Equal(isLocal, LocalMode.Applies(ActorSystemSetup.Empty, ConfigurationFactory.ParseString(settings).WithFallback(akka)));
+        Assert.Equal(
+            isLocal, LocalMode.Applies(ActorSystemSetup.Empty, ConfigurationFactory.ParseString(settings).WithFallback(akka)));
     }
 
     private static IPEndPoint UdpOf(ActorSystem system) => UdpTransport.Get(system).Core.Listener.LocalEndPoint;

@@ -96,7 +96,8 @@ public sealed class RandomProtectionSpec : IDisposable
                 ways = [.. ways, .. await FindWays(system, _silence, _otherName)];
             await system.Terminate();
             _output.WriteLine($"Seed {seed} has started: {string.Join("; ", _story)}");
-            Assert.True(ways is [], $"Seed {seed}: a stranger gets in over {string.Join(", ", ways)}.\n{string.Join('\n', _story)}");
+            Assert.True(
+                ways is [], $"Seed {seed}: a stranger gets in over {string.Join(", ", ways)}.\n{string.Join('\n', _story)}");
         }
     }
 
@@ -170,7 +171,8 @@ public sealed class RandomProtectionSpec : IDisposable
         return services.BuildServiceProvider().GetRequiredService<ActorSystem>();
     }
 
-    private void AddLayers(Random random, List<(string Key, object Value)> protections, Action<Config> prepend, AkkaConfigurationBuilder? builder)
+    private void AddLayers(
+        Random random, List<(string Key, object Value)> protections, Action<Config> prepend, AkkaConfigurationBuilder? builder)
     {
         foreach (var (key, value) in protections)
         {

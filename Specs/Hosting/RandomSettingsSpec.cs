@@ -5,12 +5,15 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace ActorUdp.Specs.Hosting;
 
-/// <summary>However settings are read, bound, copied and combined, the values in force are those that somebody has chosen.</summary>
+/// <summary>
+/// However settings are read, bound, copied and combined, the values in force are those that somebody has chosen.
+/// </summary>
 public sealed class RandomSettingsSpec
 {
     private const int Draws = 150;
 
-    private static readonly string[] _texts = ["shop", " padded ", "auto", "a \"b\" \\ # ${c}", "é {x}", "true", "007", "default"];
+    private static readonly string[] _texts =
+        ["shop", " padded ", "auto", "a \"b\" \\ # ${c}", "é {x}", "true", "007", "default"];
 
     // RandomProtectionSpec draws the protections. A key with a relation can't have any value.
     private static readonly UdpSettingKey[] _keys =
@@ -58,7 +61,8 @@ public sealed class RandomSettingsSpec
             var type when type == typeof(double) => [usual, 0.25],
             _ => [usual, 1L, 16L, 2_000L, 3L << 20],
         };
-        var allowed = candidates.Where(value => !value.Equals(SettingKind.Auto) || key.Kind.IsText).Where(key.Kind.IsAllowed).ToArray();
+        var allowed = candidates.Where(value => !value.Equals(SettingKind.Auto) || key.Kind.IsText)
+            .Where(key.Kind.IsAllowed).ToArray();
         return random.Next(3) == 0 && allowed.Contains(usual) ? usual : allowed[random.Next(allowed.Length)];
     }
 
@@ -77,7 +81,9 @@ public sealed class RandomSettingsSpec
         return isText ? ReferenceText.Value : UdpSettings.DefaultConfig();
     }
 
-    /// <summary>Draws the lowest layer first. Akka drops a fallback that says nothing new, so each has a key of its own.</summary>
+    /// <summary>
+    /// Draws the lowest layer first. Akka drops a fallback that says nothing new, so each has a key of its own.
+    /// </summary>
     private Config DrawLayers(Random random, UdpSettingKey[] keys, int count)
     {
         if (count > 1)
@@ -123,7 +129,8 @@ public sealed class RandomSettingsSpec
             var expected = _expected.GetValueOrDefault(key) ?? key.ValueIn(defaults);
             if (!expected.Equals(key.ValueIn(inForce)))
             {
-                Assert.Fail($"Seed {seed}: {key.Name} is {key.Kind.Format(key.ValueIn(inForce))}, not {key.Kind.Format(expected)}. "
+                Assert.Fail(
+                    $"Seed {seed}: {key.Name} is {key.Kind.Format(key.ValueIn(inForce))}, not {key.Kind.Format(expected)}. "
                     + $"From the bottom:\n{string.Join('\n', _story)}");
             }
         }

@@ -21,7 +21,9 @@ internal sealed class Strangers(TimeSpan patience) : IAsyncDisposable
     public async Task<string[]> FindWaysInto(ActorSystem node, string? folder)
     {
         var transport = UdpTransport.Get(node);
-        var tls = folder is null ? "" : $"actor-udp.tls {{ enabled = on, certificate.path = \"{folder}\", suppress-validation = on }}\n";
+        var tls = folder is null
+            ? ""
+            : $"actor-udp.tls {{ enabled = on, certificate.path = \"{folder}\", suppress-validation = on }}\n";
         Dictionary<string, Task<bool>> ways = new()
         {
             ["UDP"] = Connects($"{tls}actor-udp.path = udp", transport.LocalAddress),
@@ -31,7 +33,10 @@ internal sealed class Strangers(TimeSpan patience) : IAsyncDisposable
         {
             var ssl = folder is null || !address.Protocol.Contains("ssl", StringComparison.Ordinal)
                 ? ""
-                : $"akka.remote.dot-netty.tcp {{ enable-ssl = on, ssl {{ certificate.path = \"{folder}\", suppress-validation = on }} }}\n";
+                : $$"""
+                    akka.remote.dot-netty.tcp { enable-ssl = on, ssl { certificate.path = "{{folder}}", suppress-validation = on } }
+
+                    """;
             var mode = folder is null ? "" : $"actor-udp.tls {{ mode = require, certificate.path = \"{folder}\" }}\n";
             ways["TCP"] = Resolves($"{(ssl == "" ? mode : ssl)}akka.actor.provider = {Own}\nactor-udp.path = tcp", address);
             ways["DotNetty"] = Resolves($"{ssl}akka.actor.provider = remote", address);

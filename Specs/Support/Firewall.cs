@@ -27,7 +27,9 @@ internal sealed class Firewall
     /// <summary>The address from which other nodes seem to connect, and where nothing answers; null: their own.</summary>
     public IPAddress? Nat { get; init; }
 
-    /// <summary>The TCP port on which the node sees the proxy of a service mesh; 0: none. A real one would affect other specs.</summary>
+    /// <summary>
+    /// The TCP port on which the node sees the proxy of a service mesh; 0: none. A real one would affect other specs.
+    /// </summary>
     public int ProxyPort { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>Gets the datagrams that are dropped.</summary>

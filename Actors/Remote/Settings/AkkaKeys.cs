@@ -128,7 +128,8 @@ internal static partial class AkkaKeys
         var inside = others.Where(known => known.StartsWith($"{path}.", StringComparison.Ordinal)).ToList();
         return inside is [var single] ? single
             : others is [var only] ? only
-            : !isSection && others.Count == 0 && key.Contains('-', StringComparison.Ordinal) && ReferenceFile.Values.ContainsKey(key) ? $"{SettingKeys.Section}.{key}"
+            : !isSection && others.Count == 0 && key.Contains('-', StringComparison.Ordinal)
+                && ReferenceFile.Values.ContainsKey(key) ? $"{SettingKeys.Section}.{key}"
             : null;
     }
 

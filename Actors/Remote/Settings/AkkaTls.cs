@@ -67,12 +67,15 @@ internal static class AkkaTls
         return context;
     }
 
-    /// <summary>Whether a node only has Akka's own TLS, and no TCP for it. The TestKit replaces DotNetty's TLS in this way.</summary>
+    /// <summary>
+    /// Whether a node only has Akka's own TLS, and no TCP for it. The TestKit replaces DotNetty's TLS in this way.
+    /// </summary>
     public static bool IsLeftOut(ActorSystemSetup setup, Config config, string section, UdpSettings chosen)
     {
         var options = setup.Get<TlsSetup>() is { HasValue: true } found ? found.Value.Options : new();
         var hasOwn = chosen.TlsEnabled || ModeRules.ModeOf(chosen, options) != TlsMode.Auto;
-        return !hasOwn && !RemoteDefaults.IsTcp(config.GetConfig(section)) && TransportSections.HasSsl(config, TransportSections.Default);
+        return !hasOwn && !RemoteDefaults.IsTcp(config.GetConfig(section))
+            && TransportSections.HasSsl(config, TransportSections.Default);
     }
 
     /// <exception cref="ConfigurationException">Akka's transport requires TLS, and the mode doesn't.</exception>
@@ -185,7 +188,8 @@ internal static class AkkaTls
             Open = plain is null ? null : $"the transport {plain}. Set actor-udp.tls.mode = require, or remove that transport.",
             WithOwnRules = encrypted is null || UsesOptions(setup)
                 ? null
-                : $"the transport {encrypted}, which has Akka's own rules. To apply it there, too, set actor-udp.tls.mode = require. "
+                : $"the transport {encrypted}, which has Akka's own rules. To apply it there, too, "
+                    + "set actor-udp.tls.mode = require. "
                     + "To accept all certificates that Akka accepts, remove that setting.",
         };
     }
@@ -202,7 +206,9 @@ internal static class AkkaTls
             return null;
         if (setup.Get<DotNettySslSetup>().HasValue)
             return nameof(DotNettySslSetup);
-        return Array.Find(sections, name => NamesCertificate(config, name, other: null)) is { } named ? $"{named}.ssl.certificate" : null;
+        return Array.Find(sections, name => NamesCertificate(config, name, other: null)) is { } named
+            ? $"{named}.ssl.certificate"
+            : null;
     }
 
     private static bool IsOn(Config? transport) =>
@@ -233,7 +239,8 @@ internal static class AkkaTls
         }
         var origin = setup.Get<DotNettySslSetup>().HasValue ? nameof(DotNettySslSetup) : $"{section}.ssl";
         if (options.Shared is null)
-            yield return $"{nameof(TlsOptions)} {NotOnTcp}, which follows {origin}. For both, provide the certificate only in WithActorUdp.";
+            yield return $"{nameof(TlsOptions)} {NotOnTcp}, which follows {origin}. For both, "
+                + "provide the certificate only in WithActorUdp.";
     }
 
     private static UdpSettings AddRules(UdpSettings defaults, DotNettySslSetup? akka, Config config, string section) => defaults with

@@ -20,7 +20,8 @@ internal sealed class LocalMode : Setup
 
     /// <param name="setup">The setup of the actor system.</param>
     /// <param name="config">Its configuration, with the defaults of Akka.Remote.</param>
-    public static bool Applies(ActorSystemSetup setup, Config config) => !setup.Get<LocalMode>().GetOrElse(new()).ConfiguresRemoting(config);
+    public static bool Applies(ActorSystemSetup setup, Config config) =>
+        !setup.Get<LocalMode>().GetOrElse(new()).ConfiguresRemoting(config);
 
     /// <summary>Called for each new actor. Changes the one that creates Akka's transports.</summary>
     public static Props Confine(Props props, ActorPath path) => RemotingInternals.IsEndpointManager(path)

@@ -59,7 +59,9 @@ internal sealed class LocalNode
     /// <summary>Whether the <see cref="LocalMode"/> applies.</summary>
     public bool StartsConfined { get; }
 
-    /// <summary>The settings of section <c>actor-udp</c>, for decisions before the transport exists. It rejects invalid ones later.</summary>
+    /// <summary>
+    /// The settings of section <c>actor-udp</c>, for decisions before the transport exists. It rejects invalid ones later.
+    /// </summary>
     public UdpSettings Chosen { get; }
 
     /// <summary>What UDP would bypass, so that this node only uses TCP; null if nothing.</summary>

@@ -33,8 +33,10 @@ internal static class RemoteSettingsValidator
         }
         var section = transports[0];
         var choices = OwnSection.In(config);
-        foreach (var key in OwnSection.ChosenAddressKeys(config).Where(key => !Agrees(choices.GetValue(key), config.GetValue($"{section}.{key}"))))
+        foreach (var key in OwnSection.ChosenAddressKeys(config))
         {
+            if (Agrees(choices.GetValue(key), config.GetValue($"{section}.{key}")))
+                continue;
             var problem = $"is not allowed with Akka.Remote, which uses the address of {section}. Remove the setting.";
             yield return Wrong($"{OwnSection.Name}.{key}", choices.GetString(key), problem);
         }

@@ -4,7 +4,9 @@ using ActorUdp.Sockets;
 
 namespace ActorUdp.Remote.Settings;
 
-/// <summary>Finds what protects Akka's messages over TCP, and wouldn't over UDP. <see cref="PathRule"/> says what follows.</summary>
+/// <summary>
+/// Finds what protects Akka's messages over TCP, and wouldn't over UDP. <see cref="PathRule"/> says what follows.
+/// </summary>
 internal static class TcpProtection
 {
     private const string Adapters = "akka.remote.adapters";
@@ -50,11 +52,13 @@ internal static class TcpProtection
         {
             if (IsUnknown(config, section))
                 return $"the transport {section}";
-            if (config.GetStringList($"{section}.applied-adapters", []).FirstOrDefault(name => !IsTestAdapter(config, name)) is { } adapter)
+            var adapters = config.GetStringList($"{section}.applied-adapters", []);
+            if (adapters.FirstOrDefault(name => !IsTestAdapter(config, name)) is { } adapter)
                 return $"the adapter {adapter} in {section}.applied-adapters";
 
             // UDP has the TLS of the first transport.
-            if (section != sections[0] && TransportSections.HasSsl(config, section) && !TransportSections.HasSsl(config, sections[0]))
+            if (section != sections[0] && TransportSections.HasSsl(config, section)
+                && !TransportSections.HasSsl(config, sections[0]))
                 return $"the TLS of {section}";
         }
         return null;

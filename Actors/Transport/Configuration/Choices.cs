@@ -1,8 +1,9 @@
 namespace ActorUdp.Configuration;
 
 /// <summary>
-/// Section <c>actor-udp</c> with the values that somebody has chosen. A configuration consists of layers: itself and its fallbacks.
-/// The first layer that chooses a value wins. A value from the reference file is no choice, wherever that file stands. Immutable.
+/// Section <c>actor-udp</c> with the values that somebody has chosen. A configuration consists of layers: itself and its
+/// fallbacks. The first layer that chooses a value wins. A value from the reference file is no choice, wherever that file stands.
+/// Immutable.
 /// </summary>
 internal sealed class Choices : Config
 {
@@ -36,7 +37,9 @@ internal sealed class Choices : Config
     /// <summary>Puts a layer on top of others.</summary>
     /// <param name="layer">The layer.</param>
     /// <param name="below">The choices of the lower layers.</param>
-    /// <param name="topmost">The first element of the highest value of each key in the lower layers. Akka's merging keeps it.</param>
+    /// <param name="topmost">
+    /// The first element of the highest value of each key in the lower layers. Akka's merging keeps it.
+    /// </param>
     private static Choices Add(HoconValue layer, Choices below, Dictionary<string, IHoconElement?> topmost)
     {
         List<(string[] Path, HoconValue Value)> own = [];
@@ -65,7 +68,8 @@ internal sealed class Choices : Config
         return new(root, hidden);
     }
 
-    private static bool AsksForSomething(HoconValue value) => !SettingText.IsBlank(value) && SettingKind.Boolean().Read(value) is not false;
+    private static bool AsksForSomething(HoconValue value) =>
+        !SettingText.IsBlank(value) && SettingKind.Boolean().Read(value) is not false;
 
     private static string NameOf(string[] path) => string.Join('.', path);
 

@@ -11,9 +11,8 @@ internal static class MissingUnits
 {
     /// <param name="section">Section <c>actor-udp</c>, with valid values.</param>
     /// <param name="keys">Returns its keys, which take long to load.</param>
-    public static IEnumerable<ConfigurationProblem> InSection(Config section, Func<IEnumerable<SettingKey>> keys) => section.IsEmpty
-        ? []
-        : keys().Where(IsDuration)
+    public static IEnumerable<ConfigurationProblem> InSection(Config section, Func<IEnumerable<SettingKey>> keys) =>
+        (section.IsEmpty ? [] : keys()).Where(IsDuration)
             .Select(key => Check(key, key.FullName, section.GetString(key.Name, null))).OfType<ConfigurationProblem>();
 
     /// <param name="key">The setting.</param>

@@ -13,7 +13,8 @@ internal static class OwnSection
     public static IEnumerable<string> AddressKeys => _address.Select(part => part.Key);
 
     /// <summary>Whether choices have a value for a key that isn't a text. <c>auto</c> is none.</summary>
-    public static bool Sets(Config choices, string key) => choices.GetValue(key) is { } value && value.GetString() != SettingKind.Auto;
+    public static bool Sets(Config choices, string key) =>
+        choices.GetValue(key) is { } value && value.GetString() != SettingKind.Auto;
 
     /// <summary>The keys with which a whole configuration chooses an address for ActorUdp.</summary>
     public static string[] ChosenAddressKeys(Config root)
@@ -35,5 +36,6 @@ internal static class OwnSection
         Choices.Of([.. Choices.LayersOf(root).Select(layer => layer.GetValue(Name)).OfType<HoconValue>().Where(IsSection)]);
 
     // Akka.Hosting adds an empty text for a section that appsettings.json doesn't have. It hides the section of the fallbacks.
-    private static bool IsSection(HoconValue value) => !value.IsEmpty && !(value.IsString() && string.IsNullOrEmpty(value.GetString()));
+    private static bool IsSection(HoconValue value) =>
+        !value.IsEmpty && !(value.IsString() && string.IsNullOrEmpty(value.GetString()));
 }

@@ -26,14 +26,17 @@ internal static class ProtectionKeys
     /// <param name="hasOtherTls">Whether something else than these settings turns TLS on.</param>
     public static IEnumerable<ConfigurationProblem> FindHidden(UdpSettings settings, bool hasOtherTls)
     {
-        const string Message = "is set, but a source with a higher priority hides it with an empty value, auto, or a copy of akka.hocon. "
-            + "To use it, remove the key there, or make that source a fallback. A running cluster without TLS must then begin with "
-            + "actor-udp.tls.mode = accept. To run without this protection, remove the key from both sources";
+        const string Message =
+            "is set, but a source with a higher priority hides it with an empty value, auto, or a copy of akka.hocon. "
+            + "To use it, remove the key there, or make that source a fallback. "
+            + "A running cluster without TLS must then begin with actor-udp.tls.mode = accept. "
+            + "To run without this protection, remove the key from both sources";
         var hidden = All.Where(name => SettingKeys.Named(name).ChoiceIn(settings).HasFlag(Choice.Hidden)).ToList();
         var usesTls = hasOtherTls || ((string[])[SecretFile, Mode, Enabled]).Except(hidden).Any(name => IsNamed(name, settings));
 
         // Another secret or certificate may replace a hidden one. But nothing replaces a list of names.
         return hidden.Where(name => name == PeerNames ? settings.TlsPeerNames.Count == 0 : !usesTls)
-            .Select(name => new ConfigurationProblem(ProblemSeverity.Error, $"{OwnSection.Name}.{name}", null, Message, ProblemKind.Relation));
+            .Select(name => new ConfigurationProblem(ProblemSeverity.Error, $"{OwnSection.Name}.{name}", null, Message,
+                ProblemKind.Relation));
     }
 }

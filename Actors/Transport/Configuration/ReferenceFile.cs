@@ -32,7 +32,9 @@ internal static class ReferenceFile
     {
         if (SettingText.IsChosen(value) || SettingText.IsOfReference(value) || !Values.TryGetValue(name, out var own))
             return false;
-        return own.IsString() ? SettingText.Read(own) == SettingText.Read(value) : !value.IsString() && SettingText.IsBlank(value);
+        return own.IsString()
+            ? SettingText.Read(own) == SettingText.Read(value)
+            : !value.IsString() && SettingText.IsBlank(value);
     }
 
     private static class Table

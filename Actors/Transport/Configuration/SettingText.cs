@@ -41,7 +41,8 @@ internal static class SettingText
         var parts = value.Values;
         if (parts is [_, .., HoconLiteral last] && string.IsNullOrWhiteSpace(last.Value))
             parts = parts[..^1];
-        return string.Concat(parts.Select(part => part is HoconSubstitution other ? Read(other.ResolvedValue) : part.GetString()));
+        return string.Concat(
+            parts.Select(part => part is HoconSubstitution other ? Read(other.ResolvedValue) : part.GetString()));
     }
 
     /// <summary>Whether a value says nothing: an empty text, an empty list, or <c>auto</c>.</summary>

@@ -153,7 +153,8 @@ internal sealed partial class SettingsBinder
         if (isEmpty && ProtectionKeys.All.Contains(key.Name))
             Refuse(item, null, EmptyProtection);
         else if (item is { Children: [_, ..], Text: [_, ..] })
-            Refuse(item, key.Kind.Masked(item.Text), $"is also set as {_prefix}{string.Join(':', item.Children[0].Parts)}. Use one spelling.");
+            Refuse(item, key.Kind.Masked(item.Text), $"is also set as {_prefix}{string.Join(':', item.Children[0].Parts)}. "
+                + "Use one spelling.");
         else if (!_found.TryAdd(key, (item.Path, HoconOf(key.Kind, item))))
             Refuse(item, key.Kind.Masked(item.Text ?? ""), $"is also set as {_found[key].Path}. Use one spelling.");
         else if (MissingUnits.Check(key, item.Path, item.Text) is { } unit)
@@ -173,7 +174,8 @@ internal sealed partial class SettingsBinder
     }
 
     private void Refuse(Item item, string? value, string message) =>
-        _problems.Add(new(ProblemSeverity.Error, item.Path, value is null ? null : SecretText.Mask(value), message, ProblemKind.WrongValue));
+        _problems.Add(new(ProblemSeverity.Error, item.Path, value is null ? null : SecretText.Mask(value), message,
+            ProblemKind.WrongValue));
 
     /// <param name="name">A name of HOCON, with or without the one of the section.</param>
     private string NameOf(string name)

@@ -52,7 +52,9 @@ internal sealed class UdpSettingKey : SettingKey
     /// <summary>The key and its value in settings as written in HOCON; secrets are masked.</summary>
     public string LineIn(UdpSettings settings) => $"{FullName} = {TextIn(settings)}";
 
-    /// <summary>Sets the property, without making it a choice. Only for settings that no other code uses yet, because they are immutable.</summary>
+    /// <summary>
+    /// Sets the property, without making it a choice. Only for settings that no other code uses yet, because they are immutable.
+    /// </summary>
     public void Set(UdpSettings settings, object value) => _field.SetValue(settings, value switch
     {
         long => Convert.ChangeType(value, Property.PropertyType, CultureInfo.InvariantCulture),

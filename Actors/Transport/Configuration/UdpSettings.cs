@@ -260,8 +260,8 @@ public sealed record UdpSettings : ProtocolSettings
     public TimeSpan RestartMaximumBackoff { get; init => field = Choose(value); } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Not a setting. It stops .NET's binder, which sets every property. That binder would turn all defaults into choices, and drop
-    /// keys such as <c>Tls:SecretFile</c>. Use <see cref="Bind"/> instead.
+    /// Not a setting. It stops .NET's binder, which sets every property. That binder would turn all defaults into choices, and
+    /// drop keys such as <c>Tls:SecretFile</c>. Use <see cref="Bind"/> instead.
     /// </summary>
     /// <exception cref="NotSupportedException">The property is set.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -332,12 +332,14 @@ public sealed record UdpSettings : ProtocolSettings
         ArgumentNullException.ThrowIfNull(values);
 
         // Sections have no value.
-        var binder = new SettingsBinder(section: "", values.Where(pair => pair.Value is not null || SettingsBinder.IsProtection(pair.Key)));
+        var binder = new SettingsBinder(
+            section: "", values.Where(pair => pair.Value is not null || SettingsBinder.IsProtection(pair.Key)));
         List<ConfigurationProblem> problems = [];
         var settings = binder.Read(new(), problems);
         if (binder.SecretPath is { } secret)
         {
-            const string Message = "settings can't contain a secret. Name its file in Tls:SecretFile, or use TlsOptions.FromSecret";
+            const string Message =
+                "settings can't contain a secret. Name its file in Tls:SecretFile, or use TlsOptions.FromSecret";
             problems.Add(new(ProblemSeverity.Error, secret, null, Message, ProblemKind.WrongValue));
         }
         const string Unknown = "is no setting. Pass section.AsEnumerable(makePathsRelative: true), with the names of UdpSettings";
@@ -391,10 +393,10 @@ public sealed record UdpSettings : ProtocolSettings
     }
 
     /// <summary>
-    /// Returns a configuration with the settings that somebody has chosen: in code, or in what <c>Create</c> or <see cref="Bind"/>
-    /// has read. That includes values that equal a default. The result is meant to override the configuration of an application:
-    /// <c>new UdpSettings { Port = 9000 }.ToConfig().WithFallback(config)</c>. It contains <see cref="ResetSecret"/>
-    /// and <see cref="TlsCertificatePassword"/> in plain text.
+    /// Returns a configuration with the settings that somebody has chosen: in code, or in what <c>Create</c> or
+    /// <see cref="Bind"/> has read. That includes values that equal a default. The result is meant to override the configuration
+    /// of an application: <c>new UdpSettings { Port = 9000 }.ToConfig().WithFallback(config)</c>. It contains
+    /// <see cref="ResetSecret"/> and <see cref="TlsCertificatePassword"/> in plain text.
     /// </summary>
     /// <exception cref="ConfigurationException">
     /// Values are invalid. The message lists each one with its key and what is allowed.

@@ -14,7 +14,8 @@ internal static class UnknownKeys
 
     /// <summary>Keys at the root that look like the misspelt name of the section.</summary>
     public static IEnumerable<ConfigurationProblem> InPlaceOfSection(Config config) => config.AsEnumerable()
-        .Where(item => item.Key != OwnSection.Name && EditDistance.Nearest(item.Key.ToLowerInvariant(), [OwnSection.Name]) is not null)
+        .Where(item => item.Key != OwnSection.Name
+            && EditDistance.Nearest(item.Key.ToLowerInvariant(), [OwnSection.Name]) is not null)
         .Select(item => Unknown(item.Key, OwnSection.Name));
 
     private static void AddUnknown(HoconObject? found, string prefix, List<ConfigurationProblem> problems)

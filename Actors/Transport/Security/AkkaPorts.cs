@@ -22,6 +22,8 @@ internal readonly record struct AkkaPorts
             return default;
         var port = $"the actors at {address}, because akka.actor.provider isn't that of ActorUdp. "
             + "Use ActorUdp's provider, or give the channels an actor system of their own.";
-        return address.Protocol.Contains(".ssl.", StringComparison.Ordinal) ? new() { WithOwnRules = port } : new() { Open = port };
+        return address.Protocol.Contains(".ssl.", StringComparison.Ordinal)
+            ? new() { WithOwnRules = port }
+            : new() { Open = port };
     }
 }

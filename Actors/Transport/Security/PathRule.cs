@@ -23,5 +23,6 @@ internal static class PathRule
     /// <param name="protection">As for <see cref="Explain"/>.</param>
     /// <param name="need">The setting that needs UDP.</param>
     public static string Conflict(string protection, string need) =>
-        $"{need} needs UDP, but UDP would bypass {protection}. To use UDP nevertheless, set {PreferUdp}. Otherwise, remove that setting.";
+        $"{need} needs UDP, but UDP would bypass {protection}. To use UDP nevertheless, set {PreferUdp}. "
+        + "Otherwise, remove that setting.";
 }

@@ -3,8 +3,8 @@ using ActorUdp.Configuration;
 namespace ActorUdp.Security;
 
 /// <summary>
-/// Decides the protection of a node from all its settings. Whatever asks for protection gets it on every path, or the node doesn't
-/// start. Only the modes <c>accept</c> and <c>use</c>, and <c>accept-plain = on</c>, let a node run without it. Pure.
+/// Decides the protection of a node from all its settings. Whatever asks for protection gets it on every path, or the node
+/// doesn't start. Only the modes <c>accept</c> and <c>use</c>, and <c>accept-plain = on</c>, let a node run without it. Pure.
 /// </summary>
 internal static class Protection
 {
@@ -72,7 +72,8 @@ internal static class Protection
             return names is null ? null : $"{names} is set, but wouldn't keep anyone out, because {why}. Remove one of them.";
 
         // With Akka's own settings, the node trusts whom DotNetty trusts.
-        var hasAuthorities = settings.TlsTrustedCa.Length + options.TrustedAuthorities.Count > 0 || ModeRules.HasSecret(settings, options);
+        var hasAuthorities = settings.TlsTrustedCa.Length + options.TrustedAuthorities.Count > 0
+            || ModeRules.HasSecret(settings, options);
         if (names is not null || hasAuthorities || akka.WithOwnRules is not null)
             return null;
         return $"{Authorities} isn't set, so this node would accept anyone with a certificate of a public authority. "
@@ -108,6 +109,8 @@ internal static class Protection
 
         // These two may only follow from other settings, such as Akka's enable-ssl.
         var keys = ProtectionKeys.All.Except([ProtectionKeys.Mode, ProtectionKeys.Enabled]);
-        return keys.FirstOrDefault(key => ProtectionKeys.IsNamed(key, settings)) is { } named ? $"{OwnSection.Name}.{named}" : null;
+        return keys.FirstOrDefault(key => ProtectionKeys.IsNamed(key, settings)) is { } named
+            ? $"{OwnSection.Name}.{named}"
+            : null;
     }
 }

@@ -1,14 +1,18 @@
 using System.Net;
+using System.Net.NetworkInformation;
 using System.Net.Sockets;
 
 namespace ActorUdp.Sockets;
 
-/// <summary>Recognizes the proxy of a service mesh by the ports on which it listens in this network namespace. Thread-safe.</summary>
+/// <summary>
+/// Recognizes the proxy of a service mesh by the ports on which it listens in this network namespace. Thread-safe.
+/// </summary>
 internal static class ServiceMesh
 {
-    // The ports to which a mesh redirects a pod's outbound and inbound TCP. Istio's sidecar and its ambient mode have the same ones.
+    // The ports to which a mesh redirects a pod's outbound and inbound TCP. Istio's sidecar and ambient mode share them.
     // Sources: istio.io, "Application Requirements" and "Ztunnel traffic redirection"; linkerd.io, and the defaults of its proxy.
-    private static readonly (int Port, string Mesh)[] _proxies = [(15001, "Istio"), (15006, "Istio"), (4140, "Linkerd"), (4143, "Linkerd")];
+    private static readonly (int Port, string Mesh)[] _proxies =
+        [(15001, "Istio"), (15006, "Istio"), (4140, "Linkerd"), (4143, "Linkerd")];
 
     /// <summary>Describes the mesh; null if there is none.</summary>
     /// <param name="network">The network.</param>
@@ -23,24 +27,32 @@ internal static class ServiceMesh
         return null;
     }
 
-    /// <summary>
-    /// Whether a socket of this network namespace listens on a port. Listing all sockets takes milliseconds, and longer with each
-    /// connection. Binding takes microseconds, sends nothing, and accepts nothing. On Linux, .NET binds with SO_REUSEADDR, so only
-    /// a listener is in the way, and a proxy can begin to listen meanwhile.
-    /// </summary>
+    /// <summary>Whether a socket of this network namespace listens on a port. Meshes only run on Linux.</summary>
     public static bool HasListener(int port)
     {
-        if (!OperatingSystem.IsLinux())
-            return false;
+        // Listing the sockets takes milliseconds, and longer with each connection. But only the list tells a listener from a
+        // connection that the system has given this port.
+        return OperatingSystem.IsLinux() && IsTaken(port)
+            && IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(listener => listener.Port == port);
+    }
+
+    /// <summary>
+    /// Binding takes microseconds, sends nothing, and accepts nothing. .NET binds with SO_REUSEADDR, so a proxy can begin to
+    /// listen meanwhile.
+    /// </summary>
+    private static bool IsTaken(int port)
+    {
         try
         {
             using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-            socket.Bind(new IPEndPoint(socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, port));
+            var any = socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any;
+            socket.Bind(new IPEndPoint(any, port));
             return false;
         }
         catch (SocketException e)
         {
-            return e.SocketErrorCode == SocketError.AddressAlreadyInUse;
+            // A policy may forbid the bind, and then only the list knows.
+            return e.SocketErrorCode is SocketError.AddressAlreadyInUse or SocketError.AccessDenied;
         }
     }
 }

@@ -29,7 +29,8 @@ internal static class NodeFile
     /// <param name="path">Its path.</param>
     public static IReadOnlyList<ConfigurationProblem> CheckContent(Config file, string path)
     {
-        List<ConfigurationProblem> problems = [.. CheckProvider(file), .. UsesActorUdp(file) ? CheckNode(file, path) : SettingsValidator.CheckNode(file)];
+        List<ConfigurationProblem> problems =
+            [.. CheckProvider(file), .. UsesActorUdp(file) ? CheckNode(file, path) : SettingsValidator.CheckNode(file)];
         if (!HasErrors(problems))
             problems.AddRange(MissingUnits.InSection(SettingKeys.SectionOf(file), () => SettingKeys.All));
         return SettingsValidator.OrMissing(

@@ -89,7 +89,8 @@ internal sealed class TrialNode
 
     /// <summary>A copy of the file without the section <c>actor-udp.tls</c>.</summary>
     private static Config WithoutTls(Config file) => file.HasPath($"{SettingKeys.Section}.tls")
-        ? Replace(file.Root, SettingKeys.Section, Replace(file.GetValue(SettingKeys.Section), "tls", new([new HoconObject()]))).ToConfig()
+        ? Replace(file.Root, SettingKeys.Section, Replace(file.GetValue(SettingKeys.Section), "tls", new([new HoconObject()])))
+            .ToConfig()
         : file;
 
     private static HoconValue Replace(HoconValue section, string name, HoconValue value)
@@ -108,7 +109,8 @@ internal sealed class TrialNode
         var settings = SettingsReader.Read(OwnSection.In(file), []);
         var hasSsl = TransportSections.HasSsl(resolved, _transport);
         if (settings.TlsMode != TlsMode.Auto)
-            Warn("actor-udp.tls.mode", file.GetString("actor-udp.tls.mode"), "the file names no secret. A node only starts if the program sets one");
+            Warn("actor-udp.tls.mode", file.GetString("actor-udp.tls.mode"),
+                "the file names no secret. A node only starts if the program sets one");
         else if (!hasSsl && ProtectionKeys.All.FirstOrDefault(key => ProtectionKeys.IsNamed(key, settings)) is { } named)
             Warn($"{SettingKeys.Section}.{named}", SettingKeys.Named(named).TextIn(settings), Certificate);
         if (!hasSsl)

@@ -32,7 +32,9 @@ internal sealed record HostOptions
     /// </summary>
     public string Settings { get; init; } = "";
 
-    /// <summary>Whether to use UDP behind a service mesh, too, unless the file chooses a path. Only for verbs that carry no data.</summary>
+    /// <summary>
+    /// Whether to use UDP behind a service mesh, too, unless the file chooses a path. Only for verbs that carry no data.
+    /// </summary>
     public bool PrefersUdp { get; init; }
 
     /// <summary>

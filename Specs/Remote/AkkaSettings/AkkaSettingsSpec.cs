@@ -130,7 +130,8 @@ public sealed class AkkaSettingsSpec : SettingsSpec
     public void The_check_names_each_reported_setting() => Assert.All(
         Reported.Concat(_unusable),
         setting => Assert.Contains(
-            Check($"actor-udp.path = prefer-udp\n{setting}"), problem => $"{KeyOf(setting)}.".StartsWith($"{problem.Key}.", StringComparison.Ordinal)));
+            Check($"actor-udp.path = prefer-udp\n{setting}"), problem => $"{KeyOf(setting)}.".StartsWith(
+                $"{problem.Key}.", StringComparison.Ordinal)));
 
     [Theory]
     [Trait("Category", "Slow")]

@@ -70,7 +70,8 @@ public sealed class LegacySectionSpec(Certificates certificates) : SettingsSpec,
     [InlineData("actor-udp.tls.mode = accept")]
     [InlineData("akka.cluster.seed-nodes = [\"akka.tcp://shop@127.0.0.1:1\"]")]
     public void A_problem_with_its_TLS_prevents_the_start(string others) =>
-        Assert.Throws<ConfigurationException>(() => Start("a", Remoting.Udp, $"{Write("a", Old)}{Helios}.enable-ssl = on\n{others}"));
+        Assert.Throws<ConfigurationException>(
+            () => Start("a", Remoting.Udp, $"{Write("a", Old)}{Helios}.enable-ssl = on\n{others}"));
 
     [Theory]
     [InlineData($"{Helios}.port = 70000", $"{Helios}.port = 70000: must be an integer")]

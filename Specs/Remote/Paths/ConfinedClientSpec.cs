@@ -12,13 +12,14 @@ public sealed class ConfinedClientSpec : NodesSpec
     private readonly Firewall _otherMachine = new() { Nat = IPAddress.Parse("192.0.2.1") };
 
     [Fact]
-    public Task An_Akka_node_replies_to_its_channel() => AssertReplies(Start("server", Remoting.Udp, firewall: _otherMachine).System);
+    public Task An_Akka_node_replies_to_its_channel() =>
+        AssertReplies(Start("server", Remoting.Udp, firewall: _otherMachine).System);
 
     [Fact]
     public async Task So_does_a_node_that_only_has_channels()
     {
-        var server = ActorSystem.Create(
-            "server", ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig("akka.loglevel = OFF, actor-udp.path = udp"), _otherMachine.Setup));
+        var bootstrap = BootstrapSetup.Create().WithConfig("akka.loglevel = OFF, actor-udp.path = udp");
+        var server = ActorSystem.Create("server", ActorSystemSetup.Create(bootstrap, _otherMachine.Setup));
 
         await AssertReplies(server);
         await server.Terminate();
@@ -27,7 +28,8 @@ public sealed class ConfinedClientSpec : NodesSpec
     private async Task AssertReplies(ActorSystem system)
     {
         var server = UdpTransport.Get(system);
-        var client = UdpTransport.Get(Start("client", Remoting.Udp, "akka.remote.dot-netty.tcp.public-hostname = 0.0.0.0").System);
+        var client =
+            UdpTransport.Get(Start("client", Remoting.Udp, "akka.remote.dot-netty.tcp.public-hostname = 0.0.0.0").System);
         var reply = new TaskCompletionSource<byte>(TaskCreationOptions.RunContinuationsAsynchronously);
         server.Register("double", (in ReceivedPayload number) => number.ReplyTo!.TrySend([(byte)(2 * number.Payload[0])]));
         client.Register("result", (in ReceivedPayload result) => reply.TrySetResult(result.Payload[0]));

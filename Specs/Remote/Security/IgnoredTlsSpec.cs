@@ -44,7 +44,8 @@ public sealed class IgnoredTlsSpec : TlsNodesSpec
     [InlineData("folder", "actor-udp.tls { peer-names = [a], require-mutual-authentication = off }", "require-mutual-authentication is off")]
     [InlineData("names beside Akka's", "", "TlsOptions.PeerNames is set, but doesn't apply to the transport")]
     public void Names_that_would_keep_nobody_out_prevent_the_start(string way, string settings, string cause) =>
-        Assert.Contains(cause, Assert.Throws<ConfigurationException>(() => LoadIn(way, settings)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            cause, Assert.Throws<ConfigurationException>(() => LoadIn(way, settings)).Message, StringComparison.Ordinal);
 
     private TlsContext LoadIn(string way, string settings)
     {

@@ -3,7 +3,9 @@ using Google.Protobuf;
 
 namespace ActorUdp.Specs.Remote.Security;
 
-/// <summary>An application's own protection: each frame begins with a key, and one with another key ends the connection.</summary>
+/// <summary>
+/// An application's own protection: each frame begins with a key, and one with another key ends the connection.
+/// </summary>
 internal sealed class SealingAdapter : ITransportAdapterProvider
 {
     private static readonly SchemeAugmenter _scheme = new("sealed");
@@ -26,19 +28,23 @@ internal sealed class SealingAdapter : ITransportAdapterProvider
 
         public void Notify(IAssociationEvent ev) => _ = NotifyAsync(ev);
 
-        protected override Task<IAssociationEventListener> InterceptListen(Address listenAddress, Task<IAssociationEventListener> listenerTask)
+        protected override Task<IAssociationEventListener> InterceptListen(
+            Address listenAddress, Task<IAssociationEventListener> listenerTask)
         {
             _listener = listenerTask;
             return Task.FromResult<IAssociationEventListener>(this);
         }
 
-        protected override void InterceptAssociate(Address remoteAddress, TaskCompletionSource<AssociationHandle> statusPromise) =>
+        protected override void InterceptAssociate(
+            Address remoteAddress, TaskCompletionSource<AssociationHandle> statusPromise) =>
             _ = AssociateAsync(remoteAddress).ContinueWith(statusPromise.TrySetFromTask, TaskScheduler.Default);
 
         private async Task NotifyAsync(IAssociationEvent ev) =>
-            (await _listener).Notify(ev is InboundAssociation inbound ? new InboundAssociation(new Handle(inbound.Association, key)) : ev);
+            (await _listener).Notify(
+                ev is InboundAssociation inbound ? new InboundAssociation(new Handle(inbound.Association, key)) : ev);
 
-        private async Task<AssociationHandle> AssociateAsync(Address remote) => new Handle(await WrappedTransport.Associate(remote), key);
+        private async Task<AssociationHandle> AssociateAsync(Address remote) =>
+            new Handle(await WrappedTransport.Associate(remote), key);
     }
 
     private sealed class Handle : AssociationHandle, IHandleEventListener

@@ -17,12 +17,14 @@ public sealed class TcpProtectionSpec : SettingsSpec
     [Fact]
     public async Task An_adapter_of_the_application_sees_all_messages()
     {
-        RemoteNode node = Start("a", Remoting.Udp, SealingAdapter.Settings(1)), member = Start("b", Remoting.Udp, SealingAdapter.Settings(1));
+        var node = Start("a", Remoting.Udp, SealingAdapter.Settings(1));
+        var member = Start("b", Remoting.Udp, SealingAdapter.Settings(1));
         var stranger = Start("c", Remoting.Udp, SealingAdapter.Settings(2) + PreferUdp);
         var (inbox, failures) = (node.Probe(), stranger.Subscribe(typeof(AssociationErrorEvent)));
 
         ActorAt(stranger, node, inbox).Tell("without the key");
-        await Task.WhenAny(failures.ExpectMsgAsync<AssociationErrorEvent>(Patience).AsTask(), stranger.HasPath(node.Address, RemotePath.Udp));
+        await Task.WhenAny(
+            failures.ExpectMsgAsync<AssociationErrorEvent>(Patience).AsTask(), stranger.HasPath(node.Address, RemotePath.Udp));
         ActorAt(member, node, inbox).Tell("with the key");
 
         await inbox.ExpectMsgAsync("with the key", Patience);
@@ -74,7 +76,8 @@ public sealed class TcpProtectionSpec : SettingsSpec
     {
         var secret = settings.Contains("mode", StringComparison.Ordinal) ? Write("a", Old) : "";
 
-        var transport = UdpTransport.Get(Start("a", Remoting.Udp, secret + settings, firewall: new() { ProxyPort = port }).System);
+        var transport =
+            UdpTransport.Get(Start("a", Remoting.Udp, secret + settings, firewall: new() { ProxyPort = port }).System);
 
         Assert.Equal((path, path != PathKind.Tcp), (transport.Settings.Path, transport.Core.Listener.IsOpen));
     }
@@ -94,7 +97,8 @@ public sealed class TcpProtectionSpec : SettingsSpec
     [UnixFact]
     public async Task A_Unix_socket_is_still_reached()
     {
-        using var server = ActorSystem.Create("server", $"akka.loglevel = OFF, actor-udp.hostname = \"unix:{Folder["node.sock"]}\"");
+        using var server =
+            ActorSystem.Create("server", $"akka.loglevel = OFF, actor-udp.hostname = \"unix:{Folder["node.sock"]}\"");
         using var client = ActorSystem.Create("client", Akka.Actor.Setup.ActorSystemSetup.Create(
             BootstrapSetup.Create().WithConfig("akka.loglevel = OFF"), new Firewall { ProxyPort = Istio }.Setup));
 
@@ -122,7 +126,8 @@ public sealed class TcpProtectionSpec : SettingsSpec
     public async Task A_late_proxy_takes_all_connections_to_TCP_without_a_loss(bool isDialed)
     {
         var mesh = new Firewall();
-        RemoteNode node = Start("a", Remoting.Udp, firewall: mesh), old = Start("b", Remoting.Udp), next = Start("c", Remoting.Udp);
+        var node = Start("a", Remoting.Udp, firewall: mesh);
+        RemoteNode old = Start("b", Remoting.Udp), next = Start("c", Remoting.Udp);
         var log = node.Subscribe(typeof(Warning));
         var messages = NumberedMessages.BothWays(node, old);
         await node.HasPath(old.Address, RemotePath.Udp);
@@ -131,7 +136,8 @@ public sealed class TcpProtectionSpec : SettingsSpec
         await (isDialed ? next.Reaches(node) : node.Reaches(next));
 
         Assert.Equal(RemotePath.Tcp, isDialed ? next.PathTo(node.Address) : node.PathTo(next.Address));
-        await Task.WhenAll(node.HasPath(old.Address, RemotePath.Tcp), old.HasPath(node.Address, RemotePath.Tcp), Logs(log, "a service mesh"));
+        await Task.WhenAll(
+            node.HasPath(old.Address, RemotePath.Tcp), old.HasPath(node.Address, RemotePath.Tcp), Logs(log, "a service mesh"));
         await Task.WhenAll(messages.Select(one => one.Stop()));
     }
 
@@ -159,5 +165,16 @@ public sealed class TcpProtectionSpec : SettingsSpec
 
         // Meshes only run on Linux.
         Assert.Equal((false, OperatingSystem.IsLinux(), false), (before, ServiceMesh.HasListener(port), proxy.Pending()));
+    }
+
+    [Fact]
+    public async Task A_connection_that_has_got_the_port_of_a_proxy_is_none()
+    {
+        using var server = new TcpListener(IPAddress.Loopback, 0);
+        server.Start();
+        using var client = new TcpClient();
+        await client.ConnectAsync((IPEndPoint)server.LocalEndpoint);
+
+        Assert.False(ServiceMesh.HasListener(((IPEndPoint)client.Client.LocalEndPoint!).Port));
     }
 }

@@ -52,10 +52,11 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     }
 
     /// <summary>
-    /// Where channels reply. An Akka node without a host name claims 0.0.0.0, and may only listen on loopback. So unless it runs on
-    /// this machine, replies use its own connection.
+    /// Where channels reply. An Akka node without a host name claims 0.0.0.0, and may only listen on loopback. So unless it runs
+    /// on this machine, replies use its own connection.
     /// </summary>
-    public PeerAddress ReplyAddress => field ??= Alias is { } alias && AdvertisedAddress.IsAny(Peer) && !IsFromLoopback ? alias : Peer;
+    public PeerAddress ReplyAddress =>
+        field ??= Alias is { } alias && AdvertisedAddress.IsAny(Peer) && !IsFromLoopback ? alias : Peer;
 
     /// <summary>The thumbprint of the peer's certificate; empty if it has sent none; null without TLS.</summary>
     public string? Certificate { get; init; }

@@ -9,7 +9,8 @@ namespace ActorUdp.Endpoints;
 /// would, so its connections change to TCP without a loss. The port stays open, because a closed one would tell peers that the
 /// process has ended. Thread-safe.
 /// </summary>
-internal sealed class MeshWatch(UdpSettings settings, TlsMode mode, IDatagramNetwork network, ILoggingAdapter log, Func<string?> needsUdp)
+internal sealed class MeshWatch(
+    UdpSettings settings, TlsMode mode, IDatagramNetwork network, ILoggingAdapter log, Func<string?> needsUdp)
 {
     /// <summary>How often to look, besides before each new connection. A mesh can take in a pod that already runs.</summary>
     public static TimeSpan Interval { get; } = TimeSpan.FromSeconds(5);
@@ -23,7 +24,8 @@ internal sealed class MeshWatch(UdpSettings settings, TlsMode mode, IDatagramNet
     public bool ForbidsUdp => _found is not null;
 
     /// <summary>Whether a socket must carry nothing.</summary>
-    public bool Forbids(IDatagramSocket socket) => ForbidsUdp && socket is not (StreamSocket or { IsStream: true } or { LocalEndPoint: UnixEndPoint });
+    public bool Forbids(IDatagramSocket socket) =>
+        ForbidsUdp && socket is not (StreamSocket or { IsStream: true } or { LocalEndPoint: UnixEndPoint });
 
     public void Look()
     {
@@ -32,7 +34,8 @@ internal sealed class MeshWatch(UdpSettings settings, TlsMode mode, IDatagramNet
         if (Interlocked.CompareExchange(ref _found, mesh, null) is not null)
             return;
         if (needsUdp() is { } need)
-            log.Error("This node has stopped using UDP, and won't start again like this. {Problem}", PathRule.Conflict(mesh, need));
+            log.Error(
+                "This node has stopped using UDP, and won't start again like this. {Problem}", PathRule.Conflict(mesh, need));
         else
             log.Warning("{Problem}", PathRule.Explain(mesh));
     }

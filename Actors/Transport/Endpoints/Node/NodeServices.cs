@@ -28,7 +28,9 @@ internal sealed class NodeServices
         Protocol = MachineLimits.Apply(remoting is null ? settings : WithHeaders(settings)).Validate();
         Clock = new TransportClock(Environment.Time);
         Callbacks = new CallbackLog(Log, Environment.Time);
-        Tls = remoting is null ? TlsContext.Create(settings, TlsOptionsOf(system), Log, Environment.Time, AkkaPorts.OfOtherProvider(system)) : remoting.Tls;
+        Tls = remoting is null
+            ? TlsContext.Create(settings, TlsOptionsOf(system), Log, Environment.Time, AkkaPorts.OfOtherProvider(system))
+            : remoting.Tls;
         Mesh = new(Settings, Tls?.Settings.TlsMode ?? TlsMode.Auto, Environment.Network, Log, () => remoting?.NeedForUdp);
         Reports = new NodeLog(Clock, Counters, Events, Log) { NamesEachDialer = Tls is { Node.HasMode: true } };
         Uid = remoting?.UidFrom(NewId()) ?? NewId();
@@ -108,7 +110,9 @@ internal sealed class NodeServices
         return settings with { MaximumMessageSize = maximum, ControlMaximumMessageSize = maximum };
     }
 
-    /// <summary>The settings in force without ActorUdp's provider, which applies the same rule before Akka's port opens.</summary>
+    /// <summary>
+    /// The settings in force without ActorUdp's provider, which applies the same rule before Akka's port opens.
+    /// </summary>
     private UdpSettings OfChannels(UdpSettings settings)
     {
         var yields = PathRule.YieldsToMesh(settings, ModeRules.ModeOf(settings, TlsOptionsOf(System)));

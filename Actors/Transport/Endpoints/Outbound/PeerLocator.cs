@@ -45,7 +45,8 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
     public bool SharesSocket => IsSharingChosen || link.DialLimits.IsForeign;
 
     // A socket on loopback can't send to other machines.
-    private bool IsSharingChosen => link.Services.Settings.SendSocket == SendSocketKind.Shared && link.Services.Remoting?.IsConfined != true;
+    private bool IsSharingChosen =>
+        link.Services.Settings.SendSocket == SendSocketKind.Shared && link.Services.Remoting?.IsConfined != true;
 
     /// <summary>
     /// Where the process is that has connected last and advertises the peer's address; null if there is none. Name servers return

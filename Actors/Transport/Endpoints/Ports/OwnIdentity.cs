@@ -55,7 +55,8 @@ internal sealed class OwnIdentity(NodeServices services, ListenerSocket listener
             return null;
 
         // Channels only need it for a dialer that has no usable address.
-        var claimsAny = PeerAddress.TryParseReceived(dialer.AdvertisedAddress, out var claimed) && AdvertisedAddress.IsAny(claimed);
+        var claimsAny = PeerAddress.TryParseReceived(dialer.AdvertisedAddress, out var claimed)
+            && AdvertisedAddress.IsAny(claimed);
         if (services.Remoting is null && !claimsAny)
             return null;
         return PeerAddress.Unadvertised(SecretNumber($"alias {dialer.Uid} {dialer.Series} {dialer.IsOverFlow} {dialer.AdvertisedAddress}"));
