@@ -63,7 +63,8 @@ internal static class TlsHosting
     public static void RefuseIgnored(IConfiguration configuration, UdpSettings? settings, TlsOptions options)
     {
         var hasNames = settings?.TlsPeerNames.Count > 0 || options.PeerNames.Count > 0;
-        var sections = configuration.GetChildren().Where(section => MisspeltSecrets.NameInSection(section.Key) is not null);
+        var sections = configuration.GetChildren().Where(section =>
+            section.Key.Equals("Akka", StringComparison.OrdinalIgnoreCase) || MisspeltSecrets.NameInSection(section.Key) is not null);
         foreach (var (key, value) in sections.SelectMany(section => section.AsEnumerable()))
         {
             var name = MisspeltSecrets.NameInSection(key.Replace(':', '.'));

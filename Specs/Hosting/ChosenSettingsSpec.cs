@@ -92,6 +92,26 @@ public sealed class ChosenSettingsSpec
             errors, error => Assert.Contains("is empty, as an unset variable leaves it", error.Message, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_protection_in_a_section_below_Akka_is_not_ignored()
+    {
+        var error = await Assert.ThrowsAsync<ConfigurationException>(() => HostedNode.Start(
+            akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp(),
+            configuration: new() { ["Akka:ActorUdp:Tls:SecretFile"] = SecretFile }));
+
+        Assert.StartsWith("Akka:ActorUdp:Tls:SecretFile is set, but", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_optional_substitution_is_refused()
+    {
+        var config = ConfigurationFactory.ParseString("actor-udp.tls.secret-file = ${?SECRET}\n");
+
+        var error = Assert.Throws<ConfigurationException>(() => UdpSettings.From(config));
+
+        Assert.Contains("a substitution without a value", error.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(" spaces ")]
     [InlineData("null")]

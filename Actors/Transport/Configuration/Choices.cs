@@ -17,8 +17,15 @@ internal sealed class Choices : Config
     public static Choices In(Config section) => section as Choices ?? Of([.. LayersOf(section).Select(layer => layer.Root)]);
 
     /// <param name="layers">The section in each layer, the first one on top. Akka may have merged lower layers into each.</param>
+    /// <exception cref="ConfigurationException">A substitution in the section has no value.</exception>
     public static Choices Of(IReadOnlyList<HoconValue> layers)
     {
+        if (layers.Any(layer => Substitutions.FindProblem(layer) is not null))
+        {
+            throw new ConfigurationException(
+                "The section actor-udp has a substitution without a value. Akka.NET doesn't support ${?…}, and doesn't read "
+                + "environment variables. Set the value in code, or in .NET's configuration.");
+        }
         if (layers is [var first, ..] && !first.IsObject())
             return new(first, []);
         Choices below = new(new([new HoconObject()]), []);

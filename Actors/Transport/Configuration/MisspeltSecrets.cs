@@ -31,7 +31,7 @@ internal static class MisspeltSecrets
     public static string? NameInSection(string path)
     {
         // An application may have a configuration for each of its environments, and choose one. So other parents don't count.
-        var isOfAkka = path.StartsWith("akka.", StringComparison.Ordinal);
+        var isOfAkka = path.StartsWith("akka.", StringComparison.OrdinalIgnoreCase);
         if (isOfAkka && !path.Contains("udp", StringComparison.OrdinalIgnoreCase))
             return null;
         var parts = path.Split('.');
@@ -56,7 +56,9 @@ internal static class MisspeltSecrets
         if (value?.ToLowerInvariant() is "auto" or "off" or "false" or "no")
             return null;
 
-        // The name may be that of Akka's section, and a list has a part for each item.
+        // The name may be one of Akka's, and a list has a part for each item.
+        if (last is "enablessl" or "enabletls")
+            return ProtectionKeys.Enabled;
         var spelt = all.StartsWith("ssl", StringComparison.Ordinal) ? $"tls{all[3..]}" : all;
         return ProtectionKeys.All.Except([SecretFile, Mode]).FirstOrDefault(
             key => IsNear(spelt, Letters(key), 2) || spelt == Letters(key["tls.".Length..]) || $"{spelt}path" == Letters(key));

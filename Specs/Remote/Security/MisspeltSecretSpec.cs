@@ -21,6 +21,8 @@ public sealed class MisspeltSecretSpec
     [InlineData("akka.remote.actor-udp.tls.secret-file = x", "tls.secret-file")]
     [InlineData("actor-udp.tls.mod = require", "tls.mode")]
     [InlineData("actor-udp.tls-mode = use", "tls.mode")]
+    [InlineData("actor-udp.enable-ssl = on", "tls.enabled")]
+    [InlineData("actor-udp.tls.enable-ssl = true", "tls.enabled")]
     public void The_node_does_not_start_and_the_check_agrees(string setting, string meant)
     {
         var error = Assert.ThrowsAny<Exception>(() => RemoteNode.Start("a", settings: setting));

@@ -141,6 +141,22 @@ public sealed class TcpProtectionSpec : SettingsSpec
         await Task.WhenAll(messages.Select(one => one.Stop()));
     }
 
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task After_a_late_proxy_a_link_can_end_and_begin_again()
+    {
+        var mesh = new Firewall();
+        RemoteNode node = Start("a", Remoting.Udp, firewall: mesh), other = Start("b", Remoting.Udp);
+        mesh.ProxyPort = Istio;
+        await node.Reaches(other);
+        var link = Assert.Single(UdpTransport.Get(node.System).Core.Outbound);
+
+        await link.Close(ActorUdp.Protocol.CloseReason.Requested).WaitAsync(Patience);
+
+        await node.Reaches(other);
+        Assert.Equal(RemotePath.Tcp, node.PathTo(other.Address));
+    }
+
     [Theory]
     [Trait("Category", "Slow")]
     [InlineData("")]

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Configuration;
-using ActorUdp.Protocol;
 using ActorUdp.Sockets;
 
 namespace ActorUdp.Endpoints;
@@ -22,18 +21,7 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
     public bool HasHostName => link.Peer.UnixPath is null && !IPAddress.TryParse(link.Peer.Host, out _);
 
     /// <summary>Whether this node can send datagrams to the peer. A Unix socket needs no UDP port.</summary>
-    public bool HasUdp
-    {
-        get
-        {
-            if (link.Peer.UnixPath is not null)
-                return true;
-
-            // When a service mesh appears, a connection must first notice that UDP is silent.
-            var hasLeftUdp = link.Services.Mesh.ForbidsUdp && link.Route.State is not (RouteState.Udp or RouteState.UdpSilent);
-            return !listener.IsDisabled && !hasLeftUdp;
-        }
-    }
+    public bool HasUdp => link.Peer.UnixPath is not null || !(listener.IsDisabled || link.Services.Mesh.ForbidsUdp);
 
     /// <summary>Whether the system refused to send even the smallest Hello over UDP, because of its size.</summary>
     public bool HasSmallMtu => _hasSmallMtu;

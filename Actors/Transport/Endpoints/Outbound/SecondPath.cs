@@ -41,7 +41,9 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
 
     public abstract RouteFacts Facts { get; }
 
-    public virtual bool AllowsUdp => link.Locator.HasUdp;
+    // When a service mesh appears, a connection must first notice that UDP is silent.
+    public virtual bool AllowsUdp =>
+        link.Locator.HasUdp || (Services.Mesh.ForbidsUdp && link.Route.State is RouteState.Udp or RouteState.UdpSilent);
 
     /// <summary>Whether a connected peer must be silent for as long as a new one, until TCP is tried.</summary>
     public virtual bool StartsLate => false;

@@ -133,7 +133,7 @@ internal sealed class TcpSecondPath(OutboundLink link, InboundLinks inbound, Rou
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException or ArgumentException)
         {
-            if (e is not SocketException error || AllowsUdp)
+            if (e is not SocketException error || Link.Locator.HasUdp)
                 return default;
             return new(null, true, Refusal.Of(Link.Peer.Host, Link.Label, error.SocketErrorCode));
         }
