@@ -226,6 +226,7 @@ internal sealed class NodeWiring
         var isAsync = Traces?.Prepare(props, path, deploy, lookupDeploy) != false && async;
         var actor = Cluster?.TryCreate(Local.System, props, supervisor, path)
             ?? RemotingTerminatorRef.TryCreate(() => _lifecycle, Local.System, props, supervisor, path)
+            ?? EndpointManagerRef.TryCreate(Local.System, props, supervisor, path)
             ?? AkkaEndpointRef.TryCreate(Local.System, props, supervisor, path)
             ?? Local.Provider.ActorOf(Local.System, props, supervisor, path, systemService, deploy, lookupDeploy, isAsync);
         Cluster?.OnActorCreated(actor, props);

@@ -56,6 +56,20 @@ internal static class RemotingInternals
         return [.. managers.SelectMany(ActorInternals.ChildrenOf)];
     }
 
+    public static IActorRef? EndpointManagerOf(IActorRefProvider provider) =>
+        provider.SystemGuardian.GetSingleChild(EndpointManagerName);
+
+    /// <summary>The endpoints for a system that have no connection, and don't dial. A child would own the connection.</summary>
+    public static IEnumerable<IActorRef> EndpointsWithoutConnection(IActorRef manager, Address system) =>
+        from endpoint in ActorInternals.ChildrenOf(manager)
+        where ArgumentsOf(endpoint) is [_, _, Address remote, ..] && remote.Equals(system)
+        where !ActorInternals.ChildrenOf(endpoint).Any()
+        select endpoint;
+
+    /// <summary>Whether the child of an endpoint has begun without a connection, and therefore opens its own.</summary>
+    public static bool HasDialed(IActorRef endpoint) =>
+        ActorInternals.ChildrenOf(endpoint).Any(writer => ArgumentsOf(writer) is [null, ..]);
+
     /// <summary>Overrides settings for the endpoint manager, which gets the configuration as its first argument.</summary>
     public static Props WithSettings(Props manager, Config settings) => manager.Arguments is [Config config, .. var others]
         ? new(manager.Deploy, manager.Type, [settings.WithFallback(config), .. others])
@@ -101,6 +115,10 @@ internal static class RemotingInternals
         // LegacySectionSpec checks it.
         AkkaEntry.Later("the section akka.remote.helios.tcp, which overrides that of DotNetty"),
         AkkaEntry.Later("the protocol akka.tcp, which UdpAddressTransport uses, too"),
+
+        // SimultaneousDialSpec checks them.
+        AkkaEntry.Later($"the connection and the remote address as arguments of the actors below {EndpointManager}"),
+        AkkaEntry.Later($"a message to {EndpointManager} from each child whose dial has succeeded"),
 
         // LifecycleEventsSpec checks it.
         AkkaEntry.Later("an event stream that calls its subscribers in the order of subscription"),
@@ -159,6 +177,8 @@ internal static class RemotingInternals
 
     private static RemoteActorRefProvider ProviderOf(ActorSystem system) =>
         (RemoteActorRefProvider)((ExtendedActorSystem)system).Provider;
+
+    private static object?[] ArgumentsOf(IActorRef actor) => (actor as ActorRefWithCell)?.Underlying.Props.Arguments ?? [];
 
     private static bool HasSystemActor(ActorSystem system, string name) =>
         ProviderOf(system).SystemGuardian.GetSingleChild(name) is not (null or Nobody);

@@ -342,9 +342,9 @@ internal sealed class AkkaSecondPath(
         {
             question.Carriers.Add(socket.Carriers.Find(peer.Address));
             using var behindMessages = peer.PlainLock.EnterScope();
-            var guardian = refs.ActorAt(peer.Address, RemotingInternals.Guardian);
-            foreach (var actor in (UdpActorRef[])[socket.SupervisorAt(peer.Address), guardian])
-                akka.TrySend(new Identify($"{question.Id} {actor.Path}"), _local.Core.Supervisor, actor);
+            UdpActorRef[] actors = [socket.SupervisorAt(peer.Address), refs.ActorAt(peer.Address, RemotingInternals.Guardian)];
+            var questionsToActors = Array.ConvertAll(actors, actor => (new Identify($"{question.Id} {actor.Path}"), actor));
+            akka.Ask(peer.Address, _local.Core.Supervisor, questionsToActors);
         }
     }
 

@@ -26,6 +26,26 @@ internal sealed class AkkaCalls(LocalNode local, DeadLetterLog deadLetters)
         return true;
     }
 
+    /// <summary>Asks a system whether it has some actors. Akka may dial for that, while the system dials this node.</summary>
+    public void Ask(Address system, IActorRef sender, (Identify Question, UdpActorRef Actor)[] questions) => Call(() =>
+    {
+        if (RemotingInternals.EndpointManagerOf(local.Provider) is EndpointManagerRef manager)
+            manager.Ask(system, Send);
+        else
+            Send();
+
+        void Send() => Array.ForEach(questions, one => TrySendNow(one.Question, sender, one.Actor));
+    });
+
+    /// <summary>Passes a quarantine to Akka when it knows which process it has dialed. Use it in <see cref="Call"/>.</summary>
+    public void Quarantine(Address system, int? uid)
+    {
+        if (RemotingInternals.EndpointManagerOf(local.Provider) is EndpointManagerRef manager)
+            manager.AfterDial(system, () => QuarantineNow(system, uid));
+        else
+            QuarantineNow(system, uid);
+    }
+
     /// <summary>Runs an action that calls Akka's remoting, behind the earlier ones.</summary>
     public void Call(Action action)
     {
@@ -40,6 +60,18 @@ internal sealed class AkkaCalls(LocalNode local, DeadLetterLog deadLetters)
         if (!TrySendNow(message, sender, recipient) && recipient is UdpActorRef { IsSupervisor: false } to)
             deadLetters.Reject(message, sender, to, Rejection.ShuttingDown);
     });
+
+    private void QuarantineNow(Address system, int? uid)
+    {
+        try
+        {
+            local.Provider.Transport.Quarantine(system, uid);
+        }
+        catch (RemoteTransportException)
+        {
+            // Akka's remoting has shut down, and has no connections.
+        }
+    }
 
     private bool TrySendNow(object message, IActorRef? sender, RemoteActorRef recipient)
     {

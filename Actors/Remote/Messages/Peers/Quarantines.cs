@@ -54,15 +54,8 @@ internal sealed class Quarantines(LocalNode local, RemotePeers peers, AkkaCalls 
             Block(address, known);
         akka.Call(() =>
         {
-            try
-            {
-                local.Provider.Transport.Quarantine(address, uid);
-                announcer?.Tell(new Quarantining(address, uid!.Value));
-            }
-            catch (RemoteTransportException)
-            {
-                // Akka's remoting has shut down. This node ends soon, and publishes no more events about connections.
-            }
+            akka.Quarantine(address, uid);
+            announcer?.Tell(new Quarantining(address, uid!.Value));
         });
     }
 
