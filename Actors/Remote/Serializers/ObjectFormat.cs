@@ -61,6 +61,7 @@ internal sealed class ObjectFormat(
 
     private static bool IsSupported(JsonObjectContract contract) => contract is
     {
+        OverrideCreator: null or { Target: not HiddenConstructor },
         IsReference: null,
         ItemConverter: null,
         ItemIsReference: null,

@@ -126,6 +126,13 @@ public sealed class CorrectionsSpec(DefaultFormatSpec.Shared shared) : IClassFix
     }
 
     [Fact]
+    public void A_shared_initial_object_is_not_changed()
+    {
+        Assert.All(Both, json => Assert.Equal("strict", Copy(json, new Equipped([], Policy.Strict)).Policy.Name));
+        Assert.Equal("usual", Policy.Usual.Name);
+    }
+
+    [Fact]
     public void A_shared_initial_collection_is_not_changed()
     {
         Assert.Equal([7], Copy(Uncompiled, new Equipped([7], Policy.Usual)).Numbers);
@@ -157,10 +164,8 @@ public sealed class CorrectionsSpec(DefaultFormatSpec.Shared shared) : IClassFix
         foreach (var json in Both)
         {
             var cycle = Assert.Throws<JsonSerializationException>(() => json.ToCorrectedBinary(parent));
-            var unreadable = Assert.Throws<JsonSerializationException>(() => Copy(json, new Equipped([], Policy.Strict)));
 
             Assert.Contains("Child.Relatives would arrive", cycle.Message, StringComparison.Ordinal);
-            Assert.Contains("Equipped.Policy would arrive", unreadable.Message, StringComparison.Ordinal);
         }
     }
 
@@ -360,7 +365,7 @@ public sealed class CorrectionsSpec(DefaultFormatSpec.Shared shared) : IClassFix
             throw new NotSupportedException();
     }
 
-    /// <summary>JSON can't create it.</summary>
+    /// <summary>Akka's reader can't create it.</summary>
     public sealed class Policy
     {
         private Policy(string name) => Name = name;

@@ -4,10 +4,12 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Collections.ObjectModel;
 using System.ComponentModel;
+using System.Diagnostics;
 using System.Numerics;
 using System.Runtime.Serialization;
 using System.Text;
 using Akka.Util;
+using Microsoft.Extensions.Primitives;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Converters;
 using Newtonsoft.Json.Linq;
@@ -90,6 +92,9 @@ public static class LostValues
         ["a computed query beside parameters"] = () => new Queried([1, 2]),
         ["objects that a computed property has first"] = () => new Filtered { Lines = [new("a", 1, 2), new("b", 2, 3)] },
         ["a cycle through a constructor"] = () => Parent.WithChild(),
+        ["the identifiers of a trace"] = () => new One<ActivityContext>(
+            new(ActivityTraceId.CreateFromString($"{_id:N}"), ActivitySpanId.CreateFromString("0123456789abcdef"), default)),
+        ["StringValues"] = () => new One<StringValues>(new(["a", "b"])),
     };
 
     public sealed record One<T>(T Value);

@@ -100,6 +100,17 @@ internal sealed class ExactContracts(IContractResolver originals, ExactReader re
             : RuntimeHelpers.GetUninitializedObject(ObjectShape.TypeOf(contract));
     }
 
+    private static void UseConstructor(JsonObjectContract contract, JsonObjectContract original, HiddenConstructor constructor)
+    {
+        foreach (var member in constructor.Parameters.Select(parameter => HiddenConstructor.MemberFor(original, parameter)!))
+        {
+            var parameter = NewProperty(contract.UnderlyingType, member.PropertyName!, member.PropertyType!, setter: null);
+            parameter.Converter = member.Converter;
+            contract.CreatorParameters.Add(parameter);
+        }
+        contract.OverrideCreator = constructor.Create;
+    }
+
     private JsonContract Create(Type type)
     {
         var original = originals.ResolveContract(type);
@@ -126,6 +137,8 @@ internal sealed class ExactContracts(IContractResolver originals, ExactReader re
             UseStandIn(contract, standIn);
             return;
         }
+        if (HiddenConstructor.Of(original) is { } hidden)
+            UseConstructor(contract, original, hidden);
         var shape = ObjectShape.Of(original);
         foreach (var member in shape.Members)
         {

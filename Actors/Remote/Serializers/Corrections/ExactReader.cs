@@ -24,6 +24,8 @@ internal sealed class ExactReader
 
     public ExactContracts Contracts { get; }
 
+    public ILoggingAdapter Log => _system.Log;
+
     public JsonContract ContractOf(Type type) => _originals.ResolveContract(type);
 
     /// <summary>Whether the application has a converter for a declared type in its settings.</summary>

@@ -45,6 +45,16 @@ internal static class FieldUse
         return isReturned ? field : null;
     }
 
+    /// <summary>The field in which a constructor stores an argument as it is; null: none.</summary>
+    public static FieldInfo? ThatStores(ParameterInfo parameter)
+    {
+        Step[] steps = [.. StepsOf((MethodBase)parameter.Member)];
+        return steps.Zip(steps.Skip(1))
+            .Where(pair => ArgumentOf(pair.First) == parameter.Position + 1 && pair.Second.Operation == OpCodes.Stfld)
+            .Select(pair => pair.Second.Target as FieldInfo)
+            .FirstOrDefault();
+    }
+
     /// <summary>Whether a getter may return an object that all instances share.</summary>
     public static bool MayReturnShared(MethodInfo getter) => StepsOf(getter).Any(step => step.Target
         is FieldInfo { IsStatic: true } or MethodInfo { IsStatic: true });
@@ -55,6 +65,9 @@ internal static class FieldUse
     /// <param name="exceptArguments">Whether it doesn't count if an argument is stored as it is.</param>
     public static bool MayStore(ConstructorInfo constructor, FieldInfo field, bool exceptArguments) =>
         new Search(constructor.DeclaringType!, field).MayStore(constructor, exceptArguments);
+
+    private static int ArgumentOf(Step step) =>
+        step.Operation == OpCodes.Ldarg_S ? step.Operand : Array.IndexOf(_loadsOfArguments, step.Operation);
 
     private static Type? TypeOfResult(Step step) => step.Target switch
     {
@@ -75,10 +88,11 @@ internal static class FieldUse
         for (var at = 0; at < code.Length;)
         {
             var operation = _operations[code[at] == OpCodes.Prefix1.Value ? (short)((code[at] << 8) | code[at + 1]) : code[at]];
+            var offset = at;
             at += operation.Size;
             var hasTarget = operation.OperandType is OperandType.InlineField or OperandType.InlineMethod;
             var target = hasTarget ? method.Module.ResolveMember(BitConverter.ToInt32(code, at), types, parameters) : null;
-            yield return new(operation, target);
+            yield return new(operation, target, offset, OperandOf(operation, code, at));
             at += operation.OperandType switch
             {
                 OperandType.InlineNone => 0,
@@ -91,8 +105,21 @@ internal static class FieldUse
         }
     }
 
-    /// <summary>An instruction, with the field or method that it names.</summary>
-    public readonly record struct Step(OpCode Operation, MemberInfo? Target);
+    private static int OperandOf(OpCode operation, byte[] code, int at) => operation.OperandType switch
+    {
+        OperandType.ShortInlineBrTarget => at + 1 + (sbyte)code[at],
+        OperandType.InlineBrTarget => at + 4 + BitConverter.ToInt32(code, at),
+        OperandType.ShortInlineVar => code[at],
+        OperandType.InlineVar => BitConverter.ToUInt16(code, at),
+        _ => 0,
+    };
+
+    /// <summary>An instruction.</summary>
+    /// <param name="Operation">What it does.</param>
+    /// <param name="Target">The field or method that it names.</param>
+    /// <param name="Offset">Where it begins.</param>
+    /// <param name="Operand">The offset to which it jumps, or the index of its variable.</param>
+    public readonly record struct Step(OpCode Operation, MemberInfo? Target, int Offset, int Operand);
 
     /// <summary>Follows the calls of a constructor.</summary>
     private sealed class Search(Type type, FieldInfo field)

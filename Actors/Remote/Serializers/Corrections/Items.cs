@@ -48,13 +48,19 @@ internal abstract class Items
     {
         protected override bool Fill(object target, IEnumerable items)
         {
+            if (target is T[] array && items is T[] sent && array.Length == sent.Length)
+            {
+                sent.CopyTo(array, 0);
+                return true;
+            }
             var collection = (ICollection<T>)target;
             if (collection.IsReadOnly)
                 return false;
 
             // The items may be a view of the target.
             T[] copy = [.. items.Cast<T>()];
-            collection.Clear();
+            if (collection.Count > 0)
+                collection.Clear();
             foreach (var item in copy)
                 collection.Add(item);
             return true;

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.Specialized;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
@@ -143,6 +144,8 @@ internal sealed class LossFinder
             CheckList(json, value, list, place);
         else if (contract is JsonDictionaryContract dictionary && json.ValueKind == JsonValueKind.Object)
             CheckDictionary(json, value, dictionary, place);
+        else if (contract is JsonISerializableContract && value is Exception or StringBuilder && WritesFields(value.GetType()))
+            CheckSerializable(json, value, place);
         else
             CheckConverted(json);
     }
@@ -174,6 +177,31 @@ internal sealed class LossFinder
         _received.Add(value, json);
         foreach (var property in json.EnumerateObject())
             CheckConverted(property.Value);
+    }
+
+    // Otherwise, an exception that Akka's reader refuses would arrive without the values of its own fields.
+    private static bool WritesFields(Type type) => PlainCode.IsOfDotNet(type)
+        || ((type.GetFields(ObjectShape.Own) is [] || type.GetMember("GetObjectData", ObjectShape.Own) is not [])
+            && WritesFields(type.BaseType!));
+
+    /// <summary>The constructors of these types can't read the numbers that Akka's converter has marked.</summary>
+    private void CheckSerializable(JsonElement json, object value, Place place)
+    {
+        _received.Add(value, json);
+        foreach (var property in json.EnumerateObject())
+        {
+            var part = property.Value;
+            if (JsonHeads.Of(part, "$"u8)?.ToString() is ['I', .. var digits])
+                _text.Replace(part, digits);
+            else if (part.ValueKind == JsonValueKind.String)
+                SimpleLosses.CheckToken(_text, part, new JValue(part.GetString()), keepsMarks: false);
+            else if (value is Exception outer && property.NameEquals(nameof(outer.InnerException)))
+                Check(part, outer.InnerException, place.Inner(typeof(Exception)));
+            else if (value is AggregateException all && property.NameEquals(nameof(all.InnerExceptions)))
+                Check(part, all.InnerExceptions.ToArray(), place.Inner(typeof(Exception[])));
+            else
+                CheckConverted(part);
+        }
     }
 
     private void CheckSurrogate(JsonElement json, ISurrogated value, Place place)
@@ -209,6 +237,10 @@ internal sealed class LossFinder
     private void Link(ReceivedObjects.Unfinished target, Place place)
     {
         if (place.Member?.Role == MemberRole.Filled)
+            return;
+
+        // Such an owner is the value of a member without a setter. The receiver's constructor creates it, with its references.
+        if (place.Owner is not (null or ValueType) && JsonHeads.Of(place.OwnerJson, "$id"u8) is null)
             return;
 
         // The receiver only finds an owner with a number. A struct would be a copy.
@@ -314,6 +346,14 @@ internal sealed class LossFinder
         var values = JsonHeads.Of(json, "$values"u8) ?? json;
         if (values.ValueKind != JsonValueKind.Array)
             return;
+        UseOrdinaryType(json, contract, place);
+        if (list.GetType() == typeof(NameValueCollection))
+        {
+            var texts = StandIns.ItemsOf((NameValueCollection)list)
+                .Select(text => text is null ? "null" : ExactReader.Text.Verbatim(text));
+            _text.Replace(values, $"[{string.Join(',', texts)}]");
+            return;
+        }
         var item = place.Inner(contract.CollectionItemType ?? typeof(object), contract);
         var rank = list is Array array ? array.Rank : 1;
         var elements = values.EnumerateArray().AsEnumerable();
@@ -348,6 +388,7 @@ internal sealed class LossFinder
             _text.Remove(_text.StartOf(json) + 1, _text.EndOf(properties[0].Value) + 1);
         else if (head > 0)
             _received.Add(dictionary, json);
+        UseOrdinaryType(json, contract, place);
         var item = place.Inner(contract.DictionaryValueType ?? typeof(object), contract);
         var keys = contract.DictionaryKeyType ?? typeof(object);
         foreach (var (property, entry) in properties.Skip(head).Zip(entries))
@@ -355,6 +396,12 @@ internal sealed class LossFinder
             CheckKey(JsonMarshal.GetRawUtf8PropertyName(property), entry.Key, keys, place);
             Check(property.Value, entry.Value, item);
         }
+    }
+
+    private void UseOrdinaryType(JsonElement json, JsonContract collection, Place place)
+    {
+        if (JsonHeads.Of(json, "$type"u8) is { } name && OrdinaryCollections.For(collection, place.Declared) is { } ordinary)
+            _text.Replace(name, JsonConvert.ToString(_rules.NameOf(ordinary)));
     }
 
     private void CheckKey(ReadOnlySpan<byte> json, object key, Type declared, Place place)

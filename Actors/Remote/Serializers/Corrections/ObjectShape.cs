@@ -75,6 +75,7 @@ internal sealed class MemberShape
         var parameter = isReadForConstructor ? ParameterOf(owner, property) : null;
         _owner = owner;
         Contract = property;
+        Constructors = constructors;
         IsReadForConstructor = isReadForConstructor;
         Name = Encoding.UTF8.GetBytes(property.PropertyName!);
         Declared = parameter?.PropertyType ?? property.PropertyType!;
@@ -95,6 +96,9 @@ internal sealed class MemberShape
     }
 
     public JsonProperty Contract { get; }
+
+    /// <summary>The constructors with which the receiver may create the owner.</summary>
+    public ConstructorInfo[] Constructors { get; }
 
     /// <summary>The name in messages, as UTF-8.</summary>
     public byte[] Name { get; }

@@ -7,11 +7,13 @@ using Newtonsoft.Json.Serialization;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// Gives a member without a setter the value that was sent. If the constructor has given it the same value, that object stays: it
-/// may be a singleton, or have state that JSON doesn't show. Thread-safe.
+/// Gives a member without a setter the value that was sent. If that fails, the message is delivered as Akka's reader delivers
+/// it, and the log names the member. Thread-safe.
 /// </summary>
 internal sealed class RestoredMember(MemberShape member, ExactReader reader) : ExactMember
 {
+    private static readonly ConditionalWeakTable<MemberShape, object> _reported = [];
+
     /// <summary>Changes the copy of a member's contract.</summary>
     public static void Apply(JsonProperty property, MemberShape member, ExactReader reader)
     {
@@ -22,21 +24,30 @@ internal sealed class RestoredMember(MemberShape member, ExactReader reader) : E
         // A converter would get dates and decimals in another form.
         var type = Nullable.GetUnderlyingType(member.Declared) ?? member.Declared;
         if (member.Converter is not null || !JsonCode.IsSimple(type))
-            property.Converter = new Attempt(member.Converter);
+            property.Converter = new Attempt(member);
     }
 
     public override void SetValue(object target, object? value)
     {
-        if (member.Role == MemberRole.Filled)
+        var restorer = new Restorer(reader, target, member.Constructors);
+        var outer = HiddenConstructor.Reading;
+        try
         {
-            Fill(target, value);
-            return;
+            HiddenConstructor.Reading = member;
+            if (value is not Unreadable unreadable)
+                restorer.Restore(member, value);
+            else if (IsLost(restorer, target, unreadable) && !TryReadInto(restorer.OwnValueOf(member), unreadable))
+                Report(unreadable.Cause);
         }
-        member.TryGet(target, out var current);
-        if (value is Unreadable unreadable)
-            Refuse(current, unreadable);
-        else if (!Stays(current, value))
-            Store(target, current, value);
+        catch (Exception e)
+        {
+            // A setter or a handler has refused a value. Akka's reader wouldn't have called it.
+            Report(e);
+        }
+        finally
+        {
+            HiddenConstructor.Reading = outer;
+        }
     }
 
     /// <summary>JSON without what only numbers and corrects it.</summary>
@@ -50,88 +61,87 @@ internal sealed class RestoredMember(MemberShape member, ExactReader reader) : E
         return token;
     }
 
-    private void Fill(object target, object? value)
+    private bool IsLost(Restorer restorer, object target, Unreadable unreadable)
     {
-        if (value is IEnumerable items && member.TryGet(target, out var current) && current is not null)
-            Items.TryFill(current, items);
-    }
-
-    private bool Stays(object? current, object? value)
-    {
-        if (current is null || value is null)
+        // The application's converter only writes.
+        if (unreadable.IsConverted)
             return false;
-        if (current is string or ValueType)
-            return current is string ? current.Equals(value) : RuntimeHelpers.Equals(current, value);
-        if (current is ICollection own && value is ICollection sent && own.Count != sent.Count)
-            return false;
-        return IsTool(current) || (reader.TryWrite(current) is { } json && json == reader.TryWrite(value));
+        if (!member.TryGet(target, out var current) || current is null)
+            return true;
+        return !restorer.IsTool(current) && !IsSame(current, unreadable.Json);
     }
 
-    // A lock, a stopwatch or a stream of the receiver is better than a copy without its private state.
-    private bool IsTool(object current) => PlainCode.IsOfDotNet(current.GetType())
-        && current is not (IEnumerable or ValueType)
-        && reader.ContractOf(current.GetType()) is JsonObjectContract contract
-        && !ObjectShape.Of(contract).UsesParameters;
-
-    private void Store(object target, object? current, object? value)
-    {
-        // A new collection, because others may share the initial one. It keeps the comparer.
-        var field = member.Field!;
-        var stored = field.GetValue(target);
-        var keepsType = !field.FieldType.IsInstanceOfType(value) || current?.GetType() == value.GetType();
-        if (keepsType && value is IEnumerable items)
-        {
-            var collection = Items.Like(stored) ?? Items.New(field.FieldType, value);
-            if (collection is not null && Items.TryFill(collection, items))
-                value = collection;
-        }
-        if (value is null || field.FieldType.IsInstanceOfType(value))
-            field.SetValue(target, value);
-    }
-
-    private void Refuse(object? current, Unreadable unreadable)
-    {
-        // The application's converter only writes, or the getter only shows private state.
-        if (unreadable.IsConverted || !member.Field!.FieldType.IsAssignableTo(member.Declared))
-            return;
-        if (current is not null && (IsTool(current) || IsSame(current, unreadable.Json)))
-            return;
-        throw new JsonSerializationException(
-            $"{member.FullName} would arrive changed, because its value can't be read. Give its type a constructor for JSON, or "
-            + "give the member the attribute [JsonIgnore].",
-            unreadable.Cause);
-    }
-
-    // If that isn't known, the message is delivered.
     private bool IsSame(object current, string? sent) =>
-        sent is null || reader.TryWrite(current) is not { } own || JToken.DeepEquals(Essence(own), Essence(sent));
+        sent is not null && reader.TryWrite(current) is { } own && JToken.DeepEquals(Essence(own), Essence(sent));
+
+    /// <summary>Only the owner may know how to create the object.</summary>
+    private bool TryReadInto(object? own, Unreadable unreadable)
+    {
+        if (own is null || unreadable.Json is not { } json || PlainCode.IsOfDotNet(own.GetType()))
+            return false;
+        if (JToken.Parse(json) is not JObject sent || (string?)sent["$type"] != JsonFormats.NameOf(own.GetType()))
+            return false;
+        using var text = new ExactReader.Text(json, unreadable.Outer);
+        var contract = reader.ContractOf(own.GetType());
+        if (contract is not JsonArrayContract { CollectionItemType: { } item })
+        {
+            unreadable.Serializer.Populate(text, own);
+            return true;
+        }
+        while (text.TokenType != JsonToken.StartArray)
+        {
+            if (!text.Read())
+                return false;
+        }
+        return unreadable.Serializer.Deserialize(text, item.MakeArrayType()) is IEnumerable items && Items.TryFill(own, items);
+    }
+
+    private void Report(Exception cause)
+    {
+        if (!_reported.TryAdd(member, member))
+            return;
+        reader.Log.Warning(
+            "{0} arrives without the value that was sent, because that can't be restored: {1} Give its type a constructor for "
+            + "JSON, or give the member the attribute [JsonIgnore]. This is logged once.",
+            member.FullName,
+            cause.Message);
+    }
 
     /// <summary>A value that the receiver can't create.</summary>
     /// <param name="Json">What was sent; null: unknown.</param>
     /// <param name="IsConverted">Whether a converter of the member has failed.</param>
     /// <param name="Cause">The failure.</param>
-    private sealed record Unreadable(string? Json, bool IsConverted, Exception Cause);
+    /// <param name="Outer">The reader of the message.</param>
+    /// <param name="Serializer">Its serializer.</param>
+    private sealed record Unreadable(
+        string? Json, bool IsConverted, Exception Cause, JsonReader Outer, JsonSerializer Serializer);
 
     /// <summary>Reads the value. Akka's reader skips it, so nobody has made sure that it can be read.</summary>
-    internal sealed class Attempt(JsonConverter? converter) : ReadingConverter
+    internal sealed class Attempt(MemberShape member) : ReadingConverter
     {
-        public bool IsPlain => converter is null;
+        public bool IsPlain => member.Converter is null;
 
         public override object? ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer)
         {
             // After a failure, a reader can't continue. So the value gets one of its own.
             var json = (reader as ExactReader.Text)?.TakeValue();
             using var own = json is null ? JToken.ReadFrom(reader).CreateReader() : new ExactReader.Text(json, reader);
+            var outer = HiddenConstructor.Reading;
             try
             {
+                HiddenConstructor.Reading = member;
                 own.Read();
-                return converter is { CanRead: true }
+                return member.Converter is { CanRead: true } converter
                     ? converter.ReadJson(own, objectType, null, serializer)
                     : serializer.Deserialize(own, objectType);
             }
             catch (Exception e)
             {
-                return new Unreadable(json, !IsPlain, e);
+                return new Unreadable(json, !IsPlain, e, reader, serializer);
+            }
+            finally
+            {
+                HiddenConstructor.Reading = outer;
             }
         }
     }

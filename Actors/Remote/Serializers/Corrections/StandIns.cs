@@ -3,6 +3,7 @@ using System.Collections;
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Collections.Specialized;
+using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 
@@ -32,6 +33,10 @@ internal static class StandIns
             return Define((BitVector32 bits) => bits.Data, value => new BitVector32(value));
         if (own == typeof(JsonElement))
             return Define((JsonElement json) => json.GetRawText(), text => JsonElement.Parse(text));
+        if (own == typeof(ActivityTraceId))
+            return Define((ActivityTraceId id) => id.ToHexString(), TraceOf);
+        if (own == typeof(ActivitySpanId))
+            return Define((ActivitySpanId id) => id.ToHexString(), SpanOf);
         return GenericOf(own)?.StandInFor(own);
     });
 
@@ -39,8 +44,33 @@ internal static class StandIns
     /// Returns what creates a collection from a list of its items; null: Akka's reader does that well. It reverses stacks, and
     /// leaves segments empty.
     /// </summary>
-    public static Func<IEnumerable, object>? CreatorOf(Type type) =>
-        _collections.GetOrAdd(type, static own => GenericOf(own)?.CreatorFor(own));
+    public static Func<IEnumerable, object>? CreatorOf(Type type) => _collections.GetOrAdd(type, static own =>
+    {
+        if (own == typeof(NameValueCollection))
+            return CreateNamedValues;
+        if (own.FullName == "Microsoft.Extensions.Primitives.StringValues")
+            return items => own.GetConstructor([typeof(string[])])!.Invoke([items.Cast<string>().ToArray()]);
+        return GenericOf(own)?.CreatorFor(own);
+    });
+
+    /// <summary>The items of a collection in exact JSON: each value follows its name. Akka's JSON only has the names.</summary>
+    public static IEnumerable<string?> ItemsOf(NameValueCollection named) => Enumerable.Range(0, named.Count)
+        .SelectMany(i => (named.GetValues(i) ?? new string?[1]).SelectMany(value => new[] { named.GetKey(i), value }));
+
+    private static NameValueCollection CreateNamedValues(IEnumerable items)
+    {
+        var named = new NameValueCollection();
+        foreach (var pair in items.Cast<string?>().Chunk(2))
+            named.Add(pair[0], pair.ElementAtOrDefault(1));
+        return named;
+    }
+
+    // .NET refuses the text of the default.
+    private static ActivityTraceId TraceOf(string digits) => IsZero(digits) ? default : ActivityTraceId.CreateFromString(digits);
+
+    private static ActivitySpanId SpanOf(string digits) => IsZero(digits) ? default : ActivitySpanId.CreateFromString(digits);
+
+    private static bool IsZero(string digits) => !digits.AsSpan().ContainsAnyExcept('0');
 
     private static Generic? GenericOf(Type type)
     {
