@@ -64,7 +64,8 @@ internal static class TlsHosting
     {
         var hasNames = settings?.TlsPeerNames.Count > 0 || options.PeerNames.Count > 0;
         var sections = configuration.GetChildren().Where(section =>
-            section.Key.Equals("Akka", StringComparison.OrdinalIgnoreCase) || MisspeltSecrets.NameInSection(section.Key) is not null);
+            section.Key.Equals("Akka", StringComparison.OrdinalIgnoreCase)
+                || MisspeltSecrets.NameInSection(section.Key) is not null);
         foreach (var (key, value) in sections.SelectMany(section => section.AsEnumerable()))
         {
             var name = MisspeltSecrets.NameInSection(key.Replace(':', '.'));

@@ -107,7 +107,7 @@ public sealed class ChosenSettingsSpec
     {
         var config = ConfigurationFactory.ParseString("actor-udp.tls.secret-file = ${?SECRET}\n");
 
-        var error = Assert.Throws<ConfigurationException>(() => UdpSettings.From(config));
+        var error = Assert.Throws<ConfigurationException>(() => UdpSettings.CreateFromRoot(config, out _));
 
         Assert.Contains("a substitution without a value", error.Message, StringComparison.Ordinal);
     }

@@ -239,8 +239,10 @@ internal static class AkkaTls
         }
         var origin = setup.Get<DotNettySslSetup>().HasValue ? nameof(DotNettySslSetup) : $"{section}.ssl";
         if (options.Shared is null)
+        {
             yield return $"{nameof(TlsOptions)} {NotOnTcp}, which follows {origin}. For both, "
                 + "provide the certificate only in WithActorUdp.";
+        }
     }
 
     private static UdpSettings AddRules(UdpSettings defaults, DotNettySslSetup? akka, Config config, string section) => defaults with

@@ -59,7 +59,9 @@ internal static class TcpProtection
             // UDP has the TLS of the first transport.
             if (section != sections[0] && TransportSections.HasSsl(config, section)
                 && !TransportSections.HasSsl(config, sections[0]))
+            {
                 return $"the TLS of {section}";
+            }
         }
         return null;
     }

@@ -20,7 +20,7 @@ internal sealed class Choices : Config
     /// <exception cref="ConfigurationException">A substitution in the section has no value.</exception>
     public static Choices Of(IReadOnlyList<HoconValue> layers)
     {
-        if (layers.Any(layer => Substitutions.FindProblem(layer) is not null))
+        if (layers.Any(layer => Configuration.Substitutions.FindProblem(layer) is not null))
         {
             throw new ConfigurationException(
                 "The section actor-udp has a substitution without a value. Akka.NET doesn't support ${?…}, and doesn't read "

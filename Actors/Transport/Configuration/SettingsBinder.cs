@@ -151,14 +151,22 @@ internal sealed partial class SettingsBinder
     {
         var isEmpty = item.Children is [] && string.IsNullOrWhiteSpace(item.Text);
         if (isEmpty && ProtectionKeys.All.Contains(key.Name))
+        {
             Refuse(item, null, EmptyProtection);
+        }
         else if (item is { Children: [_, ..], Text: [_, ..] })
+        {
             Refuse(item, key.Kind.Masked(item.Text), $"is also set as {_prefix}{string.Join(':', item.Children[0].Parts)}. "
                 + "Use one spelling.");
+        }
         else if (!_found.TryAdd(key, (item.Path, HoconOf(key.Kind, item))))
+        {
             Refuse(item, key.Kind.Masked(item.Text ?? ""), $"is also set as {_found[key].Path}. Use one spelling.");
+        }
         else if (MissingUnits.Check(key, item.Path, item.Text) is { } unit)
+        {
             _warnings.Add(unit);
+        }
     }
 
     private void ReadUnknown(Item item)

@@ -41,8 +41,10 @@ internal static class Protection
         if (settings.TlsEnabled)
             return $"{OwnSection.Name}.{ProtectionKeys.Enabled} = on: needs a certificate; set {Path}";
         if (akka.Unapplied is { } unapplied)
+        {
             return $"{unapplied} {Choices}, remove that setting, or set enable-ssl = off. "
                 + "Akka's own certificate only applies with enable-ssl = on in a TCP transport.";
+        }
         return NamedBy(settings, options) is { } name ? $"{name} {Choices}, remove that setting." : null;
     }
 

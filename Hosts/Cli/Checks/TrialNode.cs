@@ -109,10 +109,14 @@ internal sealed class TrialNode
         var settings = SettingsReader.Read(OwnSection.In(file), []);
         var hasSsl = TransportSections.HasSsl(resolved, _transport);
         if (settings.TlsMode != TlsMode.Auto)
+        {
             Warn("actor-udp.tls.mode", file.GetString("actor-udp.tls.mode"),
                 "the file names no secret. A node only starts if the program sets one");
+        }
         else if (!hasSsl && ProtectionKeys.All.FirstOrDefault(key => ProtectionKeys.IsNamed(key, settings)) is { } named)
+        {
             Warn($"{SettingKeys.Section}.{named}", SettingKeys.Named(named).TextIn(settings), Certificate);
+        }
         if (!hasSsl)
             return "";
         Warn($"{_transport}.enable-ssl", "on", Certificate);

@@ -75,13 +75,13 @@ internal sealed class TurnEncoder(SerializerRule rule, MessageEncoder encoder, S
     /// </summary>
     private static OutboundWireRecord Unserialized(
         object message, IActorRef? sender, UdpActorRef recipient, RemotePeer peer) => new()
-    {
-        Kind = WireRecordKind.Message,
-        Message = message,
-        Sender = sender,
-        Recipient = recipient,
-        Payload = [],
-        Reader = peer.NoProcess,
-        IsSystem = message is ISystemMessage,
-    };
+        {
+            Kind = WireRecordKind.Message,
+            Message = message,
+            Sender = sender,
+            Recipient = recipient,
+            Payload = [],
+            Reader = peer.NoProcess,
+            IsSystem = message is ISystemMessage,
+        };
 }

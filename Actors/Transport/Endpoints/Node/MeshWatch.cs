@@ -34,9 +34,13 @@ internal sealed class MeshWatch(
         if (Interlocked.CompareExchange(ref _found, mesh, null) is not null)
             return;
         if (needsUdp() is { } need)
+        {
             log.Error(
                 "This node has stopped using UDP, and won't start again like this. {Problem}", PathRule.Conflict(mesh, need));
+        }
         else
+        {
             log.Warning("{Problem}", PathRule.Explain(mesh));
+        }
     }
 }
