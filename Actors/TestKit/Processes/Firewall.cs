@@ -101,8 +101,9 @@ internal sealed class Firewall
     public SocketException RefusePort(string caller) =>
         Refuse($"A simulated node may not open a real port with {caller}. Remove the service that does.");
 
-    // Akka's TestKit makes a test's thread look like an actor.
-    private static bool IsOfTest(ActorCell actor) => actor.Dispatcher.Id.StartsWith("akka.test.", StringComparison.Ordinal);
+    // Akka's TestKit makes a test's thread look like an actor. Its dispatcher for the calling thread has no ID.
+    private static bool IsOfTest(ActorCell actor) =>
+        actor.Dispatcher.Id is not { } id || id.StartsWith("akka.test.", StringComparison.Ordinal);
 
     private static Firewall? Of(ActorSystem system) => _ofSystems.TryGetValue(system, out var firewall) ? firewall : null;
 

@@ -151,7 +151,7 @@ public sealed class TcpProtectionSpec : SettingsSpec
         await node.Reaches(other);
         var link = Assert.Single(UdpTransport.Get(node.System).Core.Outbound);
 
-        await link.Close(ActorUdp.Protocol.CloseReason.Requested).WaitAsync(Patience);
+        await link.Close(CloseReason.Requested).WaitAsync(Patience);
 
         await node.Reaches(other);
         Assert.Equal(RemotePath.Tcp, node.PathTo(other.Address));

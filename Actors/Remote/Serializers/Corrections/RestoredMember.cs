@@ -101,8 +101,8 @@ internal sealed class RestoredMember(MemberShape member, ExactReader reader) : E
         if (!_reported.TryAdd(member, member))
             return;
         reader.Log.Warning(
-            "{0} arrives without the value that was sent, because that can't be restored: {1} Give its type a constructor for "
-            + "JSON, or give the member the attribute [JsonIgnore]. This is logged once.",
+            "{Member} arrives without the value that was sent, because that can't be restored: {Cause} Give its type a "
+            + "constructor for JSON, or give the member the attribute [JsonIgnore]. This is logged once.",
             member.FullName,
             cause.Message);
     }
