@@ -24,7 +24,7 @@ internal sealed class ExactReader
 
     public ExactContracts Contracts { get; }
 
-    public ILoggingAdapter Log => _system.Log;
+    public ILoggingAdapter Log => TransportLog.Of(_system);
 
     public JsonContract ContractOf(Type type) => _originals.ResolveContract(type);
 
