@@ -76,12 +76,8 @@ internal sealed class NodeWiring
         // Receiving, and links.
         _receiver = new(Refs, Flows, Peers.Turns, Encoder, Traces, TestLinks);
         var reports = new NodeReports(local, Events, Departed, Quarantines, Cluster, TestLinks);
-        var shortcuts = new Shortcuts(local);
-        Links = new(Refs, Peers, TurnEncoder, Flows, mover, _akka, Departed, Quarantines, Passive, reports, Ports, Cluster)
-        {
-            Shortcuts = shortcuts,
-        };
-        _tcp = new(local, Links.Questions, Links.Socket, shortcuts);
+        Links = new(Refs, Peers, TurnEncoder, Flows, mover, _akka, Departed, Quarantines, Passive, reports, Ports, Cluster);
+        _tcp = new(local, Links.Questions, Links.Socket);
 
         // What the transport and Akka call.
         var problems = new ConnectionProblems(local, Peers, Statuses, Departed, OtherProtocols, Cluster);

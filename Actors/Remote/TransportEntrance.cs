@@ -67,7 +67,6 @@ internal sealed class TransportEntrance(
 
     public Features FeaturesWith(UdpSettings settings) =>
         Features.Liveness | Features.Barriers | Features.SuspectLists
-        | (links.Shortcuts.IsOn ? Features.Shortcuts : Features.None)
         | (encoder.AcceptsFormats ? Features.Formats : Features.None)
         | (settings.Traces ? Features.ActorTraces | Features.UnsampledTraces : Features.None)
         | (cluster?.Prepare(settings) ?? Features.None);

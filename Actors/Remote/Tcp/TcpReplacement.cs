@@ -1,16 +1,14 @@
 using System.Runtime.CompilerServices;
-using ActorUdp.Configuration;
 using ActorUdp.Endpoints;
 
 namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
-/// Puts the <see cref="TcpTransport"/> in DotNetty's place at a node with a secret or a mode, or with <c>path = tcp</c>,
-/// and the <see cref="TrainTransport"/> above either. The configuration of the actor system doesn't change, because
-/// programs create other systems with it.
+/// Puts the <see cref="TcpTransport"/> in DotNetty's place wherever it can replace that, and the
+/// <see cref="TrainTransport"/> above either. The configuration of the actor system doesn't change, because programs create
+/// other systems with it.
 /// </summary>
-internal sealed class TcpReplacement(
-    LocalNode local, IReadOnlyDictionary<string, AkkaSecondPath> questions, AkkaSocket socket, Shortcuts shortcuts)
+internal sealed class TcpReplacement(LocalNode local, IReadOnlyDictionary<string, AkkaSecondPath> questions, AkkaSocket socket)
 {
     private static readonly ConditionalWeakTable<ActorSystem, TcpReplacement> _all = [];
 
@@ -18,7 +16,8 @@ internal sealed class TcpReplacement(
 
     public AkkaSocket Socket => socket;
 
-    public Shortcuts Shortcuts => shortcuts;
+    /// <summary>Whether Akka has created a <see cref="TcpTransport"/>.</summary>
+    public bool IsInUse { get; set; }
 
     /// <summary>How many transports with a mode Akka has created.</summary>
     public int Created { get; set; }
@@ -55,7 +54,7 @@ internal sealed class TcpReplacement(
 
     private Config? ChangesOf(string section, RemoteSettings.TransportSettings transport)
     {
-        var isReplaced = HasMode(transport) || CarriesAllMessages(section, transport);
+        var isReplaced = HasMode(transport) || CanReplace(section, transport);
         var type = isReplaced ? typeof(TcpTransport).AssemblyQualifiedName : transport.TransportClass;
         if (!CarriesTrains(transport))
             return isReplaced ? ConfigurationFactory.ParseString($"transport-class = \"{type}\"") : null;
@@ -69,12 +68,13 @@ internal sealed class TcpReplacement(
         local.Tls is { Node.HasMode: true } && RemoteDefaults.IsTcp(transport.Config);
 
     // It copies each byte less often than DotNetty. That one stays for Akka's own TLS, and for those who have tuned it.
-    private bool CarriesAllMessages(string section, RemoteSettings.TransportSettings transport)
+    private bool CanReplace(string section, RemoteSettings.TransportSettings transport)
     {
         var isPlain = local.Tls is null && !transport.Config.GetBoolean("enable-ssl");
-        if (!isPlain || !CarriesTrains(transport) || !RemoteDefaults.IsTcp(transport.Config))
+        var isDotNetty = PduInternals.IsDotNetty(transport.TransportClass) && RemoteDefaults.IsTcp(transport.Config);
+        if (!isPlain || !isDotNetty || TransportEnvironment.Of(local.System).Network.IsSimulated)
             return false;
-        return local.Path == PathKind.Tcp && !TcpOnlySettings.TunesDotNetty(local.System.Settings.Config, section);
+        return !TcpOnlySettings.TunesDotNetty(local.System.Settings.Config, section);
     }
 
     // An adapter must see all that passes. A simulation must be able to pause all work of a node.

@@ -36,6 +36,7 @@ internal sealed class TcpTransport : Transport, IDisposable
         Settings = new(config, TransportEnvironment.Of(system).Network);
         (SchemeIdentifier, MaximumPayloadBytes) = (Settings.Scheme, Settings.Frames.Maximum);
         _replacement = TcpReplacement.Of(system)!;
+        _replacement.IsInUse = true;
         _local = _replacement.Local;
         _tls = _local.Tls;
         if (_tls is null)
@@ -52,9 +53,6 @@ internal sealed class TcpTransport : Transport, IDisposable
     public long MaximumUnsent => _local.Core?.Services.Settings.OverflowQueue ?? RemoteDefaults.Settings.OverflowQueue;
 
     public TimeSpan FlushTimeout => _local.Provider.RemoteSettings.FlushWait;
-
-    // The node's transport starts after this one.
-    private UdpSettings Limits => _tls?.Settings ?? _local.Core?.Services.Settings ?? RemoteDefaults.Settings;
 
     public override bool IsResponsibleFor(Address remote) => true;
 
@@ -164,7 +162,7 @@ internal sealed class TcpTransport : Transport, IDisposable
                 _local.Core?.RefusedDialers.Add(new(address, Uid: 0, claimed, refusal.Text));
             if (first is null)
                 return;
-            if (!_inbound.TryAdd(host, Limits.MaximumInboundConnectionsPerHost, Limits.MaximumInboundConnections))
+            if (!TryCount(host))
             {
                 Warn(source, "is refused because of actor-udp.maximum-inbound-connections, or the limit for each host.");
                 return;
@@ -182,11 +180,17 @@ internal sealed class TcpTransport : Transport, IDisposable
         }
     }
 
+    // DotNetty has no limits. Without TLS, they would protect nothing, because anybody may send any message.
+    private bool TryCount(ulong host) => _tls?.Settings is { } limits
+        ? _inbound.TryAdd(host, limits.MaximumInboundConnectionsPerHost, limits.MaximumInboundConnections)
+        : _inbound.TryAdd(host, int.MaxValue, int.MaxValue);
+
     private async Task<TcpGreeting> GreetAsync(Stream network, ulong host, PeerAddress source)
     {
         using var limit = NewLimit();
         var displaced = new TaskCompletionSource();
-        _dialers.Add(host, displaced.SetResult);
+        if (_tls is not null)
+            _dialers.Add(host, displaced.SetResult);
         var greeting = TcpGreeting.ReadAsync(network, source, _tls, Settings.Frames, _local.Core, limit.Token);
         if (await Task.WhenAny(greeting, displaced.Task).ConfigureAwait(false) != greeting)
             await limit.CancelAsync().ConfigureAwait(false);

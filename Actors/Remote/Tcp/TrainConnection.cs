@@ -6,13 +6,11 @@ namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
 /// A TCP connection of Akka's remoting that also carries <see cref="TrainFrames"/>, if the first frames of both ends offer that. Akka
-/// doesn't see those, which saves most copies of each byte. It still opens, uses and ends the connection. If the first frame
-/// asks for a shortcut, the connection ends for Akka, and a <see cref="ShortcutReader"/> gets it. Thread-safe.
+/// doesn't see those, which saves most copies of each byte. It still opens, uses and ends the connection. Thread-safe.
 /// </summary>
 internal sealed class TrainConnection : AssociationHandle, IHandleEventListener, ITrainCarrier
 {
     private readonly AssociationHandle _inner;
-    private readonly Shortcuts _shortcuts;
     private readonly AkkaSocket _socket;
     private readonly long _maximumFrame;
     private readonly Address? _dialed;
@@ -24,22 +22,20 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
     // The node at the other end, if it has offered trains.
     private volatile Address? _peer;
     private volatile int _frameLimit;
-    private volatile ShortcutEnd? _shortcut;
 
     // Only for the thread that reads.
     private bool _hasRead;
     private (IDatagramHandler Router, ActorAddress Source)? _route;
 
     /// <param name="inner">The connection.</param>
-    /// <param name="node">Has the parts that send and get the datagrams.</param>
+    /// <param name="socket">Sends and gets the datagrams.</param>
     /// <param name="maximumFrame">The largest frame that this node reads.</param>
     /// <param name="dialed">The address that this node has dialed. Null: it has accepted the connection.</param>
-    public TrainConnection(AssociationHandle inner, TcpReplacement node, long maximumFrame, Address? dialed)
+    public TrainConnection(AssociationHandle inner, AkkaSocket socket, long maximumFrame, Address? dialed)
         : base(inner.LocalAddress, inner.RemoteAddress)
     {
         _inner = inner;
-        _shortcuts = node.Shortcuts;
-        _socket = node.Socket;
+        _socket = socket;
         _maximumFrame = maximumFrame;
         _dialed = dialed;
         ReadHandlerSource.Task.ContinueWith(
@@ -67,11 +63,6 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
 
     public void Notify(IHandleEvent ev)
     {
-        if (_shortcut is { } shortcut)
-        {
-            shortcut.Notify(ev);
-            return;
-        }
         if (ev is Disassociated)
             End();
         if (ev is not InboundPayload { Payload: var payload } || !TryTake(payload))
@@ -82,8 +73,7 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
     public override void Disassociate()
     {
         End();
-        if (_shortcut is null)
-            _inner.Disassociate();
+        _inner.Disassociate();
     }
 
     private void BeginReading(IHandleEventListener akka)
@@ -95,7 +85,10 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
     private bool TryTake(ByteString payload)
     {
         if (!_hasRead)
-            return TryTakeFirst(payload);
+        {
+            ReadOffer(payload);
+            return false;
+        }
         if (_peer is not { } peer || !TrainFrames.IsTrain(payload.Span))
             return false;
         _route ??= _socket.TryRoute(peer, this);
@@ -104,23 +97,13 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
         return true;
     }
 
-    private bool TryTakeFirst(ByteString first)
+    private void ReadOffer(ByteString first)
     {
         _hasRead = true;
-        if (!IsDialed && ShortcutFrames.RequestIn(first) is { } connectionId)
-        {
-            _shortcut = _shortcuts.TryAccept(connectionId, _inner);
-
-            // Akka then closes a connection that wasn't accepted.
-            _akka!.Notify(new Disassociated(DisassociateInfo.Unknown));
-            return true;
-        }
-        if (TrainFrames.OfferIn(first) is { } maximumFrame)
-        {
-            _frameLimit = TrainFrames.LimitFor(maximumFrame);
-            _peer = PeerIn(first);
-        }
-        return false;
+        if (TrainFrames.OfferIn(first) is not { } maximumFrame)
+            return;
+        _frameLimit = TrainFrames.LimitFor(maximumFrame);
+        _peer = PeerIn(first);
     }
 
     private Address? PeerIn(ByteString first)

@@ -21,7 +21,6 @@ internal sealed class TrainTransport : Transport, IWrappingTransport
         const BindingFlags Flags = BindingFlags.Instance | BindingFlags.Public | BindingFlags.DoNotWrapExceptions;
         Inner = (Transport)Activator.CreateInstance(type, Flags, binder: null, [system, config], culture: null)!;
         _node = TcpReplacement.Of(system)!;
-        _node.Shortcuts.Transport = Inner;
         System = system;
         Config = config;
     }
@@ -36,11 +35,7 @@ internal sealed class TrainTransport : Transport, IWrappingTransport
 
     public override Task<bool> ManagementCommand(object message) => Inner.ManagementCommand(message);
 
-    public override async Task<bool> Shutdown()
-    {
-        await _node.Shortcuts.CloseAsync().ConfigureAwait(false);
-        return await Inner.Shutdown().ConfigureAwait(false);
-    }
+    public override Task<bool> Shutdown() => Inner.Shutdown();
 
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
@@ -58,7 +53,8 @@ internal sealed class TrainTransport : Transport, IWrappingTransport
         return (address, akka);
     }
 
-    private TrainConnection Wrap(AssociationHandle connection, Address? dialed) => new(connection, _node, MaximumPayloadBytes, dialed);
+    private TrainConnection Wrap(AssociationHandle connection, Address? dialed) =>
+        new(connection, _node.Socket, MaximumPayloadBytes, dialed);
 
     private sealed class Acceptor(IAssociationEventListener akka, TrainTransport owner) : IAssociationEventListener
     {

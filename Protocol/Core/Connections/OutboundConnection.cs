@@ -355,6 +355,9 @@ internal sealed partial class OutboundConnection
         _dialer.VerifyPath(now.Value);
     }
 
+    /// <inheritdoc cref="ICongestionController.OnPathKind"/>
+    public void OnPathKind(bool isStream) => _session?.OnPathKind(isStream);
+
     /// <summary>A dial continues on a path that works. Its next Hello doesn't wait for the interval of the last path.</summary>
     /// <param name="now">The current time.</param>
     public void OnPathFound(MonotonicNanos now)

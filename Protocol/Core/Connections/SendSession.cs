@@ -82,7 +82,6 @@ internal sealed class SendSession
     private CloseReason? _closeReason;
     private long _closeAt = Deadline.Never;
     private long _releaseAt;
-    private bool _awaitsEmptyFlight;
 
     public SendSession(ProtocolSettings settings, SendLanes lanes, SessionTerms terms, ulong epoch, long now)
     {
@@ -160,10 +159,6 @@ internal sealed class SendSession
 
     /// <summary>The same for <see cref="UndeliveredSince"/>.</summary>
     public long DeliveryOverdueAt => OverdueAfter(UndeliveredSince);
-
-    public Transfer Transfer => new(
-        _loss.Delivered, _lanes.HasSendable, _loss.BytesInFlight > 0,
-        IsOnEthernet: _datagramSize <= EthernetPayload && _rtt.Minimum < RttEstimator.LocalPath);
 
     // The window and the rate don't change within a burst, so the controller is only asked at its beginning.
     private bool MayContinueBurst
@@ -287,22 +282,18 @@ internal sealed class SendSession
     /// <summary>Datagrams take another path from now on.</summary>
     /// <param name="datagramSize">The size of its datagrams; 0: not known.</param>
     /// <param name="now">The current time.</param>
-    public void OnPathChanged(int datagramSize, long now) => ChangePath(datagramSize, hasLastEnded: false, now);
-
-    /// <summary>Like <see cref="OnPathChanged"/>, but nothing more arrives on the last path.</summary>
-    public void OnPathReplaced(int datagramSize, long now) => ChangePath(datagramSize, hasLastEnded: true, now);
+    public void OnPathChanged(int datagramSize, long now)
+    {
+        _mtu.Restart(datagramSize, now);
+        ChooseDatagramSize(now);
+        if (_mtu.IsKnown && now >= DeliveryOverdueAt)
+            BeginAnew(now);
+        _ladder.Restart();
+        _throttle.OnOutage();
+    }
 
     /// <inheritdoc cref="ICongestionController.OnPathKind"/>
     public void OnPathKind(bool isStream) => _congestion.OnPathKind(isStream);
-
-    /// <summary>Whether only control data is sent while datagrams are in flight.</summary>
-    public void AwaitEmptyFlight(bool awaits)
-    {
-        // The peer must not delay its last acknowledgement.
-        if (awaits && !_awaitsEmptyFlight)
-            RequestPing();
-        _awaitsEmptyFlight = awaits;
-    }
 
     /// <summary>This host can't send datagrams of this size.</summary>
     public void OnTooLarge(int size, long now)
@@ -370,16 +361,6 @@ internal sealed class SendSession
         if (isTail)
             _loss.WatchTail(now);
         return packet.Size;
-    }
-
-    private void ChangePath(int datagramSize, bool hasLastEnded, long now)
-    {
-        _mtu.Restart(datagramSize, now);
-        ChooseDatagramSize(now);
-        if (hasLastEnded || (_mtu.IsKnown && now >= DeliveryOverdueAt))
-            BeginAnew(now);
-        _ladder.Restart();
-        _throttle.OnOutage();
     }
 
     private void BeginAnew(long now)
@@ -507,7 +488,7 @@ internal sealed class SendSession
             Admission = !_loss.HasRoom || _lanes.HasControl ? Admission.Nothing : Admission.Control;
             if (!_loss.HasRoom)
                 return Ping();
-            _burstWindow = _awaitsEmptyFlight ? 0 : _congestion.Window;
+            _burstWindow = _congestion.Window;
             if (HasWindow(_burstWindow))
             {
                 if (_pacer.MaySend(now, _congestion, _rtt))

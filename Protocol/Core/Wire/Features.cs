@@ -50,11 +50,7 @@ internal enum Features
     /// <summary>The listener's node asks the proxies of a singleton to hold their messages just before it stops that singleton.</summary>
     LateHold = 0x1000,
 
-    /// <summary>The listener's node accepts shortcuts at Akka's TCP port.</summary>
-    Shortcuts = 0x2000,
-
-    /// <summary>The listener needs a system call for each datagram.</summary>
-    NoBatches = 0x4000,
+    // 0x2000 and 0x4000 must stay clear. Nodes of 0.9.0 would open TCP connections that this version refuses.
 
     /// <summary>The bits that <see cref="HandshakeField.Features"/> carries.</summary>
     Further = ~0x1FF,

@@ -12,20 +12,15 @@ public sealed class TrainSpec : TwoPathsSpec
 {
     private const string Tcp = "actor-udp.path = tcp\n";
 
-    // The nodes of specs have fewer threads for DotNetty, so it stays, as it does where TCP is only the second path.
-    private const string Untuned = """
-        akka.remote.dot-netty.tcp.server-socket-worker-pool { pool-size-min = 2, pool-size-max = 2 }
-        akka.remote.dot-netty.tcp.client-socket-worker-pool { pool-size-min = 2, pool-size-max = 2 }
-
-        """;
+    private const string Tuned = RemoteNode.FewThreads;
 
     private static readonly Address _node = Address.Parse("akka.tcp://s@a:1");
 
     [Theory]
     [InlineData("", true)]
-    [InlineData(Untuned, true)]
-    [InlineData(Untuned + "akka.remote.dot-netty.tcp.maximum-frame-size = 32000b", true)]
-    [InlineData("akka.remote.dot-netty.tcp.maximum-frame-size = 60006b", true)]
+    [InlineData(Tuned, true)]
+    [InlineData("akka.remote.dot-netty.tcp.maximum-frame-size = 32000b", true)]
+    [InlineData(Tuned + "akka.remote.dot-netty.tcp.maximum-frame-size = 60006b", true)]
     [InlineData("actor-udp.maximum-datagram-size = 1200 B", true)]
     [InlineData("akka.remote.use-passive-connections = off", true)]
     [InlineData("akka.remote.dot-netty.tcp.applied-adapters = [gremlin]", false)]
@@ -41,17 +36,19 @@ public sealed class TrainSpec : TwoPathsSpec
     }
 
     [Theory]
-    [InlineData(Tcp + Untuned, true)]
-    [InlineData(Tcp, false)]
-    [InlineData(Untuned, false)]
-    public async Task A_node_that_only_uses_TCP_replaces_DotNetty_unless_that_is_tuned(string settings, bool isReplaced)
+    [InlineData("", true)]
+    [InlineData(Tcp, true)]
+    [InlineData("akka.remote.dot-netty.tcp.applied-adapters = [gremlin]", true)]
+    [InlineData(Tuned, false)]
+    [InlineData(Tcp + Tuned, false)]
+    public async Task A_node_replaces_DotNetty_unless_that_is_tuned(string settings, bool isReplaced)
     {
-        RemoteNode a = Start("a", settings), b = Start("b", Remoting.DotNetty);
+        RemoteNode a = Start("a", settings), b = Start("b", Remoting.DotNetty, settings);
 
         await a.Reaches(b);
         await b.Reaches(a);
 
-        Assert.Equal(isReplaced, TcpReplacement.Of(a.System)!.Shortcuts.Transport is TcpTransport);
+        Assert.Equal(isReplaced, TcpReplacement.Of(a.System)!.IsInUse);
     }
 
     [Fact]
@@ -76,7 +73,7 @@ public sealed class TrainSpec : TwoPathsSpec
 
     [Theory]
     [InlineData("")]
-    [InlineData(Untuned)]
+    [InlineData(Tuned)]
     [Trait("Category", "Slow")]
     public async Task No_message_is_lost_when_the_connection_breaks_and_the_next_one_has_trains_again(string threads)
     {

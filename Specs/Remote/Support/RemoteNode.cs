@@ -6,6 +6,13 @@ namespace ActorUdp.Specs.Remote;
 /// <summary>An actor system that other nodes can reach. Disposing terminates it.</summary>
 internal sealed class RemoteNode : IAsyncDisposable
 {
+    /// <summary>Each thread of DotNetty uses processor time, also while it is idle or ends. A tuned DotNetty isn't replaced.</summary>
+    public const string FewThreads = """
+        akka.remote.dot-netty.tcp.server-socket-worker-pool { pool-size-min = 1, pool-size-max = 1 }
+        akka.remote.dot-netty.tcp.client-socket-worker-pool { pool-size-min = 1, pool-size-max = 1 }
+
+        """;
+
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     private readonly AkkaTestKit _kit;
@@ -57,7 +64,7 @@ internal sealed class RemoteNode : IAsyncDisposable
             _ => $"ActorUdp.Remote.Udp{(isClustered ? "Cluster" : "Remote")}ActorRefProvider, ActorUdp.Remote",
         };
         return ConfigurationFactory.ParseString($$"""
-            {{(remoting == Remoting.Udp ? Harness.TestThreads.Settings : "")}}
+            {{(remoting == Remoting.Udp ? Harness.TestThreads.Settings : FewThreads)}}
             akka {
               loglevel = INFO
               stdout-loglevel = OFF
@@ -66,10 +73,6 @@ internal sealed class RemoteNode : IAsyncDisposable
               remote.dot-netty.tcp {
                 hostname = "127.0.0.1"
                 port = {{(port == 0 ? Ports.Reserve() : port)}}
-
-                # Each thread of DotNetty uses processor time, also while it is idle or ends.
-                server-socket-worker-pool { pool-size-min = 1, pool-size-max = 1 }
-                client-socket-worker-pool { pool-size-min = 1, pool-size-max = 1 }
               }
               cluster.jmx.multi-mbeans-in-same-jvm = on
             }

@@ -15,8 +15,6 @@ internal sealed class LinkFactory(
 
     public Patience Patience => refs.Local.Patience;
 
-    public required IShortcutDialer Shortcuts { get; init; }
-
     public AkkaSocket Socket { get; } = new(refs, akka);
 
     /// <summary>The open questions whether a node has ActorUdp.</summary>

@@ -26,14 +26,21 @@ internal sealed class TrainCarriers
     // By identity. Each connection has its own object, although several may claim the same address.
     private readonly ConditionalWeakTable<ActorAddress, ITrainCarrier> _arrivals = [];
 
+    private long _carried;
+
+    /// <summary>The bytes of all trains that connections have taken.</summary>
+    public long Carried => Interlocked.Read(ref _carried);
+
     public ITrainCarrier? Find(Address node) => _used.GetValueOrDefault(node);
 
     /// <summary>Returns false if no connection takes the train.</summary>
     public bool TryWrite(ReadOnlySpan<byte> train, int segment, ActorAddress to)
     {
-        if (_arrivals.TryGetValue(to, out var arrival) && arrival.TryWrite(train, segment))
-            return true;
-        return Find(to.Actor.Path.Address)?.TryWrite(train, segment) == true;
+        var isAnswered = _arrivals.TryGetValue(to, out var arrival) && arrival.TryWrite(train, segment);
+        if (!isAnswered && Find(to.Actor.Path.Address)?.TryWrite(train, segment) != true)
+            return false;
+        Interlocked.Add(ref _carried, train.Length);
+        return true;
     }
 
     /// <summary>Datagrams arrive on a connection. What is sent to this very object is an answer to them.</summary>

@@ -19,8 +19,8 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
     private ulong _openLatch;
     private readonly PriorityQueue<Action, ulong> _afterMarker = new();
 
-    // Knows whether records were added that the lanes haven't been woken for.
-    private DeliveryPace _pace = new();
+    // Whether records were added that the lanes haven't been woken for.
+    private bool _hasNew;
 
     // How many lanes of the dialer's earlier connection haven't delivered their messages, and whether the control lane is one of them.
     private int _earlierLanes;
@@ -55,8 +55,6 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
 
     public SerializerTurn Turn { get; }
 
-    public long NextTimeout => _pace.NextTimeout;
-
     /// <summary>Called by the transport's thread.</summary>
     public void OnMessage(in InboundMessage message)
     {
@@ -68,13 +66,13 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
         }
         var lane = LaneOf(message.Lane).Queue;
         lane.Add(message);
-        _pace.OnMessage(isLarge: !message.Head.IsEmpty && message.Lane != LaneIds.Control);
+        _hasNew = true;
         AddFollowing(lane);
     }
 
-    public void OnBatchEnd(MonotonicNanos now)
+    public void OnBatchEnd()
     {
-        if (_pace.TryPass(Link.Connection.IsTransferring, now.Value))
+        if (_hasNew)
             Publish();
     }
 
@@ -194,7 +192,6 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
         if (messages > 0)
         {
             lane.Add(following.Until(length), messages);
-            _pace.OnMessage(isLarge: false);
             Link.Connection.Take(messages, length);
         }
     }
@@ -252,6 +249,7 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
 
     private void Publish()
     {
+        _hasNew = false;
         var messages = 0;
         foreach (var lane in _lanes)
             messages += lane?.Publish() ?? 0;

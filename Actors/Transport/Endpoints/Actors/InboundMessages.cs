@@ -22,9 +22,6 @@ internal sealed class InboundMessages(InboundLink link, MessageDecoder channels,
     /// <inheritdoc cref="MessageDecoder.IsPostponed"/>
     public bool IsPostponed => channels.IsPostponed;
 
-    /// <inheritdoc cref="IAkkaReceiver.NextTimeout"/>
-    public long NextTimeout => _akka?.NextTimeout ?? Deadline.Never;
-
     /// <summary>A turn begins. Passes on what the last one has left, also before a restart.</summary>
     public void BeginTurn()
     {
@@ -57,7 +54,7 @@ internal sealed class InboundMessages(InboundLink link, MessageDecoder channels,
     }
 
     /// <inheritdoc cref="IAkkaReceiver.OnBatchEnd"/>
-    public void OnBatchEnd(MonotonicNanos now) => _akka?.OnBatchEnd(now);
+    public void OnBatchEnd() => _akka?.OnBatchEnd();
 
     /// <inheritdoc cref="IAkkaReceiver.OnEnded"/>
     public void OnEnded() => _akka?.OnEnded();

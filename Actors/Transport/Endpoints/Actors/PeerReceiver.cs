@@ -49,7 +49,7 @@ internal sealed class PeerReceiver(
         // 4. Let other threads see the result.
         if (_link.Publish())
             outbound.OnFlowMoved(_link);
-        messages.OnBatchEnd(now);
+        messages.OnBatchEnd();
 
         // 5. Do what is due, and send the acknowledgements.
         if (connection.NextTimeout <= now)
@@ -72,7 +72,7 @@ internal sealed class PeerReceiver(
         }
         if (more)
             _link.Wake();
-        _link.Deadline.Move(NextTurn(connection, now));
+        _link.Deadline.Move(_heldBack is null ? connection.NextTimeout : _retry.Next(now));
     }
 
     protected override void Close(CloseLink close)
@@ -86,18 +86,11 @@ internal sealed class PeerReceiver(
 
     protected override void OnEnded()
     {
-        messages.OnBatchEnd(Services.Clock.Now);
+        messages.OnBatchEnd();
         inbound.Remove(_link);
         outbound.OnFlowEnded(_link);
         _link.Inbox.Close();
         messages.OnEnded();
-    }
-
-    private MonotonicNanos? NextTurn(InboundConnection connection, MonotonicNanos now)
-    {
-        var ofConnection = _heldBack is null ? connection.NextTimeout : _retry.Next(now);
-        var next = Math.Min(ofConnection?.Value ?? Deadline.Never, messages.NextTimeout);
-        return next == Deadline.Never ? null : new(next);
     }
 
     /// <summary>Returns true if datagrams may be left when the turn's time is over.</summary>

@@ -5,14 +5,11 @@ namespace ActorUdp.Endpoints;
 /// <summary>Takes Akka's messages from one connection. Only its receiver actor calls it.</summary>
 internal interface IAkkaReceiver
 {
-    /// <summary>When <see cref="OnBatchEnd"/> must be called again, or <see cref="Deadline.Never"/>.</summary>
-    long NextTimeout { get; }
-
     /// <summary>A message has arrived. Its bytes are valid only during the call.</summary>
     void OnMessage(in InboundMessage message);
 
     /// <summary>The turn has processed all received datagrams, so their messages can be passed on together.</summary>
-    void OnBatchEnd(MonotonicNanos now);
+    void OnBatchEnd();
 
     /// <summary>The connection has ended, or the peer has closed it. May be called again.</summary>
     void OnEnded();

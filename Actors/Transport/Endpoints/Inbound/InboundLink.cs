@@ -17,7 +17,6 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     private SocketBudget.Seat _seat;
     private long _heardAt = long.MinValue / 2;
     private int _stuckSenders;
-    private IDisposable? _shortcut;
 
     public InboundLink(
         NodeServices services, EndpointThreads threads, EndpointThread? thread, InboundLinks links, InboundConnection connection)
@@ -136,9 +135,6 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
 
     /// <summary>Returns the destination of the requested Welcome and clears the request; null if there is none.</summary>
     public ArrivalPath? TakeWelcomeRequest() => Interlocked.Exchange(ref _welcomeRequest, null);
-
-    /// <summary>Closes the last shortcut of this connection, and keeps the next one. Any thread.</summary>
-    public void ReplaceShortcut(IDisposable? next) => Interlocked.Exchange(ref _shortcut, next)?.Dispose();
 
     /// <summary>A sender begins (1) or stops (-1) being stuck on the flow. Several senders may use it.</summary>
     public void CountStuckSender(int change)

@@ -64,7 +64,6 @@ internal sealed class InboundLinks(
         if (!connections.Remove(link))
             return;
         threads.Release(EndpointKind.Receiver, link.Thread);
-        link.ReplaceShortcut(null);
         lock (_dialers)
         {
             foreach (var name in NamesOf(link))

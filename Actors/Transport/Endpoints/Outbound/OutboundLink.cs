@@ -59,7 +59,6 @@ internal sealed class OutboundLink : EndpointLink
         _gathering = services.Remoting is not null && Thread is not null ? new SendGathering(this) : null;
         AkkaLink = parts.NewAkkaLink(this);
         _secondPath = parts.NewSecondPath(this);
-        Shortcut = parts.Shortcuts is { } dialer ? new Shortcut(this, dialer) : null;
         _dialing = new PeerDialing(new PeerRoute(parts.Patience, services.Clock.Now), _secondPath, Locator.HasHostName);
         Turn = new PeerTurn(Owner, _dialing, services.Protocol, services.Clock.Now);
     }
@@ -89,9 +88,6 @@ internal sealed class OutboundLink : EndpointLink
     public PeerSocket Socket => Owner.Checked(_socket);
 
     public SecondPath SecondPath => Owner.Checked(_secondPath);
-
-    /// <summary>Null without Akka's remoting. It belongs to the sender actor.</summary>
-    public Shortcut? Shortcut { get; }
 
     public PeerLocator Locator { get; }
 
@@ -357,9 +353,6 @@ internal interface ILinkParts
 {
     /// <summary>How long messages wait for a peer that doesn't answer; null: the connection alone decides that.</summary>
     Patience? Patience { get; }
-
-    /// <summary>Null if there are none.</summary>
-    IShortcutDialer? Shortcuts => null;
 
     IAkkaLink? NewAkkaLink(OutboundLink link);
 

@@ -71,10 +71,7 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
         RetryAt = Deadline.Never;
         var isReady = Choose(connection, now);
         connection.HasBatches = _socket?.SendsBatches == true;
-        link.Shortcut?.Poll(connection, now);
-        var hasShortcut = link.Shortcut?.Line is not null;
-        connection.HasBatches &= !hasShortcut;
-        connection.OnPathKind(isStream: hasShortcut || _socket?.IsStream == true);
+        connection.OnPathKind(isStream: _socket?.IsStream == true);
         if (IsOpening)
             link.Dialing.OnSocketDelayed();
         ReportStuck(FindStuckFlow(connection, now));
@@ -129,9 +126,7 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
         {
             _services.Counters.Sent(segment);
         }
-        var error = link.Shortcut?.Line is { } line
-            ? SendOver(line, train, parts, segment, out sent)
-            : _socket!.SendTrain(train, parts, segment, _to, out sent);
+        var error = _socket!.SendTrain(train, parts, segment, _to, out sent);
         if (sent > 0)
             _services.Counters.Sent(sent, (sent + segment - 1) / segment);
         if (Problem?.Reason == UnavailableReason.NoRoute)
@@ -178,7 +173,6 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
     public void Close()
     {
         CloseOwn();
-        link.Shortcut?.Close();
         ReportStuck(null);
         _socket = null;
         _secondPath = null;
@@ -187,15 +181,6 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
         _next = null;
         Problem = null;
         link.Dialing.OnSocketsClosed();
-    }
-
-    // If the line has closed, a later turn sends the datagrams again.
-    private static SocketError SendOver(IShortcutLine line, Span<byte> train, DatagramParts parts, int segment, out int sent)
-    {
-        parts.CopyTo(train);
-        var isWritten = line.TryWrite(train, segment);
-        sent = isWritten ? train.Length : 0;
-        return isWritten ? SocketError.Success : SocketError.Shutdown;
     }
 
     private bool Choose(OutboundConnection connection, MonotonicNanos now)
