@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using System.Xml.Linq;
 
 namespace ActorUdp.Install;
 
@@ -6,8 +7,6 @@ namespace ActorUdp.Install;
 internal sealed partial class Installation(UserProject project, TextWriter output)
 {
     private const string Source = "ActorUdp", Feed = "actorudp-packages", Command = "ActorUdp.Cli";
-    private const string VersionPattern =
-        @"<Package(Reference|Version)\s+Include=""ActorUdp(\.\w+)*""(\s+\w+=""[^""]*"")*?\s+Version=""(?<value>[^""]*)""";
 
     // They need another package beside them.
     private static readonly string[] _additions = ["ActorUdp.Dashboard", "ActorUdp.FastMessages", "ActorUdp.Hyperion"];
@@ -35,7 +34,8 @@ internal sealed partial class Installation(UserProject project, TextWriter outpu
         var root = AppContext.BaseDirectory;
         while (!File.Exists(Path.Combine(root, "ActorUdp.sln")))
             root = Path.GetDirectoryName(root)!;
-        if (!Tool.Run(root, Path.Combine(root, OperatingSystem.IsWindows() ? "actorudp.cmd" : "actorudp"), "pack", folder).HasSucceeded)
+        var script = Path.Combine(root, OperatingSystem.IsWindows() ? "actorudp.cmd" : "actorudp");
+        if (!Tool.Run(root, script, "pack", folder).IsSuccess)
             throw new InstallException("the packages couldn't be built. Nothing was changed.");
     }
 
@@ -63,10 +63,11 @@ internal sealed partial class Installation(UserProject project, TextWriter outpu
 
         // All projects of a solution need the same version.
         var solution = Path.GetDirectoryName(configuration.Path)!;
-        var others = Directory.EnumerateFiles(solution, "*.??proj", new EnumerationOptions { RecurseSubdirectories = true });
+        var others = Directory.EnumerateFiles(solution, "*.??proj", new EnumerationOptions { RecurseSubdirectories = true })
+            .Where(file => File.ReadAllText(file).Contains(Source, StringComparison.OrdinalIgnoreCase));
         XmlFile[] all =
             [.. others.Select(file => new XmlFile(file)).Prepend(own).Prepend(versions).DistinctBy(file => file.Path)];
-        Array.ForEach(all, file => file.Set(VersionPattern, version));
+        Array.ForEach(all, file => SetVersions(file, version));
 
         var feed = Path.Combine(solution, Feed);
         var isNew = !Directory.Exists(feed);
@@ -75,15 +76,17 @@ internal sealed partial class Installation(UserProject project, TextWriter outpu
         Directory.CreateDirectory(feed);
         Array.ForEach(added, file => File.Copy(Path.Combine(from, Path.GetFileName(file)), file));
         Array.ForEach(changed, file => file.Save());
-        if (Tool.Run(project.Folder, "dotnet", "restore", project.File, "-v", "quiet") is (false, var errors))
+        var restore = Tool.Run(project.Folder, "dotnet", "restore", project.File, "-v", "quiet");
+        if (!restore.IsSuccess)
         {
             Array.ForEach(changed, file => file.Restore());
             Array.ForEach(added, File.Delete);
             if (isNew)
                 Directory.Delete(feed);
             throw new InstallException(
-                $"{errors}The project can't be restored with ActorUdp, so nothing was changed. ActorUdp needs net10.0, and "
-                + "Akka.NET 1.5.75 or a later 1.5 release. ActorUdp.Hosting needs version 10 of the Microsoft.Extensions packages. "
+                $"{restore.StandardOutput}The project can't be restored with ActorUdp, so nothing was changed. "
+                + "ActorUdp needs net10.0, and Akka.NET 1.5.75 or a later 1.5 release. "
+                + "ActorUdp.Hosting needs version 10 of the Microsoft.Extensions packages. "
                 + "With package source mapping, its dependencies need a source, too.");
         }
 
@@ -108,27 +111,57 @@ internal sealed partial class Installation(UserProject project, TextWriter outpu
 
     private void AddSource(XmlFile configuration)
     {
-        if (configuration.Has($@"<add\s+key=""{Source}"""))
-            configuration.Set($@"<add\s+key=""{Source}""\s+value=""(?<value>[^""]*)""", Feed);
-        else
-            configuration.AddTo("packageSources", containing: "", $"<add key=\"{Source}\" value=\"{Feed}\" />");
+        var sources = Section(configuration, "packageSources");
+        var source = sources.Elements("add").FirstOrDefault(element => Has(element, "key", Source));
+        if (source is null)
+            configuration.Add(sources, "add", new("key", Source), new("value", Feed));
+        else if (!Has(source, "value", Feed))
+            source.SetAttributeValue("value", Feed);
 
         // If any file maps packages to sources, NuGet only uses sources with a pattern.
-        if (project.Configurations.Any(file => new XmlFile(file).Has(@"<packageSource\s"))
-            && !configuration.Has($@"<packageSource\s+key=""{Source}"""))
+        var needsPattern = project.Configurations.Any(file => new XmlFile(file).All("packageSource").Any());
+        if (!needsPattern || configuration.All("packageSource").Any(element => Has(element, "key", Source)))
+            return;
+        var mapping = Section(configuration, "packageSourceMapping");
+        var patterns = configuration.Add(mapping, "packageSource", new XAttribute("key", Source));
+        configuration.Add(patterns, "package", new XAttribute("pattern", $"{Source}*"));
+    }
+
+    /// <summary>The version stays empty until <see cref="SetVersions"/>.</summary>
+    private void AddPackage(string id, XmlFile own, XmlFile versions)
+    {
+        var isCentral = own != versions;
+        if (!project.Packages.Contains(id, StringComparer.OrdinalIgnoreCase))
+            AddItem(own, "PackageReference", id).SetAttributeValue("Version", isCentral ? null : "");
+        if (isCentral && !versions.All("PackageVersion").Any(item => Has(item, "Include", id)))
+            AddItem(versions, "PackageVersion", id).SetAttributeValue("Version", "");
+    }
+
+    private static XElement AddItem(XmlFile file, string kind, string id)
+    {
+        // A group with attributes may have a condition, or a label that doesn't fit.
+        var groups = file.All(kind).Select(item => item.Parent!);
+        var group = groups.FirstOrDefault(group => group.Parent == file.Root && !group.HasAttributes);
+        return file.Add(group ?? file.Add(file.Root, "ItemGroup"), kind, new XAttribute("Include", id));
+    }
+
+    private static void SetVersions(XmlFile file, string version)
+    {
+        var items = file.All("PackageReference").Concat(file.All("PackageVersion"));
+        foreach (var item in items.Where(item => OwnId().IsMatch((string?)item.Attribute("Include") ?? "")))
         {
-            configuration.AddTo(
-                "packageSourceMapping", containing: "",
-                $"<packageSource key=\"{Source}\">", $"\t<package pattern=\"{Source}*\" />", "</packageSource>");
+            if (item.Attribute("Version") is { } attribute && attribute.Value != version)
+                attribute.Value = version;
+            if (item.Element(item.Name.Namespace + "Version") is { } element && element.Value != version)
+                element.Value = version;
         }
     }
 
-    private void AddPackage(string id, XmlFile own, XmlFile versions)
-    {
-        var version = own == versions ? " Version=\"\"" : "";
-        if (!project.Packages.Contains(id, StringComparer.OrdinalIgnoreCase))
-            own.AddTo("ItemGroup", "<PackageReference", $"<PackageReference Include=\"{id}\"{version} />");
-        if (own != versions && !versions.Has($"<PackageVersion\\s+Include=\"{Regex.Escape(id)}\""))
-            versions.AddTo("ItemGroup", "<PackageVersion", $"<PackageVersion Include=\"{id}\" Version=\"\" />");
-    }
+    [GeneratedRegex(@"^ActorUdp(\.\w+)*$", RegexOptions.IgnoreCase)]
+    private static partial Regex OwnId();
+
+    private static XElement Section(XmlFile file, string name) => file.All(name).FirstOrDefault() ?? file.Add(file.Root, name);
+
+    private static bool Has(XElement element, string attribute, string value) =>
+        value.Equals((string?)element.Attribute(attribute), StringComparison.OrdinalIgnoreCase);
 }

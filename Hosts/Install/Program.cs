@@ -1,38 +1,48 @@
+using System.CommandLine;
+using System.CommandLine.Help;
+using System.CommandLine.Invocation;
+using System.CommandLine.Parsing;
 using ActorUdp.Install;
 
-const string Usage = """
-    Usage: actorudp install PROJECT [PACKAGE…] [--from FOLDER]
+const int WrongUsage = 2;
+const string Description =
+    "Builds the packages into the folder actorudp-packages of your solution, adds that to nuget.config, and adds packages to a "
+    + "project. Run it again to upgrade. If the project can't be restored afterwards, nothing is changed.";
 
-    Builds the packages into the folder actorudp-packages of your solution, adds that to nuget.config, and adds packages to a
-    project. Run it again to upgrade. If the project can't be restored afterwards, nothing is changed.
+var project = new Argument<string>("PROJECT") { Description = "A project file, or a folder with one." };
+var packages = new Argument<string[]>("PACKAGE")
+{
+    Description = "Further packages. The main one is ActorUdp.Hosting, or ActorUdp.Remote if the project has Akka without Hosting.",
+    Arity = ArgumentArity.ZeroOrMore,
+};
+var from = new Option<DirectoryInfo>("--from")
+{
+    Description = "Takes the packages that `actorudp pack FOLDER` has built.",
+    HelpName = "FOLDER",
+};
+var install = new Command("install", Description) { project, packages, from };
+install.Validators.Add(result =>
+{
+    // The parser takes an unknown option for an argument.
+    var words = result.Children.OfType<ArgumentResult>().SelectMany(argument => argument.Tokens);
+    foreach (var unknown in words.Where(word => word.Value.StartsWith('-')))
+        result.AddError($"Unknown option '{unknown}'.");
+});
+install.SetAction(parsed =>
+{
+    try
+    {
+        var installation = new Installation(UserProject.At(parsed.GetRequiredValue(project)), Console.Out);
+        installation.Run(parsed.GetValue(packages) ?? [], parsed.GetValue(from)?.FullName);
+        return 0;
+    }
+    catch (Exception e) when (e is InstallException or IOException or UnauthorizedAccessException)
+    {
+        Console.Error.WriteLine($"actorudp: {e.Message}");
+        return 1;
+    }
+});
 
-      PROJECT        A project file, or a folder with one.
-      PACKAGE        Further packages. The main one is ActorUdp.Hosting,
-                     or ActorUdp.Remote if the project has Akka without Hosting.
-      --from FOLDER  Takes the packages that `actorudp pack FOLDER` has built.
-    """;
-
-// The first argument is the verb.
-var arguments = args.Skip(1).ToList();
-string? from = null;
-if (arguments.IndexOf("--from") is >= 0 and var at && at + 1 < arguments.Count)
-{
-    from = arguments[at + 1];
-    arguments.RemoveRange(at, 2);
-}
-if (arguments is [] || arguments.Exists(argument => argument.StartsWith('-')))
-{
-    var isHelp = arguments is ["--help" or "-h"];
-    (isHelp ? Console.Out : Console.Error).WriteLine(Usage);
-    return isHelp ? 0 : 2;
-}
-try
-{
-    new Installation(UserProject.At(arguments[0]), Console.Out).Run(arguments[1..], from);
-    return 0;
-}
-catch (Exception e) when (e is InstallException or IOException or UnauthorizedAccessException)
-{
-    Console.Error.WriteLine($"actorudp: {e.Message}");
-    return 1;
-}
+var line = new Command("actorudp") { new HelpOption(), install }.Parse(args);
+var exitCode = line.Invoke();
+return line.Action is ParseErrorAction ? WrongUsage : exitCode;

@@ -1,20 +1,15 @@
-using System.Diagnostics;
+using CliWrap;
+using CliWrap.Buffered;
 
 namespace ActorUdp.Install;
 
-/// <summary>The message says what is wrong, and what to do.</summary>
-internal sealed class InstallException(string message) : Exception(message);
-
-/// <summary>Runs other programs. Their stderr is that of this process.</summary>
+/// <summary>Runs other programs. Their stderr is also that of this process.</summary>
 internal static class Tool
 {
-    /// <returns>Their stdout.</returns>
-    public static (bool HasSucceeded, string Output) Run(string folder, string program, params string[] arguments)
-    {
-        using var process = Process.Start(
-            new ProcessStartInfo(program, arguments) { WorkingDirectory = folder, RedirectStandardOutput = true })!;
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        return (process.ExitCode == 0, output);
-    }
+    public static BufferedCommandResult Run(string folder, string program, params string[] arguments) => new Command(program)
+        .WithArguments(arguments)
+        .WithWorkingDirectory(folder)
+        .WithValidation(CommandResultValidation.None)
+        .WithStandardErrorPipe(PipeTarget.ToDelegate(line => Console.Error.WriteLine(line)))
+        .ExecuteBufferedAsync().GetAwaiter().GetResult();
 }

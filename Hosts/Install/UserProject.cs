@@ -41,10 +41,11 @@ internal sealed record UserProject(string File, string? Versions, string[] Packa
         if (!file.EndsWith("proj", StringComparison.OrdinalIgnoreCase))
             throw new InstallException($"{path} isn't a project. Name the project file that starts the actor system.");
         var folder = Path.GetDirectoryName(file)!;
-        var (isValid, json) = Tool.Run(
+        var evaluation = Tool.Run(
             folder, "dotnet", "msbuild", file, "-getItem:PackageReference",
             "-getProperty:ManagePackageVersionsCentrally,DirectoryPackagesPropsPath");
-        if (!isValid)
+        var json = evaluation.StandardOutput;
+        if (!evaluation.IsSuccess)
             throw new InstallException($"MSBuild can't read {file}.\n{json}".TrimEnd());
         var project = JsonNode.Parse(json[json.IndexOf('{', StringComparison.Ordinal)..])!;
         var isCentral = "true".Equals(
@@ -54,7 +55,7 @@ internal sealed record UserProject(string File, string? Versions, string[] Packa
             isCentral
                 && (string?)project["Properties"]!["DirectoryPackagesPropsPath"] is { Length: > 0 } versions ? versions : null,
             [.. project["Items"]!["PackageReference"]!.AsArray().Select(item => (string)item!["Identity"]!)],
-            [.. Tool.Run(folder, "dotnet", "nuget", "config", "paths").Output
+            [.. Tool.Run(folder, "dotnet", "nuget", "config", "paths").StandardOutput
                 .Split('\n', StringSplitOptions.TrimEntries).Where(System.IO.File.Exists)]);
     }
 

@@ -1,17 +1,19 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using System.Xml;
+using System.Xml.Linq;
 
 namespace ActorUdp.Install;
 
-/// <summary>
-/// An XML file of the user. Changes are made in its text, so that its layout, comments, line ends and encoding stay as they are.
-/// </summary>
-internal sealed partial class XmlFile
+/// <summary>An XML file of the user. It keeps its comments, indentation, line ends and encoding.</summary>
+internal sealed class XmlFile
 {
     private readonly byte[]? _original;
     private readonly Encoding _encoding;
-    private readonly string _originalText = "";
-    private string _text;
+    private readonly XDocument _document;
+
+    // MSBuild also reads files that declare a code page.
+    static XmlFile() => Encoding.RegisterProvider(CodePagesEncodingProvider.Instance);
 
     /// <param name="path">The file.</param>
     /// <param name="empty">Its content if it doesn't exist.</param>
@@ -19,51 +21,56 @@ internal sealed partial class XmlFile
     {
         Path = path;
         _original = File.Exists(path) ? File.ReadAllBytes(path) : null;
-
-        // Without a byte order mark, Latin-1 keeps each byte, whatever the encoding is.
-        using var reader = new StreamReader(new MemoryStream(_original ?? []), Encoding.Latin1);
-        _text = _original is null ? empty : _originalText = reader.ReadToEnd();
-        _encoding = reader.CurrentEncoding;
+        try
+        {
+            // Unlike other readers, this one keeps line ends, and tells the encoding.
+            var content = new MemoryStream(_original ?? Encoding.UTF8.GetBytes(empty));
+            using var reader = new XmlTextReader(content) { DtdProcessing = DtdProcessing.Prohibit };
+            reader.Read();
+            _encoding = reader.Encoding!;
+            _document = XDocument.Load(reader);
+        }
+        catch (XmlException e)
+        {
+            throw new InstallException($"{path} is XML with a mistake, so nothing was changed. {e.Message}");
+        }
+        _document.Changed += (_, _) => HasChanged = true;
     }
 
     public string Path { get; }
 
-    public bool HasChanged => _text != _originalText;
+    public bool HasChanged { get; private set; }
 
-    private string LineEnd => _text.Contains("\r\n", StringComparison.Ordinal) ? "\r\n" : "\n";
+    public XElement Root => _document.Root!;
 
-    // With spaces instead of comments, so that positions are the same.
-    private string Code => Comment().Replace(_text, comment => new string(' ', comment.Length));
+    /// <summary>The line end and indentation before the children of the root.</summary>
+    private string FirstLevel => Root.Elements().Select(BreakBefore).FirstOrDefault(text => text.Length > 0) ?? "\n  ";
 
-    private string Step => Indentation().Match(_text) is { Success: true } first ? first.Groups[1].Value : "  ";
+    /// <summary>All elements with a name, in any namespace.</summary>
+    public IEnumerable<XElement> All(string name) => Root.Descendants().Where(element => element.Name.LocalName == name);
 
-    public bool Has(string pattern) => Find(pattern).Success;
-
-    /// <summary>Replaces the group "value" of each match.</summary>
-    public void Set(string pattern, string value)
+    /// <summary>Adds an element at the end of another one, on a line of its own.</summary>
+    /// <returns>The new element.</returns>
+    public XElement Add(XElement parent, string name, params XAttribute[] attributes)
     {
-        foreach (var found in Regex.Matches(Code, pattern, RegexOptions.IgnoreCase).Select(match => match.Groups["value"]).Reverse())
-            _text = _text.Remove(found.Index, found.Length).Insert(found.Index, value);
+        var step = FirstLevel.TrimStart('\r', '\n');
+        var outer = FirstLevel[..^step.Length] + string.Concat(parent.Ancestors().Select(_ => step));
+        if (parent.LastNode is not XText)
+            parent.Add(new XText(outer));
+        var element = new XElement(parent.Name.Namespace + name, attributes);
+        parent.LastNode!.AddBeforeSelf(new XText(outer + step), element);
+        return element;
     }
 
-    /// <summary>Adds lines at the end of an element. A tab at the beginning of a line stands for one level.</summary>
-    /// <param name="name">The name of the element. If the file has none that fits, it is added to the root.</param>
-    /// <param name="containing">What the element must contain. It must not have attributes, such as a condition.</param>
-    /// <param name="lines">The lines.</param>
-    public void AddTo(string name, string containing, params string[] lines)
+    public void Save()
     {
-        if (Find($@"<{name}\s*(?<value>/>)") is { Success: true } empty && containing.Length == 0)
-            Set($@"<{name}(?<value>\s*/>)", $">{LineEnd}{IndentationAt(empty.Index)}</{name}>");
-        var element = Find($@"<{name}\s*>(?:(?!</{name}).)*?{containing}.*?(?<end></{name}\s*>)");
-        if (element.Success)
-            Insert(element.Groups["end"].Index, lines);
-        else if (Find(@"</[\w.]+\s*>\s*\z") is { Success: true } root)
-            Insert(root.Index, [$"<{name}>", .. lines.Select(line => $"\t{line}"), $"</{name}>"]);
-        else
-            throw new InstallException($"{Path} has no closing tag at its end.");
+        var text = new StringBuilder(_document.Declaration?.ToString());
+        var settings = new XmlWriterSettings { OmitXmlDeclaration = true, NewLineHandling = NewLineHandling.None };
+        using (var writer = XmlWriter.Create(text, settings))
+            _document.Save(writer);
+        var mark = _original.AsSpan().StartsWith(_encoding.Preamble) ? _encoding.Preamble : [];
+        File.WriteAllBytes(Path, [.. mark, .. _encoding.GetBytes(text.ToString())]);
     }
-
-    public void Save() => File.WriteAllText(Path, _text, _encoding);
 
     public void Restore()
     {
@@ -73,24 +80,7 @@ internal sealed partial class XmlFile
             File.WriteAllBytes(Path, _original);
     }
 
-    [GeneratedRegex("<!--.*?-->", RegexOptions.Singleline)]
-    private static partial Regex Comment();
-
-    [GeneratedRegex(@"\n([ \t]+)<")]
-    private static partial Regex Indentation();
-
-    private Match Find(string pattern) => Regex.Match(Code, pattern, RegexOptions.IgnoreCase | RegexOptions.Singleline);
-
-    private string IndentationAt(int position) =>
-        string.Concat(_text[(_text.LastIndexOf('\n', position) + 1)..position].TakeWhile(c => c is ' ' or '\t'));
-
-    private void Insert(int closingTag, string[] lines)
-    {
-        var outer = IndentationAt(closingTag);
-        var added = string.Concat(
-            lines.Select(line => $"{outer}{Step}{line.Replace("\t", Step, StringComparison.Ordinal)}{LineEnd}"));
-        var beginsLine = closingTag - outer.Length == _text.LastIndexOf('\n', closingTag) + 1;
-        _text = beginsLine ? _text.Insert(closingTag - outer.Length, added) : _text.Insert(
-            closingTag, $"{LineEnd}{added}{outer}");
-    }
+    // Without empty lines. Empty if the element doesn't begin a line.
+    private static string BreakBefore(XElement element) =>
+        Regex.Match((element.PreviousNode as XText)?.Value ?? "", @"\r?\n[ \t]*\z").Value;
 }

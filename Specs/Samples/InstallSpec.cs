@@ -14,17 +14,17 @@ public sealed class InstallSpec : IDisposable
         <configuration>
             <!-- Zoë: <packageSources> </packageSources> -->
             <packageSources>
-                <clear/>
-                <add key="own" value="own"/>
+                <clear />
+                <add key="own" value="own" />
         |        <add key="ActorUdp" value="actorudp-packages" />
             </packageSources>
             <packageSourceMapping>
-                <packageSource key="own"><package pattern="*"/></packageSource>
+                <packageSource key="own"><package pattern="*" /></packageSource>
         |        <packageSource key="ActorUdp">
         |            <package pattern="ActorUdp*" />
         |        </packageSource>
             </packageSourceMapping>
-            <config><add key="globalPackagesFolder" value="cache"/></config>
+            <config><add key="globalPackagesFolder" value="cache" /></config>
         </configuration>
         """;
 
@@ -32,7 +32,7 @@ public sealed class InstallSpec : IDisposable
         <Project>
           <PropertyGroup><ManagePackageVersionsCentrally>true</ManagePackageVersionsCentrally></PropertyGroup>
           <ItemGroup>
-            <PackageVersion Include="Akka.Stub" Version="1.0.0"/>
+            <PackageVersion Include="Akka.Stub" Version="1.0.0" />
         |    <PackageVersion Include="ActorUdp.Remote" Version="0.4.0-dev.1" />
           </ItemGroup>
         </Project>
@@ -43,7 +43,7 @@ public sealed class InstallSpec : IDisposable
         <Project Sdk="Microsoft.NET.Sdk">
           <PropertyGroup><TargetFramework>net10.0</TargetFramework><NuGetAudit>false</NuGetAudit></PropertyGroup>
           <ItemGroup>
-            <PackageReference Include="Akka.Stub"/>
+            <PackageReference Include="Akka.Stub" />
         |    <PackageReference Include="ActorUdp.Remote" />
           </ItemGroup>
         </Project>
@@ -68,10 +68,13 @@ public sealed class InstallSpec : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("\n", false)]
-    [InlineData("\r\n", true)]
-    public void It_only_adds_lines_and_later_only_changes_the_version(string lineEnd, bool hasMark)
+    [InlineData("\n", "utf-8", false)]
+    [InlineData("\r\n", "utf-8", true)]
+    [InlineData("\r\n", "utf-16", true)]
+    [InlineData("\n", "iso-8859-1", false)]
+    public void It_only_adds_lines_and_later_only_changes_the_version(string lineEnd, string encodingName, bool hasMark)
     {
+        var encoding = Encoding.GetEncoding(encodingName);
         (string Name, string Text)[] files =
             [("NuGet.Config", Configuration), ("Directory.Packages.props", Versions), ("App/App.csproj", Project)];
         Pack("own", "Akka.Stub", "1.0.0");
@@ -94,8 +97,27 @@ public sealed class InstallSpec : IDisposable
                 Directory.GetFiles(_folder["actorudp-packages"]).Select(Path.GetFileName).Order(StringComparer.Ordinal));
         }
 
-        byte[] Bytes(IEnumerable<string> lines) =>
-            [.. hasMark ? Encoding.UTF8.Preamble : [], .. Encoding.UTF8.GetBytes(string.Join(lineEnd, lines))];
+        byte[] Bytes(IEnumerable<string> lines)
+        {
+            var text = string.Join(lineEnd, lines).Replace("utf-8", encodingName, StringComparison.Ordinal);
+            return [.. hasMark ? encoding.Preamble : [], .. encoding.GetBytes(text)];
+        }
+    }
+
+    [Theory]
+    [InlineData("<PackageReference Version='0.9.0' Include='ActorUdp.Remote' />")]
+    [InlineData("<PackageReference Include='ActorUdp.Remote'><Version>0.9.0</Version></PackageReference>")]
+    public void Each_spelling_of_a_reference_gets_the_version(string reference)
+    {
+        Directory.CreateDirectory(_folder["App"]);
+        File.WriteAllText(_folder["App/App.csproj"], Empty);
+        File.WriteAllText(_folder["Other.csproj"], $"<Project><ItemGroup>{reference}</ItemGroup></Project>");
+        File.WriteAllText(_folder["nuget.config"], NoSources);
+        Pack("built", "ActorUdp.Hosting", "0.10.0");
+
+        Install(from: "built");
+
+        Assert.Contains("0.10.0", File.ReadAllText(_folder["Other.csproj"]), StringComparison.Ordinal);
     }
 
     [Fact]
