@@ -99,6 +99,18 @@ internal sealed class Trial(CongestionControl control, int seed)
         Figures.AddRange((Figure.RateAfterwards, period.Own[0]), (Figure.WaitAfterwards, period.Wait));
     }
 
+    /// <summary>Four TCP connections use the path for 150 ms during a transfer. The measurement begins when they end.</summary>
+    public void AfterTcpBurst()
+    {
+        AddOwn();
+        Path.Run(2);
+        var flows = Enumerable.Range(0, 4).Select(_ => new KernelFlow(Path)).ToList();
+        Path.Flows.AddRange(flows);
+        Path.Run(0.15);
+        flows.ForEach(flow => flow.IsStopped = true);
+        Figures.Add((Figure.RateAfterwards, Measure(0, 1.5).Own[0]));
+    }
+
     public void Senders()
     {
         Path.Receiver.Buffer = SmallSocket;

@@ -11,17 +11,6 @@ public class ChangingPathSpec
 
     [Fact]
     [Trait("Category", "Slow")]
-    public void A_transfer_recovers_soon_after_a_short_burst_of_other_flows() =>
-        AssertShare(0.8, seed =>
-        {
-            var run = Start(_link, 20, seed, seconds: 2);
-            run.AddFlows(4).Run(0.15);
-            run.EndFlows();
-            return run.Run(1.5);
-        });
-
-    [Fact]
-    [Trait("Category", "Slow")]
     public void A_transfer_adapts_when_a_lossy_path_becomes_longer() =>
         AssertShare(0.6, seed =>
         {

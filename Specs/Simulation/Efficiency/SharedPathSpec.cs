@@ -4,13 +4,11 @@ using ActorUdp.Simulation.Network;
 namespace ActorUdp.Specs.Simulation.Efficiency;
 
 /// <summary>
-/// Paths that are policed or shared. Each seed draws a rate, a queue and a bucket, and the median of three runs counts. The
+/// Paths that are policed, or that nodes share. Each seed draws a rate, a queue and a bucket, and the median of three runs counts. The
 /// variable ACTORUDP_PATH_SEEDS sets the number of seeds; the default is 1.
 /// </summary>
 public class SharedPathSpec
 {
-    private const double Payload = 0.96;
-
     public static TheoryData<double, int> Paths { get; } = DrawPaths();
 
     [Theory]
@@ -25,46 +23,6 @@ public class SharedPathSpec
         runs.AssertMedian(figures => figures.Goodput / rate, 0.9, 1.1);
         runs.AssertMedian(figures => figures.Dropped, 0, 0.05);
         runs.AssertMedian(figures => figures.RequestP99, 0, 30 + 3 * rtt);
-    }
-
-    /// <summary>With a small bucket, the modelled TCP spends its time in timeouts even when it is alone.</summary>
-    [Theory]
-    [Trait("Category", "Slow")]
-    [Trait("Runs", "Audit")]
-    [MemberData(nameof(Paths))]
-    public void Behind_a_policer_a_node_and_a_TCP_flow_each_get_a_quarter(double rtt, int seed)
-    {
-        var (path, rate) = DrawPolicer(Draw(rtt, seed), leastBucketSeconds: 0.1);
-        var runs = new Runs(path, seed, run => Measure(Beside(path, rtt, flows: 1, run), 10));
-
-        runs.AssertMedian(figures => figures.Goodput / rate, 0.25, 1);
-        runs.AssertMedian(figures => figures.Flows[0] / rate, 0.25, 1);
-    }
-
-    [Theory]
-    [Trait("Category", "Slow")]
-    [Trait("Runs", "Audit")]
-    [MemberData(nameof(Paths))]
-    public void Beside_TCP_flows_a_node_gets_its_share_and_afterwards_the_link_with_a_short_queue(double rtt, int seed)
-    {
-        var random = Draw(rtt, seed);
-        var (path, flows) = (DrawLink(random), random.Next(2) == 0 ? 1 : 4);
-        var afterwards = new Dictionary<int, SharedFigures>();
-        var runs = new Runs(path, seed, run =>
-        {
-            var shared = Beside(path, rtt, flows, run);
-            var figures = Measure(shared, 10);
-            shared.EndFlows();
-            shared.Run(5);
-            afterwards[run] = shared.Run(1);
-            return figures;
-        });
-
-        runs.AssertMedian(figures => figures.Goodput / (Payload * path.Bandwidth / (flows + 1)), 0.6, 1.6);
-        runs = new Runs(path, seed, run => afterwards[run]);
-        runs.AssertMedian(figures => figures.Goodput / path.Bandwidth, 0.9, 1);
-        // Up to 4 ms are in flight on purpose if the hosts may be the bottleneck.
-        runs.AssertMedian(figures => figures.RequestP99, 0, 1.5 * rtt + 5);
     }
 
     [Theory]
@@ -207,14 +165,6 @@ public class SharedPathSpec
         var tokens = countsPackets ? rate / SharedRun.Packet + SharedRun.RequestsPerSecond : rate;
         var policer = new Policer(tokens, tokens * Between(random, leastBucketSeconds, 1), countsPackets);
         return (new LinkConditions { Policer = policer, Bandwidth = 250_000_000, Queue = 4 << 20 }, rate);
-    }
-
-    // In every other run, TCP is there first, so the node never sees the path alone.
-    private static SharedRun Beside(LinkConditions path, double rtt, int flows, int run)
-    {
-        var shared = new SharedRun(path, rtt, run);
-        _ = run % 2 == 0 ? shared.AddFlows(flows).Run(1) : shared.AddSender().Run(1);
-        return run % 2 == 0 ? shared.AddSender() : shared.AddFlows(flows);
     }
 
     private static SharedFigures Measure(SharedRun shared, double seconds)

@@ -7,7 +7,7 @@ using ActorUdp.Specs.Simulation.Scenarios;
 namespace ActorUdp.Specs.Simulation.Efficiency;
 
 /// <summary>
-/// Nodes send large messages over one Ethernet path, which TCP flows may share. The first node also sends a small request every
+/// Nodes send large messages over one Ethernet path. The first node also sends a small request every
 /// 2 ms on another lane. Rates are bytes per second.
 /// </summary>
 internal sealed class SharedRun
@@ -25,7 +25,6 @@ internal sealed class SharedRun
     private readonly TwoNodes _nodes;
     private readonly Random _random;
     private readonly List<Func<long>> _senders = [];
-    private readonly List<TcpFlow> _flows = [];
     private readonly List<long> _requestedAt = [];
     private readonly List<long> _latencies = [];
     private int _answered;
@@ -60,22 +59,13 @@ internal sealed class SharedRun
         return this;
     }
 
-    public SharedRun AddFlows(int count)
-    {
-        for (var i = 0; i < count; i++)
-            _flows.Add(new TcpFlow(_nodes.Clock, _nodes.AToB, _random).Start());
-        return this;
-    }
-
-    public void EndFlows() => _flows.ForEach(flow => flow.Stop());
-
     /// <summary>Changes the direction of the large messages.</summary>
     public void Change(Func<LinkConditions, LinkConditions> change) => _nodes.AToB.Conditions = change(_nodes.AToB.Conditions);
 
     /// <summary>Runs for some time, and returns the figures of that time.</summary>
     public SharedFigures Run(double seconds)
     {
-        var (senders, flows) = (_senders.ConvertAll(sender => sender()), _flows.ConvertAll(flow => flow.Delivered));
+        var senders = _senders.ConvertAll(sender => sender());
         var before = _nodes.AToB.Counters;
         _latencies.Clear();
         for (var i = 0; i < seconds * RequestsPerSecond; i++)
@@ -90,7 +80,6 @@ internal sealed class SharedRun
         _latencies.Sort();
         return new SharedFigures(
             [.. _senders.Zip(senders, (sender, start) => (sender() - start) / seconds)],
-            [.. _flows.Zip(flows, (flow, start) => (flow.Delivered - start) / seconds)],
             (double)(after.Overflowed - before.Overflowed) / (after.Offered - before.Offered),
             _latencies.Count == 0 ? seconds * 1e3 : _latencies[(int)(0.99 * _latencies.Count)] / 1e6);
     }
@@ -103,15 +92,14 @@ internal sealed class SharedRun
 }
 
 /// <param name="Senders">The goodput of each node in bytes per second.</param>
-/// <param name="Flows">The goodput of each TCP flow.</param>
 /// <param name="Dropped">The share of the nodes' datagrams that the queue or the policer dropped.</param>
 /// <param name="RequestP99">The delivery time of requests plus the latency of the return path, in milliseconds.</param>
-internal sealed record SharedFigures(double[] Senders, double[] Flows, double Dropped, double RequestP99)
+internal sealed record SharedFigures(double[] Senders, double Dropped, double RequestP99)
 {
     public double Goodput => Senders.Sum();
 
     public override string ToString() =>
-        $"nodes {Rates(Senders)} MB/s, TCP {Rates(Flows)} MB/s, {Dropped * 100:f1} % dropped, requests p99 {RequestP99:f1} ms";
+        $"nodes {Rates(Senders)} MB/s, {Dropped * 100:f1} % dropped, requests p99 {RequestP99:f1} ms";
 
     private static string Rates(double[] rates) => string.Join(" ", rates.DefaultIfEmpty().Select(rate => $"{rate / 1e6:f1}"));
 }
