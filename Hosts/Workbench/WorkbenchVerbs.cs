@@ -22,11 +22,11 @@ internal static class ProcessVerb
     public static Command Create(string name, Func<Task> run)
     {
         var command = new Command(name) { Hidden = true };
-        command.SetAction(_ => Verb.RunAsync(json: false, async _ =>
+        command.Runs(json: null, async (_, _) =>
         {
             await run().ConfigureAwait(false);
             return ExitCode.Success;
-        }));
+        });
         return command;
     }
 }

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace ActorUdp.Configuration;
 
 /// <summary>Reads configuration files. Thread-safe.</summary>
@@ -55,17 +53,16 @@ public static class ConfigurationFile
     /// <summary>Like the other overload, for standard input.</summary>
     internal static string ReadText(Stream stream)
     {
+        // Pipes and devices have no length, and may never end.
         var bytes = new byte[MaximumSize + 1];
         var size = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
         if (size > MaximumSize)
             throw new IOException($"it is larger than {SettingUnits.Format(MaximumSize)}, so it is no configuration");
-        using var reader = new StreamReader(new MemoryStream(bytes, 0, size), Encoding.UTF8);
+        using var reader = new StreamReader(new MemoryStream(bytes, 0, size));
         var text = reader.ReadToEnd();
-        var zeros = text.AsSpan().Count('\0');
-        return zeros == 0 ? text
-            : zeros > text.Length / 3 && zeros < text.Length * 2 / 3
-            ? throw new IOException("this is UTF-16 without a byte-order mark, which .NET can't recognize. Save the file as UTF-8")
-            : throw new IOException("this is a binary file");
+        if (text.Contains('\0'))
+            throw new IOException("this is a binary file, or this is UTF-16 without a byte-order mark. Save the text as UTF-8");
+        return text;
     }
 
     private static T Parse<T>(

@@ -18,9 +18,6 @@ internal sealed class CertificateFolder(string path)
         ? [.. Directory.EnumerateDirectories(path).Where(NodeFolder.Exists).Order(StringComparer.Ordinal).Select(folder => new NodeFolder(folder))]
         : [];
 
-    /// <summary>The authority that issues the next certificates.</summary>
-    public LocalAuthority ReadAuthority() => new(WithKey(ReadAuthorities()));
-
     /// <summary>Issues new certificates, and updates the trusted authorities of all nodes.</summary>
     /// <param name="names">The nodes that get a certificate.</param>
     /// <param name="hosts">

@@ -8,7 +8,7 @@ using Akka.Cluster;
 
 namespace ActorUdp.Cli.Clusters;
 
-/// <summary>Reports to the parent process: the cluster's events, the log, refusals, dead requests and the shutdown.</summary>
+/// <summary>Reports to the parent process: the cluster's events, the log, dead requests and the shutdown.</summary>
 internal static class MemberEvents
 {
     private static readonly string[] _phases =
@@ -24,7 +24,7 @@ internal static class MemberEvents
     public static void Start(ActorSystem system)
     {
         var events = system.ActorOf(Props.Create<Port>(new Action<object>(message => Report(system, message))));
-        Type[] types = [typeof(LogEvent), typeof(MemberEnded), typeof(TlsFailed), typeof(PeerRejected), typeof(AllDeadLetters)];
+        Type[] types = [typeof(LogEvent), typeof(MemberEnded), typeof(AllDeadLetters)];
         foreach (var type in types)
             system.EventStream.Subscribe(events, type);
         Cluster.Get(system).Subscribe(
@@ -50,8 +50,6 @@ internal static class MemberEvents
             Tell(name, $"{member.Address}", member.UniqueAddress.Uid);
         else if (message is MemberEnded ended)
             Tell(name, $"{ended.Member.Address}");
-        else if (message is TlsFailed or PeerRejected)
-            ProcessCommands.Tell(EventLog.ToJson(message)!);
         else if (message is LogEvent entry && entry.LogLevel() >= system.EventStream.LogLevel)
             Tell("Log", entry.Cause is null ? $"{entry.Message}" : $"{entry.Message}: {entry.Cause.Message}");
         else if (message is AllDeadLetters dead && WrappedMessage.Unwrap(dead.Message) is Request)

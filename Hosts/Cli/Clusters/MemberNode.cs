@@ -33,7 +33,7 @@ internal sealed class MemberNode
     {
         Program = () => NodeProcess.ProgramOf<T>(VerbName);
         var verb = new Command(VerbName) { Hidden = true };
-        verb.SetAction(_ => Verb.RunAsync(json: false, _ => new MemberNode().RunAsync()));
+        verb.Runs(json: null, (_, _) => new MemberNode().RunAsync());
         return verb;
     }
 
@@ -64,7 +64,6 @@ internal sealed class MemberNode
                 _system, (string?)command["message"] == nameof(Order) ? Order.Example : new byte[100], TimeOf(command)))
             .On("send-large", command => LargeMessage.SendAsync(_system, (string)command["to"]!, TimeOf(command)))
             .On("paths", _ => PathsOf(_system))
-            .On("certificates", _ => DemoHost.CertificatesOf(_system))
             .On("processor", _ => new JsonObject { ["seconds"] = Environment.CpuUsage.TotalTime.TotalSeconds })
             .On("monitors", _ => MonitorsAsync())
             .On("block", Block)

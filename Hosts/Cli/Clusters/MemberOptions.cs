@@ -22,9 +22,6 @@ internal sealed record MemberOptions(bool UsesActorUdp = true, string Settings =
     /// <summary>Whether Akka.Hosting configures it. Then it leaves the cluster when its stdin ends.</summary>
     public bool IsHosted { get; init; }
 
-    /// <summary>The folder with the certificate of a hosted member. Null: no TLS.</summary>
-    public string? Tls { get; init; }
-
     /// <summary>The path of the <see cref="LedgerFolder"/>. Null: entries aren't kept.</summary>
     public string? Ledger { get; init; }
 

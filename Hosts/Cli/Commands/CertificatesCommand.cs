@@ -55,8 +55,9 @@ internal static class CertificatesCommand
                     result.AddError($"'{Human.Clean(host)}' is neither a host name nor an IP address");
             }
         });
-        command.SetAction(parsed => Verb.RunAsync(parsed.GetValue(json), _ => Task.FromResult(Run(
-            parsed.GetValue(folder)!, parsed.GetValue(nodes)!, parsed.GetValue(hosts)!, parsed.GetValue(newAuthority), parsed.GetValue(json)))));
+        command.Runs(json, parsed => Run(
+            parsed.GetValue(folder)!, parsed.GetValue(nodes)!, parsed.GetValue(hosts)!, parsed.GetValue(newAuthority),
+            parsed.GetValue(json)));
         return command;
     }
 

@@ -23,7 +23,7 @@ internal static class CheckCommand
         {
             files, json,
         };
-        command.SetAction(parsed => Verb.RunAsync(parsed.GetValue(json), _ => Task.FromResult(Run(parsed.GetValue(files)!, parsed.GetValue(json)))));
+        command.Runs(json, parsed => Run(parsed.GetValue(files)!, parsed.GetValue(json)));
         return command;
     }
 

@@ -12,6 +12,9 @@ internal static class CommandRoot
     /// <summary>The name of the command that starts any of these programs.</summary>
     private const string Name = "actorudp";
 
+    /// <summary>How long a verb may still run after Ctrl-C or SIGTERM, for example to deliver its queued messages.</summary>
+    private static readonly TimeSpan _cleanUpLimit = TimeSpan.FromMinutes(1);
+
     /// <summary>Runs the verb that the arguments name.</summary>
     /// <param name="args">The arguments.</param>
     /// <param name="description">The first line of <c>--help</c>.</param>
@@ -35,13 +38,20 @@ internal static class CommandRoot
         }
         if (parsed.Action is ParseErrorAction)
             return ReportErrors(parsed);
-        return await parsed.InvokeAsync(new InvocationConfiguration
-        {
-            // Interrupt handles signals, and Verb handles exceptions.
-            ProcessTerminationTimeout = null,
-            EnableDefaultExceptionHandler = false,
-        }).ConfigureAwait(false);
+        return await InvokeAsync(parsed).ConfigureAwait(false);
     }
+
+    /// <summary>Runs a program without arguments like a verb.</summary>
+    public static Task<int> RunAsync(Func<CancellationToken, Task<int>> program)
+    {
+        var command = new Command(Name);
+        command.Runs(json: null, (_, interrupted) => program(interrupted));
+        return InvokeAsync(command.Parse([]));
+    }
+
+    // Verb handles exceptions.
+    private static Task<int> InvokeAsync(ParseResult parsed) => parsed.InvokeAsync(
+        new InvocationConfiguration { ProcessTerminationTimeout = _cleanUpLimit, EnableDefaultExceptionHandler = false });
 
     private static int ReportErrors(ParseResult parsed)
     {

@@ -27,7 +27,7 @@ internal static class NodeCommand
         {
             listen, name, peers, output, print, dashboard, config, cluster, tls, headers, json,
         };
-        command.SetAction(parsed => Verb.RunAsync(parsed.GetValue(json), interrupt => RunAsync(
+        command.Runs(json, (parsed, interrupted) => RunAsync(
             new HostOptions
             {
                 DefaultName = Environment.MachineName,
@@ -43,12 +43,13 @@ internal static class NodeCommand
             parsed.GetValue(print),
             parsed.GetValue(dashboard),
             parsed.GetValue(json),
-            interrupt)));
+            interrupted));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        HostOptions options, PeerAddress[] peers, string? directory, bool print, int? dashboard, bool json, Interrupt interrupt)
+        HostOptions options, PeerAddress[] peers, string? directory, bool print, int? dashboard, bool json,
+        CancellationToken interrupted)
     {
         var folder = directory is null ? null : OpenFolder(directory);
         var log = new NodeLog(json, print);
@@ -68,8 +69,8 @@ internal static class NodeCommand
         if (server is not null)
             log.Dashboard(server.Urls.Single());
         foreach (var peer in peers)
-            _ = Connect(host, peer, interrupt.Token);
-        await Ended(interrupt.Token, outputGone.Token).ConfigureAwait(false);
+            _ = Connect(host, peer, interrupted);
+        await Ended(interrupted, outputGone.Token).ConfigureAwait(false);
         return outputGone.IsCancellationRequested ? ExitCode.Failure : ExitCode.Success;
     }
 

@@ -42,7 +42,7 @@ internal static class PingCommand
         {
             address, count, interval, size, listen, name, config, cluster, tls, headers, json,
         };
-        command.SetAction(parsed => Verb.RunAsync(parsed.GetValue(json), interrupt => RunAsync(
+        command.Runs(json, (parsed, interrupted) => RunAsync(
             new HostOptions
             {
                 DefaultName = "ping",
@@ -60,7 +60,7 @@ internal static class PingCommand
             parsed.GetValue(interval) ?? _defaultInterval,
             parsed.GetValue(size) ?? DefaultSize,
             parsed.GetValue(json),
-            interrupt.Token)));
+            interrupted));
         return command;
     }
 

@@ -10,11 +10,11 @@ internal static class SecretCommand
     public static Command Create()
     {
         var command = new Command("secret", "Prints a new secret for a cluster. Save it in the file actor-udp.tls.secret-file.");
-        command.SetAction(_ => Verb.RunAsync(json: false, _ =>
+        command.Runs(json: null, _ =>
         {
             Output.Line(Secret.Create());
-            return Task.FromResult(ExitCode.Success);
-        }));
+            return ExitCode.Success;
+        });
         return command;
     }
 }

@@ -37,7 +37,7 @@ internal static class SendCommand
             if (result.GetValue(name) is not null && count != 1)
                 result.AddError("--as can only be used with one file");
         });
-        command.SetAction(parsed => Verb.RunAsync(parsed.GetValue(json), interrupt => RunAsync(
+        command.Runs(json, (parsed, interrupted) => RunAsync(
             new HostOptions
             {
                 DefaultName = "send",
@@ -52,44 +52,45 @@ internal static class SendCommand
             new Request(
                 parsed.GetValue(address)!, parsed.GetValue(files)!, parsed.GetValue(name), parsed.GetValue(lines),
                 parsed.GetValue(timeout), parsed.GetValue(json)),
-            interrupt)));
+            interrupted));
         return command;
     }
 
-    private static async Task<int> RunAsync(HostOptions options, Request request, Interrupt interrupt)
+    private static async Task<int> RunAsync(HostOptions options, Request request, CancellationToken interrupted)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(interrupt.Token);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
         if (request.Timeout is { } timeout)
             limit.CancelAfter(timeout);
         // Missing files are reported before the node is contacted.
         Array.ForEach(request.Files, SentFile.Check);
         await using var host = await HostSystem.StartAsync(options).ConfigureAwait(false);
-        await Connect(host, request, limit.Token, interrupt).ConfigureAwait(false);
+        await Connect(host, request, limit.Token, interrupted).ConfigureAwait(false);
         var done = request.Lines
-            ? await SendLines(host, request, limit.Token, interrupt).ConfigureAwait(false)
-            : await SendFiles(host, request, limit.Token, interrupt).ConfigureAwait(false);
-        return done ? ExitCode.Success : interrupt.Token.IsCancellationRequested ? ExitCode.Interrupted : ExitCode.Failure;
+            ? await SendLines(host, request, limit.Token, interrupted).ConfigureAwait(false)
+            : await SendFiles(host, request, limit.Token, interrupted).ConfigureAwait(false);
+        return done ? ExitCode.Success : interrupted.IsCancellationRequested ? ExitCode.Interrupted : ExitCode.Failure;
     }
 
-    private static async Task Connect(HostSystem host, Request request, CancellationToken limit, Interrupt interrupt)
+    private static async Task Connect(HostSystem host, Request request, CancellationToken limit, CancellationToken interrupted)
     {
         try
         {
             await host.ConnectAsync(request.Peer, limit).ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (!interrupt.Token.IsCancellationRequested)
+        catch (OperationCanceledException) when (!interrupted.IsCancellationRequested)
         {
             throw new CommandException($"{request.Peer} didn't answer within the --timeout of {Human.Duration(request.Timeout!.Value)}");
         }
     }
 
-    private static async Task<bool> SendFiles(HostSystem host, Request request, CancellationToken limit, Interrupt interrupt)
+    private static async Task<bool> SendFiles(
+        HostSystem host, Request request, CancellationToken limit, CancellationToken interrupted)
     {
         var outcomes = new List<FileOutcome>();
         foreach (var path in request.Files)
         {
             var outcome = await SendFile(host, request, new SentFile(path), limit).ConfigureAwait(false);
-            if (outcome.Status == FileOutcome.Interrupted && !interrupt.Token.IsCancellationRequested)
+            if (outcome.Status == FileOutcome.Interrupted && !interrupted.IsCancellationRequested)
                 outcome = outcome with { Status = FileOutcome.GivenUp, Text = TimedOut(request) };
             outcomes.Add(outcome);
             if (!request.Json)
@@ -150,14 +151,15 @@ internal static class SendCommand
         Output.Error($"{name}: {outcome.Status}{reason}: {outcome.Text}");
     }
 
-    private static async Task<bool> SendLines(HostSystem host, Request request, CancellationToken limit, Interrupt interrupt)
+    private static async Task<bool> SendLines(
+        HostSystem host, Request request, CancellationToken limit, CancellationToken interrupted)
     {
         using var sender = new LineSender(host, request.Peer);
         using var input = System.Console.OpenStandardInput();
         // No progress bar in a terminal where the user types the lines.
         var report = await ProgressBar.RunAsync(
             !request.Json && System.Console.IsInputRedirected, "lines", null, progress => sender.SendAsync(input, progress, limit)).ConfigureAwait(false);
-        if (report.Failure == LineFailure.Interrupted && !interrupt.Token.IsCancellationRequested)
+        if (report.Failure == LineFailure.Interrupted && !interrupted.IsCancellationRequested)
             report = report with { Failure = LineFailure.TimedOut, Text = TimedOut(request) };
         if (request.Json)
         {

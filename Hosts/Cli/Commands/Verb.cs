@@ -113,26 +113,54 @@ internal static class Verb
         },
     };
 
-    /// <summary>Runs a verb. A failure causes an error message and an exit code. Ctrl-C cancels a token.</summary>
-    public static async Task<int> RunAsync(bool json, Func<Interrupt, Task<int>> verb)
+    /// <summary>Sets the action of a verb that has nothing to clean up. Ctrl-C and SIGTERM end it at once.</summary>
+    /// <param name="command">The verb.</param>
+    /// <param name="json">Its option for JSON, if it has one. A failure is then also printed as JSON.</param>
+    /// <param name="action">Returns the exit code, or throws a <see cref="CommandException"/>.</param>
+    public static void Runs(this Command command, Option<bool>? json, Func<ParseResult, int> action) =>
+        command.SetAction(parsed =>
+        {
+            try
+            {
+                return action(parsed);
+            }
+            catch (CommandException e)
+            {
+                return Report(e, json is not null && parsed.GetValue(json));
+            }
+        });
+
+    /// <summary>Like the other overload, with a token that Ctrl-C, SIGTERM and the end of stdout's reader cancel.</summary>
+    public static void Runs(this Command command, Option<bool>? json, Func<ParseResult, CancellationToken, Task<int>> action) =>
+        command.SetAction(async (parsed, signalled) =>
+        {
+            // Not disposed, because any later write to stdout may cancel it.
+            var interrupted = CancellationTokenSource.CreateLinkedTokenSource(signalled);
+            StandardOutput.Watch(() => _ = interrupted.CancelAsync());
+            try
+            {
+                // After a signal, System.CommandLine only waits for an action that has already returned its task.
+                return await Task.Run(() => action(parsed, interrupted.Token), CancellationToken.None).ConfigureAwait(false);
+            }
+            catch (CommandException e)
+            {
+                return Report(e, json is not null && parsed.GetValue(json));
+            }
+            catch (OperationCanceledException) when (interrupted.IsCancellationRequested)
+            {
+                return ExitCode.Interrupted;
+            }
+        });
+
+    private static int Report(CommandException failure, bool json)
     {
-        using var interrupt = new Interrupt();
-        StandardOutput.Watch(interrupt.Cancel);
-        try
+        if (json)
         {
-            return await verb(interrupt).ConfigureAwait(false);
+            var reason = (failure as PeerFailedException)?.Reason;
+            Output.Json(new JsonObject { ["status"] = "Failed", ["reason"] = reason, ["text"] = failure.Message });
         }
-        catch (CommandException e)
-        {
-            if (json)
-                Output.Json(new JsonObject { ["status"] = "Failed", ["reason"] = (e as PeerFailedException)?.Reason, ["text"] = e.Message });
-            Output.Error(e.Message);
-            return e.ExitCode;
-        }
-        catch (OperationCanceledException) when (interrupt.Token.IsCancellationRequested)
-        {
-            return ExitCode.Interrupted;
-        }
+        Output.Error(failure.Message);
+        return failure.ExitCode;
     }
 
     private static PeerAddress? ParseAddress(ArgumentResult result, string text, bool mayBeZero)

@@ -1,8 +1,6 @@
-using System.Text.Json.Nodes;
 using ActorUdp.Cli.Application;
 using ActorUdp.Cli.Clusters;
 using ActorUdp.Hosting;
-using ActorUdp.Security;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Hosting.SBR;
 using Akka.Hosting;
@@ -16,12 +14,6 @@ namespace ActorUdp.Cli.Demo;
 /// <summary>The configuration of the demo's nodes. They use Akka.Hosting, like most applications.</summary>
 internal static class DemoHost
 {
-    /// <summary>
-    /// A name in all certificates of the cluster. Nodes require it, because the same authority may issue certificates for other
-    /// purposes.
-    /// </summary>
-    public const string CertificateName = "demo.example";
-
     public static readonly ServicePlan Service = new([Traffic.Queries], Entities: 30, Shards: 15, HasSingleton: true);
 
     /// <summary>How often Akka checks whether entities should move to another node.</summary>
@@ -71,33 +63,11 @@ internal static class DemoHost
                 .AddHocon(hocon, HoconAddMode.Prepend);
 
             // This line is the whole difference between a node with ActorUdp and one without.
-            if (options.UsesActorUdp && options.Tls is null)
+            if (options.UsesActorUdp)
                 akka.WithActorUdp();
-            if (options.Tls is { } folder)
-            {
-                akka.WithActorUdp(udp =>
-                {
-                    udp.Tls = TlsOptions.FromFolder(folder) with { PeerNames = [CertificateName] };
-
-                    // The default of 10 s suffices in production, where certificates are renewed days before they expire.
-                    udp.TlsRefreshInterval = TimeSpan.FromMilliseconds(500);
-                });
-            }
         });
         var host = builder.Build();
         await host.StartAsync();
         return (host.Services.GetRequiredService<ActorSystem>(), () => host.StopAsync());
-    }
-
-    /// <summary>Returns the certificates that a node currently uses for TLS.</summary>
-    public static JsonObject CertificatesOf(ActorSystem system)
-    {
-        var core = UdpTransport.Get(system).Core;
-        return new JsonObject
-        {
-            ["certificate"] = core.Services.Tls!.Certificate.Thumbprint,
-            ["authorities"] = string.Join(' ', core.Services.Tls.Rules.ChainPolicy().CustomTrustStore.Select(one => one.Thumbprint)),
-            ["isEncrypted"] = core.Inbound.All(link => link.Connection.Peer.IsEncrypted),
-        };
     }
 }

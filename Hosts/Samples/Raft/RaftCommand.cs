@@ -33,7 +33,7 @@ internal static class RaftCommand
         {
             seconds, snapshot, kills, versus,
         };
-        command.SetAction(parsed => Verb.RunAsync(json: false, async interrupt =>
+        command.Runs(json: null, async (parsed, interrupted) =>
         {
             var options = new RunOptions(
                 IsGrpc: false,
@@ -42,9 +42,9 @@ internal static class RaftCommand
                 parsed.GetValue(kills) ?? 0);
             var reports = new List<RunReport>();
             foreach (var isGrpc in parsed.GetValue(versus) is null ? [false] : new[] { false, true })
-                reports.Add(await RunAsync(options with { IsGrpc = isGrpc }, interrupt.Token).ConfigureAwait(false));
+                reports.Add(await RunAsync(options with { IsGrpc = isGrpc }, interrupted).ConfigureAwait(false));
             return Conclusion.Print(reports) ? ExitCode.Success : ExitCode.Failure;
-        }));
+        });
         return command;
     }
 
@@ -58,13 +58,13 @@ internal static class RaftCommand
         var stop = new Option<int?>("--stop-at-part");
         var command = new Command("raft-node") { addresses, index, folder, grpc, stop };
         command.Hidden = true;
-        command.SetAction(parsed => Verb.RunAsync(json: false, async _ =>
+        command.Runs(json: null, async (parsed, _) =>
         {
             await StoreNode.RunAsync(
                 parsed.GetValue(addresses)!, parsed.GetValue(index), parsed.GetValue(folder)!, parsed.GetValue(grpc), parsed.GetValue(stop))
                 .ConfigureAwait(false);
             return ExitCode.Success;
-        }));
+        });
         return command;
     }
 

@@ -8,7 +8,6 @@ using ActorUdp.Workbench.Bench.Remote;
 using ActorUdp.Workbench.Bench.Report;
 using ActorUdp.Workbench.Bench.Subjects;
 using ActorUdp.Workbench.Bench.Subjects.Actors;
-using ActorUdp.Workbench.Micro;
 using ActorUdp.Workbench.Replicas;
 
 namespace ActorUdp.Workbench.Bench;
@@ -30,7 +29,6 @@ internal static class BenchCommand
         Peers(),
         Connected(),
         Flood(),
-        Micro(),
         RemoteVerb.Create(),
         Stream(),
         Failover(),
@@ -198,17 +196,6 @@ internal static class BenchCommand
             return await BenchRun.RunAsync(
                 run => FloodBench.RunAsync(run, options, session.Parsed.GetValue(rate) ?? 500), progress, session.Cancelled);
         });
-    }
-
-    private static Command Micro()
-    {
-        var command = new Command(
-            "micro", "Measures single operations with BenchmarkDotNet. Accepts its options, such as --filter '*Codec*'.")
-        {
-            TreatUnmatchedTokensAsErrors = false,
-        };
-        command.SetAction(parsed => MicroBenchmarks.Run([.. parsed.UnmatchedTokens]));
-        return command;
     }
 
     private static BenchVerb Failover()

@@ -73,12 +73,12 @@ internal sealed class BenchVerb : Command
     /// <summary>Sets what the verb does, if it prints its result itself and returns the exit code.</summary>
     public BenchVerb Does(Func<BenchSession, Task<int>> run)
     {
-        SetAction(parsed => Verb.RunAsync(parsed.GetValue(_json), async interrupt =>
+        this.Runs(_json, async (parsed, interrupted) =>
         {
             using var certificates = RunCertificates.If(Read<bool>(parsed, "--tls"));
             var options = Read(parsed) with { TlsFolder = certificates?.NodeFolder };
-            return await run(new BenchSession(parsed, options, parsed.GetValue(_json), interrupt.Token));
-        }));
+            return await run(new BenchSession(parsed, options, parsed.GetValue(_json), interrupted));
+        });
         return this;
     }
 

@@ -59,12 +59,12 @@ internal static class CompareCommand
             else if (result.GetResult(plot) is not null && (result.GetResult(listen) ?? result.GetResult(peer)) is not null)
                 result.AddError("--plot can't be used with --listen or --peer, which measure no sharded entities");
         });
-        command.SetAction(parsed => Verb.RunAsync(json: false, async interrupt =>
+        command.Runs(json: null, async (parsed, interrupted) =>
         {
             WebSettings.Apply();
-            await RunAsync(parsed.GetValue(listen), parsed.GetValue(peer), parsed.GetValue(plot), interrupt.Token);
+            await RunAsync(parsed.GetValue(listen), parsed.GetValue(peer), parsed.GetValue(plot), interrupted);
             return ExitCode.Success;
-        }));
+        });
         return command;
     }
 

@@ -42,7 +42,7 @@ internal static class FuzzCommand
             foreach (var unknown in result.GetValue(targets)!.Except(FuzzTargets.All.Select(t => t.Name)))
                 result.AddError($"there is no target '{unknown}'; there are {names}");
         });
-        command.SetAction(parsed => Verb.RunAsync(parsed.GetValue(json), async interrupt =>
+        command.Runs(json, async (parsed, interrupted) =>
         {
             FuzzTarget[] chosen =
                 [.. FuzzTargets.All.Where(t => parsed.GetValue(targets) is [] || parsed.GetValue(targets)!.Contains(t.Name))];
@@ -52,8 +52,8 @@ internal static class FuzzCommand
                 parsed.GetValue(seed) ?? (ulong)Random.Shared.Next(),
                 parsed.GetValue(seconds) ?? TimeSpan.FromSeconds(60), chosen,
                 parsed.GetValue(output) ?? "fuzz-failures");
-            return await RunAsync(run with { CorpusFile = parsed.GetValue(corpus) }, parsed.GetValue(json), interrupt.Token);
-        }));
+            return await RunAsync(run with { CorpusFile = parsed.GetValue(corpus) }, parsed.GetValue(json), interrupted);
+        });
         return command;
     }
 

@@ -37,15 +37,15 @@ internal static class ParityCommand
         {
             minutes, seeds, seed, isFixed, secret, jobs, json,
         };
-        command.SetAction(parsed => Verb.RunAsync(parsed.GetValue(json), interrupt =>
+        command.Runs(json, (parsed, interrupted) =>
         {
             var list = SeedsOf(parsed);
             var limit = parsed.GetValue(minutes) ?? (list is null ? DefaultMinutes : null);
             var run = new ParityRun(
                 parsed.GetValue(jobs) ?? Environment.ProcessorCount, prints: parsed.GetValue(seed) is not null,
-                interrupt.Token, parsed.GetValue(secret));
+                interrupted, parsed.GetValue(secret));
             return run.RunAsync(list, limit is { } some ? TimeSpan.FromMinutes(some) : null, parsed.GetValue(json));
-        }));
+        });
         return command;
     }
 

@@ -61,7 +61,7 @@ internal static class SimulateCommand
             if (!isScored && result.GetResult(congestion) is not null)
                 result.AddError("--congestion needs --scoreboard");
         });
-        command.SetAction(parsed => Verb.RunAsync(parsed.GetValue(json), interrupt =>
+        command.Runs(json, (parsed, interrupted) =>
         {
             var alone = parsed.GetValue(seed);
             if (parsed.GetResult(scoreboard) is not null)
@@ -71,13 +71,13 @@ internal static class SimulateCommand
                     alone ?? parsed.GetValue(first) ?? 0,
                     alone is null ? parsed.GetValue(seeds) ?? ScoreboardRun.DefaultSeeds : 1,
                     parsed.GetValue(jobs) ?? Environment.ProcessorCount);
-                return Task.Run(() => run.Print(parsed.GetValue(scoreboard) ?? [], parsed.GetValue(json), interrupt.Token));
+                return Task.Run(() => run.Print(parsed.GetValue(scoreboard) ?? [], parsed.GetValue(json), interrupted));
             }
             if (parsed.GetValue(mutation) is { } name)
             {
                 Output.Note($"this build is deliberately broken ({name}), to see whether the simulator notices");
                 if (alone is null)
-                    return MutationRun.RunAsync(name, parsed.GetValue(seeds) ?? MutationRun.DefaultSeeds, parsed.GetValue(jobs) ?? Environment.ProcessorCount, parsed.GetValue(json), interrupt.Token);
+                    return MutationRun.RunAsync(name, parsed.GetValue(seeds) ?? MutationRun.DefaultSeeds, parsed.GetValue(jobs) ?? Environment.ProcessorCount, parsed.GetValue(json), interrupted);
                 Mutation.Active = name;
             }
             return parsed.GetValue(trace)
@@ -87,8 +87,8 @@ internal static class SimulateCommand
                     alone is null ? parsed.GetValue(seeds) ?? DefaultSeeds : 1,
                     parsed.GetValue(jobs) ?? Environment.ProcessorCount,
                     parsed.GetValue(json),
-                    interrupt.Token);
-        }));
+                    interrupted);
+        });
         return command;
     }
 

@@ -30,7 +30,7 @@ internal static class SoakCommand
         {
             minutes, seed, output, tls, json,
         };
-        command.SetAction(parsed => Verb.RunAsync(parsed.GetValue(json), interrupt =>
+        command.Runs(json, (parsed, interrupted) =>
         {
             var chosen = parsed.GetValue(seed) ?? Random.Shared.Next();
             var options = new SoakOptions
@@ -40,8 +40,8 @@ internal static class SoakCommand
                 UsesTls = parsed.GetValue(tls),
                 Folder = Path.GetFullPath(parsed.GetValue(output) ?? Path.Combine("soak", $"{DateTime.Now:yyyyMMdd-HHmmss}-{chosen}")),
             };
-            return RunAsync(options, parsed.GetValue(json), interrupt.Token);
-        }));
+            return RunAsync(options, parsed.GetValue(json), interrupted);
+        });
         return command;
     }
 

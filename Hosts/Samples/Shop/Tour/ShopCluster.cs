@@ -28,10 +28,10 @@ internal sealed class ShopCluster(MemberOptions options, CancellationToken cance
 
     /// <summary>Runs a tour with further HOCON, and checks that no order was lost.</summary>
     /// <returns>The exit code: 0 if all steps succeeded.</returns>
-    public static Task<int> RunAsync(Func<ShopCluster, Task> tour, string hocon = "") => Verb.RunAsync(false, async interrupt =>
+    public static Task<int> RunAsync(Func<ShopCluster, Task> tour, string hocon = "") => CommandRoot.RunAsync(async interrupted =>
     {
         var options = DemoHost.Options(heartbeatPause: 3, hocon) with { Limit = TimeSpan.FromMinutes(2) };
-        using var shop = new ShopCluster(options, interrupt.Token);
+        using var shop = new ShopCluster(options, interrupted);
         await shop._report.ExplainAsync(shop._cluster.Members, () => tour(shop));
         return await shop.CheckOrdersAsync() ? 0 : 1;
     });
