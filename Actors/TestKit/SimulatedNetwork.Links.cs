@@ -107,6 +107,46 @@ public sealed partial class SimulatedNetwork
     public void DropUdp(Func<SentDatagram, bool>? drops) => _fabric.DropsUdp = drops;
 
     /// <summary>
+    /// Lets each UDP send of a node fail with <c>ENOBUFS</c>, as when its system has no buffers left. TCP works.
+    /// <see cref="HealAll"/> doesn't end it.
+    /// </summary>
+    /// <param name="name">The node's name. The node may be created later.</param>
+    /// <param name="fails">False lets the sends work again.</param>
+    /// <exception cref="ArgumentException">The name can't be used as a host name.</exception>
+    public void FailUdpSends(string name, bool fails = true)
+    {
+        ThrowIfBadName(name);
+        _fabric.HostOf(name).FailsUdpSends = fails;
+        Story.Add(fails ? $"the UDP sends of {name} fail" : $"the UDP sends of {name} work");
+    }
+
+    /// <summary>
+    /// Gives a node sockets that send each datagram singly, as on Windows and macOS. <c>batch-io = off</c> does the same.
+    /// </summary>
+    /// <param name="name">The node's name. It applies to the nodes of that name that are created later.</param>
+    /// <exception cref="ArgumentException">The name can't be used as a host name.</exception>
+    public void RemoveBatches(string name)
+    {
+        ThrowIfBadName(name);
+        _fabric.HostOf(name).LacksBatches = true;
+    }
+
+    /// <summary>Resets the open connections of a node's Akka remoting, as a proxy does when it restarts. New ones work.</summary>
+    /// <param name="name">The node's name.</param>
+    /// <exception cref="ArgumentException">There is no such node.</exception>
+    public void ResetTcp(string name)
+    {
+        if (Known(name).Tcp is not { } machine)
+            return;
+        Story.Add($"the TCP connections of {name} are reset");
+        _time.Alone(() =>
+        {
+            lock (machine.Lock)
+                machine.ResetAll();
+        });
+    }
+
+    /// <summary>
     /// Ends all black holes, partitions and isolations. Other conditions, such as loss and delay, remain until
     /// <c>Everywhere().Reset()</c>.
     /// </summary>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using ActorUdp.Configuration;
 using ActorUdp.Endpoints;
 using ActorUdp.TestKit.Network;
 using ActorUdp.TestKit.Persistence;
@@ -371,7 +372,9 @@ public sealed partial class SimulatedNetwork
     /// <summary>Connects an actor system to the network, before its transport starts.</summary>
     internal HostNetwork Connect(ActorSystem system, string name)
     {
-        var network = new HostNetwork(_fabric, _fabric.HostOf(name));
+        var host = _fabric.HostOf(name);
+        var settings = SettingsReader.Read(SettingKeys.SectionOf(system.Settings.Config), problems: []);
+        var network = new HostNetwork(_fabric, host) { HasBatches = settings.BatchIo && !host.LacksBatches };
         _systems.Enqueue(system);
         NewFirewall().Guard(system);
         lock (_lock)

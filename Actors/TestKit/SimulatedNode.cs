@@ -95,7 +95,7 @@ public sealed class SimulatedNode
     {
         _ = Address;
         if (process is not null)
-            Udp.Core.Services.Tls?.Simulated = new HandshakeTurns(process);
+            Udp.Core.Services.Tls?.Simulated = LibraryTurns.OnOwnThreads(process);
         if (!Udp.Core.Listener.IsOpen && Udp.Core.Services.Settings.Path != PathKind.Tcp)
             throw new BindException($"Port {SimulatedNetwork.DefaultPort} of {Name} is taken.");
     }

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using ActorUdp.Endpoints;
 
 namespace ActorUdp.Remote.Tcp;
 
@@ -72,14 +71,12 @@ internal sealed class TcpReplacement(LocalNode local, IReadOnlyDictionary<string
     {
         var isPlain = local.Tls is null && !transport.Config.GetBoolean("enable-ssl");
         var isDotNetty = PduInternals.IsDotNetty(transport.TransportClass) && RemoteDefaults.IsTcp(transport.Config);
-        if (!isPlain || !isDotNetty || TransportEnvironment.Of(local.System).Network.IsSimulated)
+        if (!isPlain || !isDotNetty)
             return false;
         return !TcpOnlySettings.TunesDotNetty(local.System.Settings.Config, section);
     }
 
-    // An adapter must see all that passes. A simulation must be able to pause all work of a node.
-    private bool CarriesTrains(RemoteSettings.TransportSettings transport) =>
-        PduInternals.IsDotNetty(transport.TransportClass)
-        && transport.Adapters.Count == 0
-        && !TransportEnvironment.Of(local.System).Network.IsSimulated;
+    // An adapter must see all that passes.
+    private static bool CarriesTrains(RemoteSettings.TransportSettings transport) =>
+        PduInternals.IsDotNetty(transport.TransportClass) && transport.Adapters.Count == 0;
 }

@@ -22,6 +22,9 @@ internal sealed class HostNetwork(Fabric fabric, SimulatedHost host) : IDatagram
     /// <summary>Whether its sockets carry the segments of TCP, which has its own ports.</summary>
     public bool IsTcp { get; init; }
 
+    /// <summary>Whether its sockets send several datagrams with one call.</summary>
+    public bool HasBatches { get; init; }
+
     public bool IsSimulated => true;
 
     public IIdleConnections IdleConnections => fabric.IdleConnections.Of(this);

@@ -29,6 +29,12 @@ internal sealed class SimulatedHost(int index, string name, IPAddress address)
     /// <summary>Whether a firewall drops all UDP from and to other hosts.</summary>
     public bool BlocksUdp { get; set; }
 
+    /// <summary>Whether each call that sends UDP fails, because the system has no buffer.</summary>
+    public bool FailsUdpSends { get; set; }
+
+    /// <summary>Whether its system lacks the calls for batches, as Windows and macOS do.</summary>
+    public bool LacksBatches { get; set; }
+
     /// <summary>Whether its interface is down. Unlike in an isolation, its system knows that it has no route.</summary>
     public bool IsUnplugged { get; set; }
 

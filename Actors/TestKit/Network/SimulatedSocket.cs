@@ -27,7 +27,7 @@ internal sealed class SimulatedSocket(Fabric fabric, HostNetwork network, IPEndP
 
     public bool IsTcp => network.IsTcp;
 
-    public bool SendsBatches => true;
+    public bool SendsBatches { get; } = network.HasBatches;
 
     public string Name => $"{Host.Name}:{LocalEndPoint.Port}";
 
@@ -62,11 +62,17 @@ internal sealed class SimulatedSocket(Fabric fabric, HostNetwork network, IPEndP
             return SocketError.OperationAborted;
         if (Host.IsUnplugged || (remote is null && to.Family != AddressFamily.InterNetwork))
             return SocketError.NetworkUnreachable;
+        if (Host.FailsUdpSends && !IsTcp)
+            return SocketError.NoBufferSpaceAvailable;
         var count = train.IsEmpty ? 1 : (train.Length + segment - 1) / segment;
         for (var position = 0; position < count; position++)
         {
             var datagram = train.Slice(sent, Math.Min(segment, train.Length - sent));
-            fabric.Send(this, remote ?? EndPointOf(to.Buffer.Span), datagram, position, count);
+            var target = remote ?? EndPointOf(to.Buffer.Span);
+            if (SendsBatches)
+                fabric.Send(this, target, datagram, position, count);
+            else
+                fabric.Send(this, target, datagram, position: 0, batchLength: 1);
             sent += datagram.Length;
         }
         return SocketError.Success;

@@ -149,28 +149,17 @@ internal sealed class NodeProcess
     /// <summary>Runs code in a later turn.</summary>
     public void Post(Action action, bool isOfLibrary = false) => _time.Turns.Continue(() => Dispatch(action, isOfLibrary));
 
+    /// <summary>Runs code of a library in a later turn, when a dispatcher may run.</summary>
+    public void PostOn(string dispatcher, Action action) => _time.Turns.Continue(() => Dispatch(action, isOfLibrary: true, dispatcher));
+
     /// <summary>Runs code when nothing else is left to do at this moment.</summary>
     public void PostAtRest(Action action) => _time.Turns.ContinueWhen(() => true, () => Dispatch(action, isOfLibrary: false));
 
     /// <summary>Runs code in this turn, or after the node's pause.</summary>
     /// <param name="action">The code.</param>
     /// <param name="isOfLibrary">Such code runs whenever the transport does, which needs it.</param>
-    public void Dispatch(Action action, bool isOfLibrary)
-    {
-        if (HasEnded && !isOfLibrary)
-            return;
-        var dispatcher = isOfLibrary ? UdpTransport.Dispatcher : Dispatchers.DefaultDispatcherId;
-        if (System is not null && _time.Turns.TryHold(() => Dispatch(action, isOfLibrary), System, dispatcher))
-            return;
-        try
-        {
-            Run(action);
-        }
-        catch (Exception e)
-        {
-            _failed(e);
-        }
-    }
+    public void Dispatch(Action action, bool isOfLibrary) =>
+        Dispatch(action, isOfLibrary, isOfLibrary ? UdpTransport.Dispatcher : Dispatchers.DefaultDispatcherId);
 
     /// <summary>Stops all code of the process where it is.</summary>
     public void End()
@@ -187,6 +176,22 @@ internal sealed class NodeProcess
     {
         IsReleased = true;
         Ending?.Invoke();
+    }
+
+    private void Dispatch(Action action, bool isOfLibrary, string dispatcher)
+    {
+        if (HasEnded && !isOfLibrary)
+            return;
+        if (System is not null && _time.Turns.TryHold(() => Dispatch(action, isOfLibrary, dispatcher), System, dispatcher))
+            return;
+        try
+        {
+            Run(action);
+        }
+        catch (Exception e)
+        {
+            _failed(e);
+        }
     }
 
     private static void OnChanged(AsyncLocalValueChangedArgs<NodeProcess?> change)

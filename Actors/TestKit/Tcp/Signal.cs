@@ -3,7 +3,10 @@ using ActorUdp.TestKit.Processes;
 
 namespace ActorUdp.TestKit.Tcp;
 
-/// <summary>Lets one task wait for a change of guarded state. It continues as a turn of its process, never within the change.</summary>
+/// <summary>
+/// Lets one task wait for a change of guarded state. It continues as a turn of its process, never within the change. Like the reader
+/// of a real socket, it needs the thread pool for that.
+/// </summary>
 internal sealed class Signal
 {
     private Action? _wake;
@@ -14,7 +17,7 @@ internal sealed class Signal
     public async Task UntilAsync(Lock guard, Func<bool> condition, CancellationToken cancellationToken)
     {
         // All callers must continue inline. The streams of .NET would otherwise move to the real thread pool.
-        var turns = NodeProcess.Current is { } process ? new HandshakeTurns(process) : PipeScheduler.ThreadPool;
+        var turns = NodeProcess.Current is { } process ? LibraryTurns.OnPool(process) : PipeScheduler.ThreadPool;
         using var cancellation = cancellationToken.Register(Set);
         while (true)
         {

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Akka.Remote.Transport;
@@ -19,14 +20,16 @@ internal sealed class SimulatedAssociation : AssociationHandle, ITcpUser
     private readonly TcpMachine _machine;
     private readonly TcpConnection _connection;
     private readonly long _maximumFrame;
+    private readonly PipeScheduler _reader;
     private IHandleEventListener? _listener;
 
-    public SimulatedAssociation(TcpMachine machine, TcpConnection connection, Address local, Address remote, long maximumFrame)
-        : base(local, remote)
+    public SimulatedAssociation(SimulatedTcpTransport owner, TcpConnection connection, Address remote)
+        : base(owner.Address, remote)
     {
-        _machine = machine;
+        _machine = owner.Machine;
         _connection = connection;
-        _maximumFrame = maximumFrame;
+        _maximumFrame = owner.MaximumPayloadBytes;
+        _reader = owner.Reader;
         ReadHandlerSource.Task.ContinueWith(
             listener => BeginToRead(listener.Result), default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
@@ -86,16 +89,24 @@ internal sealed class SimulatedAssociation : AssociationHandle, ITcpUser
         lock (_machine.Lock)
         {
             _listener = listener;
-            while (_unread.TryDequeue(out var unread))
-                listener.Notify(unread);
+            _reader.Schedule(PassOn, null);
         }
     }
 
     private void Notify(IHandleEvent happened)
     {
-        if (_listener is null)
-            _unread.Enqueue(happened);
-        else
-            _listener.Notify(happened);
+        _unread.Enqueue(happened);
+        if (_listener is not null)
+            _reader.Schedule(PassOn, null);
+    }
+
+    // After a pause, turns may run in any order. The queue keeps that of the frames.
+    private void PassOn(object? none)
+    {
+        lock (_machine.Lock)
+        {
+            while (_unread.TryDequeue(out var unread))
+                _listener!.Notify(unread);
+        }
     }
 }

@@ -59,20 +59,13 @@ internal sealed class SimulatedStream(TcpMachine machine, TcpConnection connecti
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        await _changed.UntilAsync(machine.Lock, () => !IsSilent, cancellationToken).ConfigureAwait(false);
+        if (IsSilent)
+            await _changed.UntilAsync(machine.Lock, () => !IsSilent, cancellationToken).ConfigureAwait(false);
         lock (machine.Lock)
         {
-            if (!_unread.TryPeek(out var part))
+            if (_unread.Count == 0)
                 return _end == SocketError.Success ? 0 : throw Failure(_end!.Value);
-            var count = Math.Min(buffer.Length, part.Length - _taken);
-            part.Slice(_taken, count).CopyTo(buffer);
-            _taken += count;
-            if (_taken == part.Length)
-            {
-                _unread.Dequeue();
-                _taken = 0;
-            }
-            return count;
+            return Take(buffer.Span);
         }
     }
 
@@ -146,6 +139,24 @@ internal sealed class SimulatedStream(TcpMachine machine, TcpConnection connecti
             OnEnded(SocketError.OperationAborted);
         }
         base.Dispose(disposing);
+    }
+
+    private int Take(Span<byte> buffer)
+    {
+        var total = 0;
+        while (total < buffer.Length && _unread.TryPeek(out var part))
+        {
+            var count = Math.Min(buffer.Length - total, part.Length - _taken);
+            part.Span.Slice(_taken, count).CopyTo(buffer[total..]);
+            total += count;
+            _taken += count;
+            if (_taken == part.Length)
+            {
+                _unread.Dequeue();
+                _taken = 0;
+            }
+        }
+        return total;
     }
 
     private static IOException Failure(SocketError error) => new($"The connection has ended: {error}", new SocketException((int)error));

@@ -1,13 +1,16 @@
+using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Endpoints;
 using ActorUdp.TestKit.Network;
+using ActorUdp.TestKit.Processes;
 using Akka.Remote.Transport;
 
 namespace ActorUdp.TestKit.Tcp;
 
 /// <summary>
-/// Takes the place of DotNetty below Akka's own remoting. Akka creates it, because the configuration names it. Thread-safe.
+/// Takes the place of DotNetty wherever a real node would run it: without ActorUdp, or with settings that only DotNetty has. Akka
+/// creates it, because the configuration names it. Thread-safe.
 /// </summary>
 internal sealed class SimulatedTcpTransport : Transport
 {
@@ -16,7 +19,6 @@ internal sealed class SimulatedTcpTransport : Transport
     private readonly TaskCompletionSource<IAssociationEventListener> _akka = new();
     private readonly List<TcpConnection> _connections = [];
     private readonly HostNetwork _network;
-    private readonly Address _address;
     private readonly TimeSpan _connectionTimeout;
     private bool _isShutDown;
 
@@ -28,17 +30,26 @@ internal sealed class SimulatedTcpTransport : Transport
         MaximumPayloadBytes = config.GetByteSize("maximum-frame-size")!.Value;
         _connectionTimeout = config.GetTimeSpan("connection-timeout");
         _network = (HostNetwork)TransportEnvironment.Of(system).Network;
-        _address = new(SchemeIdentifier, system.Name, config.GetString("public-hostname"), Port);
+        Address = new(SchemeIdentifier, system.Name, config.GetString("public-hostname"), Port);
+
+        // Akka's own listener only fills a mailbox. That of ActorUdp reads datagrams, which a paused node must not do.
+        var hasActorUdp = ((ExtendedActorSystem)system).Provider is IUdpProvider;
+        Reader = hasActorUdp ? LibraryTurns.OnOwnThreads(NodeProcess.Current!) : PipeScheduler.Inline;
     }
 
-    private TcpMachine Machine => _network.ProcessTcp.Machine;
+    public Address Address { get; }
+
+    public TcpMachine Machine => _network.ProcessTcp.Machine;
+
+    /// <summary>Passes on what arrives. DotNetty has threads of its own for that.</summary>
+    public PipeScheduler Reader { get; }
 
     public override bool IsResponsibleFor(Address remote) => true;
 
     public override Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
         _network.ProcessTcp.Listen(Port, Accept);
-        return Task.FromResult((_address, _akka));
+        return Task.FromResult((Address, _akka));
     }
 
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
@@ -81,7 +92,7 @@ internal sealed class SimulatedTcpTransport : Transport
 
     private SimulatedAssociation Accept(TcpConnection connection)
     {
-        var association = Add(connection, _address.WithHost($"{connection.Remote.Address}").WithPort(connection.Remote.Port));
+        var association = Add(connection, Address.WithHost($"{connection.Remote.Address}").WithPort(connection.Remote.Port));
         const TaskContinuationOptions AtOnce =
             TaskContinuationOptions.ExecuteSynchronously | TaskContinuationOptions.OnlyOnRanToCompletion;
         Task.WhenAll(association.Opened, _akka.Task).ContinueWith(
@@ -93,6 +104,6 @@ internal sealed class SimulatedTcpTransport : Transport
     {
         _connections.RemoveAll(earlier => !earlier.IsWritable);
         _connections.Add(connection);
-        return new(Machine, connection, _address, remote, MaximumPayloadBytes);
+        return new(this, connection, remote);
     }
 }

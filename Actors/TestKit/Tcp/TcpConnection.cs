@@ -84,6 +84,13 @@ internal sealed class TcpConnection
             End(SocketError.OperationAborted);
     }
 
+    /// <summary>Ends the connection at once, and tells the peer.</summary>
+    public void Reset()
+    {
+        _transmit(new(SegmentKind.Reset, 0, 0));
+        End(SocketError.ConnectionReset);
+    }
+
     /// <summary>Ends the connection without telling the peer.</summary>
     public void End(SocketError error)
     {
@@ -105,8 +112,7 @@ internal sealed class TcpConnection
         }
         if (User is null && segment.Kind == SegmentKind.Data)
         {
-            _transmit(new(SegmentKind.Reset, 0, 0));
-            End(SocketError.ConnectionReset);
+            Reset();
             return;
         }
 

@@ -60,10 +60,19 @@ internal sealed class TcpMachine(Fabric fabric, SimulatedHost host)
             port.Accept = null;
         foreach (var connection in _connections.ToArray())
         {
+            // The timers of a crashed node don't fire, so its termination would wait for an open stream forever.
+            (connection.User as SimulatedStream)?.Dispose();
             connection.Abandon();
             if (host.IsIsolated)
                 connection.End(SocketError.OperationAborted);
         }
+    }
+
+    /// <summary>Both ends of each connection get a reset.</summary>
+    public void ResetAll()
+    {
+        foreach (var connection in _connections.ToArray())
+            connection.Reset();
     }
 
     private Port Open(IDatagramSocket socket)

@@ -234,7 +234,7 @@ public sealed class FaultyUdpSpec
         await talk.Network.Crash("b");
         await talk.Send(size: 100);
         await talk.Network.Advance(S(4.95));
-        await talk.RestartB();
+        await talk.Restart("b");
 
         await talk.Send(size: 100);
 
@@ -254,7 +254,7 @@ public sealed class FaultyUdpSpec
         await talk.Network.Crash("b");
         await talk.Send(size: 100);
         await talk.Network.Advance(S(8.3));
-        await talk.RestartB();
+        await talk.Restart("b");
 
         await talk.Send(size: 100_000, count: 200);
 

@@ -1,0 +1,15 @@
+using ActorUdp.Remote;
+using ActorUdp.Remote.Tcp;
+using Akka.Actor;
+
+namespace ActorUdp.Specs;
+
+/// <summary>How a node uses TCP, for specs that only see the public API.</summary>
+public static class TcpPath
+{
+    /// <summary>The bytes of the datagrams that the node has sent in trains, and not as messages of Akka.</summary>
+    public static long BytesInTrains(ActorSystem system) => NodeWiring.Of(system)?.Links.Socket.Carriers.Carried ?? 0;
+
+    /// <summary>Whether ActorUdp's own transport has replaced DotNetty.</summary>
+    public static bool IsOwn(ActorSystem system) => TcpReplacement.Of(system)?.IsInUse == true;
+}
