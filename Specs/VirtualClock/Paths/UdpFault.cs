@@ -7,11 +7,28 @@ internal sealed record UdpFault(string Name, Func<SentDatagram, bool> Drops)
 {
     public static UdpFault All { get; } = new("all datagrams", _ => true);
 
+    public static UdpFault None { get; } = new("nothing", _ => false);
+
     public static UdpFault BatchesOf(int least) => new($"batches of {least} or more", sent => sent.BatchLength >= least);
 
     public static UdpFault Above(int size) => new($"more than {size} bytes", sent => sent.Size > size);
 
     public static UdpFault FlowsAfterDatagrams(int count) => FlowsAfter(count, "datagrams", _ => 1);
+
+    /// <summary>A policer for each direction between two nodes. It lets bursts of 30 kB pass.</summary>
+    public static UdpFault Limit(double bytesPerSecond, SimulatedNetwork network)
+    {
+        const double Burst = 30_000;
+        Dictionary<(string, string), (double Tokens, TimeSpan At)> buckets = [];
+        return new($"more than {bytesPerSecond:0} bytes a second", sent =>
+        {
+            var (tokens, at) = buckets.GetValueOrDefault((sent.From, sent.To), (Burst, network.Elapsed));
+            tokens = Math.Min(Burst, tokens + ((network.Elapsed - at).TotalSeconds * bytesPerSecond));
+            var isDropped = tokens < sent.Size;
+            buckets[(sent.From, sent.To)] = (isDropped ? tokens : tokens - sent.Size, network.Elapsed);
+            return isDropped;
+        });
+    }
 
     public static UdpFault Draw(Random random, SimulatedNetwork network)
     {
@@ -29,8 +46,7 @@ internal sealed record UdpFault(string Name, Func<SentDatagram, bool> Drops)
             9 => FlowsAfter((int)Spread(random, 1_000, 300_000), "bytes", sent => sent.Size),
             _ => FlowsOlderThan(TimeSpan.FromSeconds(Spread(random, 0.05, 10)), network),
         };
-        var spared = random.GetItems(["a", "b", "nobody"], 1)[0];
-        return new($"{fault.Name}, except from {spared}", sent => fault.Drops(sent) && sent.From != spared);
+        return fault.Except(random.GetItems(["a", "b", "nobody"], 1)[0]);
     }
 
     /// <summary>Often one that node a doesn't notice with its own data, because the acknowledgements are small.</summary>
@@ -38,12 +54,13 @@ internal sealed record UdpFault(string Name, Func<SentDatagram, bool> Drops)
     {
         if (random.Next(3) != 0)
             return Draw(random, network);
-        var fault = Above(random.Next(100, 1_200));
-        return new($"{fault.Name}, except from a", sent => fault.Drops(sent) && sent.From != "a");
+        return Above(random.Next(100, 1_200)).Except("a");
     }
 
     /// <summary>Each order of magnitude is equally likely.</summary>
     public static double Spread(Random random, double least, double most) => least * Math.Pow(most / least, random.NextDouble());
+
+    public UdpFault Except(string spared) => new($"{Name}, except from {spared}", sent => Drops(sent) && sent.From != spared);
 
     private static UdpFault From(int position) => new($"batches from position {position}", sent => sent.Position >= position);
 
